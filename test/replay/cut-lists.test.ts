@@ -60,7 +60,10 @@ describe('a long outage', () => {
 it('a line of a history counts no further event once it has been folded', () => {
   const lines = new StoryLines();
   const content = { what: 'not reached', key: 'not reached' } as const;
-  const first = lines.add({ at: 0, index: 0 }, { ...content, text: '503 (2 tries of 1 notification)' });
+  const first = lines.add(
+    { at: 0, index: 0 },
+    { ...content, text: '503 (2 tries of 1 notification)' },
+  );
   for (let at = 1; at <= LINES_MAX; at++) lines.add({ at, index: at }, { ...content, text: '503' });
   expect(lines.has(first)).toBe(false);
   expect(lines.all).toMatchObject([{ text: '503', times: LINES_MAX }, { times: 1 }]);
@@ -88,7 +91,8 @@ describe('a group of over a thousand alerts', () => {
 });
 
 it('the timeline renders the annotations of an alert without a reading', async () => {
-  const check = "{name: Quiet, series: 'q.*', missing: 10s, annotations: {summary: '{{ $labels.series }} is quiet'}}";
+  const check =
+    "{name: Quiet, series: 'q.*', missing: 10s, annotations: {summary: '{{ $labels.series }} is quiet'}}";
   const desk = deskWith(`${FILE}  - ${check}\n`, 8).reading('q.a', 1).at('1:00');
   const { text } = await ask(replayCommand, await stored(desk), '-o', 'json');
   expect(text).toContain('"summary":"q.a is quiet"');

@@ -152,6 +152,24 @@ const groupSchema = z.object({
     .readonly()
     .describe('What each integration was last notified of.'),
   owed: z.array(z.object({ integration: z.string(), notification: z.string() })).readonly(),
+  blocker: z
+    .object({
+      kind: z
+        .string()
+        .describe(
+          '`notified`, or what keeps the alert from the receiver: `muted`, `no integrations`, `withheld`, `group wait`, `queued`, `failed` or `refused`. Later releases may add kinds.',
+        ),
+      stage: z.string().describe('As `tocsin explain --why-not` has it.'),
+      text: z.string(),
+      notified: z
+        .array(z.string())
+        .readonly()
+        .describe('Keys of the integrations of the receiver that have got the alert.'),
+    })
+    .optional()
+    .describe(
+      'Why the receiver has not been notified of the alert; absent once the alert is resolved.',
+    ),
   further: z
     .array(z.string())
     .readonly()

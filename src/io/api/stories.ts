@@ -122,6 +122,7 @@ const storySchema = z.object({
           'escalation',
         ])
         .describe('The first stage that stopped it; `notified` where nothing did.'),
+      kind: z.string().optional().describe('The `kind` of its blocker, as in `GET explain`.'),
       text: z.string(),
     })
     .nullable()

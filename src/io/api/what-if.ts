@@ -44,9 +44,7 @@ const notification = z
     through: z.string().optional().describe('Its step, fallback or digest, in words.'),
     uncertain: z.boolean().describe('It may have been delivered before.'),
     modelled: z.boolean().describe('Its decision or its delivery was not recorded.'),
-    text: labels.describe(
-      'The annotations of its first alert, as the receiver gets them.',
-    ),
+    text: labels.describe('The annotations of its first alert, as the receiver gets them.'),
     latency: latency.nullable().describe('Of the first notification of a firing alert.'),
   })
   .nullable();

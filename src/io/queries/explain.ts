@@ -7,7 +7,8 @@
  */
 
 import { integrationKey } from '../../commands/config.ts';
-import { causesByField } from '../../commands/causes.ts';
+import { causesByField, causeText } from '../../commands/causes.ts';
+import { logTimeOf } from '../../projections/client-time.ts';
 import { matchesAll } from '../../projections/match/matching.ts';
 import { repeatsAt } from '../../projections/decide.ts';
 import {
@@ -25,6 +26,8 @@ import { Suppressions } from '../../projections/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../projections/suppressors/suppressor.ts';
 import { entries, get } from '../../projections/store/table.ts';
 import { alertView, isFiring, labelsObject } from '../../projections/views.ts';
+import { blockerText, stageOf, type Blocker, type Failures } from '../replay/why-not/blocker.ts';
+import { groupBlocker } from '../replay/why-not/first-blocker.ts';
 import { alertTexts } from '../template/alert-texts.ts';
 import type {
   ExplainedAlert,
@@ -168,6 +171,7 @@ function alertJson(
   const view = alertView(state, fingerprint, alert, suppressions);
   const { inhibitedBy, mutedBy, silencedBy } = causesByField(view.causes);
   const ack = get(state.acks, fingerprint);
+  const firedAt = logTimeOf(alert.startsAt, alert);
   return {
     fingerprint,
     labels: view.labels,
@@ -188,11 +192,49 @@ function alertJson(
     groups: alert.groups.flatMap((key) => {
       const group = get(state.groups, key);
       if (group === undefined) return [];
-      const causes = causesByField(suppressions.inRoute(fingerprint, alert.labels, group.route));
-      return [groupJson(state, fingerprint, group, causes.mutedBy)];
+      const causes = suppressions.inRoute(fingerprint, alert.labels, group.route);
+      const json = groupJson(state, fingerprint, group, causesByField(causes).mutedBy);
+      if (alert.resolved) return [json];
+      const blocker = groupBlocker(state, group, { fingerprint, resolved: false }, null, {
+        causes: causes.map(causeText),
+        failuresOf: (integration) =>
+          failuresIn(
+            notifications.flatMap(([, row]) =>
+              row.group === key &&
+              row.integration === integration &&
+              row.lastAt >= firedAt &&
+              row.firing.includes(fingerprint)
+                ? [row]
+                : [],
+            ),
+          ),
+      });
+      return [{ ...json, blocker: blockerJson(blocker, json) }];
     }),
     notifications: notifications.map(([id, row]) => notificationJson(id, row)),
   };
+}
+
+/** The failed attempts of notifications that have replaced one another, the oldest first. */
+function failuresIn(rows: readonly Notification[]): Failures | undefined {
+  let all: Failures | undefined;
+  for (const { lastResult, status, tries } of rows) {
+    const failed = status === 'trying' ? tries - 1 : tries;
+    const kind = status === 'rejected' ? 'refused' : 'failed';
+    if (status === 'delivered') all = undefined;
+    else if (failed > 0) all = { kind, tries: (all?.tries ?? 0) + failed, lastResult };
+  }
+  return all;
+}
+
+function blockerJson(
+  blocker: Blocker,
+  { integrations, told }: ExplainedGroup,
+): NonNullable<ExplainedGroup['blocker']> {
+  const notified = integrations.filter((key) =>
+    told.some(({ asFiring, integration }) => asFiring && integration === key),
+  );
+  return { kind: blocker.kind, stage: stageOf(blocker), text: blockerText(blocker), notified };
 }
 
 function groupJson(

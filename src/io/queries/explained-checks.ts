@@ -53,7 +53,9 @@ export function* explainedChecks(
     const { firing, pending, series, unmatched } = status;
     const watches = `watches ${counted(series, 'series', 'series')}: ${firing} firing, ${pending} pending`;
     const isCut = instances.length === INSTANCES_MAX;
-    const shown = isCut ? `; only the first ${INSTANCES_MAX} instances without an alert are shown` : '';
+    const shown = isCut
+      ? `; only the first ${INSTANCES_MAX} instances without an alert are shown`
+      : '';
     const text = unmatched === undefined ? watches + shown : unmatchedText(status);
     checks.push({ name, status, text: `The check ${name} ${text}`, instances });
   }

@@ -6,7 +6,7 @@ import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
 import { ackUrlOf, previewAckUrl, withoutToken } from '../../../src/io/lib/ack-links.ts';
 import { stateChanges } from '../../../src/io/http/tocsin/state-changes.ts';
 import { entries } from '../../../src/projections/store/table.ts';
-import { config, receiver, route } from '../../support/scenario-config.ts';
+import { check, config, receiver, route } from '../../support/scenario-config.ts';
 import { NOON, openDesk, type Desk } from '../harness.ts';
 
 const MINUTE = 60_000;
@@ -172,6 +172,18 @@ describe('a link', () => {
     const page = await desk.request(link, { method: 'POST', headers });
     expect([page.status, await authors(desk)]).toEqual([200, { A: '<ana>' }]);
     expect(page.text).toContain('Acknowledged by &#60;ana&#62;');
+  });
+
+  it("renders the annotations of a check's alert", async () => {
+    const checks = [check({ annotations: { summary: '{{ $labels.series }} is at {{ $value }}' } })];
+    const desk = await openDesk({}, { ...MODEL, checks });
+    desk.node.fold([{ kind: 'linkKey', key: 'the key' }]);
+    const readings = [{ series: 'servers.a.cpu', value: 99 }];
+    await desk.post('/tocsin/v1/observations', { readings });
+    desk.node.decide();
+    const { text } = await desk.get(linkOf(desk));
+    expect(text).toContain('servers.a.cpu is at 99');
+    expect(text).not.toContain('{{');
   });
 
   it('takes comment and duration from a form, and says who was first', async () => {

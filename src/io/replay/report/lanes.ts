@@ -199,7 +199,11 @@ function clusterLanes(
     });
   }
   if (applied.length > 0) {
-    const marks = scale.marks(applied.map((at) => ({ from: at, to: at, count: 1 })), 'config', 'configuration applied');
+    const marks = scale.marks(
+      applied.map((at) => ({ from: at, to: at, count: 1 })),
+      'config',
+      'configuration applied',
+    );
     lanes.push({ name: 'configuration', note: '', bars: [], marks });
   }
   if (lost.length > 0) {
@@ -225,7 +229,11 @@ function receiverLanes({ notifications, withheld }: Facts, scale: Scale): Lane[]
     .map((name) => {
       const attempts = notifications.byReceiver.get(name) ?? new ReceiverAttempts();
       const { delivered, failed, failures, outages, unanswered } = attempts;
-      const heldSpans = (held.get(name) ?? []).map(({ from, until, why }) => ({ from, to: until, why }));
+      const heldSpans = (held.get(name) ?? []).map(({ from, until, why }) => ({
+        from,
+        to: until,
+        why,
+      }));
       return {
         name,
         note: `${delivered.count} delivered, ${failures} failed attempts`,

@@ -69,7 +69,9 @@ export function latencySection({ names, report, times }: SectionContext): readon
   const notes = [
     ...(more > 0 ? [`${counted(more, 'faster one')}.`] : []),
     ...(report.moreStories > 0
-      ? [`Only the first ${report.stories.length} alerts are measured; ${counted(report.moreStories, 'more alert')} may be slower.`]
+      ? [
+          `Only the first ${report.stories.length} alerts are measured; ${counted(report.moreStories, 'more alert')} may be slower.`,
+        ]
       : []),
   ];
   const columns = ['Notified', 'Alert', 'Receiver', 'After', 'Where the time went'];
@@ -77,9 +79,7 @@ export function latencySection({ names, report, times }: SectionContext): readon
     {
       id: 'latency',
       title: 'From the breach to the first notification',
-      blocks: [
-        { kind: 'table', columns, rows, more: notes.join(' ') },
-      ],
+      blocks: [{ kind: 'table', columns, rows, more: notes.join(' ') }],
     },
   ];
 }

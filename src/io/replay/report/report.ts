@@ -120,7 +120,7 @@ export async function reportOf(
   }
   if (facts.lacksFirstLeader)
     facts.ledFirst(leader ?? (await leaderAt(recording, facts.firstIndex)));
-  const { more: moreStories, stories } = teller.told(null, last);
+  const { more: moreStories, stories } = teller.told(null, last, facts.endedAt);
   const report = {
     title,
     notes,

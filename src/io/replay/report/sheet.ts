@@ -276,7 +276,7 @@ function notNotifiedSection({ names, report, times }: SectionContext): Section {
             ['When', 'Receiver', 'Of', 'Why', 'Times'],
             rows,
             all.length - rows.length,
- unlisted,
+            unlisted,
           ),
       ...(deferrals.more === 0 ? [] : [{ kind: 'text', text: more, tone: 'warn' } as const]),
     ],
@@ -288,7 +288,11 @@ function onCallSection({ names, report, times }: SectionContext): readonly Secti
   if (all.length === 0) return [];
   const rows = all
     .slice(0, ROWS_MAX)
-    .map(({ alerts, at, moreAlerts, text }) => [times.time(at), names.all(alerts, moreAlerts), text]);
+    .map(({ alerts, at, moreAlerts, text }) => [
+      times.time(at),
+      names.all(alerts, moreAlerts),
+      text,
+    ]);
   const blocks = [table(['Time', 'Of', 'What'], rows, all.length - rows.length, more)];
   return [{ id: 'on-call', title: 'Who was reached, and who acknowledged', blocks }];
 }
@@ -340,8 +344,9 @@ function storySection({ names, report, times }: SectionContext): readonly Sectio
 
 function changeSection({ report, times }: SectionContext): readonly Section[] {
   const { configurations, facts } = report;
-  const inRange = [...facts.silences.values()]
-    .filter(({ from, to }) => to > facts.beganAt && from <= facts.endedAt);
+  const inRange = [...facts.silences.values()].filter(
+    ({ from, to }) => to > facts.beganAt && from <= facts.endedAt,
+  );
   const silences = inRange.slice(0, ROWS_MAX);
   const blocks = [
     ...(silences.length === 0

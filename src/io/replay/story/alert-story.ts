@@ -26,7 +26,7 @@ import {
 } from '../timeline/timeline-event.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { counted } from '../../lib/text/counted.ts';
-import { BLOCKING_REASONS, mutedBlocker } from '../why-not/blocker.ts';
+import { BLOCKING_REASONS, mutedBlocker, withheldBlocker } from '../why-not/blocker.ts';
 import { definitionLine } from './definitions.ts';
 import { EscalationTrail, type OnCallEvent } from './escalation-trail.ts';
 import { causeName, integrationName, reasonText, receiverOf, roundedSpan } from './names.ts';
@@ -34,7 +34,7 @@ import { GIVEN_UP, newProgress, type Progress } from './progress.ts';
 import { StageClock } from './stage-clock.ts';
 import { END_NOT_KNOWN, StoryLines, type Line, type LineContent } from './story-lines.ts';
 import { deferredText } from './waiting.ts';
-import { whyNot } from './why-not.ts';
+import { whyNot, type RangeEnd } from './why-not.ts';
 
 type Decision = EventOf<'notify' | 'withhold'>;
 
@@ -233,7 +233,7 @@ export class AlertStory {
       BLOCKING_REASONS.has(reason) &&
       [...firing, ...resolved].includes(this.fingerprint)
     ) {
-      const blocker = { kind: 'withheld', reason } as const;
+      const blocker = withheldBlocker(reason, progress.receiver);
       this.#grow(progress, event, { what: 'held back', text: `not notified: ${reason}`, blocker });
     }
   }
@@ -258,7 +258,7 @@ export class AlertStory {
           what: 'refused',
           text: `refused it: ${answer}`,
         });
-        line.blocker = { kind: 'failed', tries: line.times, lastResult: line.text };
+        line.blocker = { kind: 'refused', tries: line.times, lastResult: line.text };
         return;
       }
       case 'retry':
@@ -359,7 +359,12 @@ export class AlertStory {
   }
 
   /** `why` is the receiver to explain, or null. `waiting` is its breach in `state`. */
-  told(why: string | null, state: State | null, waiting: Story['breach']): Story {
+  told(
+    why: string | null,
+    state: State | null,
+    waiting: Story['breach'],
+    end: RangeEnd | null,
+  ): Story {
     this.#readTexts(state);
     const breach = waiting ?? this.#breach;
     const owed = [...this.#progress].flatMap(([integration, progress]) =>
@@ -375,6 +380,8 @@ export class AlertStory {
     // What is missing before a log that was cut has no time: it ends where something is known.
     const knownAt = lines.find(({ at }) => at > 0)?.at ?? 0;
     const about = {
+      fingerprint: this.fingerprint,
+      end,
       // A firing that ended before the range does not explain a breach in it.
       isFiring:
         this.#firings > 0 ||
@@ -474,7 +481,13 @@ export class AlertStory {
     const { open, receiver } = progress;
     const key = content.key ?? content.text;
     const isPlain = (content.latency ?? null) === null && (open?.latency ?? null) === null;
-    if (open !== null && open.what === content.what && open.key === key && isPlain && this.#lines.has(open)) {
+    if (
+      open !== null &&
+      open.what === content.what &&
+      open.key === key &&
+      isPlain &&
+      this.#lines.has(open)
+    ) {
       this.#lines.repeat(open, position);
       return open;
     }

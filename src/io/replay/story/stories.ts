@@ -8,6 +8,8 @@ import { limitReached } from '../../../projections/series/deferrals.ts';
 import type { State } from '../../../projections/state.ts';
 import { finished } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
+import { Suppressions } from '../../../projections/suppressors/suppressions.ts';
+import { localTimeIn } from '../../lib/time/zone.ts';
 import type { Stories, Story } from '../../api/stories.ts';
 import { evaluationOfAlert } from '../../queries/evaluations.ts';
 import { explainedChecks } from '../../queries/explained-checks.ts';
@@ -76,7 +78,7 @@ export async function explain(
   teller.addFiring(end);
   const { firstAt, firstIndex, lastAt, lastIndex } = run.tally;
   const endsAt = range.to?.kind === 'time' ? Math.min(range.to.at, lastAt) : lastAt;
-  const { more, stories: told } = teller.told(whyNot, end);
+  const { more, stories: told } = teller.told(whyNot, end, endsAt);
   const known = run.unknown.length === 0 ? end.state : null;
   const isUntold = told.length === 0 && known !== null && query.kind === 'matchers';
   const stories: Stories = {
@@ -258,13 +260,21 @@ export class StoryTeller {
     }
   }
 
-  /** `state` is the one at the end of the range. */
-  told(whyNot: string | null, { state }: Pick<Replay, 'state'>): Pick<Stories, 'stories' | 'more'> {
+  /** `state` is the one at the end of the range, and `now` the time of that end. */
+  told(
+    whyNot: string | null,
+    { state }: Pick<Replay, 'state'>,
+    now: number,
+  ): Pick<Stories, 'stories' | 'more'> {
     const gap = this.#openGap;
     if (gap !== null) for (const story of this.#stories.values()) story.endsUnknown(gap);
     const waiting = new Map(state === null || gap !== null ? [] : this.#waitingIn(state));
+    const end =
+      whyNot === null || state === null || gap !== null
+        ? null
+        : { state, suppressions: finished(Suppressions.at({ state, now, localTimeIn })) };
     const stories = [...this.#stories].map(([key, story]) =>
-      story.told(whyNot, state, waiting.get(key) ?? null),
+      story.told(whyNot, state, waiting.get(key) ?? null, end),
     );
     return { stories, more: this.#others.size };
   }

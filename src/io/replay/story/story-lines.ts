@@ -131,7 +131,8 @@ export function folded<L extends Foldable>(lines: readonly L[]): readonly L[] {
     const key = `${line.what} ${line.receiver} ${said ?? line.text.replace(/\d+(?:\.\d+)?/g, '0')}`;
     const same = byKey.get(key);
     const { until, untilIndex } = line;
-    const about = same?.what === 'flapped' ? bothFlapped(same, line) : { text: withoutTries(same?.text ?? '') };
+    const about =
+      same?.what === 'flapped' ? bothFlapped(same, line) : { text: withoutTries(same?.text ?? '') };
     byKey.set(
       key,
       same === undefined

@@ -93,8 +93,10 @@ function stateOf(story: Story): string {
 /** Stages whose texts are whole sentences. */
 const SAYS_ALL: ReadonlySet<string> = new Set(['notified', 'not firing', 'no route', 'no leader']);
 
-function answerText({ stage, text }: NonNullable<Story['whyNot']>): string {
-  return SAYS_ALL.has(stage) ? text : `${stage}; ${text}`;
+function answerText({ kind, stage, text }: NonNullable<Story['whyNot']>): string {
+  return SAYS_ALL.has(stage) || kind === 'withheld' || kind === 'no integrations'
+    ? text
+    : `${stage}; ${text}`;
 }
 
 function headingOf(story: Story, { zone }: TextOptions): string {

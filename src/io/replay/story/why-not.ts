@@ -1,12 +1,31 @@
-/** Why a receiver was not notified of an alert in a range: the first blocker that its history shows. */
+/**
+ * Why a receiver was not notified of an alert in a range.
+ *
+ * Promise: for an alert that still fires in a group of that receiver, `groupBlocker` decides, as it does for the API. The
+ * history adds what no state has: earlier notifications and attempts, ended alerts, and parts that are not known.
+ */
 
+import { causeText } from '../../../commands/causes.ts';
+import { get } from '../../../projections/store/table.ts';
+import type { Suppressions } from '../../../projections/suppressors/suppressions.ts';
+import type { State } from '../../../projections/state.ts';
 import type { Story } from '../../api/stories.ts';
-import { blockerText, STAGES, type Blocker } from '../why-not/blocker.ts';
+import { blockerText, stageOf, type Blocker, type Failures } from '../why-not/blocker.ts';
+import { groupBlocker } from '../why-not/first-blocker.ts';
 import type { EscalationTrail } from './escalation-trail.ts';
+import { integrationName, receiverOf } from './names.ts';
 import type { Line } from './story-lines.ts';
 import { breachText } from './waiting.ts';
 
+/** The end of a range whose state is known. */
+export interface RangeEnd {
+  readonly state: State;
+  readonly suppressions: Suppressions;
+}
+
 interface AlertHistory {
+  readonly fingerprint: string;
+  readonly end: RangeEnd | null;
   readonly isFiring: boolean;
   readonly breach: Story['breach'];
   readonly receivers: readonly string[];
@@ -22,14 +41,11 @@ export function whyNot(
   history: AlertHistory,
 ): Omit<NonNullable<Story['whyNot']>, 'receiver'> {
   const blocker = blockerIn(receiver, lines, history);
-  return { stage: STAGES[blocker.kind].explain, text: blockerText(blocker) };
+  return { stage: stageOf(blocker), kind: blocker.kind, text: blockerText(blocker) };
 }
 
-function blockerIn(
-  receiver: string,
-  lines: readonly Line[],
-  { breach, isFiring, notifiedAt, receivers, resolvedAt, trail }: AlertHistory,
-): Blocker {
+function blockerIn(receiver: string, lines: readonly Line[], history: AlertHistory): Blocker {
+  const { breach, isFiring, notifiedAt, receivers, resolvedAt, trail } = history;
   const own = lines.filter(
     (line) => line.receiver === receiver || line.receiver.startsWith(`${receiver}/`),
   );
@@ -43,10 +59,8 @@ function blockerIn(
   if (!isFiring) return breachBlocker(breach);
   const isRouted = receivers.some((name) => receiver === name || receiver.startsWith(`${name}/`));
   const unreached = isRouted ? null : trail.blocker(receiver, resolvedAt !== null);
-  for (const { at, blocker } of own) {
-    // A reload also routes an alert that has ended; the missing route stopped it before that.
-    if (blocker !== undefined && (isRouted || at <= (resolvedAt ?? Infinity))) return blocker;
-  }
+  const known = presentBlocker(receiver, own, history) ?? pastBlocker(own, resolvedAt, isRouted);
+  if (known !== undefined && known.kind !== 'group wait') return known;
   if (!isRouted && unreached === null) return { kind: 'no route', receivers };
   // What mutes an alert, or leaves its policy without people, is recorded for its group and not for each person.
   const held =
@@ -55,8 +69,55 @@ function blockerIn(
   if (unreached !== null && unreached.kind !== 'group wait') return unreached;
   const leaderless = lines.findLast(({ what }) => what === 'no leader');
   return leaderless === undefined
-    ? { kind: 'group wait' }
+    ? (known ?? { kind: 'group wait' })
     : { kind: 'no leader', text: leaderless.text };
+}
+
+/** Undefined unless the alert fires at the end of the range in a group of the receiver. */
+function presentBlocker(
+  asked: string,
+  own: readonly Line[],
+  { end, fingerprint }: AlertHistory,
+): Blocker | undefined {
+  const alert = end === null ? undefined : get(end.state.alerts, fingerprint);
+  if (end === null || alert?.resolved !== false) return undefined;
+  const { state, suppressions } = end;
+  const group = alert.groups
+    .flatMap((key) => get(state.groups, key) ?? [])
+    .find(({ receiver }) => receiver === asked || receiver === receiverOf(asked));
+  if (group === undefined) return undefined;
+  const integration = asked === group.receiver ? null : asked;
+  return groupBlocker(state, group, { fingerprint, resolved: false }, integration, {
+    causes: suppressions.inRoute(fingerprint, alert.labels, group.route).map(causeText),
+    failuresOf: (key) =>
+      failuresIn(own.filter(({ receiver }) => receiver === integrationName(key, state))),
+  });
+}
+
+/** What held the alert back last while it fired, or else what was decided after its end. */
+function pastBlocker(
+  own: readonly Line[],
+  resolvedAt: number | null,
+  isRouted: boolean,
+): Blocker | undefined {
+  const blocked = own.filter(({ blocker }) => blocker !== undefined);
+  const whileFiring = blocked.filter(({ at }) => at <= (resolvedAt ?? Infinity));
+  const last =
+    whileFiring.findLast(({ what }) => what !== 'given up' && what !== 'owed') ??
+    whileFiring[0] ??
+    // A reload also routes an alert that has ended; the missing route stopped it before that.
+    (isRouted ? blocked[0] : undefined);
+  return last?.blocker !== undefined && 'tries' in last.blocker ? failuresIn(own) : last?.blocker;
+}
+
+/** The failed attempts of all these lines together, with the answer of the last. */
+function failuresIn(lines: readonly Line[]): Failures | undefined {
+  let all: Failures | undefined;
+  for (const { blocker, times } of lines.toSorted((a, b) => a.untilIndex - b.untilIndex)) {
+    if (blocker !== undefined && 'tries' in blocker)
+      all = { ...blocker, tries: (all?.tries ?? 0) + times };
+  }
+  return all;
 }
 
 function stopsEscalation({ blocker }: Line): boolean {

@@ -1,6 +1,6 @@
 /**
- * Why a receiver is not notified of an alert: the typed answer of `explain --why-not`, `tocsin test` and what-if,
- * with its stage and its text.
+ * Why a receiver is not notified of an alert: the typed answer of `explain --why-not`, the API, `tocsin test` and
+ * what-if, with its stage and its text.
  *
  * Promise: the compiler requires a row of {@link STAGES} and a text for each kind that is added here.
  */
@@ -48,7 +48,8 @@ export type Blocker =
   | { readonly kind: 'group wait'; readonly decidesAt?: number }
   | { readonly kind: 'queued'; readonly decidedAt: number }
   | {
-      readonly kind: 'failed';
+      /** After `refused` no further attempt is made until the next decision. */
+      readonly kind: 'failed' | 'refused';
       readonly decidedAt?: number;
       readonly tries: number;
       readonly lastResult: string;
@@ -59,9 +60,12 @@ export type Blocker =
       readonly text: string;
     };
 
+/** The attempts at one receiver that did not deliver an alert. */
+export type Failures = Extract<Blocker, { readonly tries: number }>;
+
 type Names = readonly string[];
 
-/** The `stage` of each kind in the JSON documents of `explain` and of what-if. */
+/** The `stage` of each kind in the JSON documents of `explain` and of what-if; see also {@link stageOf}. */
 export const STAGES = {
   'not firing': { explain: 'not firing', whatIf: 'check' },
   pending: { explain: 'not firing', whatIf: 'check' },
@@ -71,9 +75,9 @@ export const STAGES = {
   'still firing': { explain: 'waiting', whatIf: 'check' },
   'other labels': { explain: 'not firing', whatIf: 'check' },
   'no route': { explain: 'no route', whatIf: 'route' },
-  'no integrations': { explain: 'muted', whatIf: 'route' },
+  'no integrations': { explain: 'receiver', whatIf: 'route' },
   muted: { explain: 'muted', whatIf: 'mute' },
-  withheld: { explain: 'muted', whatIf: 'group' },
+  withheld: { explain: 'waiting', whatIf: 'group' },
   'not reached': { explain: 'escalation', whatIf: 'group' },
   notified: { explain: 'notified', whatIf: 'group' },
   'group wait': { explain: 'waiting', whatIf: 'group' },
@@ -81,8 +85,22 @@ export const STAGES = {
   'not known': { explain: 'not known', whatIf: 'group' },
   queued: { explain: 'waiting', whatIf: 'receiver' },
   failed: { explain: 'receiver', whatIf: 'receiver' },
+  refused: { explain: 'receiver', whatIf: 'receiver' },
   'given up': { explain: 'given up', whatIf: 'receiver' },
 } as const satisfies Record<Blocker['kind'], { explain: string; whatIf: string }>;
+
+/** The stage of a reason to withhold, unless the alert only waits. */
+const WITHHELD_STAGES: Readonly<Record<string, 'escalation' | 'receiver'>> = {
+  'every alert is acknowledged': 'escalation',
+  'nobody is on call': 'escalation',
+  'this build has no such integration': 'receiver',
+};
+
+/** The `stage` of a blocker for `explain`. Only a silence, an inhibition or a time interval is `muted`. */
+export function stageOf(blocker: Blocker): (typeof STAGES)[Blocker['kind']]['explain'] {
+  const ofReason = blocker.kind === 'withheld' ? WITHHELD_STAGES[blocker.reason] : undefined;
+  return ofReason ?? STAGES[blocker.kind].explain;
+}
 
 interface Wording {
   /** The name of the alert, where the reader does not know which one is meant. */
@@ -130,6 +148,7 @@ export function blockerText(blocker: Blocker, { alert, time = timeText }: Wordin
         : `its group decides at ${time(blocker.decidesAt)}`;
     case 'queued':
       return `decided at ${time(blocker.decidedAt)}, not delivered yet`;
+    case 'refused':
     case 'failed': {
       const { decidedAt, lastResult, tries } = blocker;
       const decided = decidedAt === undefined ? '' : `decided at ${time(decidedAt)}, `;
@@ -165,6 +184,13 @@ export const BLOCKING_REASONS: ReadonlySet<DecisionReason> = new Set<DecisionRea
   'the receiver has no integrations',
   ...ON_CALL_REASONS,
 ]);
+
+/** For a decision with one of the {@link BLOCKING_REASONS}. */
+export function withheldBlocker(reason: DecisionReason, receiver: string): Blocker {
+  return reason === 'the receiver has no integrations'
+    ? { kind: 'no integrations', receiver }
+    : { kind: 'withheld', reason };
+}
 
 /** For an alert that a decision has muted; `causes` as it records them, such as `silence:ID`. */
 export function mutedBlocker(causes: readonly string[], state: State | null): Blocker {

@@ -12,13 +12,25 @@ import {
   type Labels,
 } from '../../../commands/labels.ts';
 import { integrationKey } from '../../../commands/config.ts';
-import { integrationsOf, routeOfGroup, routingOf } from '../../../projections/match/routing.ts';
+import {
+  configOf,
+  integrationsOf,
+  routeOfGroup,
+  routingOf,
+} from '../../../projections/match/routing.ts';
 import { limitReached } from '../../../projections/series/deferrals.ts';
 import type { Alert, Group, NotifiedAlert, State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import { namesakesOf } from '../checks/check-of-alert.ts';
 import { waitingAlertOf, type StateView } from '../checks/waiting-alerts.ts';
-import { BLOCKING_REASONS, deliveryBlocker, mutedBlocker, type Blocker } from './blocker.ts';
+import { receiverOf } from '../story/names.ts';
+import {
+  BLOCKING_REASONS,
+  deliveryBlocker,
+  mutedBlocker,
+  type Blocker,
+  type Failures,
+} from './blocker.ts';
 import { reachedOf, unnamedBlocker, unreachedBlocker } from './unreached.ts';
 
 /** The notification that is missing. */
@@ -26,11 +38,19 @@ export interface WhyNotQuery {
   readonly alerts: readonly QueriedAlert[];
   /** Null for any receiver of the alert. */
   readonly receiver: string | null;
-  /** Null for the first integration of the receiver. */
+  /** Null for all integrations of the receiver. */
   readonly integration: string | null;
 }
 
 type QueriedAlert = Pick<NotifiedAlert, 'fingerprint' | 'labels' | 'resolved'>;
+
+/** What a caller knows beside the state, whose groups have only their last decision and their current notification. */
+export interface Evidence {
+  /** What mutes the alert in the group now, as decisions record it. By default, what muted it at the last decision. */
+  readonly causes?: readonly string[];
+  /** All attempts at an integration since the alert fired, also those of notifications that were replaced. */
+  readonly failuresOf?: (integration: string) => Failures | undefined;
+}
 
 export interface BlockedAlert {
   readonly labels: Labels;
@@ -97,11 +117,7 @@ function routeBlocker(
     const [unnamed] = groups.flatMap((each) => personBlocker(state, each, query.receiver) ?? []);
     return further ?? unnamed ?? { kind: 'no route', receivers: receiversOf(groups) };
   }
-  const { receiver } = group;
-  const config = state.config?.command.config;
-  const [first] = config === undefined ? [] : integrationsOf(routingOf(config), receiver);
-  if (first === undefined) return { kind: 'no integrations', receiver };
-  return groupBlocker(state, group, queried, query.integration ?? integrationKey(receiver, first));
+  return groupBlocker(state, group, queried, query.integration);
 }
 
 function personBlocker(state: State, group: Group, name: string | null): Blocker | null {
@@ -154,21 +170,51 @@ function furtherBlocker(
     : own;
 }
 
-function groupBlocker(
+/**
+ * Why a group has not notified an integration of an alert; for null, the first integration of its receiver that was not
+ * notified. `explain`, the API and the web interface all show this answer.
+ */
+export function groupBlocker(
+  state: State,
+  group: Group,
+  queried: Omit<QueriedAlert, 'labels'>,
+  integration: string | null,
+  evidence: Evidence = {},
+): Blocker {
+  const { last, receiver } = group;
+  const recorded = last?.muted.find((each) => each.fingerprint === queried.fingerprint)?.by;
+  const causes = evidence.causes ?? recorded ?? [];
+  if (causes.length > 0) return mutedBlocker(causes, state);
+  const own = integrationsOf(routingOf(configOf(state).command.config), receiver);
+  const isOfReceiver = integration === null || receiverOf(integration) === receiver;
+  if (own.length === 0 && isOfReceiver) return { kind: 'no integrations', receiver };
+  const keys =
+    integration === null ? own.map((each) => integrationKey(receiver, each)) : [integration];
+  const blockers = keys.map((key) => {
+    const blocker = integrationBlocker(state, group, queried, key);
+    const isUndelivered = ['failed', 'queued', 'group wait'].includes(blocker.kind);
+    return (isUndelivered ? evidence.failuresOf?.(key) : undefined) ?? blocker;
+  });
+  return blockers.reduce((first, next) =>
+    first.kind === 'notified' && next.kind !== 'notified' ? next : first,
+  );
+}
+
+function integrationBlocker(
   state: State,
   { held, last, nextFlush: decidesAt, owed, told }: Group,
-  { fingerprint: key, resolved }: QueriedAlert,
+  { fingerprint: key, resolved }: Omit<QueriedAlert, 'labels'>,
   integration: string,
 ): Blocker {
-  const muted = last?.muted.find((each) => each.fingerprint === key);
-  if (muted !== undefined) return mutedBlocker(muted.by, state);
   const reason = last?.verdicts.find((each) => each.integration === integration)?.reason;
-  if (!resolved && reason === 'every alert is acknowledged' && get(state.acks, key) !== undefined)
-    return { kind: 'withheld', reason };
+  const isAcknowledged =
+    !resolved && reason === 'every alert is acknowledged' && get(state.acks, key) !== undefined;
   const notified = told[integration];
-  if (!resolved && notified?.firing.includes(key) === true) {
-    return { kind: 'notified', at: notified.at };
+  if (notified?.[resolved ? 'resolved' : 'firing'].includes(key) === true) {
+    const detail = isAcknowledged ? { detail: `and is not repeated: ${reason}` } : {};
+    return { kind: 'notified', at: notified.at, ...detail };
   }
+  if (isAcknowledged) return { kind: 'withheld', reason };
   const digest = held?.[integration] === undefined ? undefined : get(state.digests, integration);
   const id = owed[integration] ?? digest?.owed ?? undefined;
   const row = id === undefined ? undefined : get(state.notifications, id);

@@ -1,22 +1,6 @@
-/** What the why panel says of one group: its heading, and its notifications without repetition. */
+/** The notifications that the why panel lists for one group, without repetition. */
 
-import type {
-  ExplainedAlert,
-  ExplainedGroup,
-  NotificationAnswer,
-} from '../../../../api/notifications.ts';
-
-export type Verdict =
-  | 'silenced'
-  | 'inhibited'
-  | 'muted'
-  | 'no integration'
-  | 'notified'
-  | 'notified in part'
-  | 'not delivered'
-  | 'refused'
-  | 'held'
-  | 'waiting';
+import type { ExplainedGroup, NotificationAnswer } from '../../../../api/notifications.ts';
 
 /** Routes with the same matchers give their groups the same text. */
 export function isOfGroup(notification: NotificationAnswer, of: ExplainedGroup): boolean {
@@ -26,35 +10,6 @@ export function isOfGroup(notification: NotificationAnswer, of: ExplainedGroup):
   if (onCall?.digest !== undefined) return isOwn;
   const isByStep = of.policy !== undefined && onCall?.escalation === of.policy;
   return group === of.group && (isOwn || isByStep || onCall?.fallbackFor !== undefined);
-}
-
-/** What holds for this alert now; the group may owe notifications that are about others. */
-export function verdictOf(alert: ExplainedAlert, group: ExplainedGroup): Verdict {
-  if (alert.silencedBy.length > 0) return 'silenced';
-  if (alert.inhibitedBy.length > 0) return 'inhibited';
-  if (group.mutedBy.length > 0) return 'muted';
-  if (group.integrations.length === 0) return 'no integration';
-  const own = alert.notifications.filter(
-    (each) => isOfGroup(each, group) && each.firing.includes(alert.fingerprint),
-  );
-  const states = group.integrations.map((key) => {
-    if (group.told.some(({ asFiring, integration }) => integration === key && asFiring)) {
-      return 'delivered';
-    }
-    // Those before the start are about an earlier firing, unless they are still under way.
-    return own.findLast(
-      ({ decidedAt, integration, status }) =>
-        integration === key &&
-        status !== 'replaced' &&
-        (status === 'owed' || status === 'trying' || (decidedAt ?? '') >= (alert.startsAt ?? '')),
-    )?.status;
-  });
-  if (states.every((state) => state === 'delivered')) return 'notified';
-  if (states.includes('delivered')) return 'notified in part';
-  if (states.includes('owed') || states.includes('trying')) return 'not delivered';
-  if (states.includes('rejected')) return 'refused';
-  const isHeld = group.last?.verdicts.some(({ reason }) => reason === 'held for the digest');
-  return isHeld ? 'held' : 'waiting';
 }
 
 /** Notifications to one integration that follow each other and fared alike. */

@@ -20,7 +20,7 @@ import { counted } from '../../core/counted.ts';
 import { useData, type Data } from '../../core/data.ts';
 import { linkTo } from '../../core/router.ts';
 import { AckTerms } from './acks.tsx';
-import { isOfGroup, runsOf, verdictOf, type Run, type Verdict } from './why-steps.ts';
+import { isOfGroup, runsOf, type Run } from './why-steps.ts';
 
 export function Why({ value, problem }: Data<ExplanationAnswer>) {
   const alert = value?.alerts[0];
@@ -61,7 +61,7 @@ function GroupStory({ alert, group }: GroupStoryProps) {
           namesReceiver={run.first.receiver !== group.receiver}
         />
       ));
-  const verdict = verdictOf(alert, group);
+  const { kind, notified = [] } = group.blocker ?? {};
   // A decision before the start of the alert says nothing about it.
   const isLastNew =
     last !== null && (last.at ?? '') >= startsAt && !own.some(({ index }) => index === last.index);
@@ -69,7 +69,7 @@ function GroupStory({ alert, group }: GroupStoryProps) {
     <div class="story">
       <h3>
         <span>
-          <Heading alert={alert} group={group} verdict={verdict} />
+          <Heading alert={alert} group={group} />
         </span>
       </h3>
       <ol>
@@ -86,7 +86,7 @@ function GroupStory({ alert, group }: GroupStoryProps) {
         )}
         <Withheld alert={alert} group={group} />
         <Escalation alert={alert} group={group} />
-        <Next group={group} isRepeated={verdict.startsWith('notified') && !alert.ack} />
+        <Next group={group} isRepeated={kind !== 'muted' && notified.length > 0 && !alert.ack} />
       </ol>
     </div>
   );
@@ -126,47 +126,37 @@ function routeName({ routeMatchers }: ExplainedGroup) {
 
 const CONFIGURATION = linkTo(['cluster'], { show: 'file' });
 
-/** The present cause, with a link to it, and the receiver. */
-function Heading({ alert, group, verdict }: GroupStoryProps & { readonly verdict: Verdict }) {
+/** The blocker that the server has found, with the receiver and a link to the cause. */
+function Heading({ alert, group }: GroupStoryProps) {
+  const { blocker, policy } = group;
   const receiver = <bdi>{group.receiver}</bdi>;
-  const [inhibitor] = alert.inhibitors;
   const deliveries = (words: string) => <a href={linkTo(['notifications'])}>{words}</a>;
-  switch (verdict) {
-    case 'silenced':
+  if (blocker === undefined) return <>Ended: its group notifies {receiver}</>;
+  if (blocker.kind === 'notified') return <>Notified: {receiver}</>;
+  if (blocker.kind === 'muted') {
+    return (
+      <>
+        <MuteCause {...alert} />: withheld from {receiver}
+      </>
+    );
+  }
+  if (blocker.notified.length > 0) {
+    return (
+      <>
+        {deliveries('Notified in part')}: {receiver}
+      </>
+    );
+  }
+  switch (blocker.kind) {
+    case 'no integrations':
       return (
         <>
-          <a href={linkTo(['silences', alert.silencedBy[0] ?? ''])}>Silenced</a>: withheld from{' '}
-          {receiver}
+          {policy === undefined ? 'Nobody is notified' : 'Only its escalation notifies'}: {receiver}{' '}
+          has <a href={CONFIGURATION}>no integration</a>
         </>
       );
-    case 'inhibited':
-      return (
-        <>
-          Inhibited by {inhibitor && <AlertLink {...inhibitor} of={alert} />}: withheld from{' '}
-          {receiver}
-        </>
-      );
-    case 'muted':
-      return (
-        <>
-          Muted by <a href={CONFIGURATION}>a time interval</a>: withheld from {receiver}
-        </>
-      );
-    case 'no integration':
-      return (
-        <>
-          Nobody is notified: {receiver} has <a href={CONFIGURATION}>no integration</a>
-        </>
-      );
-    case 'notified':
-      return <>Notified: {receiver}</>;
-    case 'notified in part':
-      return (
-        <>
-          {deliveries('Notified in part')}: {receiver}
-        </>
-      );
-    case 'not delivered':
+    case 'queued':
+    case 'failed':
       return (
         <>
           {deliveries('Not delivered yet')} to {receiver}
@@ -178,11 +168,30 @@ function Heading({ alert, group, verdict }: GroupStoryProps & { readonly verdict
           {deliveries('Refused')} by {receiver}
         </>
       );
-    case 'held':
-      return <>Held for the next digest to {receiver}</>;
-    case 'waiting':
+    case 'group wait':
       return <>Not notified yet: {receiver}</>;
+    default:
+      return (
+        <>
+          Not notified: {receiver}; <bdi>{blocker.text}</bdi>
+        </>
+      );
   }
+}
+
+/** A link to what mutes an alert. The steps below the heading list every cause. */
+function MuteCause(alert: ExplainedAlert) {
+  const [[silence], [inhibitor]] = [alert.silencedBy, alert.inhibitors];
+  if (silence !== undefined) return <a href={linkTo(['silences', silence])}>Silenced</a>;
+  return inhibitor === undefined ? (
+    <>
+      Muted by <a href={CONFIGURATION}>a time interval</a>
+    </>
+  ) : (
+    <>
+      Inhibited by <AlertLink {...inhibitor} of={alert} />
+    </>
+  );
 }
 
 type Inhibitor = ExplainedAlert['inhibitors'][number];
