@@ -30,9 +30,15 @@ import { BLOCKING_REASONS, mutedBlocker, withheldBlocker } from '../why-not/bloc
 import { definitionLine } from './definitions.ts';
 import { EscalationTrail, type OnCallEvent } from './escalation-trail.ts';
 import { causeName, integrationName, reasonText, receiverOf, roundedSpan } from './names.ts';
-import { GIVEN_UP, newProgress, type Progress } from './progress.ts';
+import { GIVEN_UP, newProgress, notifiedTimes, owedLines, type Progress } from './progress.ts';
 import { StageClock } from './stage-clock.ts';
-import { END_NOT_KNOWN, StoryLines, type Line, type LineContent } from './story-lines.ts';
+import {
+  END_NOT_KNOWN,
+  linesJson,
+  StoryLines,
+  type Line,
+  type LineContent,
+} from './story-lines.ts';
 import { deferredText } from './waiting.ts';
 import { whyNot, type RangeEnd } from './why-not.ts';
 
@@ -75,7 +81,7 @@ export class AlertStory {
   /** The receivers at the time when it last ended: a later configuration says nothing about that firing. */
   #receiversAtEnd: readonly string[] | null = null;
   /** When receivers and integrations were last notified of it before its first event. */
-  readonly #notifiedBefore = new Map<string, number>();
+  readonly #notifiedBefore: ReadonlyMap<string, number> = new Map();
 
   constructor(fingerprint: string, labels: Labels, state: State | null) {
     this.fingerprint = fingerprint;
@@ -83,12 +89,7 @@ export class AlertStory {
     this.#receivers = this.#receiversIn(state);
     const row = state === null ? undefined : get(state.alerts, fingerprint);
     if (state === null || row === undefined) return;
-    for (const group of row.groups.flatMap((key) => get(state.groups, key) ?? [])) {
-      for (const [integration, { at, firing }] of Object.entries(group.told)) {
-        if (at < row.startsAt || !firing.includes(fingerprint)) continue;
-        this.#notifiedBefore.set(integration, at).set(receiverOf(integration), at);
-      }
-    }
+    this.#notifiedBefore = notifiedTimes(state, fingerprint, row);
     this.#trail.begin(state, fingerprint);
     this.#state = row.resolved ? 'resolved' : 'firing';
     this.#check = row.origin?.check ?? null;
@@ -367,18 +368,9 @@ export class AlertStory {
   ): Story {
     this.#readTexts(state);
     const breach = waiting ?? this.#breach;
-    const owed = [...this.#progress].flatMap(([integration, progress]) =>
-      progress.owed === null || progress.failed.size > 0 ? [] : [{ integration, ...progress.owed }],
-    );
-    for (const { at, index, integration, reason } of owed) {
-      const receiver = integrationName(integration, state);
-      const text = `is to be notified (${reason}), and has not been yet`;
-      const blocker = { kind: 'queued', decidedAt: at } as const;
-      this.#lines.add({ at, index }, { what: 'owed', receiver, text, blocker });
-    }
+    for (const [position, line] of owedLines(this.#progress, state))
+      this.#lines.add(position, line);
     const lines = this.#lines.all.toSorted((a, b) => a.index - b.index);
-    // What is missing before a log that was cut has no time: it ends where something is known.
-    const knownAt = lines.find(({ at }) => at > 0)?.at ?? 0;
     const about = {
       fingerprint: this.fingerprint,
       end,
@@ -407,11 +399,7 @@ export class AlertStory {
       breach,
       ...(this.#whenFired === undefined ? {} : { whenFired: this.#whenFired }),
       receivers: this.#receivers,
-      lines: lines.map(({ blocker: _blocker, key: _key, ...line }) => ({
-        ...line,
-        at: timeText(line.at === 0 ? knownAt : line.at),
-        until: timeText(line.until === 0 ? knownAt : line.until),
-      })),
+      lines: linesJson(lines),
       whyNot:
         why === null
           ? null

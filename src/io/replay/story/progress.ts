@@ -1,7 +1,10 @@
 /** How far an alert has come towards one integration, in one episode. */
 
+import type { Alert, State } from '../../../projections/state.ts';
+import { get } from '../../../projections/store/table.ts';
+import { integrationName, receiverOf } from './names.ts';
 import type { StageClock } from './stage-clock.ts';
-import type { Line } from './story-lines.ts';
+import type { Line, LineContent } from './story-lines.ts';
 
 export interface Progress {
   readonly receiver: string;
@@ -20,6 +23,35 @@ export interface Progress {
 
 export function newProgress(receiver: string, clock: StageClock | null): Progress {
   return { receiver, clock, isNotified: false, open: null, owed: null, failed: new Set() };
+}
+
+/** When each receiver and integration was last notified of this firing of an alert, as far as a state knows. */
+export function notifiedTimes(
+  state: State,
+  fingerprint: string,
+  alert: Alert,
+): ReadonlyMap<string, number> {
+  const times = new Map<string, number>();
+  for (const group of alert.groups.flatMap((key) => get(state.groups, key) ?? [])) {
+    for (const [integration, { at, firing }] of Object.entries(group.told)) {
+      if (at < alert.startsAt || !firing.includes(fingerprint)) continue;
+      times.set(integration, at).set(receiverOf(integration), at);
+    }
+  }
+  return times;
+}
+
+/** A line for each integration whose notification is decided, and has neither been delivered nor failed. */
+export function* owedLines(
+  byIntegration: ReadonlyMap<string, Progress>,
+  state: State | null,
+): Generator<readonly [Pick<Line, 'at' | 'index'>, LineContent]> {
+  for (const [integration, { failed, owed }] of byIntegration) {
+    if (owed === null || failed.size > 0) continue;
+    const receiver = integrationName(integration, state);
+    const text = `is to be notified (${owed.reason}), and has not been yet`;
+    yield [owed, { what: 'owed', receiver, text, blocker: { kind: 'queued', decidedAt: owed.at } }];
+  }
 }
 
 /** Why what was owed to an integration is not sent any more. */

@@ -7,6 +7,7 @@
 
 import type { Latency, StoryLine } from '../../api/stories.ts';
 import { parseDuration } from '../../lib/time/durations.ts';
+import { timeText } from '../../lib/time/time-text.ts';
 import type { Blocker } from '../why-not/blocker.ts';
 
 export const LINES_MAX = 2_000;
@@ -112,6 +113,16 @@ export class StoryLines {
     this.#lines.splice(quiet.start, Infinity, line);
     this.#quiet = { start: quiet.start, end: quiet.start + 1 };
   }
+}
+
+export function linesJson(lines: readonly Line[]): readonly StoryLine[] {
+  // What is missing before a log that was cut has no time: it ends where something is known.
+  const knownAt = lines.find(({ at }) => at > 0)?.at ?? 0;
+  return lines.map(({ blocker: _blocker, key: _key, ...line }) => ({
+    ...line,
+    at: timeText(line.at === 0 ? knownAt : line.at),
+    until: timeText(line.until === 0 ? knownAt : line.until),
+  }));
 }
 
 const EPISODE: ReadonlySet<Line['what']> = new Set(['breach', 'recovered', 'firing', 'resolved']);
