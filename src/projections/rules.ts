@@ -239,6 +239,8 @@ export const RULES = {
   resumedWaits: { since: 9 },
   /** The alerts of shards do not expire during a resize, until the new owners have had time to raise them. */
   heldMoves: { since: 9 },
+  /** The state names the definitions of the API that the file has replaced with different ones. */
+  replacedDefinitions: { since: 9 },
 
   // Unknown values
 } as const satisfies Readonly<Record<string, RuleDefinition>>;

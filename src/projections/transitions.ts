@@ -91,6 +91,8 @@ interface DefinitionChanged {
   readonly name: string;
   /** `taken over`: a reload has made it the file's. */
   readonly change: 'created' | 'changed' | 'deleted' | 'taken over';
+  /** With `taken over`: the file's definition differs from the one that the API had. */
+  readonly isReplaced?: true;
   readonly actor: Actor | null;
 }
 

@@ -1,6 +1,7 @@
 /** Answers about a node and its cluster: `GET /tocsin/v1/status` and `GET /tocsin/v1/members`. */
 
 import { z } from 'zod';
+import { DEFINITION_KINDS } from '../../commands/definitions.ts';
 import { json, type Operation } from './operation.ts';
 import { sendersSchema } from './senders.ts';
 import { optionalTime } from './words.ts';
@@ -153,6 +154,19 @@ export const nodeStatusSchema = z.object({
     .array(failedReloadSchema)
     .describe(
       'One for each file whose last reload on this node failed; the configuration first, also that of the start.',
+    ),
+  replacedDefinitions: z
+    .object({
+      at: optionalTime,
+      count: z.number(),
+      first: z
+        .array(z.object({ kind: z.enum(DEFINITION_KINDS), name: z.string() }))
+        .readonly()
+        .describe('The first 100.'),
+    })
+    .optional()
+    .describe(
+      'Definitions of the API that a reload has replaced with different ones. Absent after a day, or once a changed file is applied.',
     ),
   startedAt: optionalTime,
   appliedAt: optionalTime.describe('Log time of the last entry that was applied.'),

@@ -73,6 +73,7 @@ export async function createNode(
     snapshotIndex: snapshot.index,
   });
   const { name, retentionMs, retentionBytes, sendConcurrency, startDelayMs } = options;
+  const { lastIndex: storedIndex } = log;
   const node = new Node(
     {
       name,
@@ -114,6 +115,7 @@ export async function createNode(
         ...metrics,
         applied: (entry) => {
           metrics.applied(entry);
+          if (entry.index > storedIndex) config.applied(entry);
           if (node.isServing()) warnOfFailedAttempts(entry, logger);
         },
         refused: (limit, count) => instruments.refused(limit, count),

@@ -433,7 +433,7 @@ class Daemon {
   async #reload(node: NodeHandle, config: ConfigFile, actor: Actor): Promise<Reloaded> {
     const web = (await this.#web?.reload()) ?? { ok: true };
     const reloaded = await config.reload(node, actor);
-    if (reloaded.ok) return web;
+    if (reloaded.ok) return web.ok ? reloaded : web;
     return web.ok ? reloaded : { ok: false, message: `${reloaded.message}\n${web.message}` };
   }
 }

@@ -27,7 +27,9 @@ export function lifecycleRoutes(modules: HttpModules, scrapes: ReadLimit): Hono<
   });
   app.post('/-/reload', sameSiteChanges, async (c) => {
     const reloaded = await modules.reload(c.get('actor'));
-    return reloaded.ok ? c.text('OK\n') : c.text(`${reloaded.message}\n`, 400);
+    if (!reloaded.ok) return c.text(`${reloaded.message}\n`, 400);
+    const warnings = (reloaded.warnings ?? []).map((text) => `warning: ${text}\n`);
+    return c.text(`OK\n${warnings.join('')}`);
   });
   app.get('/metrics', scrapes.limit, async (c) => {
     await c.get('work').steps(metrics.count());

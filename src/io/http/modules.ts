@@ -124,7 +124,9 @@ type Parsed<T> =
 
 export type Lateness = 'on-time' | 'late' | 'no-time';
 
-export type Reloaded = { readonly ok: true } | { readonly ok: false; readonly message: string };
+export type Reloaded =
+  | { readonly ok: true; readonly warnings?: readonly string[] }
+  | { readonly ok: false; readonly message: string };
 
 export interface FailedReload {
   /** The flag that names the file. */

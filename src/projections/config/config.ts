@@ -47,7 +47,7 @@ export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void>
   tx.note({ kind: 'config', origin, config: file, actor: actor ?? null });
   const isResharded = shardText(shardOf(tx)) !== shardText(file.shard);
   if (isResharded) yield* releaseMoved(tx, file.shard);
-  const config = yield* withDefinitions(tx, file);
+  const config = yield* withDefinitions(tx, file, command);
   tx.facts = yield* withCheckIds(tx.facts, keysOfChecks(config), hasRule(tx, 'stateLimits'));
   const last = tx.config;
   const applied = {

@@ -5,14 +5,20 @@
  * new root.
  */
 
-import type { Config } from '../../commands/config.ts';
+import type { ApplyConfig, Config } from '../../commands/config.ts';
 import { definitionKey } from '../../commands/definitions.ts';
+import { hasRule } from '../rules.ts';
 import type { Steps } from '../store/steps.ts';
 import type { MergedConfig, OwnRoutes } from '../tables/config.ts';
+import type { DefinitionRow } from '../tables/definitions.ts';
 import type { Transaction } from '../transaction.ts';
+import { fileComparison } from './file-comparison.ts';
 import { countsOf, isInFile } from './lists.ts';
 import { RoutePlacer, withoutUnusedRoutes } from './own-routes.ts';
 import { withRemaining, type DefinitionsView } from './refusals.ts';
+
+/** The replaced definitions that a warning names. */
+export const REPLACED_NAMED_MAX = 100;
 
 export function definitionsOf(tx: Transaction): DefinitionsView {
   return {
@@ -23,20 +29,28 @@ export function definitionsOf(tx: Transaction): DefinitionsView {
 }
 
 /** Removes the rows that `file` takes over, and returns it with the remaining definitions. */
-export function* withDefinitions(tx: Transaction, file: Config): Steps<MergedConfig> {
+export function* withDefinitions(
+  tx: Transaction,
+  file: Config,
+  { routeLabels, source }: ApplyConfig,
+): Steps<MergedConfig> {
+  // Each member reloads the same file, so only another file ends the warning.
+  if (tx.facts.replaced !== undefined && source !== tx.config?.command.source) {
+    const { replaced: _replaced, ...facts } = tx.facts;
+    tx.facts = facts;
+  }
   const applied = tx.config?.command.config;
   if (applied?.defined === undefined) return file;
-  const taken = [];
+  const taken: (readonly [key: string, row: DefinitionRow])[] = [];
   let remaining = 0;
-  for (const [key, { kind, name }] of tx.entries('definitions')) {
+  for (const [key, row] of tx.entries('definitions')) {
     yield;
-    if (isInFile(file, kind, name)) taken.push({ key, kind, name });
+    if (isInFile(file, row.kind, row.name)) taken.push([key, row]);
     else remaining++;
   }
-  for (const { key, kind, name } of taken.sort((a, b) => (a.key < b.key ? -1 : 1))) {
-    yield;
-    tx.remove('definitions', key);
-    tx.note({ kind: 'definition', of: kind, name, change: 'taken over', actor: null });
+  if (taken.length > 0) {
+    taken.sort(([a], [b]) => (a < b ? -1 : 1));
+    yield* removeTaken(tx, taken, yield* fileComparison(applied, file, routeLabels));
   }
   const placer = new RoutePlacer(file.route, applied.defined.nextRoute);
   const all: OwnRoutes[] = [];
@@ -52,4 +66,24 @@ export function* withDefinitions(tx: Transaction, file: Config): Steps<MergedCon
   if (remaining + routes.length === 0) return file;
   const defined = { ...applied.defined, ofFile: countsOf(file), routes, nextRoute: placer.next };
   return { ...withRemaining(file, applied), defined };
+}
+
+function* removeTaken(
+  tx: Transaction,
+  taken: readonly (readonly [key: string, row: DefinitionRow])[],
+  isSameInFile: (row: DefinitionRow) => boolean,
+): Steps<void> {
+  const replaced = [];
+  for (const [key, row] of taken) {
+    yield;
+    const { kind, name } = row;
+    const isReplaced = !isSameInFile(row);
+    if (isReplaced) replaced.push({ kind, name });
+    tx.remove('definitions', key);
+    const change = { of: kind, name, change: 'taken over', actor: null } as const;
+    tx.note({ kind: 'definition', ...change, ...(isReplaced && { isReplaced }) });
+  }
+  if (replaced.length === 0 || !hasRule(tx, 'replacedDefinitions')) return;
+  const first = replaced.slice(0, REPLACED_NAMED_MAX);
+  tx.facts = { ...tx.facts, replaced: { at: tx.at, count: replaced.length, first } };
 }

@@ -1,5 +1,6 @@
 /** Small facts that fit in no table. */
 
+import type { DefinitionKind } from '../../commands/definitions.ts';
 import type { Pollers } from '../../commands/polls.ts';
 import type { WholeLayout } from './layout.ts';
 
@@ -31,6 +32,16 @@ export interface Facts {
   readonly pollers?: Pollers;
   /** The ids of the last `define` commands that took effect; absent without any. */
   readonly defineRequests?: readonly string[];
+  /** Absent unless the applied file has replaced definitions of the API with different ones. */
+  readonly replaced?: ReplacedDefinitions;
+}
+
+export interface ReplacedDefinitions {
+  /** The time of the reload. */
+  readonly at: number;
+  readonly count: number;
+  /** At most `REPLACED_NAMED_MAX` of them. */
+  readonly first: readonly { readonly kind: DefinitionKind; readonly name: string }[];
 }
 
 export interface ForgottenSeries {

@@ -12,6 +12,7 @@ import { memberSchema, nodeStatusSchema, type UpgradeAnswer } from '../../api/st
 import { shardText } from '../../../projections/shards/ownership.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { counted } from '../../lib/text/counted.ts';
+import { replacementWarnings } from '../../queries/replaced-definitions.ts';
 import { call, errorText, nodeOptions, urlOfMember } from '../shared/client.ts';
 import type { WebClient } from '../shared/web-client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
@@ -125,7 +126,11 @@ export async function status(
       ...upgradeLines([seen, ...answers].find(({ upgrade }) => upgrade?.canGoBack)?.upgrade),
     ]);
   }
-  await new Output(stderr).lines([...downWarnings(seen.members), ...attentionWarnings(seen)]);
+  await new Output(stderr).lines([
+    ...downWarnings(seen.members),
+    ...attentionWarnings(seen),
+    ...replacedWarnings(seen),
+  ]);
   if (node.leader !== null) return EXIT.ok;
   await new Output(stderr).lines([`error: ${node.name} knows no leader`]);
   return EXIT.unavailable;
@@ -154,6 +159,7 @@ const nodeSchema = nodeStatusSchema
     attention: true,
     shard: true,
     senders: true,
+    replacedDefinitions: true,
     failedAnnouncements: true,
   })
   .partial({
@@ -246,6 +252,12 @@ function attentionWarnings({ attention }: NodeAnswer): readonly string[] {
     const where = kind === null ? 'GET /tocsin/v1/rules' : `tocsin definition ls ${kind}`;
     return `warning: ${counted(count, singular, plural)}: ${shown} (see ${where})`;
   });
+}
+
+function replacedWarnings({ replacedDefinitions }: NodeAnswer): readonly string[] {
+  if (replacedDefinitions === undefined) return [];
+  const { at, count, first } = replacedDefinitions;
+  return replacementWarnings(first, count).map((text) => `warning: at ${at ?? '?'} ${text}`);
 }
 
 function upgradeLines(upgrade: UpgradeAnswer | undefined): readonly string[] {

@@ -15,6 +15,7 @@ import type { Alert } from '../../../projections/state.ts';
 import { entries } from '../../../projections/store/table.ts';
 import { isFiring } from '../../../projections/views.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
+import { shownDefinition } from '../../config/definitions/written.ts';
 import { redactSecrets } from '../../config/redact.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import {
@@ -24,7 +25,7 @@ import {
 } from '../../replay/timeline/configuration-changes.ts';
 import type { ConfigurationsRead } from '../../replay/recording/configurations.ts';
 import { revisionsOf, type Revision } from '../../replay/recording/definition-history.ts';
-import { definitionsIn } from '../../replay/recording/definitions.ts';
+import { definitionIn, definitionsIn } from '../../replay/recording/definitions.ts';
 import { actorSuffix } from '../../replay/timeline/event-fields.ts';
 import { detailText, whoText } from '../../replay/timeline/timeline-event.ts';
 import type { ListRow } from '../shared/documents.ts';
@@ -143,6 +144,7 @@ async function log(
   /** The number of the first configuration with a content, by the hash of that content. */
   const first = new Map<string, number>();
   let before: Applied | null = null;
+  let stateBefore: Revision['state'] = null;
   const isJson = format === 'json' || format === 'jsonl';
   for await (const { by, events, file, index, isReload, ...rest } of revisionsOf(recording, read)) {
     const at = timeText(rest.at);
@@ -159,15 +161,23 @@ async function log(
     for (const event of events) {
       const { change, changes, effectUnknown, kind, name } = event;
       const last = rows.at(-1);
+      const former = event.replaced && stateBefore && definitionIn(stateBefore, event);
+      const shown = former ? shownDefinition(kind, former.text) : null;
       if (isJson && last !== undefined) {
         const own = { index, at, by, kind, name, change, changes: changes ?? [] };
-        (last.definitions ??= []).push({ ...own, ...(effectUnknown && { effectUnknown }) });
+        (last.definitions ??= []).push({
+          ...own,
+          ...(effectUnknown && { effectUnknown }),
+          ...(shown !== null && { replaced: JSON.parse(shown) as Record<string, unknown> }),
+        });
       } else {
         // In a table each change is a row without a number, and its actor has a column.
         const text = `${whoText(event)} ${detailText(event).replace(actorSuffix(event.actor), '')}`;
-        rows.push({ number: 0, index, at, by, origin: '', changes: [text], sameAs: null });
+        const texts = shown === null ? [text] : [text, `it was ${shown}`];
+        rows.push({ number: 0, index, at, by, origin: '', changes: texts, sameAs: null });
       }
     }
+    stateBefore = rest.state;
   }
   await out.lines(listLines('configurations', COLUMNS, rows, format));
   const [logFrom = 1] = recording.segments;

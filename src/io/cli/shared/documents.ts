@@ -48,7 +48,17 @@ const ROWS = {
     changes: z.array(z.string()).readonly(),
     sameAs: z.number().nullable().describe('The number of the first one with the same text.'),
     definitions: z
-      .array(definitionChangeSchema.extend({ effectUnknown: z.literal(true).optional() }))
+      .array(
+        definitionChangeSchema.extend({
+          effectUnknown: z.literal(true).optional(),
+          replaced: z
+            .record(z.string(), z.unknown())
+            .optional()
+            .describe(
+              'The definition of the API, without secrets, if the file has replaced it with a different one.',
+            ),
+        }),
+      )
       .optional()
       .describe('What it took over from the API, and what the API changed while it was in force.'),
   }),

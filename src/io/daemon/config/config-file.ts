@@ -8,6 +8,7 @@
 import type { Actor } from '../../../commands/actor.ts';
 import type { ApplyConfig, Config, MetricPrefix } from '../../../commands/config.ts';
 import { encodeConfig, keepEncoded } from '../../../log/codec.ts';
+import { REPLACED_NAMED_MAX } from '../../../projections/definitions/take-over.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { jsonOf } from '../../config/files/json.ts';
@@ -16,8 +17,9 @@ import type { FailedReload, Reloaded } from '../../http/modules.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
 import type { NodeConfiguration } from '../../node/options.ts';
 import { finishedInTurns } from '../../lib/turns.ts';
-import type { NodeHandle } from '../../ports/node.ts';
+import type { AppliedEntry, NodeHandle } from '../../ports/node.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
+import { replacementWarnings } from '../../queries/replaced-definitions.ts';
 import { GLOBAL_DEFAULTS, type GlobalSettings } from '../../schema/global.ts';
 import { fromParts } from './config-parts.ts';
 import type { ConfigThread } from './config-thread.ts';
@@ -50,6 +52,9 @@ const NOT_READY =
 const HELD_BACK =
   'this node runs with the configuration of the cluster, and applies its file when the upgrade is finalized';
 
+/** Entries with a configuration whose outcome is kept, for the reloads that wait for their answer. */
+const OUTCOMES_KEPT = 16;
+
 export class ConfigFile implements NodeConfiguration {
   readonly #options: ConfigurationOptions;
   readonly #modules: ConfigFileModules;
@@ -61,6 +66,8 @@ export class ConfigFile implements NodeConfiguration {
   /** All reloads wait for the same promise, so that they keep their order. */
   #waiting: Promise<void> | null = null;
   readonly #details = new WeakMap<Config, ReadDetails>();
+  /** By log index. */
+  readonly #outcomes = new Map<number, Reloaded>();
   /** The newest first. */
   #globals: readonly (readonly [source: string, global: Promise<GlobalSettings>])[] = [];
 
@@ -165,6 +172,24 @@ export class ConfigFile implements NodeConfiguration {
     }
   }
 
+  /** Called with each new entry. Every member warns of what a file has replaced, however that file was applied. */
+  applied({ batch, index, transitions }: AppliedEntry): void {
+    if (!batch.commands.some(({ kind }) => kind === 'config')) return;
+    const replaced = transitions.flatMap((each) =>
+      each.kind === 'definition' && each.isReplaced ? { kind: each.of, name: each.name } : [],
+    );
+    const warnings = replacementWarnings(replaced.slice(0, REPLACED_NAMED_MAX), replaced.length);
+    this.#warn(warnings);
+    // A change of a definition may have overtaken the file, and made it invalid.
+    const [message] = transitions.flatMap((each) =>
+      each.kind === 'ignored' && each.command === 'config' ? each.why : [],
+    );
+    const isApplied = message === undefined || transitions.some(({ kind }) => kind === 'config');
+    this.#outcomes.set(index, isApplied ? { ok: true, warnings } : { ok: false, message });
+    const [oldest = 0] = this.#outcomes.keys();
+    if (this.#outcomes.size > OUTCOMES_KEPT) this.#outcomes.delete(oldest);
+  }
+
   /** Reads the file again and appends it; the timers of groups restart even if nothing changed. */
   async reload(
     node: Pick<NodeHandle, 'propose' | 'ready' | 'view'>,
@@ -191,11 +216,13 @@ export class ConfigFile implements NodeConfiguration {
     this.#keep(config.command, config.details);
     const result = await node.propose([{ ...asReadBy(config.command, state), actor }]);
     if (!result.ok) return this.#refuse(result.message, result.code === 'indeterminate');
+    const outcome = this.#outcomes.get(result.index) ?? { ok: true };
+    if (!outcome.ok) return this.#refuse(outcome.message);
     this.#accept();
     this.#command = config.command;
     this.#warn([...config.warnings, ...ignoredWarnings(config.command, state)]);
     logger.info('configuration applied', { file: this.#options.file });
-    return { ok: true };
+    return outcome;
   }
 
   async #waitFor(node: Pick<NodeHandle, 'ready'>): Promise<void> {

@@ -72,6 +72,7 @@ import { ReceiverTests } from './receivers.ts';
 import { getRules } from './rules.ts';
 import { scheduleRoutes } from './schedules.ts';
 import { senderRoutes } from './senders.ts';
+import { replacedDefinitions } from '../../queries/replaced-definitions.ts';
 import { senderRows } from '../../queries/senders.ts';
 import { silenceRoutes } from './silences.ts';
 import { SCOPES } from '../auth/web-settings.ts';
@@ -294,6 +295,7 @@ function statusJson(
       command: upgrade.canGoBack ? FINALIZE_COMMAND : null,
     },
     configIndex: state.config?.index ?? null,
+    replacedDefinitions: replacedDefinitions(state, node.time().at),
     shard: state.config?.command.config.shard,
     monitors: monitors().map(monitorJson),
     ...(state.senders.size === 0 ? {} : { senders: senderRows(state) }),

@@ -19,6 +19,7 @@ import {
   routingOf,
   type GroupIdentity,
 } from '../../../../projections/match/routing.ts';
+import { without } from '../../../../projections/readable-commands.ts';
 import type { Alert, Group, Notification, State } from '../../../../projections/state.ts';
 import {
   changedTable,
@@ -131,7 +132,7 @@ export function redactedState(
     config,
     definitions,
     facts: {
-      ...state.facts,
+      ...without(state.facts, ['replaced']),
       ...(state.facts.pollers === undefined
         ? {}
         : { pollers: pollersIn(state.facts.pollers, words) }),

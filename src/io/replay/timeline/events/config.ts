@@ -99,12 +99,18 @@ export const definition = defineEvent(
       ),
     /** The differences from its previous version, as sentences; null unless it is `changed`. */
     changes: z.array(z.string()).readonly().nullable(),
+    replaced: z
+      .literal(true)
+      .optional()
+      .describe('With taken over: the definition of the file differs from that of the API.'),
     actor: actorField,
   },
   {
     stage: 'input',
     subject: ({ kind, name }) => definitionKey(kind, name),
-    text({ actor, change, changes, kind, name }) {
+    text({ actor, change, changes, kind, name, replaced }) {
+      if (replaced === true)
+        return 'taken over by the configuration file, and replaced with a different definition';
       if (change === 'taken over') return 'taken over by the configuration file';
       const title = `${singular(kind)} ${name}: `;
       const own = changes?.map((each) =>
@@ -117,12 +123,15 @@ export const definition = defineEvent(
         ? alerts.hasName(name)
         : kind !== 'monitors' && alerts.size > 0,
     fromTransition: {
-      definition({ actor, change, name, of: kind }, position, entry) {
+      definition({ actor, change, isReplaced, name, of: kind }, position, entry) {
         const [before, after] = [entry.before, entry.after].map((state) =>
           state === null || change !== 'changed' ? null : definitionIn(state, { kind, name }),
         );
         const changes = before && after ? definitionChanges({ kind, name }, before, after) : null;
-        return [{ ...position, what: 'definition', kind, name, change, changes, actor }];
+        const replaced = isReplaced && { replaced: isReplaced };
+        return [
+          { ...position, what: 'definition', kind, name, change, changes, ...replaced, actor },
+        ];
       },
     },
     fromCommand: {

@@ -1,0 +1,125 @@
+/**
+ * Whether a file has the same definition under a name as the API has.
+ *
+ * Promise: it compares what the two mean. The order of keys, matchers and inputs, the spelling of durations and expressions,
+ * and defaults that are written out make no difference.
+ */
+
+import type { ApplyConfig, Config, Receiver, Route } from '../../commands/config.ts';
+import { LISTS_OF, type ListName } from '../../commands/definitions.ts';
+import type { ExpressionCheck } from '../../commands/expression-checks.ts';
+import type { Heartbeat } from '../../commands/heartbeats.ts';
+import type { Labels } from '../../commands/labels.ts';
+import { matcherText } from '../../commands/matchers.ts';
+import { isSameData } from '../conditions/compiled-checks.ts';
+import { compileFormula } from '../conditions/formula.ts';
+import { nodeOf, type RouteNode } from '../match/route-nodes.ts';
+import type { Steps } from '../store/steps.ts';
+import type { DefinedRoute, MergedConfig } from '../tables/config.ts';
+import type { DefinitionRow } from '../tables/definitions.ts';
+import { definedIn, itemsIn, LIST_NAMES } from './lists.ts';
+import { RoutePlacer } from './own-routes.ts';
+
+interface Named {
+  readonly name: string;
+}
+
+/** By `LIST/NAME`. Checks of a file may share a name. */
+type ItemsByName = ReadonlyMap<string, readonly Named[]>;
+
+const ITEMS_PER_STEP = 2_048;
+
+/** The comparison of a new file with the definitions in the applied configuration. */
+export function* fileComparison(
+  applied: MergedConfig,
+  file: Config,
+  routeLabels: ApplyConfig['routeLabels'] = [],
+): Steps<(row: DefinitionRow) => boolean> {
+  const ofApi = yield* itemsByName((list) => definedIn(applied, list));
+  const ofFile = yield* itemsByName((list) => itemsIn(file, list));
+  const ownRoutes = yield* ownRoutesByName(file);
+  const labelsAt = new Map(routeLabels.map(({ labels, route }) => [route, labels]));
+  const ofNode = ({ children, index, route }: RouteNode): object =>
+    routeMeaning(route, labelsAt.get(index) ?? [], children.map(ofNode));
+  const ofDefined = (route: DefinedRoute): object =>
+    routeMeaning(route, route.labels, route.routes.map(ofDefined));
+  return ({ kind, name, routes }) => {
+    const meaningIn = (items: ItemsByName): readonly object[] =>
+      LISTS_OF[kind].flatMap((list) =>
+        (items.get(`${list}/${name}`) ?? []).map((item) => meaningOf(list, item)),
+      );
+    if (!isSameData(meaningIn(ofApi), meaningIn(ofFile))) return false;
+    if (kind !== 'checks' && kind !== 'heartbeats') return true;
+    const placed = new RoutePlacer(file.route, 0).place(name, routes, []);
+    return isSameData(placed.map(ofDefined), (ownRoutes.get(name) ?? []).map(ofNode));
+  };
+}
+
+function* itemsByName(itemsOf: (list: ListName) => readonly Named[]): Steps<ItemsByName> {
+  const byName = new Map<string, Named[]>();
+  for (const list of LIST_NAMES) {
+    for (const [i, item] of itemsOf(list).entries()) {
+      if (i % ITEMS_PER_STEP === 0) yield;
+      addTo(byName, `${list}/${item.name}`, item);
+    }
+  }
+  return byName;
+}
+
+/** The routes of the file's checks and heartbeats. Each selects its definition by `alertname`. */
+function* ownRoutesByName(file: Config): Steps<ReadonlyMap<string, readonly RouteNode[]>> {
+  const byName = new Map<string, RouteNode[]>();
+  for (const node of (yield* nodeOf(file.route, null, [])).children) {
+    if (node.route.isOfDefinition !== true) continue;
+    yield;
+    const selector = node.route.matchers.find(({ name, op }) => name === 'alertname' && op === '=');
+    if (selector !== undefined) addTo(byName, selector.value, node);
+  }
+  return byName;
+}
+
+function addTo<Item>(lists: Map<string, Item[]>, key: string, item: Item): void {
+  const list = lists.get(key);
+  if (list === undefined) lists.set(key, [item]);
+  else list.push(item);
+}
+
+function meaningOf(list: ListName, item: Named): object {
+  if (list === 'expressionChecks') return checkMeaning(item as ExpressionCheck);
+  if (list === 'heartbeats') {
+    const { cron } = item as Heartbeat;
+    return { ...item, cron: cron && [cron.zone, ...cron.expression.trim().split(/\s+/)] };
+  }
+  if (list !== 'receivers') return item;
+  const { integrations } = item as Receiver;
+  return { ...item, integrations: integrations.toSorted((a, b) => byText(a.type, b.type)) };
+}
+
+function checkMeaning(check: ExpressionCheck): object {
+  const sorted = { ...check, inputs: check.inputs.toSorted((a, b) => byText(a.name, b.name)) };
+  const compiled = compileFormula(sorted);
+  if (!compiled.ok) return sorted;
+  const { aggregates, value, when } = compiled.formula;
+  return { ...sorted, aggregates, value, when };
+}
+
+function routeMeaning(route: Route, labels: Labels, routes: readonly object[]): object {
+  const { escalation = '', groupByAll, groupIntervalMs, groupWaitMs, receiver } = route;
+  const lists = [
+    route.matchers.map(matcherText),
+    route.groupBy,
+    route.muteIntervals,
+    route.activeIntervals,
+  ];
+  return {
+    lists: lists.map((list) => list.toSorted(byText)),
+    timing: [groupWaitMs, groupIntervalMs, route.repeatIntervalMs],
+    others: [receiver, escalation, groupByAll, route.continue],
+    labels,
+    routes,
+  };
+}
+
+function byText(a: string, b: string): number {
+  return a < b ? -1 : a > b ? 1 : 0;
+}
