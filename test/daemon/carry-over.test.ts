@@ -66,18 +66,21 @@ describe('silences', () => {
     expect(present.notified()).toEqual([]);
   });
 
-  test.each([7, 8])('of two versions the later one wins, at version %i', async (version) => {
-    const [old, present] = [desk(version), desk(version)];
-    for (const id of ['ended-here', 'ended-there', 'extended']) {
-      for (const each of [old, present]) each.silence(id, ['a=b'], { until: '10:00' });
-    }
-    present.at('1:00').unsilence('ended-here');
-    old.at('1:00').unsilence('ended-there');
-    old.silence('unused', ['a=b'], { edits: 'extended', from: '0:00', ...LONG });
-    await merge(old, present.at('2:00'));
-    expect(active(present)).toEqual(['extended']);
-    expect(active(present.at('20:00'))).toEqual(['extended']);
-  });
+  test.each([7, REDUCERS_MAX])(
+    'of two versions the later one wins, at version %i',
+    async (version) => {
+      const [old, present] = [desk(version), desk(version)];
+      for (const id of ['ended-here', 'ended-there', 'extended']) {
+        for (const each of [old, present]) each.silence(id, ['a=b'], { until: '10:00' });
+      }
+      present.at('1:00').unsilence('ended-here');
+      old.at('1:00').unsilence('ended-there');
+      old.silence('unused', ['a=b'], { edits: 'extended', from: '0:00', ...LONG });
+      await merge(old, present.at('2:00'));
+      expect(active(present)).toEqual(['extended']);
+      expect(active(present.at('20:00'))).toEqual(['extended']);
+    },
+  );
 
   test('a member that had not seen the end of a silence does not bring it back', async () => {
     const behind = desk().silence('s1', ['a=b'], LONG);

@@ -5,6 +5,7 @@ import type { Command } from '../../src/commands/command.ts';
 import { reportLosses } from '../../src/io/daemon/loss-reports.ts';
 import type { Proposed } from '../../src/io/ports/ingest.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
+import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { HandClock } from '../support/hand-clock.ts';
 
 function world(version: number) {
@@ -35,7 +36,7 @@ const lost = (withinMs: number, reason: string, count: number) => ({
 });
 
 test('once a minute at most, and only if there were any', async () => {
-  const { answers, dropped, end, minute, reports } = world(5);
+  const { answers, dropped, end, minute, reports } = world(REDUCERS_MAX);
   await minute();
   expect(reports).toEqual([]);
   dropped['late'] = 7;

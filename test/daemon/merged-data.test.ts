@@ -11,6 +11,7 @@ import { MERGES_KEPT, type Merge } from '../../src/io/daemon/merge/merged-data.t
 import { canMerge } from '../../src/io/daemon/merge/restart.ts';
 import { realClock, realRandom } from '../../src/io/daemon/process/system-ports.ts';
 import { auditEvents } from '../../src/projections/cluster/audit.ts';
+import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { InstantNode } from '../support/instant-node.ts';
 
 const PARTS = ['log', 'snapshots', 'acknowledged', 'node.json'];
@@ -83,7 +84,7 @@ test('merges that follow each other are all carried over, and then only the newe
 });
 
 test.each([
-  [8, 'mergeCluster'],
+  [REDUCERS_MAX, 'mergeCluster'],
   [7, 'addMember'],
 ])('lost old data is an error in the log; version %i audits one %s', async (version, action) => {
   const directory = await scratch();

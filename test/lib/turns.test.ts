@@ -9,7 +9,6 @@ import { labelsFrom } from '../../src/commands/labels.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { decide } from '../../src/projections/decide.ts';
 import { deliveriesInSteps } from '../../src/projections/notifications/deliveries.ts';
-import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { finished, type Steps } from '../../src/projections/store/steps.ts';
 import { entries } from '../../src/projections/store/table.ts';
@@ -19,6 +18,7 @@ import { rowsVisited } from '../../src/projections/store/visited.ts';
 import { check, config, inhibit, route } from '../support/scenario-config.ts';
 import { configCommand, START, World } from '../node/world.ts';
 import { thorough } from '../support/thorough.ts';
+import { NEW_CLUSTER } from '../support/scenario-fold.ts';
 
 /** More than the rows that a step may read, and that a task of the simulated clock may read. */
 const ALERTS = thorough(25_000, 12_000);
@@ -71,7 +71,7 @@ test('thousands of alerts fire, are decided, regrouped and resolved, and no turn
 test('thousands of groups of one alert each become 7, and no step of it reads all of them', () => {
   // given
   freezeStates(false);
-  const projection = new Projection(INITIAL_STATE);
+  const projection = new Projection(NEW_CLUSTER);
   const grouped = (by: string) => configCommand(config({ route: route({ by: [by] }) }));
   let index = 0;
   const batchOf = (command: Command) => ({ at: START + ++index, commands: [command] });
@@ -91,7 +91,7 @@ test('thousands of groups of one alert each become 7, and no step of it reads al
 test('one entry with thousands of alerts, and all that is folded about their one group, is done in steps', () => {
   // given
   freezeStates(false);
-  const projection = new Projection(INITIAL_STATE);
+  const projection = new Projection(NEW_CLUSTER);
   let [index, at] = [0, START];
   const most: Record<string, number> = {};
   const fold = (what: string, commands: readonly Command[]): void => {
@@ -136,7 +136,7 @@ test('one entry with thousands of alerts, and all that is folded about their one
 test('thousands of series get a `missing` check, keep it, all fall silent and lose it, in steps', () => {
   // given
   freezeStates(false);
-  const projection = new Projection(INITIAL_STATE);
+  const projection = new Projection(NEW_CLUSTER);
   let [index, at] = [0, START];
   const most: Record<string, number> = {};
   const fold = (what: string, ...commands: readonly Command[]): void => {
@@ -164,7 +164,7 @@ test('thousands of series get a `missing` check, keep it, all fall silent and lo
 test('thousands of owed notifications are summed in steps', () => {
   // given
   freezeStates(false);
-  const projection = new Projection(INITIAL_STATE);
+  const projection = new Projection(NEW_CLUSTER);
   const grouped = configCommand(config({ route: route({ by: ['instance'] }) }));
   const froms = Array.from({ length: ALERTS / PER_COMMAND }, (_, i) => i * PER_COMMAND);
   projection.apply(1, { at: START, commands: [grouped, ...froms.map(alerts)] });

@@ -6,7 +6,6 @@ import { describe, expect, it, vi } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import type { Matcher } from '../../src/commands/matchers.ts';
-import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { IndexPart, MatcherIndex } from '../../src/projections/match/matcher-index.ts';
 import { matchesAll } from '../../src/projections/match/matching.ts';
 import { Projection } from '../../src/projections/projection.ts';
@@ -19,6 +18,7 @@ import {
 import { sourcesOf } from '../../src/projections/suppressors/inhibition-sources.ts';
 import { check, config, inhibit, matchers, route } from '../support/scenario-config.ts';
 import { Desk } from '../support/scenario.ts';
+import { NEW_CLUSTER } from '../support/scenario-fold.ts';
 
 const LABELS = labelsFrom([
   ['instance', 'web-7'],
@@ -163,7 +163,7 @@ describe('many routes', () => {
     },
     { kind: 'observe', source: '', names, ids, values: Float64Array.from(names, () => 1) },
   ])('are tested with pauses when one command $kind fires many alerts', (command) => {
-    const projection = new Projection(INITIAL_STATE);
+    const projection = new Projection(NEW_CLUSTER);
     const file = { origin: '', source: '', externalUrl: null };
     const many = withRoutes(1_000, (i) => [`zone=~[${i % 100}]`]);
     projection.apply(1, { at: 1, commands: [{ kind: 'config', ...file, config: many }] });

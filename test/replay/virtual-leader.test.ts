@@ -18,13 +18,13 @@ import {
 } from '../../src/io/replay/what-if/outcome-models.ts';
 import { EntryLimitReached, VirtualLeader } from '../../src/io/replay/what-if/virtual-leader.ts';
 import { EPOCH_MS, SimulatedCluster } from '../../src/io/sim/cluster.ts';
-import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import type { State } from '../../src/projections/state.ts';
 import { entries } from '../../src/projections/store/table.ts';
 import type { Transition } from '../../src/projections/transitions.ts';
 import { witness } from '../sim/cluster-by-hand.ts';
 import { check, config, interval, matchers, receiver, route } from '../support/scenario-config.ts';
+import { NEW_CLUSTER } from '../support/scenario-fold.ts';
 import { thorough } from '../support/thorough.ts';
 
 const NODE = 'n1';
@@ -146,7 +146,7 @@ test('an input that a node has not applied yet counts for a virtual decision onl
   const given = [
     { atMs: 0, command: observed('servers.a.cpu', 50) },
     { atMs: 100_000, command: REORDERED },
-    { atMs: 100_002, command: observed('servers.a.cpu', 50) },
+    { atMs: 100_001, command: observed('servers.a.cpu', 50) },
   ];
   const real = await simulated(given, { down: undefined, killMs: undefined });
   expect(apart(linesOf(real.entries), replayed(real)).join()).toContain('all alerts resolved');
@@ -183,10 +183,10 @@ test('an attempt that a leader left behind is unknown, and its notification is s
   expect(linesOf(log.entries).slice(before)).toEqual([
     '9000 team/webhook[0] owed 1 unknown: n1 stopped before it could say',
     '9000 team/webhook[1] owed 1 unknown: n1 stopped before it could say',
-    '9500 team/webhook[0] trying 2 try 2 by n1',
-    '9500 team/webhook[1] trying 2 try 2 by n1',
-    '10501 team/webhook[0] delivered 2 delivered 200',
-    '10501 team/webhook[1] delivered 2 delivered 200',
+    '9001 team/webhook[0] trying 2 try 2 by n1',
+    '9001 team/webhook[1] trying 2 try 2 by n1',
+    '10002 team/webhook[0] delivered 2 delivered 200',
+    '10002 team/webhook[1] delivered 2 delivered 200',
   ]);
 });
 
@@ -365,7 +365,7 @@ function replayed({ endAt, entries: given, killedAt, outages }: SimulatedRun): r
   const isDown = downDuring(outages, working);
   const outcomes: Outcomes = (attempt) =>
     isDown(attempt).result === 'delivered' ? working(attempt) : failing;
-  const log = new FoldedLog();
+  const log = new FoldedLog(given);
   const leader = leaderOf(log, outcomes);
   let isAlive = true;
   const advanceTo = (at: number): void => {
@@ -401,7 +401,16 @@ function leaderOf(log: FoldedLog, outcomes: Outcomes, entriesMax?: number): Virt
 
 class FoldedLog {
   readonly entries: { readonly batch: Batch; readonly transitions: readonly Transition[] }[] = [];
-  readonly #projection = new Projection(INITIAL_STATE);
+  readonly #projection = new Projection(NEW_CLUSTER);
+  /** The index of the real entry that decided each tick of a group. */
+  readonly #decisionIndexes = new Map<string, number>();
+
+  /** The jitter of retries depends on the index of the decision, so a decision gets the index that it has in `real`. */
+  constructor(real: readonly AppliedEntry[] = []) {
+    for (const { index, batch } of real.toReversed()) {
+      for (const tick of ticksOf(batch)) this.#decisionIndexes.set(tick, index);
+    }
+  }
 
   get state(): State {
     return this.#projection.state;
@@ -409,9 +418,14 @@ class FoldedLog {
 
   append(at: number, commands: readonly Command[]): void {
     const batch = { at, commands };
-    const transitions = this.#projection.apply(this.entries.length + 1, batch);
+    const index = this.#decisionIndexes.get(ticksOf(batch)[0] ?? '') ?? this.entries.length + 1;
+    const transitions = this.#projection.apply(index, batch);
     this.entries.push({ batch, transitions });
   }
+}
+
+function ticksOf({ commands }: Batch): readonly string[] {
+  return commands.flatMap((each) => (each.kind === 'flush' ? [`${each.tick} ${each.group}`] : []));
 }
 
 /** Decisions and what became of notifications, with the milliseconds since the world began. */

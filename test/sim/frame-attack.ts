@@ -24,7 +24,7 @@ import {
 import { CONFIG } from './runs.ts';
 
 /** By the number of their kind: all that there are. */
-export const KINDS = [1, 2, 3, 4, 5, 6, 7, 8, 9, 11, 12, 13, 14, 15, 16, 17];
+export const KINDS = [1, 2, 3, 4, 5, 6, 7, 8, 9, 11, 12, 13, 14, 15, 16, 17, 20];
 const RAFT = 1;
 const ROOT = 11;
 const FRAMES_OF_A_KIND = 12;
@@ -198,7 +198,7 @@ export async function workingCluster(seed: number): Promise<Scene> {
   const entries = new Accounts();
   const roots = new Accounts();
   const cluster = new SimulatedCluster(
-    { seed, config: CONFIG, snapshotEntries: 20, segmentBytesMax: 1 << 14, founder: 2 },
+    { seed, config: CONFIG, snapshotEntries: 20, segmentBytesMax: 1 << 14 },
     {
       digest: nodeDigest,
       localTimeIn,

@@ -5,6 +5,7 @@
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { FAILED_TRANSFER_PAUSE_MS, TRANSFER_PAUSE_MS } from '../../src/io/node/cluster/fitness.ts';
+import { NEWEST_BUILD } from '../../src/io/sim/builds.ts';
 import type { SimulatedCluster } from '../../src/io/sim/cluster.ts';
 import type { Host } from '../../src/io/sim/host.ts';
 import { GRAY_ACTIONS } from '../../src/io/sim/schedule.ts';
@@ -27,7 +28,7 @@ const TWO_RECEIVERS = config({
   receivers: [receiver('team'), receiver('other')],
 });
 /** The first build of the simulator that knows of fitness. */
-const FOUNDER = 2;
+const FIRST_WITH_FITNESS = 2;
 const PUSH_EVERY_MS = thorough(250, 1_000);
 /** For how long it is watched, after the last push, what becomes of everything. */
 const AFTER_MS = thorough(30_000, 15_000);
@@ -43,7 +44,7 @@ interface Story {
 
 async function story(
   seed = 1,
-  founder = FOUNDER,
+  founder = NEWEST_BUILD,
   watched = config({ route: ROUTE }),
 ): Promise<Story> {
   const transfers: Story['transfers'] = [];
@@ -143,7 +144,7 @@ describe('the outgoing connections of the leader fail', () => {
   });
 
   test('of two receivers for everybody, and members try them less and less often', async () => {
-    const { cluster, leader } = await story(1, FOUNDER, TWO_RECEIVERS);
+    const { cluster, leader } = await story(1, NEWEST_BUILD, TWO_RECEIVERS);
     for (const host of cluster.hosts.values()) host.way = 'refused';
 
     await notify(cluster, leader, 120_000, thorough(5_000, 30_000));
@@ -168,7 +169,7 @@ describe('the outgoing connections of the leader fail', () => {
   });
 
   test('and the members whose builds do not know of fitness are sent nothing, and chosen for nothing', async () => {
-    const { cluster, transfers, leader } = await story(1, FOUNDER - 1);
+    const { cluster, transfers, leader } = await story(1, FIRST_WITH_FITNESS - 1);
     leader.way = 'refused';
 
     await notify(cluster, leader, 30_000, 2_000);
@@ -178,12 +179,12 @@ describe('the outgoing connections of the leader fail', () => {
   });
 
   test('in a cluster that is being upgraded: the member that answers takes over', async () => {
-    const { cluster, transfers, leader, others } = await story(1, FOUNDER - 1);
+    const { cluster, transfers, leader, others } = await story(1, FIRST_WITH_FITNESS - 1);
     const { time } = cluster;
     const [old, upgraded] = others;
     for (const host of [upgraded, leader]) {
       cluster.kill(host);
-      cluster.install(host, FOUNDER);
+      cluster.install(host, FIRST_WITH_FITNESS);
       await time.until(cluster.boot(host));
       await time.run(5_000);
     }

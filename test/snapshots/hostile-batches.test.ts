@@ -11,7 +11,7 @@ import { MalformedCommand } from '../../src/commands/schema.ts';
 import { requireFoldable } from '../../src/io/node/proposals/foldable.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
-import { THIS_BUILD } from '../../src/projections/reducers.ts';
+import { REDUCERS_MAX, THIS_BUILD } from '../../src/projections/reducers.ts';
 import type { State } from '../../src/projections/state.ts';
 import { entries } from '../../src/projections/store/table.ts';
 import { batches } from '../commands/arbitraries.ts';
@@ -74,8 +74,15 @@ function accepted(batch: Batch): readonly Command[] {
   });
 }
 
-describe.each(['nothing', 'v1', 'v2', 'v2-fold-3'])('the state of %s', (golden) => {
-  it.each([1, 4])('by version %i folds every batch that is accepted', async (version) => {
+describe.each([
+  ['nothing', [1, REDUCERS_MAX]],
+  ['v1', thorough([1, 4, REDUCERS_MAX], [1])],
+  ['v2', thorough([1, 4, REDUCERS_MAX], [4])],
+  ['v2-fold-3', thorough([1, 4, REDUCERS_MAX], [REDUCERS_MAX])],
+  ['v2-fold-7', [REDUCERS_MAX]],
+  ['v2-fold-8', [8, REDUCERS_MAX]],
+])('the state of %s', (golden, versions) => {
+  it.each(versions)('by version %i folds every batch that is accepted', async (version) => {
     const start = { ...(await stateOf(golden)), reducers: { version } };
     const steps = fc.array(fc.tuple(batches, fc.nat(1_000), fc.nat(10_000_000)), { maxLength: 12 });
     fc.assert(

@@ -83,7 +83,7 @@ describe('a row of 6 MB', () => {
   const large = (version: number): State => ({ ...withUrls(() => url), reducers: { version } });
   const meta = (reducerVersion: number) => ({ ...metaOf(desk), reducerVersion });
 
-  async function saved(version = 6): Promise<string> {
+  async function saved(version = REDUCERS_MAX): Promise<string> {
     const folder = temporaryFolder();
     const store = await openStore(folder);
     await store.save(large(version), meta(version));

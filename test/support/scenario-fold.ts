@@ -10,6 +10,10 @@ import {
   storedPage,
 } from '../../src/projections/store/snapshot-pages.ts';
 import type { State } from '../../src/projections/state.ts';
+import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
+
+/** The state with which a new cluster begins: empty, and at the newest reducer version. */
+export const NEW_CLUSTER: State = { ...INITIAL_STATE, reducers: { version: REDUCERS_MAX } };
 
 /** Every page of a state by its path, as the hexadecimal text of its canonical bytes. */
 export function pageBytes(state: State): ReadonlyMap<string, string> {

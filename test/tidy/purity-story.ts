@@ -13,6 +13,7 @@ import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
 import { decodeBatch, encodeBatch, encodeCanonical } from '../../src/log/codec.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
+import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 
 /** Any day will do, as long as it is not today. */
 const NOON = 1_700_000_000_000;
@@ -257,7 +258,7 @@ const STORY: readonly Batch[] = [
   {
     at: NOON + 3 * MINUTE_MS,
     commands: [
-      { kind: 'reducers', version: 8 },
+      { kind: 'reducers', version: REDUCERS_MAX },
       { ...APPLY, config: EXPRESSIONS },
       DEFINE,
       {

@@ -60,7 +60,7 @@ export interface ClusterOptions {
   /** The limit of bytes of a member's log and snapshots; none when left out. */
   readonly retentionBytes?: number;
   /**
-   * The build of its first members, as an index in the list of builds; the first build when left
+   * The build of its first members, as an index in the list of builds; the newest build when left
    * out.
    */
   readonly founder?: number;
@@ -95,7 +95,7 @@ export class SimulatedCluster {
   constructor(options: ClusterOptions, modules: ClusterModules) {
     this.#options = options;
     this.#modules = modules;
-    this.founder = options.founder ?? 0;
+    this.founder = options.founder ?? NEWEST_BUILD;
     this.random = new SeededRandom(options.seed);
     this.#newHosts = new SeededRandom(options.seed ^ 0xb11d);
     this.network = new SimulatedNetwork({ random: this.random });

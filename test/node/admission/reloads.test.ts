@@ -42,7 +42,7 @@ function stormWith(model: Config): Projection {
   projection.apply(1, {
     at: START,
     commands: [
-      { kind: 'reducers', version: 4 },
+      { kind: 'reducers', version: REDUCERS_MAX },
       fileOf(model),
       pushed(START, ...alerts),
       { kind: 'observe', source: '', names, ids, values },
@@ -172,16 +172,16 @@ test('a `missing` check for all series is refused while memory is short', async 
 });
 
 test.each([
-  ['another period', 6, '7m', 'set 20000 timers'],
-  ['the same period', 6, '5m', 'proposed'],
+  ['another period', REDUCERS_MAX, '7m', 'set 20000 timers'],
+  ['the same period', REDUCERS_MAX, '5m', 'proposed'],
   ['the same period under version 5, which sets all timers again', 5, '5m', 'set 20000 timers'],
 ])(
   'a full heap has no capacity for old and new timers: %s',
   async (_, version, missing, answer) => {
     const watching = (period: string): ApplyConfig =>
       fileOf(config({ checks: [check({ series: '*', missing: period })] }));
-    const projection = new Projection(fewGroups.state);
-    projection.apply(2, { at: START, commands: [{ kind: 'reducers', version }, watching('5m')] });
+    const projection = new Projection({ ...fewGroups.state, reducers: { version } });
+    projection.apply(2, { at: START, commands: [watching('5m')] });
 
     expect(await reload(projection, watching(missing), { own: 90 })).toBe('proposed');
     expect(await reload(projection, watching(missing), { own: 98 })).toContain(answer);
@@ -282,5 +282,5 @@ test.each<[string, Define]>([
     define(put(check({}), ownRoute({ matchers: [{ name: 'a', op: '=~', value: '(' }] }))),
   ],
 ])('a definition that cannot be folded is malformed: %s', (message, command) => {
-  expect(() => requireFoldable([command], { reducersMax: 8 })).toThrow(message);
+  expect(() => requireFoldable([command], { reducersMax: REDUCERS_MAX })).toThrow(message);
 });

@@ -9,6 +9,7 @@ import { labelsFrom } from '../../../src/commands/labels.ts';
 import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import { nodeDigest } from '../../../src/io/disk/digest.ts';
 import { middleOf } from '../../../src/io/node/time/log-clock.ts';
+import { NEWEST_BUILD } from '../../../src/io/sim/builds.ts';
 import { EPOCH_MS, SimulatedCluster } from '../../../src/io/sim/cluster.ts';
 import { type Host } from '../../../src/io/sim/host.ts';
 import type { Process } from '../../../src/io/sim/process.ts';
@@ -274,7 +275,7 @@ describe('log time', () => {
 
 async function clusterOf(
   names: readonly string[],
-  founder = 1,
+  founder = NEWEST_BUILD,
   onError: (message: string) => void = () => undefined,
 ): Promise<SimulatedCluster> {
   const cluster = new SimulatedCluster(
@@ -361,7 +362,7 @@ describe('the clock of one member of three', () => {
 
   test('of the leader is so wrong that it transfers leadership, with the reason', async () => {
     const said: string[] = [];
-    const cluster = await clusterOf(['n1', 'n2', 'n3'], 1, (line) => said.push(line));
+    const cluster = await clusterOf(['n1', 'n2', 'n3'], NEWEST_BUILD, (line) => said.push(line));
     const old = leaderOf(cluster);
     const { term } = old.process?.node.status() ?? { term: 0 };
     old.clock.stepWall(HOUR_MS);

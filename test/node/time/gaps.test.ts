@@ -103,7 +103,7 @@ describe('a restart while a breach is pending', () => {
 describe('a cluster', () => {
   async function clusterOf(names: readonly string[]) {
     const cluster = new SimulatedCluster(
-      { seed: 1, config: WATCHED, snapshotEntries: 1_000, segmentBytesMax: 1 << 16, founder: 1 },
+      { seed: 1, config: WATCHED, snapshotEntries: 1_000, segmentBytesMax: 1 << 16 },
       { digest: nodeDigest, localTimeIn, witness: witness() },
     );
     const { time } = cluster;

@@ -13,6 +13,7 @@ import { Projection } from '../../../src/projections/projection.ts';
 import { readableCommands, without } from '../../../src/projections/readable-commands.ts';
 import { pagesOf, stateFrom } from '../../../src/projections/store/snapshot-pages.ts';
 import type { State } from '../../../src/projections/state.ts';
+import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { batches } from '../../commands/arbitraries.ts';
 import { config } from '../../support/scenario-config.ts';
 
@@ -61,7 +62,7 @@ describe('an action', () => {
   it('is recorded with its authenticated actor, next to the creator that the client names', () => {
     const other = [{ name: 'team', op: '=', value: 'db' }] as const;
     const state = folded(
-      3,
+      REDUCERS_MAX,
       apply,
       silence('s1'),
       silence('s2', { id: 's1', endsAt: NOON + 2 * HOUR_MS, actor: TOKEN }),
@@ -87,7 +88,7 @@ describe('an action', () => {
 
   it('is not recorded where it had no effect: the silence was unknown, or had expired', () => {
     const state = folded(
-      3,
+      REDUCERS_MAX,
       silence('s1'),
       silence('s2', { id: 'nobody' }),
       { kind: 'expireSilence', id: 'nobody', actor: ANN },
@@ -102,18 +103,20 @@ describe('an action', () => {
 
   it('is recorded with an unknown actor where a command has no actor', () => {
     const { actor: _actor, ...anonymous } = silence('s1');
-    expect(all(folded(3, anonymous))).toMatchObject([{ actor: null, createdBy: 'bob' }]);
+    expect(all(folded(REDUCERS_MAX, anonymous))).toMatchObject([{ actor: null, createdBy: 'bob' }]);
   });
 
   it('has a text of bounded length, whatever the client wrote', () => {
     const long = 'b'.repeat(LIMITS.auditText - 1);
-    const [event] = all(folded(3, silence('s1', { createdBy: `${long}\u{1f600} and more` })));
+    const [event] = all(
+      folded(REDUCERS_MAX, silence('s1', { createdBy: `${long}\u{1f600} and more` })),
+    );
     expect(event?.createdBy).toHaveLength(LIMITS.auditText);
     expect(event?.createdBy?.isWellFormed()).toBe(true);
   });
 
   it('is kept while it is among the newest of a limited number', () => {
-    const projection = new Projection(folded(3, silence('s1')));
+    const projection = new Projection(folded(REDUCERS_MAX, silence('s1')));
     const request = { action: 'acceptClock', subject: 'node-1', detail: '', actor: ANN } as const;
     const count = LIMITS.auditEvents + 10;
     const commands: Command[] = Array.from({ length: 1_000 }, () => ({
@@ -134,12 +137,16 @@ describe('an action', () => {
   });
 
   it('is in snapshots', () => {
-    const state = folded(3, apply, silence('s1'), { kind: 'expireSilence', id: 's1', actor: ANN });
+    const state = folded(REDUCERS_MAX, apply, silence('s1'), {
+      kind: 'expireSilence',
+      id: 's1',
+      actor: ANN,
+    });
     expect(stateFrom([...pagesOf(state)])).toEqual(state);
   });
 
   it('is listed in parts that show each event once, for any filter', () => {
-    const state = folded(3, ...Array.from({ length: 40 }, (_, i) => silence(`s${i}`)));
+    const state = folded(REDUCERS_MAX, ...Array.from({ length: 40 }, (_, i) => silence(`s${i}`)));
     fc.assert(
       fc.property(fc.array(fc.integer({ min: 1, max: 20 }), { minLength: 40 }), (limits) => {
         const seen: number[] = [];
@@ -251,11 +258,11 @@ describe('while members of an earlier build may be in the cluster', () => {
     );
   });
 
-  it('with version 7 nothing is written that needs version 8, and with 8 everything', () => {
+  it('with version 7 nothing is written that needs version 8, and with the newest everything', () => {
     fc.assert(
       fc.property(batches, ({ commands }: Batch) => {
         expect(readableCommands({ reducers: { version: 7 } }, commands)).toEqual(before8(commands));
-        expect(readableCommands({ reducers: { version: 8 } }, commands)).toBe(commands);
+        expect(readableCommands({ reducers: { version: REDUCERS_MAX } }, commands)).toBe(commands);
       }),
     );
   });

@@ -9,12 +9,12 @@ import { labelsFrom } from '../../../src/commands/labels.ts';
 import { LIMITS } from '../../../src/commands/limits.ts';
 import { encodeBatch } from '../../../src/log/codec.ts';
 import { rowsOf } from '../../../src/projections/store/pages.ts';
-import { INITIAL_STATE } from '../../../src/projections/initial.ts';
 import { Projection } from '../../../src/projections/projection.ts';
 import { isDone } from '../../../src/projections/cluster/requests.ts';
 import { entries, get } from '../../../src/projections/store/table.ts';
 import { fold, pageBytes } from '../../support/scenario-fold.ts';
 import { Desk } from '../../support/scenario.ts';
+import { NEW_CLUSTER } from '../../support/scenario-fold.ts';
 
 const NOON = 1_900_000_000_000;
 
@@ -152,7 +152,7 @@ describe('a node that is removed', () => {
 });
 
 describe('a counter of folded commands', () => {
-  const fresh = () => new Projection(INITIAL_STATE);
+  const fresh = () => new Projection(NEW_CLUSTER);
 
   it('gets the same batch object when nothing in it is a repetition', () => {
     const projection = fresh();
