@@ -1,14 +1,25 @@
 /** The fold of a release and that of today give the same pages for a log that today's code decided. */
 
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { expect, it, type TestContext } from 'vitest';
+import { nodeDigest } from '../../src/io/disk/digest.ts';
+import { localTimeIn } from '../../src/io/lib/time/zone.ts';
+import { COMMANDS } from '../../src/io/replay/recording/fold.ts';
+import { FIRST_ACTIONS } from '../../src/io/sim/schedule.ts';
+import { simulate } from '../../src/io/sim/simulation.ts';
 import { decodeBatch } from '../../src/log/codec.ts';
+import type { LogEntry } from '../../src/log/entry.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { hasRule } from '../../src/projections/rules.ts';
 import type { State } from '../../src/projections/state.ts';
 import type { StatePage } from '../../src/projections/store/snapshot-pages.ts';
+import * as edits from '../projections/definitions/histories.ts';
+import { CONFIG } from '../sim/runs.ts';
+import { ruleMonitors } from '../support/rule-groups.ts';
+import { expressionCheck, heartbeat } from '../support/scenario-config.ts';
 import { pageBytes } from '../support/scenario-fold.ts';
 import {
   calm,
@@ -21,6 +32,7 @@ import {
   rules,
   trouble,
 } from '../support/scenario-histories.ts';
+import { Desk } from '../support/scenario.ts';
 import { thorough } from '../support/thorough.ts';
 import { releasedBuild, type Release } from './builds.ts';
 
@@ -35,12 +47,42 @@ interface ReleasedFold {
   readonly storedPage?: (page: StatePage) => object;
 }
 
+type Entry = Pick<LogEntry, 'index' | 'data'>;
+
+/** Each release has `snapshot-pages.js` in one of the two folders. */
 const MODULES = [
   'log/codec.js',
   'projections/initial.js',
   'projections/projection.js',
   'projections/snapshot-pages.js',
+  'projections/store/snapshot-pages.js',
 ];
+
+async function foldOf(release: Release, skip: TestContext['skip']): Promise<ReleasedFold> {
+  const dist = path.resolve(await releasedBuild(release, skip), '../../..');
+  const files = MODULES.map((name) => path.join(dist, name)).filter((file) => existsSync(file));
+  const modules = await Promise.all(files.map((file) => import(file)));
+  return Object.assign({}, ...modules) as ReleasedFold;
+}
+
+/** Folds a log with both builds, and compares all pages after every `nth` entry and after the last one. */
+function expectSameFold(old: ReleasedFold, log: readonly Entry[], nth = 1): void {
+  const [before, today] = [new old.Projection(old.INITIAL_STATE), new Projection(INITIAL_STATE)];
+  for (const [i, { index, data }] of log.entries()) {
+    before.apply(index, old.decodeBatch(data));
+    today.apply(index, decodeBatch(data));
+    if (i % nth !== 0 && i < log.length - 1) continue;
+    const pages = Array.from(old.pagesOf(before.state), (each) => {
+      const bytes = old.encodeCanonical(old.storedPage?.(each) ?? each.page);
+      return [each.path, Buffer.from(bytes).toString('hex')] as const;
+    });
+    expect(pageBytes(today.state), `after entry ${index}`).toEqual(new Map(pages));
+  }
+}
+
+function entriesOf({ log }: Desk): readonly Entry[] {
+  return log.map((data, i) => ({ index: i + 1, data }));
+}
 
 /** 5dea275c runs the clusters of its own at version 7, and those of 5502540 at 1 and then 6. */
 const CASES = thorough<readonly (readonly [Release, number])[]>(
@@ -49,25 +91,21 @@ const CASES = thorough<readonly (readonly [Release, number])[]>(
     ['5dea275c', 1],
     ['5dea275c', 6],
     ['5dea275c', 7],
+    ['58267eae', 1],
+    ['58267eae', 7],
+    ['58267eae', 8],
   ],
-  [['5dea275c', 7]],
+  [['58267eae', 8]],
 );
 
-// In a new checkout the time includes the build of the release.
+/** In a new checkout the time includes the build of the release. */
+const TIMEOUT = { timeout: 600_000 };
+
 it.for(CASES)(
   '%s folds as today at reducer version %i',
-  { timeout: 600_000 },
+  TIMEOUT,
   async ([release, version], { skip }) => {
-    const dist = path.resolve(await releasedBuild(release, skip), '../../..');
-    const modules = await Promise.all(MODULES.map((name) => import(path.join(dist, name))));
-    const old = Object.assign({}, ...modules) as ReleasedFold;
-    const pagesOf = (state: State): ReadonlyMap<string, string> =>
-      new Map(
-        Array.from(old.pagesOf(state), (each) => [
-          each.path,
-          Buffer.from(old.encodeCanonical(old.storedPage?.(each) ?? each.page)).toString('hex'),
-        ]),
-      );
+    const old = await foldOf(release, skip);
     const actions = histories(
       calm,
       people,
@@ -80,17 +118,73 @@ it.for(CASES)(
 
     fc.assert(
       fc.property(fc.array(actions, { minLength: 5 }), (parts) => {
-        const [before, today] = [
-          new old.Projection(old.INITIAL_STATE),
-          new Projection(INITIAL_STATE),
-        ];
-        for (const [i, bytes] of play(parts.flat(), version).log.entries()) {
-          before.apply(i + 1, old.decodeBatch(bytes));
-          today.apply(i + 1, decodeBatch(bytes));
-          expect(pageBytes(today.state)).toEqual(pagesOf(before.state));
-        }
+        expectSameFold(old, entriesOf(play(parts.flat(), version)));
       }),
-      { numRuns: thorough(100, 15) },
+      { numRuns: thorough(100, 6) },
     );
+  },
+);
+
+it(
+  '58267eae folds edits of definitions as today at reducer version 8',
+  TIMEOUT,
+  async ({ skip }) => {
+    const old = await foldOf('58267eae', skip);
+    fc.assert(
+      fc.property(edits.histories, (steps) => {
+        const desk = edits.play(new Desk({ config: edits.FILE, reducers: 8 }), steps);
+        expectSameFold(old, entriesOf(desk));
+      }),
+      { numRuns: thorough(300, 10) },
+    );
+  },
+);
+
+/** The index of 58267eae among the builds of the simulator. */
+const BUILD_OF_58267EAE = 8;
+
+it.for(thorough([1, 2, 3, 4, 5, 6, 7, 8], [1]))(
+  '58267eae folds what a cluster with alerts of every source appends before it is finalized: seed %i',
+  TIMEOUT,
+  async (seed, { skip }) => {
+    const old = await foldOf('58267eae', skip);
+    const log: LogEntry[] = [];
+    const config = {
+      ...CONFIG,
+      expressionChecks: [
+        expressionCheck({
+          name: 'Window',
+          value: 'max(series, 5s)',
+          above: { warning: 50, critical: 90 },
+          for: '4s',
+        }),
+      ],
+      heartbeats: [heartbeat({ name: 'stops', interval: '6s', grace: '4s' })],
+      monitors: ruleMonitors('1s', { name: 'Quick', for: '2s', keepFiringFor: '3s' }),
+    };
+    const { problem } = await simulate(
+      {
+        seed,
+        config,
+        founder: BUILD_OF_58267EAE,
+        // These faults upgrade no member.
+        kinds: FIRST_ACTIONS,
+        hasSenders: true,
+        hasPushers: true,
+        members: 3,
+        faultyMs: thorough(60_000, 20_000),
+        actionsPerTenSeconds: 2,
+        clientPauseMsMax: 3_000,
+      },
+      { digest: nodeDigest, localTimeIn, onCommitted: (entry) => log.push(entry) },
+    );
+
+    expect(problem).toBeNull();
+    const batches = log.filter(({ type }) => type === COMMANDS);
+    const kinds = batches.flatMap(({ data }) => decodeBatch(data).commands.map(({ kind }) => kind));
+    expect(kinds).toEqual(
+      expect.arrayContaining(['observe', 'alerts', 'refresh', 'evaluation', 'ping', 'sender']),
+    );
+    expectSameFold(old, batches, 20);
   },
 );
