@@ -11,7 +11,7 @@ import { routesOfLabels, routingOf } from '../../projections/match/routing.ts';
 import type { State } from '../../projections/state.ts';
 import { entries, get } from '../../projections/store/table.ts';
 import { labelsInKey } from './recording/recorded-lookup.ts';
-import { checkOfAlert, isPlain } from './checks/check-of-alert.ts';
+import { checkOfAlert, isPlain } from '../../projections/conditions/check-of-alert.ts';
 import { isNight, zoneOfPerson } from './messages/nights.ts';
 import type { Replay } from './recording/run.ts';
 import { receiverOf } from './story/names.ts';

@@ -38,7 +38,7 @@ import { parsePoint, type Clock, type Point } from '../../replay/recording/point
 import type { Recording } from '../../replay/recording/recording.ts';
 import { stateAt } from '../../replay/recording/state-at.ts';
 import { timeText } from '../../lib/time/time-text.ts';
-import { namesakesOf } from '../../replay/checks/check-of-alert.ts';
+import { namesakesOf } from '../../../projections/conditions/check-of-alert.ts';
 import { labelValue, sameLabels, type Labels } from '../../../commands/labels.ts';
 import { pointIn } from '../../replay/recording/written-range.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';

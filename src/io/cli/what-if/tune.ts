@@ -13,7 +13,12 @@ import type { ListRow } from '../shared/documents.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { missingMsOf } from '../../replay/checks/breach-words.ts';
-import { allChecks, isPlain, levelsOf, type AnyCheck } from '../../replay/checks/check-of-alert.ts';
+import {
+  allChecks,
+  isPlain,
+  levelsOf,
+  type AnyCheck,
+} from '../../../projections/conditions/check-of-alert.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import { ChangeRefused, type Wanted } from '../../replay/what-if/changes.ts';
 import { CheckCounts } from '../../replay/what-if/results/check-counts.ts';

@@ -6,7 +6,7 @@ import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { problemText } from '../../config/problems.ts';
 import { readConfig } from '../../config/read.ts';
 import { withRuleGroupsOf } from '../../config/rule-files/rule-files.ts';
-import { allChecks } from '../../replay/checks/check-of-alert.ts';
+import { allChecks } from '../../../projections/conditions/check-of-alert.ts';
 import { ChangeRefused, type Wanted } from '../../replay/what-if/changes.ts';
 import type { DefinitionEdit } from '../../replay/what-if/definitions.ts';
 import { withEditsInDefinition, withoutInDefinitions } from './definition-edits.ts';

@@ -3,7 +3,7 @@
 import type { Condition } from '../../../commands/config.ts';
 import type { ExpressionCheck } from '../../../commands/expression-checks.ts';
 import { durationText } from '../../lib/time/durations.ts';
-import { isPlain, type CheckOfAlert } from './check-of-alert.ts';
+import { isPlain, type CheckOfAlert } from '../../../projections/conditions/check-of-alert.ts';
 
 export interface BreachWords {
   /** Null where the condition judges no number, or had none. */

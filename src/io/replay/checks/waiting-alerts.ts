@@ -23,7 +23,7 @@ import { waitingBreaches } from '../../../projections/views.ts';
 import type { Check } from '../../../commands/config.ts';
 import type { ExpressionCheck } from '../../../commands/expression-checks.ts';
 import type { WaitsFor } from '../../api/stories.ts';
-import { checkOfAlert, isPlain } from './check-of-alert.ts';
+import { checkOfAlert, isPlain } from '../../../projections/conditions/check-of-alert.ts';
 
 /** A state, and the names of its series. */
 export interface StateView {

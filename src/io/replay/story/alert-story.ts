@@ -16,7 +16,7 @@ import { valueOf } from '../../../projections/series/values.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import { droppedText } from '../timeline/events/alerts.ts';
 import { breachWords, readingText } from '../checks/breach-words.ts';
-import { checkOfAlert } from '../checks/check-of-alert.ts';
+import { checkOfAlert } from '../../../projections/conditions/check-of-alert.ts';
 import type { WaitingAlert } from '../checks/waiting-alerts.ts';
 import {
   definitionOf,

@@ -21,7 +21,12 @@ import type { AppliedConfig } from '../../../projections/state.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { conditionText } from '../checks/breach-words.ts';
-import { allChecks, isPlain, levelsOf, type AnyCheck } from '../checks/check-of-alert.ts';
+import {
+  allChecks,
+  isPlain,
+  levelsOf,
+  type AnyCheck,
+} from '../../../projections/conditions/check-of-alert.ts';
 
 /** A configuration as the state holds it. */
 export type Applied = AppliedConfig['command'];

@@ -21,7 +21,7 @@ import {
 import { limitReached } from '../../../projections/series/deferrals.ts';
 import type { Alert, Group, NotifiedAlert, State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
-import { namesakesOf } from '../checks/check-of-alert.ts';
+import { namesakesOf } from '../../../projections/conditions/check-of-alert.ts';
 import { waitingAlertOf, type StateView } from '../checks/waiting-alerts.ts';
 import { receiverOf } from '../story/names.ts';
 import {

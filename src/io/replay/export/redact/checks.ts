@@ -4,7 +4,7 @@ import type { Condition } from '../../../../commands/config.ts';
 import type { ExpressionCheck } from '../../../../commands/expression-checks.ts';
 import { labelPairs } from '../../../../commands/labels.ts';
 import { durationText } from '../../../lib/time/durations.ts';
-import { isPlain, type AnyCheck } from '../../checks/check-of-alert.ts';
+import { isPlain, type AnyCheck } from '../../../../projections/conditions/check-of-alert.ts';
 import type { Words } from './words.ts';
 
 export function checkOf(check: AnyCheck, words: Words): object {

@@ -19,7 +19,7 @@ import { labelPairs } from '../../../../commands/labels.ts';
 import { matcherText } from '../../../../commands/matchers.ts';
 import type { RuleGroup } from '../../../../commands/rule-groups.ts';
 import { durationText } from '../../../lib/time/durations.ts';
-import { allChecks } from '../../checks/check-of-alert.ts';
+import { allChecks } from '../../../../projections/conditions/check-of-alert.ts';
 import { checkOf } from './checks.ts';
 import { policyOf, promisesOf, scheduleOf } from './on-call.ts';
 import type { Pseudonyms } from './pseudonyms.ts';

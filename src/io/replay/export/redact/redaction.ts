@@ -21,7 +21,7 @@ import { rowsOf } from '../../../../projections/store/pages.ts';
 import { INITIAL_STATE } from '../../../../projections/initial.ts';
 import { Fold, type Folded } from '../../recording/fold.ts';
 import { COMMANDS } from '../../recording/fold.ts';
-import { allChecks, isPlain, levelsOf } from '../../checks/check-of-alert.ts';
+import { allChecks, isPlain, levelsOf } from '../../../../projections/conditions/check-of-alert.ts';
 import { NotExported } from '../not-exported.ts';
 import { redactedCommand } from './commands.ts';
 import { configFileOf, withOwnRoutesOf, withRedactedRules } from './config-file.ts';

@@ -30,7 +30,7 @@ import {
 } from '../../../../projections/store/table.ts';
 import { changedTimers, dueTimers, type Timers } from '../../../../projections/store/timers.ts';
 import type { Claim, Origin } from '../../../../projections/tables/alerts.ts';
-import { allChecks, isPlain } from '../../checks/check-of-alert.ts';
+import { allChecks, isPlain } from '../../../../projections/conditions/check-of-alert.ts';
 import { NotExported } from '../not-exported.ts';
 import { definitionsWith, type DefinitionWords } from './definitions.ts';
 import { instanceNames } from './instances.ts';

@@ -8,7 +8,7 @@ import { alertLabels } from '../../../../projections/match/checks.ts';
 import { waitsForSchema } from '../../../api/stories.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
 import { breachWords, readingText } from '../../checks/breach-words.ts';
-import { checkOfAlert } from '../../checks/check-of-alert.ts';
+import { checkOfAlert } from '../../../../projections/conditions/check-of-alert.ts';
 import { alertName } from '../../story/names.ts';
 import { deferredText } from '../../story/waiting.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { withoutPeople, type Config, type Route } from '../../../../commands/config.ts';
 import { DEFINITION_KINDS, definitionKey, singular } from '../../../../commands/definitions.ts';
 import { counted } from '../../../lib/text/counted.ts';
-import { allChecks } from '../../checks/check-of-alert.ts';
+import { allChecks } from '../../../../projections/conditions/check-of-alert.ts';
 import { definitionIn } from '../../recording/definitions.ts';
 import { changesBetween, definitionChanges } from '../configuration-changes.ts';
 import { anySelected, defineEvent, type EntryContext } from '../event-definition.ts';

@@ -1,15 +1,15 @@
 /** From the labels of an alert back to its check, plain or with expressions. The name is not enough: checks may share one. */
 
-import type { Check, Config } from '../../../commands/config.ts';
-import type { ExpressionCheck } from '../../../commands/expression-checks.ts';
+import type { Check, Config } from '../../commands/config.ts';
+import type { ExpressionCheck } from '../../commands/expression-checks.ts';
 import {
   labelPairs,
   labelsFrom,
   labelValue,
   sameLabels,
   type Labels,
-} from '../../../commands/labels.ts';
-import { namedPattern } from '../../../projections/conditions/input-patterns.ts';
+} from '../../commands/labels.ts';
+import { namedPattern } from './input-patterns.ts';
 
 export type AnyCheck = Check | ExpressionCheck;
 
