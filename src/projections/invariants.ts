@@ -34,6 +34,8 @@
  * 18. The rows of definitions, the ends of the configuration's lists and the own routes name the same definitions. A name has
  *     one owner, what a definition uses exists, each check has an id, and each group has a route.
  * 19. A replaced alert is resolved, and each of its successors lists it and is not over. Only a firing alert has further sources.
+ * 20. In a cluster that was created with version 9 or later, each alert that a source fires is firing, and names exactly the kinds of
+ *     its sources. `checkSources` is not part of `checkState`, because an earlier version may have left other rows.
  */
 
 /* oxlint-disable walks/in-steps -- Tests and the simulator call these, and no node does. */
@@ -55,6 +57,7 @@ import { ackTimer, isOccurrenceBefore } from './on-call/acks.ts';
 import { digestTimer } from './on-call/digest-windows.ts';
 import { offTickAt, offTickTimer } from './on-call/off-ticks.ts';
 import { firstForgetAt, overridesTimer } from './on-call/overrides.ts';
+import { ALERT_SOURCES } from './sources/registry.ts';
 import { rowAt, rowsOf } from './store/pages.ts';
 import { hasRule } from './rules.ts';
 import type { Group, Notification, State } from './state.ts';
@@ -486,6 +489,24 @@ function checkSuccessors({ alerts }: State): void {
       );
     }
   }
+}
+
+/** 20. */
+export function checkSources(state: State): void {
+  const claimed = new Set<string>();
+  for (const [key, { origin, others = [], resolved }] of entries(state.alerts)) {
+    for (const each of resolved ? [] : [origin, ...others.map((other) => other.origin)]) {
+      if (each !== null) claimed.add(`${each.kind ?? 'plain'} ${key}`);
+    }
+  }
+  const fired = new Set<string>();
+  for (const [kind, source] of Object.entries(ALERT_SOURCES)) {
+    for (const labels of source.firing(state))
+      if (labels) fired.add(`${kind} ${fingerprint(labels)}`);
+  }
+  for (const each of fired)
+    hold(20, claimed.has(each), `${each} is in breach, and its alert is over`);
+  for (const each of claimed) hold(20, fired.has(each), `no source would end ${each}`);
 }
 
 function hold(invariant: number, holds: boolean, otherwise: string): void {

@@ -8,25 +8,18 @@
 
 import { senderOf } from '../commands/senders.ts';
 import type { Cause } from '../commands/causes.ts';
-import type { Check } from '../commands/config.ts';
 import { labelPairs, labelValue, type Labels } from '../commands/labels.ts';
-import { waitingTracks } from './census/waiting.ts';
-import { pendingLevels } from './conditions/views.ts';
-import { heartbeatsOf } from './heartbeats/definitions.ts';
-import { waitingSets } from './prometheus/views.ts';
-import { checksOf } from './match/checks.ts';
 import { logTimeOf } from './client-time.ts';
 import { limitReached } from './series/deferrals.ts';
-import { firesAt } from './series/gaps.ts';
-import { rowAt, rowsOf } from './store/pages.ts';
+import { waitingAlertsInSteps } from './sources/registry.ts';
+import type { WaitingAlert } from './sources/source.ts';
 import type { Alert, Member, Notification, State } from './state.ts';
 import { finished, type Steps } from './store/steps.ts';
 import type { Suppressions } from './suppressors/suppressions.ts';
 import { entries, existing, get } from './store/table.ts';
 import type { Origin } from './tables/alerts.ts';
-import { isDeferred, type Breach } from './tables/series.ts';
 import type { AlertLimit } from './transitions.ts';
-import { valueOf, valueOfBreach } from './series/values.ts';
+import { valueOf } from './series/values.ts';
 
 /** What the annotations of an alert are rendered from. */
 export interface AlertTexts {
@@ -112,87 +105,26 @@ export interface PendingView {
   readonly value: number;
 }
 
-export interface WaitingBreach {
-  readonly check: Check;
-  readonly series: string;
-  readonly breach: Breach;
-  /** The newest reading; `breach` has the first. */
-  readonly value: number;
-}
-
-/** Breaches whose alerts wait for the end of `for` or for capacity, in the order of series ids. */
-export function* waitingBreaches(state: State): Generator<WaitingBreach> {
-  const checks = checksOf(state.config, state.facts);
-  // oxlint-disable-next-line walks/in-steps -- the caller pauses, and most breaches are shown
-  for (const [id, breaches] of rowsOf(state.breaches)) {
-    for (const breach of breaches) {
-      const check = checks.byId.get(breach.checkId)?.check;
-      if (check === undefined || breach.firesAt === 0) continue;
-      const series = rowAt(state.series, id);
-      if (series === undefined) throw new Error(`series ${id} is in breach and has no name`);
-      yield { check, series, breach, value: valueOfBreach(state, breach, rowAt(state.values, id)) };
-    }
-  }
-}
-
 /** The pending and the deferred alerts of every kind, for the API and the status page. Undefined is a pause. */
 export function* pendingAlerts(state: State): Generator<PendingView | undefined> {
   const limit = limitReached(state);
-  for (const { breach, check, series, value } of waitingBreaches(state)) {
-    const labels = { ...labelsObject(check.labels), series };
-    const { since } = breach;
-    const waits = isDeferred(breach)
-      ? { firesAt: 0, deferredBy: limit }
-      : { firesAt: firesAt(state.facts, breach), deferredBy: null };
-    yield { check: check.name, series, labels, since, value, ...waits };
-  }
-  yield* waitingLevels(state, limit);
-  yield* waitingRules(state, limit);
-  for (const [check, { down, since }] of entries(state.heartbeats)) {
-    if (down?.isDeferred !== true) continue;
-    const labels = labelsObject(heartbeatsOf(state).get(check)?.labels ?? []);
-    const waits = { since: since.at, firesAt: 0, deferredBy: limit };
-    yield { kind: 'heartbeat', check, series: '', labels, value: 1, ...waits };
-  }
+  for (const alert of waitingAlertsInSteps(state)) yield alert && pendingView(alert, limit);
 }
 
-function* waitingLevels(
-  state: State,
-  limit: AlertLimit | null,
-): Generator<PendingView | undefined> {
-  const tracks = yield* waitingTracks(state);
-  for (const each of pendingLevels({ ...state, tracks })) {
-    yield (
-      each && {
-        kind: 'expression',
-        check: each.check,
-        series: labelValue(each.labels, 'series'),
-        labels: labelsObject(each.labels),
-        since: each.alert.since,
-        firesAt: each.firesAt ?? 0,
-        isOpenEnded: each.alert.phase === 'pending' && each.firesAt === null,
-        deferredBy: each.alert.phase === 'deferred' ? limit : null,
-        value: each.alert.value,
-      }
-    );
-  }
-}
-
-function* waitingRules(state: State, limit: AlertLimit | null): Generator<PendingView | undefined> {
-  for (const each of waitingSets(state)) {
-    yield (
-      each && {
-        kind: 'rule',
-        check: each.rule.name,
-        series: '',
-        labels: labelsObject(each.labels),
-        since: each.since,
-        firesAt: each.isDeferred ? 0 : each.firesAt,
-        deferredBy: each.isDeferred ? limit : null,
-        value: each.value ?? 0,
-      }
-    );
-  }
+function pendingView(alert: WaitingAlert, limit: AlertLimit | null): PendingView {
+  const { check, deferredAt, firesAt, kind, labels, newestValue: value, since, waitsFor } = alert;
+  const isOfCheck = kind === 'plain' || kind === 'expression';
+  return {
+    ...(kind !== 'plain' && { kind }),
+    check,
+    series: isOfCheck ? labelValue(labels, 'series') : '',
+    labels: labelsObject(labels),
+    since,
+    firesAt: firesAt ?? 0,
+    ...(waitsFor === 'readings' && { isOpenEnded: true }),
+    deferredBy: deferredAt === null ? null : limit,
+    value,
+  };
 }
 
 export interface OpenAttempt {

@@ -19,6 +19,8 @@ import { keyOf } from '../../src/projections/notifications/uncertain-deliveries.
 import type { Ping } from '../../src/commands/heartbeats.ts';
 import { nextCommands, nextWakeAt } from '../../src/projections/next-commands.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
+import { checkSources } from '../../src/projections/invariants.ts';
+import { hasRule } from '../../src/projections/rules.ts';
 import { receiptFor } from '../../src/projections/notifications/notifications.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { seriesGenerationOf } from '../../src/projections/series/series-ids.ts';
@@ -107,6 +109,8 @@ export class Desk {
   readonly #answers = new Map<string, Answer[]>();
   readonly #timeline: { readonly at: number; readonly transition: Transition }[] = [];
   readonly #withheld: string[] = [];
+  /** Whether every entry was folded with that rule. */
+  readonly #hasSharedAlerts: boolean;
   #now: number;
   #lastAt = 0;
   #leader: string | null = 'node-1';
@@ -121,6 +125,7 @@ export class Desk {
   }: DeskOptions = {}) {
     this.#start = Date.parse(startsAt ?? '2026-01-05T00:00:00Z');
     this.#now = this.#start;
+    this.#hasSharedAlerts = hasRule(reducers, 'sharedAlerts');
     this.#senders = new Set(senders);
     if (reducers > 1) this.append({ kind: 'reducers', version: reducers });
     if (config !== null) this.config(config);
@@ -296,6 +301,7 @@ export class Desk {
       this.#timeline.push({ at: this.#now, transition });
     }
     checkInvariants(this.state, this.#projection);
+    if (this.#hasSharedAlerts) checkSources(this.state);
   }
 
   /** What would be decided now. */

@@ -5,9 +5,8 @@
  * and number of metrics.
  */
 
-import { waitingCounts } from '../../projections/census/waiting.ts';
+import { waitingCounts } from '../../projections/sources/registry.ts';
 import { logTimeOf } from '../../projections/client-time.ts';
-import { deferredCount } from '../../projections/series/deferrals.ts';
 import { silenceStatus, type SilenceStatus } from '../../projections/suppressors/silences.ts';
 import type {
   Alert,
@@ -43,14 +42,7 @@ export function stateCounter(): (state: State, now: number) => StateCounts {
 
 /** Counts in steps of some hundred rows; pages that did not change are not counted again. */
 export function* countsInSteps(state: State, now: number): Steps<StateCounts> {
-  const others = yield* waitingCounts(state);
-  const pending = others.pending + (yield* pendingIn(state.breaches));
-  const alerts = {
-    pending,
-    deferred: others.deferred + deferredCount(state),
-    firing: 0,
-    resolved: 0,
-  };
+  const alerts = { ...(yield* waitingCounts(state)), firing: 0, resolved: 0 };
   yield* countInto(alerts, state.alerts, now, alertsIn);
   const silences = { pending: 0, active: 0, expired: 0 };
   yield* countInto(silences, state.silences, now, silencesIn);
@@ -144,21 +136,3 @@ const silencesIn = pageCounter((silence: Silence, now) => {
 });
 
 const notificationsIn = pageCounter(({ status }: Notification) => [status, Infinity]);
-
-const pendingOf = new WeakMap<object, number>();
-
-function* pendingIn(breaches: State['breaches']): Steps<number> {
-  let sum = 0;
-  for (const directory of Object.values(breaches)) {
-    yield;
-    for (const page of Object.values(directory)) {
-      let count = pendingOf.get(page);
-      if (count === undefined) {
-        count = page.rows.flat().filter(({ firesAt }) => firesAt > 0).length;
-        pendingOf.set(page, count);
-      }
-      sum += count;
-    }
-  }
-  return sum;
-}

@@ -25,7 +25,8 @@ import {
 import { VirtualLeader, type VirtualLog } from '../replay/what-if/virtual-leader.ts';
 import { receiverOf } from '../replay/story/names.ts';
 import { causeText } from '../replay/why-not/blocker.ts';
-import { pendingChangeOf, type StateView } from '../replay/checks/waiting-alerts.ts';
+import { pendingChangeOf } from '../replay/checks/pending-changes.ts';
+import type { StateView } from '../../projections/sources/source.ts';
 import { ackCommands, inputsOf } from './inputs.ts';
 import type { PipelineTest } from './pipeline-test.ts';
 import { RuleEvaluations } from './rule-results.ts';

@@ -1,20 +1,17 @@
-/** What queries read of expression checks: their instances, their pending alerts, and the values behind a result. */
+/** What queries read of expression checks: their instances, and the values behind a result. */
 
-import type { Labels } from '../../commands/labels.ts';
 import { listeningTime } from '../series/gaps.ts';
 import type { State } from '../state.ts';
 import { rowAt, rowsOf } from '../store/pages.ts';
 import type { Steps } from '../store/steps.ts';
 import { entries, get } from '../store/table.ts';
-import type { Instance, LevelAlert, NamedInstance } from '../tables/conditions.ts';
+import type { Instance, NamedInstance } from '../tables/conditions.ts';
 import {
   checkWithId,
   expressionChecksOf,
-  labelsOfLevel,
   type CompiledExpressionCheck,
 } from './compiled-checks.ts';
 import type { Evaluation, SeriesOfInput } from './evaluation.ts';
-import { firesAtOf } from './levels.ts';
 import { evaluationOf, seriesOfInputs, type ConditionRows } from './named-instances.ts';
 import { evaluationOfSeries } from './tracks.ts';
 
@@ -67,31 +64,4 @@ export function* evaluationAt(state: State, view: InstanceView, at: number): Ste
     return yield* evaluationOf(rowsOfState(state), compiled, instance, now);
   const [[id, samples] = [0, []]] = view.seriesOf(0);
   return evaluationOfSeries(compiled, id, samples, instance, now, state.facts);
-}
-
-export interface PendingLevel {
-  readonly check: string;
-  readonly labels: Labels;
-  readonly alert: LevelAlert;
-  /** Null if that depends on further readings or on capacity. */
-  readonly firesAt: number | null;
-}
-
-/** The pending and the deferred alerts, with undefined as in {@link instancesOf}. */
-export function* pendingLevels(state: State): Generator<PendingLevel | undefined> {
-  for (const view of instancesOf(state)) {
-    yield undefined;
-    if (view === undefined) continue;
-    const { compiled, instance, values } = view;
-    for (const alert of instance.alerts) {
-      if (alert.phase === 'clear' || alert.phase === 'firing') continue;
-      const labels = labelsOfLevel(compiled, values, alert.level);
-      yield {
-        check: compiled.check.name,
-        labels,
-        alert,
-        firesAt: firesAtOf(state.facts, compiled.check, alert),
-      };
-    }
-  }
 }

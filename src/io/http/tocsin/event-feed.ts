@@ -11,7 +11,7 @@
 import type { AppliedFact, Happened, NodeHandle, View } from '../../ports/node.ts';
 import type { Clock } from '../../ports/system.ts';
 import type { AppliedEvent, Changed, EventLine, ReloadEvent } from '../../api/events.ts';
-import { deferredAlerts } from '../../../projections/census/waiting.ts';
+import { deferredAlerts } from '../../../projections/sources/registry.ts';
 import { failingCount } from '../../../projections/notifications/deliveries.ts';
 import { detailText, eventsOf, whoText } from '../../replay/timeline/timeline-event.ts';
 import { HTTP_LIMITS } from '../limits.ts';

@@ -6,7 +6,7 @@
  */
 
 import { fingerprint } from '../../../commands/labels.ts';
-import { hasWaitingChanged } from '../../../projections/census/waiting.ts';
+import { hasWaitingChanged } from '../../../projections/sources/registry.ts';
 import { alertLabels, checksOf } from '../../../projections/match/checks.ts';
 import { comparedRows, rowAt } from '../../../projections/store/pages.ts';
 import {
@@ -31,10 +31,7 @@ export function stateChanges(before: State, after: State): ChangedRows {
       changedKeys(before.withheld, after.withheld, hasWithheldMore),
     ),
     notifications: changedKeys(before.notifications, after.notifications),
-    pending:
-      before.breaches !== after.breaches ||
-      values.pending ||
-      hasWaitingChanged(before, after, HTTP_LIMITS.rowsCompared),
+    pending: values.pending || hasWaitingChanged(before, after, HTTP_LIMITS.rowsCompared),
     acks: changedDirectories(before.acks, after.acks).length > 0,
     escalations: haveEscalationsChanged(before, after),
     overrides: changedDirectories(before.overrides, after.overrides).length > 0,

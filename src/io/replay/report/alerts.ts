@@ -4,7 +4,7 @@ import { fingerprint, type Labels } from '../../../commands/labels.ts';
 import type { State } from '../../../projections/state.ts';
 import { entries } from '../../../projections/store/table.ts';
 import { isFiring } from '../../../projections/views.ts';
-import { waitingAlerts } from '../checks/waiting-alerts.ts';
+import { waitingAlerts } from '../../../projections/sources/registry.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 
 type AlertEvent = Extract<

@@ -4,7 +4,8 @@ import { fingerprint, labelsText, type Labels } from '../../../commands/labels.t
 import { limitReached } from '../../../projections/series/deferrals.ts';
 import type { State } from '../../../projections/state.ts';
 import type { AlertLimit } from '../../../projections/transitions.ts';
-import { pendingChangeOf, waitingAlerts } from '../checks/waiting-alerts.ts';
+import { pendingChangeOf } from '../checks/pending-changes.ts';
+import { waitingAlerts } from '../../../projections/sources/registry.ts';
 import type { Folded } from '../recording/fold.ts';
 import type { Span } from './alerts.ts';
 

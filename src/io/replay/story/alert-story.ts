@@ -17,7 +17,7 @@ import { alertTexts } from '../../template/alert-texts.ts';
 import { droppedText } from '../timeline/events/alerts.ts';
 import { breachWords, readingText } from '../checks/breach-words.ts';
 import { checkOfAlert } from '../../../projections/conditions/check-of-alert.ts';
-import type { WaitingAlert } from '../checks/waiting-alerts.ts';
+import type { WaitingAlert } from '../../../projections/sources/source.ts';
 import {
   definitionOf,
   detailText,

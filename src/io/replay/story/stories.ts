@@ -13,7 +13,7 @@ import { localTimeIn } from '../../lib/time/zone.ts';
 import type { Stories, Story } from '../../api/stories.ts';
 import { evaluationOfAlert } from '../../queries/evaluations.ts';
 import { explainedChecks } from '../../queries/explained-checks.ts';
-import { waitingAlerts } from '../checks/waiting-alerts.ts';
+import { waitingAlerts } from '../../../projections/sources/registry.ts';
 import { AlertFilter, type AlertQuery } from '../timeline/alert-filter.ts';
 import type { Folded } from '../recording/fold.ts';
 import { isAfter, type Range } from '../recording/point.ts';

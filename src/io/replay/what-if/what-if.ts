@@ -31,7 +31,7 @@ import {
   type Owed,
 } from './results/messages.ts';
 import { waitsUntil } from '../why-not/blocker.ts';
-import type { StateView } from '../checks/waiting-alerts.ts';
+import type { StateView } from '../../../projections/sources/source.ts';
 import { firstBlocker, type WhyNotQuery } from '../why-not/first-blocker.ts';
 import type { RecordedReceivers } from './receivers.ts';
 import { unrecordedRules } from './second-fold/evaluations.ts';

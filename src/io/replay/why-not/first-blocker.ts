@@ -22,7 +22,8 @@ import { limitReached } from '../../../projections/series/deferrals.ts';
 import type { Alert, Group, NotifiedAlert, State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import { namesakesOf } from '../../../projections/conditions/check-of-alert.ts';
-import { waitingAlertOf, type StateView } from '../checks/waiting-alerts.ts';
+import { waitingAlertOf } from '../../../projections/sources/registry.ts';
+import type { StateView } from '../../../projections/sources/source.ts';
 import { receiverOf } from '../story/names.ts';
 import {
   BLOCKING_REASONS,

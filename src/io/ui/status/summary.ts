@@ -1,6 +1,6 @@
 /** The summary at the top of the page: four numbers and one sentence. */
 
-import { deferredAlerts } from '../../../projections/census/waiting.ts';
+import { deferredAlerts } from '../../../projections/sources/registry.ts';
 import { counted } from '../../lib/text/counted.ts';
 import type { PageFacts } from '../../ports/ui.ts';
 import { html, type Markup, type Part } from '../../template/markup.ts';

@@ -4,7 +4,8 @@ import { labelsText } from '../../../../commands/labels.ts';
 import { gapsSince } from '../../../../projections/series/gaps.ts';
 import type { State } from '../../../../projections/state.ts';
 import type { Transition } from '../../../../projections/transitions.ts';
-import { pendingChangeOf, waitingAlerts } from '../../checks/waiting-alerts.ts';
+import { pendingChangeOf } from '../../checks/pending-changes.ts';
+import { waitingAlerts } from '../../../../projections/sources/registry.ts';
 
 export interface Waited {
   /** Epoch milliseconds. */

@@ -2,7 +2,7 @@
 
 import type { State } from '../../../../projections/state.ts';
 import type { Transition } from '../../../../projections/transitions.ts';
-import { pendingChangeOf } from '../../checks/waiting-alerts.ts';
+import { pendingChangeOf } from '../../checks/pending-changes.ts';
 import { Breaches } from './breaches.ts';
 
 export class CheckCounts {

@@ -1,0 +1,81 @@
+/** Heartbeats and senders as sources of alerts. Each has one alert while it is down, which is never pending. */
+
+import { labelValue, sameLabels, type Labels } from '../../commands/labels.ts';
+import { heartbeatsOf } from '../heartbeats/definitions.ts';
+import { SHARD_DOWN, shardDownLabels } from '../senders/senders.ts';
+import { gapsSince } from '../series/gaps.ts';
+import type { State } from '../state.ts';
+import { entries, get, type Table } from '../store/table.ts';
+import { censusOfTable, NO_ALERTS, ONE_DEFERRED } from './phase-counts.ts';
+import type { AlertSource, SourceKind, WaitingAlert } from './source.ts';
+
+/** A table whose rows are up or down. */
+interface DownTable<Row> {
+  readonly kind: SourceKind;
+  readonly tableOf: (state: State) => Table<Row>;
+  /** The label whose value is the key of the row. */
+  readonly keyLabel: string;
+  readonly phaseOf: (row: Row) => 'clear' | 'deferred' | 'firing';
+  /** Called only for a row that is down; `since` is a log time. */
+  readonly alertOf: (
+    state: State,
+    key: string,
+    row: Row,
+  ) => Pick<WaitingAlert, 'check' | 'labels' | 'since'>;
+}
+
+function sourceOf<Row>({ alertOf, keyLabel, kind, phaseOf, tableOf }: DownTable<Row>): AlertSource {
+  const deferredOf = (state: State, key: string, row?: Row): WaitingAlert | undefined => {
+    if (row === undefined || phaseOf(row) !== 'deferred') return undefined;
+    const alert = alertOf(state, key, row);
+    const waits = { firesAt: null, deferredAt: alert.since, gapsMs: 0 };
+    return { kind, ...alert, value: null, newestValue: 1, ...waits };
+  };
+  return {
+    *waiting(state) {
+      for (const [key, row] of entries(tableOf(state))) yield deferredOf(state, key, row);
+    },
+    waitingWith({ state }, labels) {
+      const key = labelValue(labels, keyLabel);
+      const alert = deferredOf(state, key, get(tableOf(state), key));
+      return alert !== undefined && sameLabels(alert.labels, labels) ? alert : undefined;
+    },
+    ...censusOfTable(tableOf, (row) => (phaseOf(row) === 'deferred' ? ONE_DEFERRED : NO_ALERTS)),
+    *firing(state): Generator<Labels | undefined> {
+      for (const [key, row] of entries(tableOf(state))) {
+        yield phaseOf(row) === 'firing' ? alertOf(state, key, row).labels : undefined;
+      }
+    },
+  };
+}
+
+export const HEARTBEATS = sourceOf({
+  kind: 'heartbeat',
+  tableOf: ({ heartbeats }) => heartbeats,
+  keyLabel: 'alertname',
+  phaseOf({ down }) {
+    if (down === null) return 'clear';
+    return down.isDeferred ? 'deferred' : 'firing';
+  },
+  alertOf: (state, name, { down }) => ({
+    check: name,
+    labels: heartbeatsOf(state).get(name)?.labels ?? [],
+    since: down?.since ?? 0,
+  }),
+});
+
+export const SENDERS = sourceOf({
+  kind: 'sender',
+  tableOf: ({ senders }) => senders,
+  keyLabel: 'shard',
+  phaseOf({ isDeferred, state }) {
+    if (state !== 'down') return 'clear';
+    return isDeferred ? 'deferred' : 'firing';
+  },
+  alertOf: ({ facts }, name, { heardAt, since }) => ({
+    check: SHARD_DOWN,
+    labels: shardDownLabels(name),
+    // The row has a listening time. No gap after the last announcement is added back, so this is never in the future.
+    since: since + gapsSince(facts, 0) - gapsSince(facts, heardAt),
+  }),
+});
