@@ -34,6 +34,7 @@ export const WITHHOLD_REASONS = [
   'nobody is on call',
   'held for the digest',
   'every alert was replaced, and its successor still fires',
+  'every alert is stale or acknowledged',
 ] as const;
 
 export type Reason = (typeof NOTIFY_REASONS)[number] | (typeof WITHHOLD_REASONS)[number];

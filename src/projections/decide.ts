@@ -33,6 +33,8 @@ import { withFallbackVerdicts } from './on-call/fallback-verdicts.ts';
 import { withFurtherVerdicts } from './on-call/further-verdicts.ts';
 import { usesOnCall } from './on-call/group-parts.ts';
 import { groupOfTimer, offTickAt } from './on-call/off-ticks.ts';
+import { isAlertStale } from './prometheus/stale.ts';
+import { hasRule } from './rules.ts';
 import type { UncertainDelivery, Group, State, LastNotified } from './state.ts';
 import type { Steps } from './store/steps.ts';
 import { Suppressions } from './suppressors/suppressions.ts';
@@ -237,8 +239,12 @@ function reasonFor(state: State, now: number, each: Case): Reason {
   // A replaced alert is never the reason for a repeat.
   const open = firing.filter((fingerprint) => get(state.alerts, fingerprint)?.resolved !== true);
   if (open.length === 0) return REPLACED;
-  const isTaken = open.every((fingerprint) => get(state.acks, fingerprint) !== undefined);
-  return isTaken ? 'every alert is acknowledged' : 'repeat interval elapsed';
+  const isAcknowledged = (key: string): boolean => get(state.acks, key) !== undefined;
+  if (open.every(isAcknowledged)) return 'every alert is acknowledged';
+  const isSilent =
+    hasRule(state, 'staleAlerts') &&
+    open.every((key) => isAcknowledged(key) || isAlertStale(state, key, now));
+  return isSilent ? 'every alert is stale or acknowledged' : 'repeat interval elapsed';
 }
 
 /**

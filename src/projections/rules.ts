@@ -223,6 +223,8 @@ export const RULES = {
 
   /** The state knows which replicas lack each label set of a rule, and which replicas fail. */
   ruleReplicas: { since: 9 },
+  /** Stale alerts of rules are not repeated. An earlier member cannot decode the reason. */
+  staleAlerts: { since: 9 },
   /** Rule groups can allow partial answers and add parameters. An earlier member cannot decode such a group. */
   ruleGroupQueries: {
     since: 9,

@@ -215,6 +215,7 @@ export const explainedAlertSchema = z.object({
   clockOffsetMs: z
     .number()
     .describe('How far the clock by which it starts and ends was ahead of log time.'),
+  stale: z.string().optional().describe('Why nothing confirms this alert of a rule any more.'),
   held: z
     .string()
     .optional()

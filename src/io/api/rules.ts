@@ -6,6 +6,12 @@ import { labels, time } from './words.ts';
 
 const seconds = z.number().describe('In seconds.');
 const lastEvaluation = time.describe('The year 1 before the first evaluation.');
+const stale = z
+  .literal(true)
+  .optional()
+  .describe(
+    'Present if the rule has had no result for four intervals, so that nothing confirms its alerts.',
+  );
 
 const ruleAlertSchema = z.object({
   labels: labels.describe('With the external labels.'),
@@ -14,6 +20,7 @@ const ruleAlertSchema = z.object({
   activeAt: time.describe('The first evaluation that had it.'),
   keepFiringSince: time.optional().describe('The first evaluation without it.'),
   value: z.string().describe('Such as 9.7e+01, NaN or +Inf.'),
+  stale,
 });
 
 export type RuleAlertAnswer = z.infer<typeof ruleAlertSchema>;
@@ -30,6 +37,11 @@ const ruleSchema = z.object({
   lastError: z.string().describe('Empty unless health is err.'),
   lastEvaluation,
   evaluationTime: seconds,
+  stale,
+  failingReplicas: z
+    .number()
+    .optional()
+    .describe('The URLs that had no part in the last result; absent for none.'),
   alerts: z.array(ruleAlertSchema).readonly(),
   state: z.enum(['inactive', 'pending', 'firing']),
 });
@@ -73,5 +85,12 @@ export const RULE_OPERATIONS: readonly Operation[] = [
       inQuery('exclude_alerts', 'Leaves the lists of alerts empty.', z.boolean()),
     ],
     answer: json(rulesSchema),
+  },
+  {
+    method: 'GET',
+    path: '/rules/metrics',
+    scope: 'read',
+    summary: 'The series ALERTS and ALERTS_FOR_STATE of the rules, for Prometheus to scrape.',
+    answer: { 'text/plain': null },
   },
 ];

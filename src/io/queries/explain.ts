@@ -20,6 +20,8 @@ import {
 import { fingerprint as fingerprintOf, type Labels } from '../../commands/labels.ts';
 import { recordedKeys } from '../../projections/on-call/announced.ts';
 import { receiverOfKey } from '../../projections/on-call/directory.ts';
+import { isAlertStale } from '../../projections/prometheus/stale.ts';
+import { hasRule } from '../../projections/rules.ts';
 import type { Alert, Group, Notification, State } from '../../projections/state.ts';
 import { firstOf, type First, type Steps } from '../../projections/store/steps.ts';
 import { Suppressions } from '../../projections/suppressors/suppressions.ts';
@@ -47,6 +49,9 @@ import { timeOrNull } from '../lib/time/time-text.ts';
 
 /** Alerts that one explanation covers; the answer says when there were more. */
 const EXPLAINED_ALERTS_MAX = 100;
+
+const STALE_TEXT =
+  'Its rule has had no result for four intervals, so nothing confirms that the problem goes on.';
 
 export type Explanation = Omit<ExplanationAnswer, 'index' | 'term' | 'now'>;
 
@@ -78,6 +83,7 @@ export function* explain(
       ...alertJson(stateAt, fingerprint, alert, suppressions, own),
       origin,
       ...(held === undefined ? {} : { held }),
+      ...(isAlertStale(state, fingerprint, now) ? { stale: STALE_TEXT } : {}),
     });
   }
   const waiting: PendingAlert[] = [];
@@ -193,7 +199,7 @@ function alertJson(
       const group = get(state.groups, key);
       if (group === undefined) return [];
       const causes = suppressions.inRoute(fingerprint, alert.labels, group.route);
-      const json = groupJson(state, fingerprint, group, causesByField(causes).mutedBy);
+      const json = groupJson({ state, now }, fingerprint, group, causesByField(causes).mutedBy);
       if (alert.resolved) return [json];
       const blocker = groupBlocker(state, group, { fingerprint, resolved: false }, null, {
         causes: causes.map(causeText),
@@ -238,12 +244,16 @@ function blockerJson(
 }
 
 function groupJson(
-  state: State,
+  { state, now }: Pick<StateAtTime, 'now' | 'state'>,
   fingerprint: string,
   group: Group,
   mutedBy: readonly string[],
 ): ExplainedGroup {
   const node = routeOfGroup(state, group);
+  const isStale =
+    hasRule(state, 'staleAlerts') &&
+    group.alerts.length > 0 &&
+    group.alerts.every((key) => isAlertStale(state, key, now));
   const integrations = integrationsOf(routingOf(configOf(state).command.config), group.receiver);
   return {
     group: group.text,
@@ -259,7 +269,7 @@ function groupJson(
     told: Object.entries(group.told).map(([integration, told]) => ({
       integration,
       at: timeOrNull(told.at),
-      repeatsAt: timeOrNull(repeatsAt(state, node, told.at)),
+      repeatsAt: isStale ? null : timeOrNull(repeatsAt(state, node, told.at)),
       notification: told.notification === '' ? null : told.notification,
       asFiring: told.firing.includes(fingerprint),
       asResolved: told.resolved.includes(fingerprint),

@@ -1,7 +1,7 @@
 /**
  * The answer of `GET /rules`: the configured Prometheus rules with their state.
  *
- * Promise: it depends on the state alone, so every member gives the same, and it comes in parts of one alert.
+ * Promise: it depends on the state and the time alone, so every member gives the same, and it comes in parts of one alert.
  */
 
 import type { AlertingRule, RuleGroup } from '../../commands/rule-groups.ts';
@@ -11,6 +11,7 @@ import {
   ruleStatus,
   type ActiveSet,
 } from '../../projections/prometheus/views.ts';
+import { isRuleStale } from '../../projections/prometheus/stale.ts';
 import type { State } from '../../projections/state.ts';
 import type { RuleRow } from '../../projections/tables/prometheus.ts';
 import { labelsObject } from '../../projections/views.ts';
@@ -30,7 +31,7 @@ export interface RulesQuery {
 const NEVER = '0001-01-01T00:00:00Z';
 
 /** The parts of a JSON text; undefined is a pause. */
-export function* rulesText(state: State, query: RulesQuery): Generator<string | void> {
+export function* rulesText(state: State, now: number, query: RulesQuery): Generator<string | void> {
   const selects = (wanted: ReadonlySet<string>, name: string): boolean =>
     wanted.size === 0 || wanted.has(name);
   const monitors = query.wantsAlertingRules ? (state.config?.command.config.monitors ?? []) : [];
@@ -45,7 +46,7 @@ export function* rulesText(state: State, query: RulesQuery): Generator<string | 
       yield `${comma(count++)}${unclosed(groupJson(state, monitor, group))},"rules":[`;
       for (const [i, rule] of rules.entries()) {
         yield comma(i);
-        yield* ruleText(state, rule, query.wantsAlerts);
+        yield* ruleText(state, now, rule, query.wantsAlerts);
       }
       yield ']}';
     }
@@ -73,10 +74,13 @@ function groupJson(
 
 function* ruleText(
   state: State,
+  now: number,
   rule: AlertingRule,
   wantsAlerts: boolean,
 ): Generator<string | void> {
   const row = ruleStatus(state, rule.id);
+  const staleness = isRuleStale(state, rule.id, now) ? ({ stale: true } as const) : {};
+  const failingReplicas = row?.replicas?.filter(({ failures }) => failures > 0).length;
   const head: Omit<RuleAnswer, 'alerts' | 'state'> = {
     type: 'alerting',
     name: rule.name,
@@ -89,13 +93,17 @@ function* ruleText(
     lastError: row?.error ?? '',
     lastEvaluation: timeOrNull(row?.evaluatedAt ?? 0) ?? NEVER,
     evaluationTime: (row?.tookMs ?? 0) / 1_000,
+    ...staleness,
+    ...(failingReplicas === undefined ? {} : { failingReplicas }),
   };
   yield `${unclosed(head)},"alerts":[`;
   let highest: RuleAnswer['state'] = 'inactive';
   let count = 0;
   for (const set of activeSets(state, rule.id)) {
     if (highest !== 'firing') highest = stateOf(set);
-    yield wantsAlerts ? comma(count++) + JSON.stringify(alertJson(set, row as RuleRow)) : undefined;
+    yield wantsAlerts
+      ? comma(count++) + JSON.stringify({ ...alertJson(set, row as RuleRow), ...staleness })
+      : undefined;
   }
   yield `],"state":"${highest}"}`;
 }

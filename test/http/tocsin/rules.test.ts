@@ -76,3 +76,40 @@ it('lists rules with their health and alerts, and has the filters of Prometheus'
     expect((await desk.get(`/tocsin/v1/rules?${query}`)).status).toBe(400);
   }
 });
+
+it('says which alerts are stale, and serves ALERTS in a form that any Prometheus can scrape', async () => {
+  const desk = await openDesk();
+  const monitors = ruleMonitors('10s', {}, { name: 'Slow', for: '1m' });
+  desk.node.fold([
+    { kind: 'config', origin: '', source: '', externalUrl: null, config: config({ monitors }) },
+  ]);
+  const [evaluation] = evaluationOf(desk.node.view().state, NOON, { a: 1 }, { b: 1 });
+  const [first, second] = evaluation?.results ?? [];
+  if (evaluation === undefined || first === undefined || second === undefined)
+    throw new Error('no result');
+  // Both are the same series once their names are classic and `alertstate` is replaced.
+  const appeared = ['firing', 'pending'].map((state) => ({
+    labels: ['alertname', 'Down', 'alertstate', state, 'k8s.pod', '"a"\n\\'],
+    annotations: [],
+    value: '1',
+  }));
+  desk.node.fold([{ ...evaluation, results: [{ ...first, appeared }, second] }]);
+  const answer = await desk.get('/tocsin/v1/rules/metrics');
+  expect(answer.headers.get('content-type')).toContain('text/plain; version=0.0.4');
+  const lines = answer.text.split('\n');
+  expect(lines.filter((line) => line.startsWith('ALERTS{')).sort()).toEqual([
+    String.raw`ALERTS{alertname="Down",alertstate="firing",k8s_pod="\"a\"\n\\"} 1`,
+    'ALERTS{alertname="Slow",alertstate="pending",instance="b"} 1',
+  ]);
+  expect(lines).toContain(`ALERTS_FOR_STATE{alertname="Slow",instance="b"} ${NOON / 1_000}`);
+
+  const views = async () => {
+    const paths = ['/tocsin/v1/rules', '/tocsin/v1/explain?alert=alertname%3DDown'];
+    const texts = await Promise.all(paths.map(async (path) => (await desk.get(path)).text));
+    return texts.map((text) => text.includes('"stale":'));
+  };
+  desk.clock.advance(40_000);
+  expect(await views()).toEqual([false, false]);
+  desk.clock.advance(1_000);
+  expect(await views()).toEqual([true, true]);
+});

@@ -69,7 +69,7 @@ import { isStatus, notificationRows, STATUS_WORDS } from '../../queries/notifica
 import { foreignDropper, observeCommands, Readings, type Reading } from './observations.ts';
 import { postPreview } from './preview.ts';
 import { ReceiverTests } from './receivers.ts';
-import { getRules } from './rules.ts';
+import { getRuleMetrics, getRules } from './rules.ts';
 import { scheduleRoutes } from './schedules.ts';
 import { senderRoutes } from './senders.ts';
 import { replacedDefinitions } from '../../queries/replaced-definitions.ts';
@@ -109,7 +109,7 @@ export function tocsinRoutes(
     '/explain',
     '/config',
     '/audit',
-    '/rules',
+    '/rules/*',
     '/pending',
     '/acks',
     '/escalations',
@@ -126,7 +126,7 @@ export function tocsinRoutes(
     '/config',
     '/backup',
     '/audit',
-    '/rules',
+    '/rules/*',
     '/import',
     '/receivers/*',
     '/pending',
@@ -177,6 +177,7 @@ export function tocsinRoutes(
   app.get('/alerts', (c) => getAlerts(c, modules));
   app.get('/explain', (c) => getExplanation(c, options, modules));
   app.get('/rules', (c) => getRules(c, modules));
+  app.get('/rules/metrics', (c) => getRuleMetrics(c, modules));
   app.get('/events', (c) => events.open(c));
   app.post('/preview', requireReady(modules), (c) => postPreview(c, modules));
   historyRoutes(app, options.prefix, modules);

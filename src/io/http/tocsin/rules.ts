@@ -1,11 +1,13 @@
-/** `GET /rules`, with the filters that Prometheus has for `/api/v1/rules`. */
+/** `GET /rules`, with the filters that Prometheus has for `/api/v1/rules`, and `GET /rules/metrics`. */
 
+import { ReadableStream } from 'node:stream/web';
 import type { Context } from 'hono';
+import { ruleMetricsText } from '../../queries/rule-metrics.ts';
 import { rulesText } from '../../queries/rules.ts';
 import { QueryText } from '../alertmanager/query-text.ts';
-import { jsonText, problem } from '../body/answers.ts';
+import { chunksOf, jsonText, problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
-import type { HttpModules } from '../modules.ts';
+import { readingTime, type HttpModules } from '../modules.ts';
 
 export async function getRules(c: Context<HttpEnv>, { node }: HttpModules): Promise<Response> {
   const asked = new QueryText(c.req.url);
@@ -24,5 +26,11 @@ export async function getRules(c: Context<HttpEnv>, { node }: HttpModules): Prom
     wantsAlertingRules: type !== 'record',
     wantsAlerts,
   };
-  return jsonText(c, rulesText(node.view().state, query));
+  return jsonText(c, rulesText(node.view().state, readingTime(node), query));
+}
+
+export function getRuleMetrics(c: Context<HttpEnv>, { node }: HttpModules): Response {
+  const chunks = chunksOf(c.get('work'), ruleMetricsText(node.view().state, node.time().offsetMs));
+  c.header('Content-Type', 'text/plain; version=0.0.4; charset=utf-8');
+  return c.body(ReadableStream.from(chunks) as globalThis.ReadableStream);
 }

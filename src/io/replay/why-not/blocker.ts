@@ -182,6 +182,7 @@ export const BLOCKING_REASONS: ReadonlySet<DecisionReason> = new Set<DecisionRea
   'resolved before anyone was told',
   'this build has no such integration',
   'the receiver has no integrations',
+  'every alert is stale or acknowledged',
   ...ON_CALL_REASONS,
 ]);
 

@@ -212,6 +212,8 @@ function integrationBlocker(
     !resolved && reason === 'every alert is acknowledged' && get(state.acks, key) !== undefined;
   const notified = told[integration];
   if (notified?.[resolved ? 'resolved' : 'firing'].includes(key) === true) {
+    if (!resolved && reason === 'every alert is stale or acknowledged')
+      return { kind: 'withheld', reason };
     const detail = isAcknowledged ? { detail: `and is not repeated: ${reason}` } : {};
     return { kind: 'notified', at: notified.at, ...detail };
   }
@@ -226,6 +228,7 @@ function integrationBlocker(
   const isCurrent =
     reason !== undefined &&
     reason !== 'resolved before anyone was told' &&
+    reason !== 'every alert is stale or acknowledged' &&
     reason !== 'every alert is acknowledged';
   return isCurrent && reason !== 'held for the digest' && BLOCKING_REASONS.has(reason)
     ? { kind: 'withheld', reason, decidesAt }

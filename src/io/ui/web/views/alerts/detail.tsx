@@ -32,6 +32,7 @@ export function AlertDetail({ row }: { readonly row: Row }) {
   usePolling(explanation.refresh, asked === null);
   const pending = row.pending && (explanation.value?.pending[0] ?? row.pending);
   const origin = pending ?? explanation.value?.alerts[0]?.origin ?? null;
+  const stale = explanation.value?.alerts[0]?.stale;
   return (
     <div class="detail">
       <h2 class="hidden-text">Details</h2>
@@ -56,6 +57,12 @@ export function AlertDetail({ row }: { readonly row: Row }) {
               <dd>
                 by <bdi>{ack.author}</bdi> <Time at={ack.at} />, <AckTerms {...ack} />
               </dd>
+            </div>
+          )}
+          {stale !== undefined && (
+            <div>
+              <dt>stale</dt>
+              <dd>{stale}</dd>
             </div>
           )}
           {inOrder(annotations).map(([name, text]) => (

@@ -117,13 +117,13 @@ function GroupPart({ group, rows }: { readonly group: Group; readonly rows: read
   );
 }
 
-function Line({ alerts, duration, health, lastError, name, query, state }: Rule) {
+function Line({ alerts, duration, health, lastError, name, query, stale, state }: Rule) {
   return (
     <>
       <span class="lead">
-        {health === 'err' ? (
+        {health === 'err' || stale === true ? (
           <Mark tone="bad" icon="warning">
-            failing
+            {health === 'err' ? 'failing' : 'no result'}
           </Mark>
         ) : state === 'inactive' && health !== 'ok' ? (
           <Mark tone="calm" icon="question">
@@ -180,7 +180,8 @@ function Details({ alerts, annotations, duration, health, labels, lastError, nam
                   <Labels labels={alert.labels} without={['alertname']} />
                   <span class="small">
                     value <Value of={Number(alert.value)} /> · began <Time at={alert.activeAt} />
-                    {alert.state === 'pending' && (
+                    {alert.stale === true && ' · stale: no result for four intervals'}
+                    {alert.state === 'pending' && alert.stale !== true && (
                       <>
                         {' · '}
                         <Fires

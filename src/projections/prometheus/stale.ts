@@ -1,0 +1,25 @@
+/**
+ * An alert of a rule is *stale* when the rule has had no result for four intervals. It keeps firing, because nothing
+ * shows a recovery, but nothing confirms it either.
+ */
+
+import { listeningTime } from '../series/gaps.ts';
+import type { State } from '../state.ts';
+import { get } from '../store/table.ts';
+import { ruleIndexOf } from './definitions.ts';
+import { KEPT_INTERVALS } from './replicas.ts';
+
+/** Whether a rule has label sets that are stale at the log time `now`. Gaps do not count. */
+export function isRuleStale(state: State, ruleId: string, now: number): boolean {
+  const [placed, row] = [ruleIndexOf(state).rules.get(ruleId), get(state.alertingRules, ruleId)];
+  if (placed === undefined || row === undefined || row.sets.length === 0) return false;
+  return listeningTime(state.facts, now) - row.resultAt > KEPT_INTERVALS * placed.group.intervalMs;
+}
+
+/** Whether only rules keep an alert firing, and all of them are stale. */
+export function isAlertStale(state: State, fingerprint: string, now: number): boolean {
+  const alert = get(state.alerts, fingerprint);
+  if (alert?.origin?.kind !== 'rule' || alert.resolved) return false;
+  const ofRules = get(state.labelSets, fingerprint)?.alerts ?? [];
+  return ofRules.every(({ phase, rule }) => phase !== 'firing' || isRuleStale(state, rule, now));
+}
