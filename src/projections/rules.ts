@@ -225,6 +225,8 @@ export const RULES = {
   ruleReplicas: { since: 9 },
   /** Stale alerts of rules are not repeated. An earlier member cannot decode the reason. */
   staleAlerts: { since: 9 },
+  /** An edited, renamed or moved rule keeps its label sets, and passes their alerts on at its first result. */
+  ruleSuccessors: { since: 9 },
   /** Rule groups can allow partial answers and add parameters. An earlier member cannot decode such a group. */
   ruleGroupQueries: {
     since: 9,

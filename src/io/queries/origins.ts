@@ -4,7 +4,7 @@ import { labelValue, sameLabels, type Labels } from '../../commands/labels.ts';
 import { checksByName } from '../../projections/census/checks.ts';
 import { alertLabels } from '../../projections/match/checks.ts';
 import { ruleIndexOf, type PlacedRule } from '../../projections/prometheus/definitions.ts';
-import { ruleStatus } from '../../projections/prometheus/views.ts';
+import { awaitsEvaluation, ruleStatus } from '../../projections/prometheus/views.ts';
 import { valueOf } from '../../projections/series/values.ts';
 import type { Alert, State } from '../../projections/state.ts';
 import { get } from '../../projections/store/table.ts';
@@ -71,6 +71,8 @@ export function ruleText(state: State, { group, monitor, rule }: PlacedRule): st
   const subject = `The rule ${rule.name} (monitor ${monitor}, group ${group.name})`;
   const row = ruleStatus(state, rule.id);
   if (row === undefined) return `${subject} has not been evaluated yet`;
+  if (awaitsEvaluation(row))
+    return `${subject} was edited, and keeps its alerts until its first result`;
   const at = timeText(row.evaluatedAt);
   if (row.error !== null) return `${subject} failed at ${at}, which changes no alert: ${row.error}`;
   const count = row.sets.reduce((sum, { length }) => sum + length, 0);

@@ -7,6 +7,7 @@
 import type { AlertingRule, RuleGroup } from '../../commands/rule-groups.ts';
 import {
   activeSets,
+  awaitsEvaluation,
   groupStatus,
   ruleStatus,
   type ActiveSet,
@@ -89,7 +90,7 @@ function* ruleText(
     keepFiringFor: rule.keepFiringMs / 1_000,
     labels: labelsObject(rule.labels),
     annotations: labelsObject(rule.annotations),
-    health: row === undefined ? 'unknown' : row.error === null ? 'ok' : 'err',
+    health: healthOf(row),
     lastError: row?.error ?? '',
     lastEvaluation: timeOrNull(row?.evaluatedAt ?? 0) ?? NEVER,
     evaluationTime: (row?.tookMs ?? 0) / 1_000,
@@ -106,6 +107,11 @@ function* ruleText(
       : undefined;
   }
   yield `],"state":"${highest}"}`;
+}
+
+function healthOf(row: RuleRow | undefined): RuleAnswer['health'] {
+  if (row !== undefined && row.error !== null) return 'err';
+  return row === undefined || awaitsEvaluation(row) ? 'unknown' : 'ok';
 }
 
 function stateOf({ phase }: ActiveSet): RuleAlertAnswer['state'] {

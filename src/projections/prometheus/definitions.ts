@@ -1,10 +1,25 @@
 /** The rule groups and alerting rules of the applied configuration, by id. */
 
-import type { Config } from '../../commands/config.ts';
+import type { Config, Monitor } from '../../commands/config.ts';
+import type { Labels } from '../../commands/labels.ts';
 import type { AlertingRule, RuleGroup } from '../../commands/rule-groups.ts';
 import type { State } from '../state.ts';
 
-export interface PlacedRule {
+/** The settings of a monitor that decide which labels the alerts of its rules have. */
+interface DataSource {
+  readonly externalLabels: Labels;
+  /** Sorted. */
+  readonly urls: readonly string[];
+}
+
+export function dataSourceOf({ settings }: Pick<Monitor, 'settings'>): DataSource {
+  const stored = JSON.parse(settings) as Readonly<
+    Partial<Record<'external_labels' | 'url', Labels>>
+  >;
+  return { externalLabels: stored.external_labels ?? [], urls: (stored.url ?? []).toSorted() };
+}
+
+export interface PlacedRule extends DataSource {
   readonly rule: AlertingRule;
   readonly group: RuleGroup;
   /** The name of its monitor. */
@@ -28,10 +43,12 @@ export function indexRules({ monitors }: Pick<Config, 'monitors'>): RuleIndex {
   const known = indexes.get(monitors);
   if (known !== undefined) return known;
   const index = { groups: new Map<string, RuleGroup>(), rules: new Map<string, PlacedRule>() };
-  for (const { name: monitor, ruleGroups = [] } of monitors) {
+  for (const { name: monitor, ruleGroups, settings } of monitors) {
+    if (ruleGroups === undefined) continue;
+    const source = dataSourceOf({ settings });
     for (const group of ruleGroups) {
       index.groups.set(group.id, group);
-      for (const rule of group.rules) index.rules.set(rule.id, { rule, group, monitor });
+      for (const rule of group.rules) index.rules.set(rule.id, { ...source, rule, group, monitor });
     }
   }
   indexes.set(monitors, index);

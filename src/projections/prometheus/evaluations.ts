@@ -5,17 +5,22 @@
  */
 
 import type { Evaluation, RuleResult } from '../../commands/evaluation.ts';
+import { duringEdit } from '../life-cycle/successors.ts';
 import { alertsPerStep } from '../match/routing.ts';
+import { hasRule } from '../rules.ts';
 import { listeningTime } from '../series/gaps.ts';
 import { stateLimitsOf } from '../state-limits.ts';
+import { LargeMap } from '../store/large-map.ts';
 import { EMPTY_LIST, itemsOf } from '../store/sorted-list.ts';
 import type { Steps } from '../store/steps.ts';
 import type { RuleRow } from '../tables/prometheus.ts';
 import type { Transaction } from '../transaction.ts';
 import type { EndCause } from '../transitions.ts';
 import { ruleIndexOf, type PlacedRule, type RuleIndex } from './definitions.ts';
+import { editOf, heirsOf } from './heirs.ts';
 import { SetsOfRule } from './label-sets.ts';
 import { clockAt } from './rule-time.ts';
+import { settleEdit } from './succession.ts';
 
 /** An evaluation from further in the future would block all later ones until its time. */
 const AHEAD_MAX_MS = 60_000;
@@ -85,6 +90,8 @@ function* foldResult(
   yield* forEach(tx, result.vanished, (key) => alerts.vanish(key));
   yield* forEach(tx, result.updated, (each) => alerts.update(each.fingerprint, each));
   yield* forEach(tx, result.appeared, (each) => alerts.appear(each));
+  if (!hasMore && row.edit !== undefined)
+    yield* duringEdit(tx, settleEdit(tx, placed, alerts, row.edit));
   if (!hasMore) yield* forEach(tx, itemsOf(alerts.row.sets), (key) => alerts.judge(key));
   store(tx, placed, alerts.row);
 }
@@ -112,23 +119,52 @@ export function* ruleDue(tx: Transaction, id: string): Steps<void> {
   store(tx, placed, hasExpired ? yield* withoutSets(tx, placed, row, 'expired') : row);
 }
 
-/** Called when a configuration was applied: ends the rules that it lacks, and moves the timers of the others. */
+/** Called when a configuration was applied: passes the row of each rule to its heir, and ends the rules without one. */
 export function* reloadRules(tx: Transaction, before: RuleIndex): Steps<void> {
-  const { groups, rules } = ruleIndexOf(tx);
+  const after = ruleIndexOf(tx);
   for (const id of before.groups.keys()) {
-    if (!groups.has(id) && tx.get('ruleGroups', id) !== undefined) tx.remove('ruleGroups', id);
+    if (!after.groups.has(id) && tx.get('ruleGroups', id) !== undefined)
+      tx.remove('ruleGroups', id);
     yield;
   }
+  const knowsEdits = hasRule(tx, 'ruleSuccessors');
+  const heirs = knowsEdits ? yield* heirsOf(before, after) : after.rules;
+  const moved: (readonly [PlacedRule, RuleRow])[] = [];
   for (const [id, last] of before.rules) {
     yield* tx.pauseAmong('foldTimers');
-    const [placed, row] = [rules.get(id), tx.get('alertingRules', id)];
+    const [heir, row] = [heirs.get(id), tx.get('alertingRules', id)];
     if (row === undefined) continue;
-    if (placed !== undefined) {
-      store(tx, placed, row);
+    if (heir === undefined) {
+      store(tx, last, yield* withoutSets(tx, last, row, 'check changed'));
+      tx.remove('alertingRules', id);
       continue;
     }
-    store(tx, last, yield* withoutSets(tx, last, row, 'check changed'));
+    const edit = knowsEdits ? editOf(last, heir, row, tx.at) : undefined;
+    const kept = edit === undefined ? row : { ...row, edit };
+    if (heir.rule.id === id) {
+      store(tx, heir, kept);
+      continue;
+    }
+    // Two rules can exchange their ids, so all rows leave before any arrives.
+    if (row.wakeAt !== 0) tx.clearTimer('foldTimers', ruleTimer(id), row.wakeAt);
     tx.remove('alertingRules', id);
+    moved.push([heir, { ...kept, wakeAt: 0 }]);
+  }
+  const renamed = new LargeMap<string, true>();
+  for (const [heir, row] of moved) {
+    store(tx, heir, row);
+    yield* tx.pauseAmong('foldTimers');
+    for (const key of itemsOf(row.sets)) {
+      yield;
+      const set = tx.get('labelSets', key);
+      if (set === undefined || renamed.get(key) === true) continue;
+      renamed.set(key, true);
+      const alerts = set.alerts.map((each) => ({
+        ...each,
+        rule: heirs.get(each.rule)?.rule.id ?? each.rule,
+      }));
+      tx.put('labelSets', key, { ...set, alerts });
+    }
   }
 }
 

@@ -1,13 +1,18 @@
 /**
  * From the label sets of a rule to alerts: `for` and `keep_firing_for`, as in Prometheus.
  *
- * Promise: rules that give the same labels share one alert, which ends with the last of them, and its transitions. An alert
- * that a client or a check keeps firing is left to it, and the rule raises its own at the first evaluation after that has ended.
+ * Promise: rules that give the same labels share one alert, which ends with the last of them, and its transitions.
  */
 
 import type { RuleResult } from '../../commands/evaluation.ts';
-import { fingerprint, type Labels } from '../../commands/labels.ts';
-import { endAlert, fireAlert, makePending, type SourceAlert } from '../life-cycle/life-cycle.ts';
+import { fingerprint, labelValue, type Labels } from '../../commands/labels.ts';
+import {
+  endAlert,
+  fireAlert,
+  makePending,
+  replaceAlert,
+  type SourceAlert,
+} from '../life-cycle/life-cycle.ts';
 import { withItem, withoutItem } from '../store/sorted-list.ts';
 import type { LabelSet, RuleAlert, RuleRow } from '../tables/prometheus.ts';
 import type { Transaction } from '../transaction.ts';
@@ -48,8 +53,22 @@ export class SetsOfRule {
     const alerts = [...(this.#tx.get('labelSets', key)?.alerts ?? []), alert];
     this.#tx.put('labelSets', key, { labels, alerts });
     this.row = { ...this.row, sets: withItem(sets, key) };
-    if (alerts.length === 1)
+    // After an edit the label set may still take the time of a predecessor.
+    if (this.row.edit === undefined) this.notePending(key);
+  }
+
+  /** Notes that a new label set is pending, unless another rule already has it. */
+  notePending(key: string): void {
+    const { alert, labels } = this.at(key);
+    if (this.#set(key).alerts.length === 1)
       this.#notePending(labels, alert, firesAtOf(this.#placed, this.row, alert));
+  }
+
+  /** One of the label sets that the row lists. */
+  at(key: string): { readonly labels: Labels; readonly alert: RuleAlert } {
+    const alert = this.#own(key);
+    if (alert === undefined) throw new Error(`the rule has no label set ${key}`);
+    return { labels: this.#set(key).labels, alert };
   }
 
   #notePending(labels: Labels, { value }: RuleAlert, firesAt: number | null): void {
@@ -57,7 +76,12 @@ export class SetsOfRule {
   }
 
   #alertWith(labels: Labels): SourceAlert {
-    return { kind: 'rule', check: this.#placed.rule.name, labels };
+    const isEdited = this.row.edit !== undefined;
+    return {
+      kind: 'rule',
+      check: isEdited ? labelValue(labels, 'alertname') : this.#placed.rule.name,
+      labels,
+    };
   }
 
   /** The result has this label set; null keeps its annotations. */
@@ -76,7 +100,7 @@ export class SetsOfRule {
   vanish(key: string): void {
     const alert = this.#own(key);
     if (alert === undefined || alert.absentSince !== null) return;
-    if (alert.phase === 'pending') this.end(key, 'recovered');
+    if (alert.phase === 'pending' && this.row.edit === undefined) this.end(key, 'recovered');
     else this.#replace(key, { ...alert, absentSince: this.row.clock });
   }
 
@@ -84,18 +108,35 @@ export class SetsOfRule {
   judge(key: string): void {
     const alert = this.#own(key);
     if (alert === undefined) return;
-    const { forMs, keepFiringMs } = this.#placed.rule;
-    const { clock } = this.row;
-    if (alert.absentSince !== null && clock - alert.absentSince >= keepFiringMs) {
-      return this.end(key, 'recovered');
-    }
-    if (alert.phase === 'pending' && clock - alert.since < forMs) return;
+    if (this.hasEnded(alert)) return this.end(key, 'recovered');
+    if (alert.phase === 'pending' && this.row.clock - alert.since < this.#placed.rule.forMs) return;
     if (alert.phase !== 'firing' && !isConfirmed(this.row, alert)) return;
     const phase = this.#fire(key, alert);
     if (phase !== alert.phase) this.#replace(key, { ...alert, phase });
   }
 
-  end(key: string, cause: EndCause): void {
+  /** Whether a label set is in no result, and `keep_firing_for` does not hold it. */
+  hasEnded({ absentSince, phase }: RuleAlert): boolean {
+    if (absentSince === null) return false;
+    return phase === 'pending' || this.row.clock - absentSince >= this.#placed.rule.keepFiringMs;
+  }
+
+  /** A successor has been in breach for as long as its predecessor. */
+  keepTime(key: string, predecessor: RuleAlert): void {
+    const { alert } = this.at(key);
+    if (predecessor.since >= alert.since) return;
+    this.#replace(key, { ...alert, activeAt: predecessor.activeAt, since: predecessor.since });
+  }
+
+  /** Fires a label set whatever `for` says, because the alert of its predecessor fires. */
+  fireAsSuccessor(key: string, predecessor: Labels): void {
+    const { alert } = this.at(key);
+    if (alert.phase === 'firing') return;
+    this.#replace(key, { ...alert, phase: this.#fire(key, alert, this.#alertWith(predecessor)) });
+  }
+
+  /** If one of `successors` fires, a firing alert ends as `replaced`. */
+  end(key: string, cause: EndCause, successors: readonly string[] = []): void {
     const alert = this.#own(key);
     if (alert === undefined) return;
     const tx = this.#tx;
@@ -108,13 +149,14 @@ export class SetsOfRule {
     if (alert.phase !== 'firing') {
       if (other === undefined) endAlert(tx, this.#alertWith(labels), alert.phase, cause);
     } else if (!others.some(({ phase }) => phase === 'firing')) {
-      endAlert(tx, this.#alertWith(labels), 'firing', cause);
+      if (successors.length > 0) replaceAlert(tx, this.#alertWith(labels), successors);
+      else endAlert(tx, this.#alertWith(labels), 'firing', cause);
       if (other !== undefined) this.#notePending(labels, other, null);
     }
   }
 
   /** Fires or defers the alert. Of the rules that give its labels, the first that fires gives it the texts. */
-  #fire(key: string, alert: RuleAlert): 'deferred' | 'firing' {
+  #fire(key: string, alert: RuleAlert, continues?: SourceAlert): 'deferred' | 'firing' {
     const tx = this.#tx;
     const { alerts, labels } = this.#set(key);
     const first = alerts.find((each) => each === alert || each.phase === 'firing') ?? alert;
@@ -126,6 +168,7 @@ export class SetsOfRule {
       generatorUrl,
       value: finiteValue(first.value) ?? 0,
       startsAt: Math.min(evaluatedAt, tx.at),
+      continues,
     });
   }
 

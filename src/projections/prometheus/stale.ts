@@ -19,7 +19,7 @@ export function isRuleStale(state: State, ruleId: string, now: number): boolean 
 /** Whether only rules keep an alert firing, and all of them are stale. */
 export function isAlertStale(state: State, fingerprint: string, now: number): boolean {
   const alert = get(state.alerts, fingerprint);
-  if (alert?.origin?.kind !== 'rule' || alert.resolved) return false;
+  if (alert?.origin?.kind !== 'rule' || alert.resolved || alert.others !== undefined) return false;
   const ofRules = get(state.labelSets, fingerprint)?.alerts ?? [];
   return ofRules.every(({ phase, rule }) => phase !== 'firing' || isRuleStale(state, rule, now));
 }

@@ -29,6 +29,11 @@ export function alertOfRule(
   return get(state.labelSets, fingerprint)?.alerts.find(({ rule }) => rule === ruleId);
 }
 
+/** Whether the last evaluation is from before an edit of the rule, so that it says nothing of the present rule. */
+export function awaitsEvaluation({ edit, evaluatedAt }: RuleRow): boolean {
+  return edit !== undefined && evaluatedAt < edit.at;
+}
+
 export interface ActiveSet extends RuleAlert {
   readonly fingerprint: string;
   readonly labels: Labels;

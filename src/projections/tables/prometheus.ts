@@ -36,6 +36,17 @@ export interface RuleRow {
   readonly sets: SortedList<string>;
   /** All replicas, if some of them had no part in the last result. */
   readonly replicas?: readonly ReplicaStatus[];
+  /** Present from a reload that may have changed the labels of its alerts, until their successors are known. */
+  readonly edit?: RuleEdit;
+}
+
+export interface RuleEdit {
+  /** The log time of the reload. */
+  readonly at: number;
+  /** The names of the labels that the rule or its monitor now sets in another way. */
+  readonly changedLabels: readonly string[];
+  /** The `sets` of the rule at the reload. */
+  readonly formerSets: SortedList<string>;
 }
 
 /** The labels of an alert, with each rule that gives them. */

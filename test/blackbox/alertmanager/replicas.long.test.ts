@@ -8,15 +8,24 @@ import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import type { ExplanationAnswer } from '../../../src/io/api/notifications.ts';
 import type { RulesAnswer } from '../../../src/io/api/rules.ts';
+import { startAlertmanager } from '../../http/alertmanager/oracle.ts';
 import { freePort } from '../../support/ports.ts';
 import { hasTool } from '../../support/tools.ts';
 import { configFile, Receiver, scratch, start, tocsin, until, type Daemon } from '../program.ts';
 
 const hasTools = hasTool('prometheus') && hasTool('prometheus-alertmanager');
 
-/** Gives the function that kills the program. */
-function run(program: string, flags: readonly string[]): () => Promise<unknown> {
-  const child = spawn(program, flags, { stdio: 'ignore' });
+/** Starts Prometheus with an empty disk, and gives the function that kills it. */
+async function prometheus(address: string, config: string): Promise<() => Promise<unknown>> {
+  const folder = await scratch();
+  await writeFile(`${folder}/prometheus.yml`, `global: {scrape_interval: 1s}\n${config}`);
+  const flags = [
+    `--config.file=${folder}/prometheus.yml`,
+    `--storage.tsdb.path=${folder}/tsdb`,
+    `--web.listen-address=${address}`,
+    '--rules.alert.resend-delay=1s',
+  ];
+  const child = spawn('prometheus', flags, { stdio: 'ignore' });
   const exited = once(child, 'exit');
   const kill = (): Promise<unknown> => {
     child.kill('SIGKILL');
@@ -24,18 +33,6 @@ function run(program: string, flags: readonly string[]): () => Promise<unknown> 
   };
   onTestFinished(async () => void (await kill()));
   return kill;
-}
-
-/** With an empty disk. */
-async function prometheus(address: string, config: string): Promise<() => Promise<unknown>> {
-  const folder = await scratch();
-  await writeFile(`${folder}/prometheus.yml`, `global: {scrape_interval: 1s}\n${config}`);
-  return run('prometheus', [
-    `--config.file=${folder}/prometheus.yml`,
-    `--storage.tsdb.path=${folder}/tsdb`,
-    `--web.listen-address=${address}`,
-    '--rules.alert.resend-delay=1s',
-  ]);
 }
 
 const freeAddress = async (): Promise<string> => `127.0.0.1:${await freePort()}`;
@@ -90,15 +87,10 @@ it.runIf(hasTools)(
     onTestFinished(() => exporter.close().closeAllConnections());
     const folder = await scratch();
     const [theirs, ours] = [await Receiver.listen(), await Receiver.listen()];
-    const [a, b, alertmanager] = [await freeAddress(), await freeAddress(), await freeAddress()];
+    const [a, b] = [await freeAddress(), await freeAddress()];
     await writeFile(`${folder}/rules.yml`, RULES);
-    await writeFile(`${folder}/alertmanager.yml`, routing(theirs));
-    run('prometheus-alertmanager', [
-      `--config.file=${folder}/alertmanager.yml`,
-      `--storage.path=${folder}/alertmanager`,
-      `--web.listen-address=${alertmanager}`,
-      '--cluster.listen-address=',
-    ]);
+    const alertmanager = await startAlertmanager(routing(theirs));
+    if (alertmanager === null) throw new Error('Alertmanager did not start');
     const config = `rule_files: ['${folder}/rules.yml']
 scrape_configs: [{job_name: host, ${targets(`127.0.0.1:${(exporter.address() as AddressInfo).port}`)}}]
 alerting: {alertmanagers: [{${targets(alertmanager)}}]}`;

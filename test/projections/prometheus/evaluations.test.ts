@@ -5,6 +5,7 @@ import type { StateLimits } from '../../../src/commands/config.ts';
 import { alertTexts } from '../../../src/io/template/alert-texts.ts';
 import { checkState } from '../../../src/projections/invariants.ts';
 import { Projection } from '../../../src/projections/projection.ts';
+import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { waitingSets } from '../../../src/projections/prometheus/views.ts';
 import {
   evaluationOf,
@@ -20,8 +21,12 @@ const configWith = (...rules: readonly RuleSketch[]) =>
   config({ monitors: ruleMonitors('10s', ...rules) });
 
 class RuleDesk extends Desk {
-  constructor(rules: readonly RuleSketch[], limits?: Partial<StateLimits>) {
-    super({ config: null });
+  constructor(
+    rules: readonly RuleSketch[],
+    limits?: Partial<StateLimits>,
+    reducers = REDUCERS_MAX,
+  ) {
+    super({ config: null, reducers });
     this.config(configWith(...rules), limits);
   }
 
@@ -244,14 +249,18 @@ describe('the same labels', () => {
     ]);
   });
 
-  it('are left to a client that pushes them, and fire again if it ends them early', () => {
+  it.each([
+    [8, ['0:15 resolved Down(a): expired', '0:20 firing Down(a)']],
+    [9, []],
+  ])('of a push that ends before the rule does, at version %i', (reducers, between) => {
     const labels = { alertname: 'Down', instance: 'a' };
-    const desk = new RuleDesk([{}]).evaluates('0:00', { a: 1 }).push(labels, { until: '0:15' });
+    const desk = new RuleDesk([{}], undefined, reducers)
+      .evaluates('0:00', { a: 1 })
+      .push(labels, { until: '0:15' });
     desk.evaluates('0:10 0:20', { a: 1 }).push(labels, { until: '0:45' }).evaluates('0:30', {});
     expect(desk.at('1:00').events()).toEqual([
       '0:00 firing Down(a)',
-      '0:15 resolved Down(a): expired',
-      '0:20 firing Down(a)',
+      ...between,
       '0:45 resolved Down(a): expired',
     ]);
   });

@@ -212,9 +212,8 @@ function integrationBlocker(
     !resolved && reason === 'every alert is acknowledged' && get(state.acks, key) !== undefined;
   const notified = told[integration];
   if (notified?.[resolved ? 'resolved' : 'firing'].includes(key) === true) {
-    if (!resolved && reason === 'every alert is stale or acknowledged')
-      return { kind: 'withheld', reason };
-    const detail = isAcknowledged ? { detail: `and is not repeated: ${reason}` } : {};
+    const isStale = !resolved && reason === 'every alert is stale or acknowledged';
+    const detail = isAcknowledged || isStale ? { detail: `and is not repeated: ${reason}` } : {};
     return { kind: 'notified', at: notified.at, ...detail };
   }
   if (isAcknowledged) return { kind: 'withheld', reason };

@@ -18,6 +18,7 @@ import type { Heartbeat } from '../../../../commands/heartbeats.ts';
 import { labelPairs } from '../../../../commands/labels.ts';
 import { matcherText } from '../../../../commands/matchers.ts';
 import type { RuleGroup } from '../../../../commands/rule-groups.ts';
+import { dataSourceOf } from '../../../../projections/prometheus/definitions.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import { allChecks } from '../../../../projections/conditions/check-of-alert.ts';
 import { checkOf } from './checks.ts';
@@ -113,10 +114,17 @@ export function withOwnRoutesOf(read: Config, original: Config): Config {
 function ruleMonitorsOf({ monitors }: Config, names: Pseudonyms): readonly object[] | undefined {
   const written = monitors
     .filter(({ ruleGroups }) => ruleGroups !== undefined)
-    .map(({ intervalMs, name }) => ({
-      name: names.of('source', name),
-      prometheus: { url: URL, rule_files: ['redacted-*.yml'], interval: durationText(intervalMs) },
-    }));
+    .map(({ intervalMs, name, settings }) => {
+      // The fold takes a change of these two for an edit of the rules.
+      const { externalLabels, urls } = dataSourceOf({ settings });
+      const prometheus = {
+        url: URL + names.of('url', urls.join(' ')),
+        external_labels: new Map(labelPairs(names.labels(externalLabels))),
+        rule_files: ['redacted-*.yml'],
+        interval: durationText(intervalMs),
+      };
+      return { name: names.of('source', name), prometheus };
+    });
   return written.length === 0 ? undefined : written;
 }
 
@@ -126,8 +134,9 @@ export function withRedactedRules(read: Config, original: Config, names: Pseudon
     ruleGroups === undefined ? [] : [ruleGroups],
   );
   if (all.length === 0) return read;
-  const groupOf = ({ params: _params, ...group }: RuleGroup): RuleGroup => ({
+  const groupOf = (group: RuleGroup): RuleGroup => ({
     ...group,
+    ...(group.params === undefined ? {} : { params: names.of('params', group.params) }),
     // An id is a hash of names, from which they could be guessed.
     id: names.fingerprint(group.id),
     name: names.of('group', group.name),

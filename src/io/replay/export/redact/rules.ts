@@ -59,10 +59,19 @@ export function evaluationIn(command: Evaluation, names: Pseudonyms): Evaluation
 }
 
 export function ruleRowIn(row: RuleRow, names: Pseudonyms): RuleRow {
-  const sets = row.sets
-    .flat()
-    .reduce<SortedList<string>>((all, key) => withItem(all, names.fingerprint(key)), EMPTY_LIST);
-  return { ...row, ...replicasIn(row, names), error: errorIn(row.error), generatorUrl: '', sets };
+  const keysIn = (keys: SortedList<string>): SortedList<string> =>
+    keys
+      .flat()
+      .reduce<SortedList<string>>((all, key) => withItem(all, names.fingerprint(key)), EMPTY_LIST);
+  const { edit, error, sets } = row;
+  return {
+    ...row,
+    ...replicasIn(row, names),
+    ...(edit === undefined ? {} : { edit: { ...edit, formerSets: keysIn(edit.formerSets) } }),
+    error: errorIn(error),
+    generatorUrl: '',
+    sets: keysIn(sets),
+  };
 }
 
 export function labelSetIn({ alerts, labels }: LabelSet, names: Pseudonyms): LabelSet {

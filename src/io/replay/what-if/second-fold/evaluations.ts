@@ -56,24 +56,22 @@ function resultInB(result: RuleResult, { after, b }: Sides): RuleResult {
 /** The names of the rules of B for which the record of A has no results, or those of another query. */
 export function* unrecordedRules(a: Config, b: Config): Generator<string> {
   const recorded = indexRules(a).rules;
-  const [inA, inB] = [queriesIn(a), queriesIn(b)];
   for (const [id, placed] of indexRules(b).rules) {
     const same = recorded.get(id);
-    if (same === undefined || inA(same) !== inB(placed)) yield placed.rule.name;
+    if (same === undefined || queryOf(same) !== queryOf(placed)) yield placed.rule.name;
   }
 }
 
 /** All that decides the results of a rule besides its id, as a text. */
-function queriesIn({ monitors }: Config): (placed: PlacedRule) => string {
-  const external = new Map(
-    monitors.map(({ name, settings }) => {
-      const { external_labels: labels } = JSON.parse(settings) as { external_labels?: unknown };
-      return [name, labels];
-    }),
-  );
-  return ({ group, monitor, rule }) => {
-    const { allowsPartial, intervalMs, limit, params, queryOffsetMs } = group;
-    const query = [rule.expr, allowsPartial, params];
-    return JSON.stringify([query, intervalMs, queryOffsetMs, limit, external.get(monitor)]);
-  };
+function queryOf({ externalLabels, group, rule }: PlacedRule): string {
+  const { allowsPartial, intervalMs, limit, params, queryOffsetMs } = group;
+  return JSON.stringify([
+    rule.expr,
+    allowsPartial,
+    params,
+    intervalMs,
+    queryOffsetMs,
+    limit,
+    externalLabels,
+  ]);
 }

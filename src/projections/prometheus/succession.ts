@@ -1,0 +1,137 @@
+/**
+ * The first results of an edited rule: the label sets that have gone pass their time and their alerts to the new label
+ * sets that report the same problem.
+ *
+ * Promise: no label set from before the edit ends as a recovery while the row has `edit`. The work and the links grow
+ * with the sum of the label sets, not with their product.
+ */
+
+import { fingerprint, labelPairs, type Labels } from '../../commands/labels.ts';
+import { itemsOf } from '../store/sorted-list.ts';
+import type { Steps } from '../store/steps.ts';
+import type { RuleAlert, RuleEdit } from '../tables/prometheus.ts';
+import type { Transaction } from '../transaction.ts';
+import type { PlacedRule } from './definitions.ts';
+import { groupedBy } from './heirs.ts';
+import type { SetsOfRule } from './label-sets.ts';
+import { isConfirmed, isHeld } from './replicas.ts';
+
+interface KeyedSet {
+  readonly key: string;
+  readonly labels: Labels;
+  readonly alert: RuleAlert;
+}
+
+/** The successors of each label set that has some. */
+type Links = Map<KeyedSet, KeyedSet[]>;
+
+/** Called when a result is complete, before its label sets are judged. Removes `edit` from the row once it is over. */
+export function* settleEdit(
+  tx: Transaction,
+  placed: PlacedRule,
+  sets: SetsOfRule,
+  edit: RuleEdit,
+): Steps<void> {
+  const former = new Set<string>();
+  for (const key of itemsOf(edit.formerSets)) yield void former.add(key);
+  const [gone, fresh]: [KeyedSet[], KeyedSet[]] = [[], []];
+  for (const key of itemsOf(sets.row.sets)) {
+    yield;
+    const set = { key, ...sets.at(key) };
+    const isPresent = set.alert.absentSince === null && isConfirmed(sets.row, set.alert);
+    if (former.has(key) && !isPresent) gone.push(set);
+    else if (!former.has(key) && isPresent) fresh.push(set);
+    else if (set.alert.absentSince !== null && set.alert.phase === 'pending')
+      sets.end(key, 'recovered');
+  }
+  const links: Links = new Map();
+  const changed = new Set(edit.changedLabels);
+  // A label that the rule sets as before can still differ, if it is a template and the query has changed.
+  const defined = new Set([
+    ...changed,
+    ...namesOf(placed.rule.labels),
+    ...namesOf(placed.externalLabels),
+  ]);
+  for (const ignored of [changed, defined]) yield* link(links, gone, fresh, ignored);
+
+  for (const [old, successors] of links) {
+    for (const { key } of successors) yield sets.keepTime(key, old.alert);
+  }
+  for (const { alert, key } of fresh) {
+    if (alert.activeAt === sets.row.evaluatedAt) sets.notePending(key);
+    yield;
+  }
+  // An evaluation from before the reload may be one of the former rule.
+  let isOver = sets.row.evaluatedAt >= edit.at && !isHeld(sets.row.replicas ?? [], []);
+  for (const old of gone) {
+    const successors = (links.get(old) ?? []).map(({ key }) => key);
+    for (const key of old.alert.phase === 'firing' ? successors : []) {
+      sets.fireAsSuccessor(key, old.labels);
+      yield* tx.pauseAmong('foldTimers');
+    }
+    if (successors.length > 0 || sets.hasEnded(old.alert))
+      sets.end(old.key, 'check changed', successors);
+    // `keep_firing_for` or a failing replica holds it, and its successor may still come.
+    else isOver = false;
+    yield* tx.pauseAmong('foldTimers');
+  }
+  const { edit: _edit, ...settled } = sets.row;
+  if (isOver) sets.row = settled;
+}
+
+/** Lists of label names, on each side, for which label sets that share only some names are compared. */
+const SHAPES_MAX = 8;
+
+/** Links label sets without a successor to the new sets that agree with them on all labels which both have. */
+function* link(
+  links: Links,
+  gone: readonly KeyedSet[],
+  fresh: readonly KeyedSet[],
+  ignored: ReadonlySet<string>,
+): Steps<void> {
+  const unlinked = (): readonly KeyedSet[] => gone.filter((set) => !links.has(set));
+  if (fresh.length === 0 || unlinked().length === 0) return;
+  const isCompared = (name: string): boolean => !ignored.has(name);
+  yield* linkEqual(links, unlinked(), fresh, isCompared);
+  const shapeOf = ({ labels }: KeyedSet): string =>
+    JSON.stringify(namesOf(labels).filter(isCompared));
+  const oldShapes = [...(yield* groupedBy(unlinked(), shapeOf)).values()].slice(0, SHAPES_MAX);
+  if (oldShapes.length === 0) return;
+  const newShapes = [...(yield* groupedBy(fresh, shapeOf)).values()].slice(0, SHAPES_MAX);
+  for (const olds of oldShapes) {
+    const inOld = new Set(namesOf(olds[0]?.labels ?? []).filter(isCompared));
+    for (const news of newShapes) {
+      const shared = new Set(namesOf(news[0]?.labels ?? []).filter((name) => inOld.has(name)));
+      yield* linkEqual(links, olds, news, (name) => shared.has(name));
+    }
+  }
+}
+
+/** If many label sets agree with many others, each is linked to a few of them and not to all. */
+const FULL_LINKS_MAX = 64;
+
+function* linkEqual(
+  links: Links,
+  gone: readonly KeyedSet[],
+  fresh: readonly KeyedSet[],
+  isCompared: (name: string) => boolean,
+): Steps<void> {
+  const keyOf = ({ labels }: KeyedSet): string =>
+    fingerprint([...labelPairs(labels)].filter(([name]) => isCompared(name)).flat());
+  const candidates = yield* groupedBy(fresh, keyOf);
+  for (const [key, olds] of yield* groupedBy(gone, keyOf)) {
+    const news = candidates.get(key) ?? [];
+    const isFull = olds.length * news.length <= FULL_LINKS_MAX;
+    const count = isFull ? olds.length * news.length : Math.max(olds.length, news.length);
+    for (let i = 0; i < count; i++) {
+      const old = olds[(isFull ? Math.floor(i / news.length) : i) % olds.length] as KeyedSet;
+      const successors = links.get(old) ?? [];
+      links.set(old, successors);
+      yield void successors.push(news[i % news.length] as KeyedSet);
+    }
+  }
+}
+
+function namesOf(labels: Labels): readonly string[] {
+  return labels.filter((_, i) => i % 2 === 0);
+}

@@ -1,0 +1,234 @@
+/** An edit of a Prometheus rule is no recovery. */
+
+import { describe, expect, it } from 'vitest';
+import type { Monitor } from '../../../src/commands/config.ts';
+import type { ReplicaStatus } from '../../../src/commands/evaluation.ts';
+import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
+import { checkState } from '../../../src/projections/invariants.ts';
+import { isOver } from '../../../src/projections/life-cycle/successors.ts';
+import { evaluationCommands } from '../../../src/projections/prometheus/changes.ts';
+import { ruleIndexOf } from '../../../src/projections/prometheus/definitions.ts';
+import { finished } from '../../../src/projections/store/steps.ts';
+import { entries, get } from '../../../src/projections/store/table.ts';
+import { span } from '../../support/scenario-config.ts';
+import { Desk } from '../../support/scenario.ts';
+import { acknowledge, fileOf, firing, keyOf, resolutions } from '../life-cycle/desk.ts';
+
+type Pairs = Readonly<Record<string, string>>;
+
+const RULE = {
+  monitor: 'prom',
+  url: 'a',
+  group: 'hosts',
+  name: 'Down',
+  expr: 'up == 0',
+  for: '20s',
+  keep: '0s',
+  labels: { severity: 'page' } as Pairs,
+  external: {} as Pairs,
+};
+type Sketch = Partial<typeof RULE>;
+const listOf = (pairs: Pairs) => labelsFrom(Object.entries(pairs));
+
+/** Monitor and group are those of the first rule. Ids are made as for a rule file. */
+function monitorOf(sketches: readonly Sketch[]): Monitor {
+  const { external, group, monitor, url } = { ...RULE, ...sketches[0] };
+  const seen: string[] = [];
+  const rules = sketches.map((sketch) => {
+    const { expr, keep, name, ...rule } = { ...RULE, ...sketch };
+    const labels = listOf(rule.labels);
+    const key = fingerprint([monitor, group, name, ...labels]);
+    const id = fingerprint([key, String(seen.filter((each) => each === key).length)]);
+    seen.push(key);
+    return {
+      id,
+      name,
+      expr,
+      labels,
+      annotations: [],
+      forMs: span(rule.for),
+      keepFiringMs: span(keep),
+    };
+  });
+  const times = { intervalMs: 10_000, queryOffsetMs: 0, limit: 0 };
+  const ruleGroups = [
+    { id: fingerprint([monitor, group]), name: group, file: 'r.yml', ...times, rules },
+  ];
+  const settings = JSON.stringify({ url: [url], external_labels: listOf(external) });
+  return {
+    name: monitor,
+    type: 'prometheus',
+    intervalMs: 10_000,
+    timeoutMs: 1_000,
+    settings,
+    ruleGroups,
+  };
+}
+
+class RuleDesk extends Desk {
+  constructor(...rules: readonly Sketch[]) {
+    super({ config: { ...fileOf(''), monitors: [monitorOf(rules)] } });
+  }
+
+  edits(...rules: readonly Sketch[]): this {
+    checkState(this.wait('1s').config({ ...fileOf(''), monitors: [monitorOf(rules)] }).state);
+    return this;
+  }
+
+  /** One evaluation after ten seconds; `results` has the samples of each query, or an error. */
+  evaluates(
+    results: (expr: string) => readonly Pairs[] | string,
+    replicas?: readonly ReplicaStatus[],
+  ): this {
+    const placed = [...ruleIndexOf(this.wait('10s').state).rules.values()];
+    const rules = placed.map(({ externalLabels, rule }) => {
+      const result = results(rule.expr);
+      const own = [...externalLabels, ...rule.labels, 'alertname', rule.name];
+      const alerts = (typeof result === 'string' ? [] : result).map((sample) => {
+        const labels = labelsFrom([
+          ...Object.entries(sample),
+          ...own.flatMap((name, i) => (i % 2 === 0 ? [[name, own[i + 1] ?? ''] as const] : [])),
+        ]);
+        return [fingerprint(labels), { labels, annotations: [], value: '1' }] as const;
+      });
+      const error = typeof result === 'string' ? result : null;
+      return {
+        rule: rule.id,
+        error,
+        tookMs: 0,
+        generatorUrl: null,
+        alerts: new Map(alerts),
+        ...(replicas && { replicas }),
+      };
+    });
+    const outcome = { group: placed[0]?.group.id ?? '', at: this.now, isAnswered: true, rules };
+    checkState(this.append(...finished(evaluationCommands(this.state, outcome))).state);
+    return this;
+  }
+
+  has(samples: readonly Pairs[], times = 1): this {
+    for (let i = 0; i < times; i++) this.evaluates(() => samples);
+    return this;
+  }
+
+  causes(): readonly string[] {
+    return this.timeline('resolved').map((line) => line.split(': ').at(-1) ?? '');
+  }
+}
+
+const [A, B] = [{ host: 'a' }, { host: 'b' }];
+
+describe.each<[string, Sketch, readonly Pairs[]]>([
+  ['another label', { labels: { severity: 'ticket' } }, [A]],
+  ['a further label', { labels: { severity: 'page', team: 'db' } }, [A]],
+  ['no label', { labels: {} }, [A]],
+  ['another name', { name: 'Dead' }, [A]],
+  ['another group', { group: 'nodes' }, [A]],
+  ['another monitor', { monitor: 'thanos' }, [A]],
+  ['external labels', { external: { env: 'prod' } }, [A]],
+  ['a URL that adds a label', { url: 'b' }, [{ ...A, cluster: 'eu' }]],
+  [
+    'a query with more labels',
+    { expr: 'other' },
+    [
+      { ...A, disk: '1' },
+      { ...A, disk: '2' },
+    ],
+  ],
+  ['a query without labels', { expr: 'count(up == 0)' }, [{}]],
+  [
+    'all but its query',
+    { monitor: 'm', group: 'g', name: 'N', labels: { a: 'b' }, external: { c: 'd' } },
+    [A],
+  ],
+])('a rule with %s', (_, edit, samples) => {
+  it('goes on firing with its start, and each alert is resolved once at the recovery', () => {
+    const desk = new RuleDesk({}).has([A], 4);
+    const [{ startsAt } = { startsAt: 0 }] = desk.firing();
+    desk.edits({ ...edit, for: '1h' }).evaluates(() => 'timeout');
+    expect(desk.firing()).toHaveLength(1);
+    desk.has(samples);
+    expect(desk.firing().map((each) => each.startsAt)).toEqual(samples.map(() => startsAt));
+    expect(resolutions(desk.has(samples, 3))).toEqual([]);
+    const resolved = resolutions(desk.has([], 4));
+    expect(
+      resolved.filter((each) => each === 'team {alertname="Down", host="a", severity="page"}'),
+    ).toHaveLength(1);
+    expect(new Set(resolved).size).toBe(resolved.length);
+    expect(desk.causes().at(-1)).toBe('recovered');
+    expect([...entries(desk.state.alerts)].every(([, alert]) => isOver(alert))).toBe(true);
+  });
+
+  it('keeps the time of a pending alert', () => {
+    const desk = new RuleDesk({ for: '40s' }).has([A], 3).edits({ ...edit, for: '40s' });
+    expect(desk.has(samples).firing()).toEqual([]);
+    expect(desk.has(samples).firing()).toHaveLength(samples.length);
+    expect(desk.state.labelSets.size).toBe(samples.length);
+  });
+});
+
+it('passes each alert to its own successor only, with its acknowledgement', () => {
+  const desk = new RuleDesk({}).has([A, B, { host: 'c' }], 4);
+  acknowledge(desk, { alertname: 'Down', ...A, severity: 'page' });
+  desk.edits({ name: 'Dead' }).has([A, B, { host: 'd' }]);
+  expect(firing(desk).map((each) => /host="(.)"/.exec(each)?.[1])).toEqual(['a', 'b']);
+  expect(desk.causes().toSorted()).toEqual(['check changed', 'replaced', 'replaced']);
+  const isAcknowledged = (sample: Pairs) =>
+    get(desk.state.acks, keyOf({ alertname: 'Dead', ...sample, severity: 'page' })) !== undefined;
+  expect([A, B].map(isAcknowledged)).toEqual([true, false]);
+});
+
+it('survives two edits before a result, and an edit that is taken back', () => {
+  const desk = new RuleDesk({}).has([A], 4);
+  desk
+    .edits({ labels: { severity: 'ticket' } })
+    .edits({ labels: { severity: 'ticket' }, name: 'Dead' })
+    .has([A], 2);
+  desk.edits({}).has([A], 2).edits({ name: 'Dead' }).edits({}).has([A], 2);
+  expect(firing(desk)).toEqual(['{alertname="Down", host="a", severity="page"}']);
+  expect(desk.causes()).toEqual(['replaced', 'replaced']);
+  expect(resolutions(desk)).toEqual([]);
+});
+
+it('changes nothing when rules that differ only in their queries change places, or the first is removed', () => {
+  const results = (expr: string) => [{ host: expr }, { host: 'both' }];
+  const desk = new RuleDesk({ expr: 'x' }, { expr: 'y' })
+    .evaluates(results)
+    .evaluates(results)
+    .evaluates(results);
+  desk.edits({ expr: 'y' }, { expr: 'x' }).evaluates(results);
+  expect(desk.causes()).toEqual([]);
+  desk.edits({ expr: 'x' }).evaluates(results);
+  expect(desk.causes()).toEqual(['check changed']);
+  expect(firing(desk).map((each) => /host="(\w+)"/.exec(each)?.[1])).toEqual(['both', 'x']);
+});
+
+it('finds the successor that comes while keep_firing_for or a failing replica holds the alert', () => {
+  const edit = { name: 'Dead', keep: '1m' };
+  const kept = new RuleDesk({}).has([A], 4).edits(edit).has([], 2).has([A]);
+  const replicas = [
+    { id: 'aa', failures: 0 },
+    { id: 'bb', failures: 1 },
+  ];
+  const held = new RuleDesk({})
+    .has([A], 4)
+    .edits({ name: 'Dead' })
+    .evaluates(() => [], replicas)
+    .has([A]);
+  for (const desk of [kept, held]) {
+    expect(desk.causes()).toEqual(['replaced']);
+    expect([...entries(desk.state.alertingRules)].map(([, row]) => row.edit)).toEqual([undefined]);
+  }
+});
+
+it('links many alerts to many successors without their product', () => {
+  const samples = (label: string) => Array.from({ length: 40 }, (_, i) => ({ [label]: String(i) }));
+  const desk = new RuleDesk({ for: '0s' })
+    .has(samples('host'))
+    .edits({ expr: 'other' })
+    .has(samples('pod'));
+  expect(desk.firing()).toHaveLength(40);
+  expect(
+    [...entries(desk.state.alerts)].flatMap(([, { replacedBy = [] }]) => replacedBy),
+  ).toHaveLength(40);
+});
