@@ -209,6 +209,11 @@ export const explainedAlertSchema = z.object({
   labels,
   annotations: labels,
   state: z.enum(['firing', 'resolved']),
+  replacedBy: fingerprints
+    .optional()
+    .describe(
+      'Present while its problem goes on in these alerts, by which an edit has replaced it.',
+    ),
   startsAt: optionalTime,
   endsAt: optionalTime,
   updatedAt: optionalTime,

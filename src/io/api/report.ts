@@ -80,7 +80,14 @@ export const reportSchema = z.object({
       fingerprint: z.string(),
       labels,
       pending: z.array(span),
-      firing: z.array(span),
+      firing: z.array(
+        span.extend({
+          replaces: fingerprints.optional().describe('The alerts that it continues after an edit.'),
+          replacedBy: fingerprints
+            .optional()
+            .describe('Its successors, if it ended by an edit and not by a recovery.'),
+        }),
+      ),
       isCarried: z.boolean().describe('It fired when the range began.'),
     }),
   ),

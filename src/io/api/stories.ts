@@ -79,6 +79,11 @@ const storySchema = z.object({
   ),
   lastFiredAt: optionalTime,
   resolvedAt: optionalTime.describe('The last end; null while it fires.'),
+  replacedBy: z
+    .array(z.string())
+    .readonly()
+    .optional()
+    .describe('The fingerprints of its successors, if its last end was an edit and no recovery.'),
   state: z
     .enum(['pending', 'firing', 'resolved'])
     .describe('`pending` until it has fired; see `breach`.'),

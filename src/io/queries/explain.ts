@@ -183,6 +183,7 @@ function alertJson(
     labels: view.labels,
     annotations: alertTexts(view.texts),
     state: isFiring(alert, now) ? 'firing' : 'resolved',
+    ...(alert.replacedBy && { replacedBy: alert.replacedBy }),
     startsAt: timeOrNull(alert.startsAt),
     endsAt: timeOrNull(alert.endsAt),
     updatedAt: timeOrNull(alert.updatedAt),

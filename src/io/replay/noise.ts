@@ -116,7 +116,8 @@ export class Noise {
 
   /** Takes the alerts of the state with which the range begins: they may end in it, and fire again. */
   begin(state: State): void {
-    for (const [key, { endsAt, resolved, startsAt }] of entries(state.alerts)) {
+    for (const [key, { endsAt, replacedBy, resolved, startsAt }] of entries(state.alerts)) {
+      if (replacedBy !== undefined) continue;
       const life = { firedAt: startsAt, endedAt: resolved ? endsAt : 0 };
       const isAcknowledged = get(state.acks, key) !== undefined;
       this.#lives.set(key, { ...life, isFlap: false, isCarried: true, isAcknowledged });
@@ -148,7 +149,16 @@ export class Noise {
     }
   }
 
-  #fired({ at, fingerprint, labels }: EventOf<'firing'>, state: State | null): void {
+  #fired({ at, fingerprint, labels, replaces = [] }: EventOf<'firing'>, state: State | null): void {
+    // The successor of an edited alert continues that firing.
+    const continued = replaces
+      .map((key) => this.#lives.get(key))
+      .find((life) => life?.endedAt === 0);
+    if (continued !== undefined) {
+      const isAcknowledged = state !== null && get(state.acks, fingerprint) !== undefined;
+      this.#lives.set(fingerprint, { ...continued, isAcknowledged });
+      return;
+    }
     const before = this.#lives.get(fingerprint);
     const lastedMs = before === undefined ? 0 : before.endedAt - before.firedAt;
     const soonMs = Math.max(FLAP_LIVES * lastedMs, intervalOf(labels, state));
@@ -160,7 +170,8 @@ export class Noise {
     }
   }
 
-  #ended({ at, fingerprint, labels }: EventOf<'resolved'>, state: State | null): void {
+  #ended({ at, cause, fingerprint, labels }: EventOf<'resolved'>, state: State | null): void {
+    if (cause === 'replaced') this.#lives.delete(fingerprint);
     const life = this.#lives.get(fingerprint);
     if (life === undefined) return;
     life.endedAt = at;

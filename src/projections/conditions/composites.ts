@@ -81,6 +81,21 @@ export function* withCause(
   };
 }
 
+/** The annotations with which an edit continues the alert that has these labels. A composite alert keeps its cause. */
+export function continuedAnnotations(
+  tx: Transaction,
+  compiled: CompiledExpressionCheck,
+  labels: Labels,
+): Labels {
+  const { annotations } = compiled.check;
+  const old = isComposite(tx, compiled) ? tx.get('alerts', fingerprint(labels)) : undefined;
+  // The metric of a simple alert is a template of its label `series`.
+  if (old === undefined || labelValue(labels, 'series') !== '') return annotations;
+  const metric = labelValue(old.annotations, 'metric');
+  const value = labelValue(old.annotations, 'value') === '' ? NaN : 0;
+  return metric === '' ? annotations : annotationsOf(annotations, { metric, value });
+}
+
 function annotationsOf(annotations: Labels, { metric, value }: Cause): Labels {
   const kept = [...labelPairs(annotations)].filter(
     ([name]) => name !== 'metric' && (name !== 'value' || !Number.isNaN(value)),

@@ -11,6 +11,7 @@ import {
   DEFERRED_RETRY_MS,
   endAlert,
   fireAlert,
+  labelsOfAlert,
   makePending,
   type Content,
   type SourceAlert,
@@ -22,6 +23,7 @@ import type { Facts } from '../state.ts';
 import type { Instance, LevelAlert } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';
 import { labelsOfLevel, type CompiledExpressionCheck } from './compiled-checks.ts';
+import { continuedAnnotations } from './composites.ts';
 import { applied, type Evaluation } from './evaluation.ts';
 
 /** Why an instance is evaluated. After `start` only its timer is set, unless it misses a series: its windows are empty. */
@@ -223,7 +225,11 @@ export function fireLevel(
   alert: LevelAlert,
   edit?: Pick<Content, 'continues' | 'startsAt'>,
 ): 'deferred' | 'firing' {
-  const { annotations, levels } = subject.compiled.check;
+  const { levels } = subject.compiled.check;
+  const annotations =
+    edit?.continues === undefined
+      ? subject.compiled.check.annotations
+      : continuedAnnotations(tx, subject.compiled, labelsOfAlert(edit.continues));
   const higher = levels.slice(alert.level + 1).flatMap(({ severity }) => severity ?? []);
   const content = { annotations, higher, value: alert.value, ...edit };
   return fireAlert(tx, alertOfLevel(subject, alert), alert.phase, content);

@@ -214,9 +214,13 @@ function* judgedComposite(
   const seriesOf = seriesOfInputs(rowsIn(tx), compiled, before);
   const subject = subjectOf(yield* withCause(tx, compiled, seriesOf, evaluation), before);
   const row = judged(tx, subject, before, evaluation, occasion);
-  // Another cause may have the same value, and only a new value updates an alert by itself.
-  for (const alert of row.alerts) if (alert.phase === 'firing') fireLevel(tx, subject, alert);
-  return row;
+  // `judged` updates an alert only for a new value, and not at all right after an edit.
+  const value = evaluation.valueOf(subject.compiled.formula.value);
+  const [alert] = row.alerts;
+  if (alert?.phase !== 'firing') return row;
+  const current = Number.isNaN(value) || value === alert.value ? alert : { ...alert, value };
+  fireLevel(tx, subject, current);
+  return current === alert ? row : { ...row, alerts: row.alerts.with(0, current) };
 }
 
 /** Whether an instance without captures is empty because its series go to another shard. */

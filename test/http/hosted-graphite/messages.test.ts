@@ -204,6 +204,45 @@ describe('a composite alert', () => {
     expect(await told()).toEqual(['Load b recovered 2']);
   });
 
+  test('keeps its cause through edits, which are one entry each and no recovery', async () => {
+    const { create, desk, id, observe, ok, told } = await composite(
+      'a || b',
+      above(5, { metric: 'f(b)' }),
+    );
+    await create('notifications', { ...HOOK, description: 'other' });
+    const b = `hg.${id}.b.b`;
+    await observe({ a: 1, [b]: 9 });
+    expect(await told()).toEqual(['Load b alerting 9']);
+    const edited = async (fields: object): Promise<readonly string[]> => {
+      const { index } = desk.node.view();
+      await ok('PUT', `alerts/${id}`, fields);
+      expect(desk.node.view().index).toBe(index + 1);
+      return told();
+    };
+    expect(await edited({ alert_criteria: above(7) })).toEqual([]);
+    expect(await edited({ name: 'New' })).toEqual(['New b alerting 9']);
+    expect(await edited({ notification_channels: ['other'] })).toEqual(['New b alerting 9']);
+    await observe({ [b]: 2 });
+    expect(await told()).toContain('New b recovered 2');
+  });
+
+  test('becomes simple, and composite again, without a recovery', async () => {
+    const b = above(5, { metric: 'b' });
+    const { id, observe, ok, told } = await composite('a || b', b);
+    await ok('PUT', `alerts/${id}`, { metric: 'f(a)' });
+    await observe({ [`hg.${id}.a.v2-x`]: 9, b: 1 });
+    expect(await told()).toEqual(['Load x alerting 9']);
+    for (const fields of [
+      { additional_criteria: {} },
+      { additional_criteria: { b }, expression: 'a || b' },
+    ]) {
+      await ok('PUT', `alerts/${id}`, fields);
+      expect((await told()).filter((body) => body !== 'Load x alerting 9')).toEqual([]);
+    }
+    await observe({ [`hg.${id}.a.v2-x`]: 1, b: 1 });
+    expect(await told()).toContain('Load x recovered 1');
+  });
+
   test('has its first criterion in reducer version 8', async () => {
     const { observe, told } = await composite('a || b', above(5, { metric: 'b' }), 8);
     await observe({ a: 1, b: 9 });

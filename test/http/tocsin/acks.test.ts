@@ -186,6 +186,33 @@ describe('a link', () => {
     expect(text).not.toContain('{{');
   });
 
+  it.each([
+    ['with', undefined],
+    ['without', rowless],
+  ])(
+    'acknowledges the successor of a replaced alert, %s the row of its notification',
+    async (_, id) => {
+      const model = (name: string) => ({
+        ...MODEL,
+        route: { ...route({ wait: '0s' }), escalation: 'ops' },
+        checks: [check({ name })],
+      });
+      const desk = await openDesk({}, model('First'));
+      desk.node.fold([{ kind: 'linkKey', key: 'the key' }]);
+      const readings = [{ series: 'servers.a.cpu', value: 99 }];
+      await desk.post('/tocsin/v1/observations', { readings });
+      desk.node.decide();
+      const link = linkOf(desk, id);
+      for (const name of ['Second', 'Third']) {
+        const file = { origin: 'tocsin.yml', source: '', externalUrl: null };
+        desk.node.fold([{ kind: 'config', ...file, config: config(model(name)) }]);
+      }
+      expect((await desk.get(link)).text).toMatch(/An edit has replaced[^]*alertname=Third/);
+      await desk.request(link, { method: 'POST' });
+      expect(await authors(desk)).toEqual({ Third: '<ana>' });
+    },
+  );
+
   it('takes comment and duration from a form, and says who was first', async () => {
     const desk = await escalating();
     const post = (body: URLSearchParams | FormData) =>

@@ -1,4 +1,4 @@
-/** What a link covers: the alerts of its group that fired when its message was decided, and still do. */
+/** What a link covers: the alerts of its group that fired when its message was decided, and still do; and the successors of those that an edit has replaced. */
 
 import type { Group, State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
@@ -10,6 +10,10 @@ export interface Coverage {
   /** The person or receiver that the message was sent to. */
   readonly author: string;
   readonly alerts: readonly string[];
+  /** All of `alerts` began before this log index. */
+  readonly before: number;
+  /** Whether an edit has replaced an alert of the message, and its problem may go on. */
+  readonly hasReplaced: boolean;
 }
 
 /** The author after a reload has removed the addressee, and the row of the notification is gone. */
@@ -28,10 +32,45 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
     known !== undefined && known.text === row?.groupText ? [known] : yield* groupsOf(state, link);
   // The row still names the alerts after a reload has put them into other groups.
   const members = [...groups.flatMap(({ alerts }) => alerts), ...(row?.firing ?? [])];
+  const departed = groups.flatMap((group) => group.departed ?? []);
+  const own = yield* firingAmong(state, now, members, link.index);
+  const { before, firing, hasReplaced } = yield* successorsOf(
+    state,
+    [...members, ...departed],
+    link.index,
+  );
   return {
     author: row?.receiver ?? (yield* addresseeOf(state, link)),
-    alerts: yield* firingAmong(state, now, members, link.index),
+    alerts: [...new Set([...own, ...firing])],
+    before,
+    hasReplaced,
   };
+}
+
+/** The firing successors of the members that began before the log index of a link, also after further edits. */
+function* successorsOf(
+  state: State,
+  members: readonly string[],
+  index: number,
+): Steps<Pick<Coverage, 'before' | 'hasReplaced'> & { readonly firing: readonly string[] }> {
+  const successors = new Set<string>();
+  for (const key of members) {
+    const { firedIndex = 0, replacedBy = [] } = get(state.alerts, key) ?? {};
+    if (firedIndex < index) for (const each of replacedBy) yield void successors.add(each);
+    yield;
+  }
+  const firing: string[] = [];
+  let before = index;
+  // The iteration reaches the successors that it adds.
+  for (const key of successors) {
+    const alert = get(state.alerts, key);
+    for (const each of alert?.replacedBy ?? []) yield void successors.add(each);
+    yield;
+    if (alert?.resolved !== false) continue;
+    firing.push(key);
+    before = Math.max(before, (alert.firedIndex ?? 0) + 1);
+  }
+  return { before, firing, hasReplaced: successors.size > 0 };
 }
 
 /** By text, because a reload changes the keys of groups. */

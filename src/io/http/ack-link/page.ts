@@ -58,7 +58,14 @@ interface Shown extends Coverage {
   readonly outcome: Outcome;
 }
 
-export function* ackPage({ alerts, author, now, outcome, state }: Shown): Steps<string> {
+export function* ackPage({
+  alerts,
+  author,
+  hasReplaced,
+  now,
+  outcome,
+  state,
+}: Shown): Steps<string> {
   const open: string[] = [];
   const taken: string[] = [];
   const others = new Set<string>();
@@ -89,6 +96,7 @@ export function* ackPage({ alerts, author, now, outcome, state }: Shown): Steps<
   const body = html`<h1 class="${open.length > 0 ? '' : 'good'}">${title}</h1>
     ${typeof outcome === 'string' ? '' : html`<p class="bad" role="alert">${outcome.problem}</p>`}
     <p>${lead}</p>
+    ${hasReplaced ? html`<p class="dim">An edit has replaced alerts of this message. This page has their successors.</p>` : ''}
     ${hasForm ? form(state, author, open.length > 0, own) : ''}
     <ul>
       ${items}

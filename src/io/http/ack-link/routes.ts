@@ -54,6 +54,11 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
     c.get('work').steps(coverageOf(node.view().state, readingTime(node), link));
   const show = async (outcome: Outcome, status: ContentfulStatusCode = 200): Promise<Response> => {
     const coverage = await covered();
+    if (coverage.alerts.length === 0 && coverage.hasReplaced) {
+      const text =
+        'An edit has replaced the alerts of this message, and their check has not been evaluated since. Try again later.';
+      return notice(c, 410, 'Nothing to acknowledge yet', text);
+    }
     if (coverage.alerts.length === 0) {
       return notice(c, 410, 'Nothing to acknowledge', 'The alerts of this message have resolved.');
     }
@@ -70,7 +75,8 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
   if (!form.ok) return show({ problem: form.message }, form.status);
   const terms = readTerms(form.value('comment'), form.value('duration').trim() || undefined);
   if (!terms.ok) return show({ problem: terms.message }, 400);
-  const ack = { ...(await covered()), ...terms.value, before: link.index, actor: c.get('actor') };
+  const { alerts, author, before } = await covered();
+  const ack = { alerts, author, ...terms.value, before, actor: c.get('actor') };
   const proposed = await proposeAcks(node, ack);
   if (proposed?.ok !== false) return show('posted');
   const { status } = refused(c, proposed);

@@ -29,6 +29,8 @@ interface TimelineLine {
   readonly annotations?: Readonly<Record<string, string>>;
   readonly check?: string | null;
   readonly value?: number | null;
+  readonly cause?: string;
+  readonly replaces?: readonly string[];
 }
 
 interface Source {
@@ -109,7 +111,12 @@ function* historyText(
     yield;
     const line = JSON.parse(text) as TimelineLine;
     if (line.what === 'firing') firing.set(line.fingerprint, sourceOf(line));
-    const source = firing.get(line.fingerprint) ?? earlierSource(line, byName);
+    // An edit is neither a recovery nor a new trigger.
+    if (line.cause === 'replaced' || line.replaces !== undefined) continue;
+    const source =
+      line.annotations === undefined
+        ? (firing.get(line.fingerprint) ?? earlierSource(line, byName))
+        : sourceOf(line);
     if (source === null) continue;
     const event = {
       status: line.what === 'firing' ? 'alerting' : 'recovered',

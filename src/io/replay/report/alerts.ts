@@ -18,19 +18,26 @@ export interface Span {
   to: number;
 }
 
+export interface FiringSpan extends Span {
+  /** The alerts that it continues after an edit; absent for a new firing. */
+  readonly replaces?: readonly string[];
+  /** Its successors, if it ended by an edit and not by a recovery. */
+  replacedBy?: readonly string[];
+}
+
 export interface ReportedAlert {
   readonly fingerprint: string;
   readonly labels: Labels;
   /** Breaches that had not lasted for `for` yet, or whose alerts were deferred. */
   readonly pending: readonly Span[];
-  readonly firing: readonly Span[];
+  readonly firing: readonly FiringSpan[];
   /** Whether it fired when the range began. */
   readonly isCarried: boolean;
 }
 
 interface Open extends ReportedAlert {
   readonly pending: Span[];
-  readonly firing: Span[];
+  readonly firing: FiringSpan[];
 }
 
 /** More are counted only. */
@@ -74,10 +81,18 @@ export class ReportedAlerts {
         return;
       case 'firing':
         end(alert.pending, at);
-        alert.firing.push({ from: at, to: Infinity });
+        alert.firing.push({
+          from: at,
+          to: Infinity,
+          ...(event.replaces && { replaces: event.replaces }),
+        });
         return;
-      case 'resolved':
+      case 'resolved': {
+        const last = alert.firing.at(-1);
+        if (last?.to === Infinity && event.replacedBy !== undefined)
+          last.replacedBy = event.replacedBy;
         end(alert.firing, at);
+      }
     }
   }
 

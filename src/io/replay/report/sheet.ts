@@ -311,7 +311,7 @@ function storySection({ names, report, times }: SectionContext): readonly Sectio
     .toSorted((a, b) => notified(b) - notified(a) || b.lines.length - a.lines.length)
     .slice(0, STORIES_SHOWN);
   if (stories.length === 0) return [];
-  const blocks = stories.map(({ fingerprint, lines, resolvedAt, whenFired }): Block => {
+  const blocks = stories.map(({ fingerprint, lines, replacedBy, resolvedAt, whenFired }): Block => {
     const rows = lines
       .slice(0, STORY_LINES_SHOWN)
       .map((line): readonly Cell[] => [
@@ -319,10 +319,12 @@ function storySection({ names, report, times }: SectionContext): readonly Sectio
         line.receiver,
         line.times > 1 ? `${line.text} (×${line.times})` : line.text,
       ]);
+    const ending =
+      replacedBy === undefined ? 'resolved' : `replaced by ${names.all(replacedBy)} at`;
     const state =
       resolvedAt === null
         ? 'still firing at the end'
-        : `resolved ${times.time(Date.parse(resolvedAt))}`;
+        : `${ending} ${times.time(Date.parse(resolvedAt))}`;
     const title = `${names.one(fingerprint)}, ${state}`;
     const values: readonly Block[] =
       whenFired === undefined

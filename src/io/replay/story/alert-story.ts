@@ -24,9 +24,10 @@ import {
   type EventOf,
   type TimelineEvent,
 } from '../timeline/timeline-event.ts';
-import { timeText } from '../../lib/time/time-text.ts';
+import { timeOrNull, timeText } from '../../lib/time/time-text.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { BLOCKING_REASONS, mutedBlocker, withheldBlocker } from '../why-not/blocker.ts';
+import { endLine, firingLine } from './alert-lines.ts';
 import { definitionLine } from './definitions.ts';
 import { EscalationTrail, type OnCallEvent } from './escalation-trail.ts';
 import { causeName, integrationName, reasonText, receiverOf, roundedSpan } from './names.ts';
@@ -71,6 +72,7 @@ export class AlertStory {
   #firedAt: number | null = null;
   #lastFiredAt: number | null = null;
   #resolvedAt: number | null = null;
+  #replacedBy: Story['replacedBy'];
   #state: Story['state'] = 'pending';
   #check: string | null = null;
   /** The last breach, unless it has fired; the state at the end says whether it still waits. */
@@ -92,6 +94,7 @@ export class AlertStory {
     this.#notifiedBefore = notifiedTimes(state, fingerprint, row);
     this.#trail.begin(state, fingerprint);
     this.#state = row.resolved ? 'resolved' : 'firing';
+    this.#replacedBy = row.replacedBy;
     this.#check = row.origin?.check ?? null;
     this.#readTexts(state);
   }
@@ -167,7 +170,7 @@ export class AlertStory {
 
   firing(event: EventOf<'firing'>, state: State | null, values: Story['whenFired']): void {
     this.#whenFired = values;
-    const { annotations, at, check, generatorUrl, labels, pushedBy, startsAt, value } = event;
+    const { annotations, at, check, generatorUrl, labels, value } = event;
     if (this.#clock === null || check === null) this.#begin('group', at);
     else this.#clock.move('group', at);
     if (state !== null) this.#trail.begin(state, this.fingerprint);
@@ -181,18 +184,17 @@ export class AlertStory {
     this.#check = check;
     this.#texts = { annotations: alertTexts({ annotations, labels, value }), generatorUrl };
     this.#receivers = this.#receiversIn(state);
-    const began = startsAt !== 0 && startsAt < at ? `; it began at ${timeText(startsAt)}` : '';
-    const text = check === null ? `fires, pushed by ${pushedBy ?? 'somebody'}${began}` : 'fires';
-    this.#lines.add(event, { what: 'firing', text, key: 'fires' });
+    this.#replacedBy = undefined;
+    this.#lines.add(event, firingLine(event, state));
   }
 
   resolved(event: EventOf<'resolved'>, state: State | null): void {
     this.#readTexts(state);
-    const { at, cause } = event;
-    this.#resolvedAt = at;
+    this.#replacedBy = event.replacedBy;
+    this.#resolvedAt = event.at;
     this.#receiversAtEnd = this.#receivers;
     this.#state = 'resolved';
-    this.#lines.add(event, { what: 'resolved', text: `resolved: ${cause}` });
+    this.#lines.add(event, endLine(event, state));
     this.#end(
       event,
       (times, longestMs) => `fired ${times} times, for ${roundedSpan(longestMs)} at most`,
@@ -339,6 +341,7 @@ export class AlertStory {
     const isFiring = row?.resolved === false;
     if (isFiring === (this.#state === 'firing')) return;
     this.#state = isFiring ? 'firing' : 'resolved';
+    this.#replacedBy = row?.replacedBy;
     this.#resolvedAt = isFiring ? null : (row?.endsAt ?? null);
     this.#receiversAtEnd = isFiring ? null : this.#receivers;
     const text = `${isFiring ? 'fired' : 'resolved'} in the part that is not known`;
@@ -374,6 +377,7 @@ export class AlertStory {
     const about = {
       fingerprint: this.fingerprint,
       end,
+      replacedBy: this.#replacedBy,
       // A firing that ended before the range does not explain a breach in it.
       isFiring:
         this.#firings > 0 ||
@@ -392,9 +396,10 @@ export class AlertStory {
       ...this.#texts,
       check: this.#check,
       firings: this.#firings,
-      firedAt: timeOrNull(this.#firedAt),
-      lastFiredAt: timeOrNull(this.#lastFiredAt),
-      resolvedAt: timeOrNull(this.#resolvedAt),
+      firedAt: timeOrNull(this.#firedAt ?? 0),
+      lastFiredAt: timeOrNull(this.#lastFiredAt ?? 0),
+      resolvedAt: timeOrNull(this.#resolvedAt ?? 0),
+      ...(this.#replacedBy && { replacedBy: this.#replacedBy }),
       state: this.#state,
       breach,
       ...(this.#whenFired === undefined ? {} : { whenFired: this.#whenFired }),
@@ -487,13 +492,8 @@ export class AlertStory {
     const config = state?.config?.command.config;
     if (state === null || config === undefined) return this.#receivers;
     const row = get(state.alerts, this.fingerprint);
-    const nodes = routesOfLabels(routingOf(config), this.#labels, row);
-    const routes = nodes.map(({ route }) => route);
+    const routes = routesOfLabels(routingOf(config), this.#labels, row).map(({ route }) => route);
     if (!this.isOver) this.#trail.routed(config, routes);
     return [...new Set(routes.map(({ receiver }) => receiver))];
   }
-}
-
-function timeOrNull(at: number | null): string | null {
-  return at === null ? null : timeText(at);
 }

@@ -85,7 +85,7 @@ export class StoryLines {
     const own = this.#lines.slice(start);
     const [first] = own;
     const last = own.at(-1);
-    const isQuiet = own.every(({ what }) => EPISODE.has(what));
+    const isQuiet = own.every(({ key, what }) => EPISODE.has(what) && key !== OF_EDIT);
     if (first === undefined || last === undefined || !isQuiet) {
       this.#quiet = null;
       return;
@@ -124,6 +124,9 @@ export function linesJson(lines: readonly Line[]): readonly StoryLine[] {
     until: timeText(line.until === 0 ? knownAt : line.until),
   }));
 }
+
+/** The key of a line about an edit that has replaced an alert. Such an episode is no flap. */
+export const OF_EDIT = 'edit';
 
 const EPISODE: ReadonlySet<Line['what']> = new Set(['breach', 'recovered', 'firing', 'resolved']);
 

@@ -85,6 +85,7 @@ export function overviewRows({ stories }: Stories): readonly Readonly<Record<str
 function stateOf(story: Story): string {
   const { breach, state } = story;
   if (isEndUnknown(story)) return 'not known';
+  if (story.replacedBy !== undefined && breach === null) return 'replaced';
   if (breach === null) return state === 'pending' ? 'not known' : state;
   if (breach.state === 'ended') return state === 'pending' ? 'recovered' : state;
   return breach.firesAt === null ? breach.state : `pending, fires at ${breach.firesAt}`;
@@ -100,7 +101,7 @@ function answerText({ kind, stage, text }: NonNullable<Story['whyNot']>): string
 }
 
 function headingOf(story: Story, { zone }: TextOptions): string {
-  const { breach, firedAt, firings, lastFiredAt, resolvedAt, state } = story;
+  const { breach, firedAt, firings, lastFiredAt, replacedBy, resolvedAt, state } = story;
   const time = (at: string): string => timeTextIn(Date.parse(at), zone);
   const fired =
     firedAt === null
@@ -114,12 +115,11 @@ function headingOf(story: Story, { zone }: TextOptions): string {
       : firings === 1
         ? `fired ${time(firedAt)}`
         : `fired ${firings} times, first ${time(firedAt)}, last ${time(lastFiredAt ?? firedAt)}`;
-  const ended =
-    resolvedAt === null
-      ? state === 'firing'
-        ? `, ${isEndUnknown(story) ? END_NOT_KNOWN : 'still fires'}`
-        : ''
-      : `, resolved ${time(resolvedAt)}`;
+  const ending = replacedBy === undefined ? 'resolved' : 'replaced by an edit';
+  let ended = resolvedAt === null ? '' : `, ${ending} ${time(resolvedAt)}`;
+  if (resolvedAt === null && state === 'firing')
+    ended = `, ${isEndUnknown(story) ? END_NOT_KNOWN : 'still fires'}`;
+  else if (resolvedAt === null && replacedBy !== undefined) ended = `, ${ending}`;
   const isAgain = state === 'resolved' && breach !== null && breach.state !== 'ended';
   const again = isAgain ? `; in breach again: ${breachText(breach, time)}` : '';
   return `${nameOf(story)}  ${fired}${ended}${again}  [${story.fingerprint}]`;

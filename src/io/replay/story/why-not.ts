@@ -12,6 +12,7 @@ import type { State } from '../../../projections/state.ts';
 import type { Story } from '../../api/stories.ts';
 import { blockerText, stageOf, type Blocker, type Failures } from '../why-not/blocker.ts';
 import { groupBlocker } from '../why-not/first-blocker.ts';
+import { alertsText } from './alert-lines.ts';
 import type { EscalationTrail } from './escalation-trail.ts';
 import { integrationName, receiverOf } from './names.ts';
 import type { Line } from './story-lines.ts';
@@ -26,6 +27,7 @@ export interface RangeEnd {
 interface AlertHistory {
   readonly fingerprint: string;
   readonly end: RangeEnd | null;
+  readonly replacedBy: Story['replacedBy'];
   readonly isFiring: boolean;
   readonly breach: Story['breach'];
   readonly receivers: readonly string[];
@@ -66,6 +68,11 @@ function blockerIn(receiver: string, lines: readonly Line[], history: AlertHisto
   const held =
     unreached !== null && trail.isIdle ? lines.findLast(stopsEscalation)?.blocker : undefined;
   if (held !== undefined) return held;
+  if (history.replacedBy !== undefined)
+    return {
+      kind: 'replaced',
+      successors: alertsText(history.replacedBy, history.end?.state ?? null),
+    };
   if (unreached !== null && unreached.kind !== 'group wait') return unreached;
   const leaderless = lines.findLast(({ what }) => what === 'no leader');
   return leaderless === undefined

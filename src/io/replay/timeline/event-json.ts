@@ -21,6 +21,8 @@ export function eventJson(event: TimelineEvent): object {
     ...json,
     fingerprint: 'fingerprint' in event ? event.fingerprint : fingerprint(event.labels),
     labels: labelsObject(event.labels),
-    ...('annotations' in event ? { annotations: alertTexts(event) } : {}),
+    ...(event.what === 'firing' && { annotations: alertTexts(event) }),
+    ...(event.what === 'resolved' &&
+      event.annotations && { annotations: labelsObject(event.annotations) }),
   };
 }

@@ -29,6 +29,8 @@ export type Blocker =
   /** `limit` is null when none is reached any more. */
   | { readonly kind: 'deferred'; readonly limit: AlertLimit | null }
   | { readonly kind: 'resolved'; readonly at: number }
+  /** An edit has ended it, and its problem goes on in the alerts that `successors` names. */
+  | { readonly kind: 'replaced'; readonly successors: string }
   /** The notification in question is about its end. */
   | { readonly kind: 'still firing' }
   /** Its check gives it other labels; `labels` are those that differ, as `team="db"`. */
@@ -72,6 +74,7 @@ export const STAGES = {
   deferred: { explain: 'not firing', whatIf: 'check' },
   'breach ended': { explain: 'not firing', whatIf: 'check' },
   resolved: { explain: 'not firing', whatIf: 'check' },
+  replaced: { explain: 'not firing', whatIf: 'check' },
   'still firing': { explain: 'waiting', whatIf: 'check' },
   'other labels': { explain: 'not firing', whatIf: 'check' },
   'no route': { explain: 'no route', whatIf: 'route' },
@@ -122,6 +125,8 @@ export function blockerText(blocker: Blocker, { alert, time = timeText }: Wordin
       return is + waitingText(null, blocker.limit);
     case 'resolved':
       return `${subject} was resolved at ${time(blocker.at)}`;
+    case 'replaced':
+      return `an edit has replaced ${subject} by ${blocker.successors}`;
     case 'still firing':
       return `${subject} still fires`;
     case 'other labels': {

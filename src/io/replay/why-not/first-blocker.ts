@@ -24,6 +24,7 @@ import { get } from '../../../projections/store/table.ts';
 import { namesakesOf } from '../../../projections/conditions/check-of-alert.ts';
 import { waitingAlertOf } from '../../../projections/sources/registry.ts';
 import type { StateView } from '../../../projections/sources/source.ts';
+import { alertsText } from '../story/alert-lines.ts';
 import { receiverOf } from '../story/names.ts';
 import {
   BLOCKING_REASONS,
@@ -68,6 +69,7 @@ export function firstBlocker(view: StateView, query: WhyNotQuery): BlockedAlert 
     const alert = get(view.state.alerts, queried.fingerprint);
     // The notification of an end may be missing too.
     if (alert?.resolved !== queried.resolved || alert.groups.length === 0) continue;
+    if (alert.replacedBy !== undefined) continue;
     return { labels: queried.labels, blocker: routeBlocker(view.state, alert, queried, query) };
   }
   const [first] = alerts;
@@ -89,6 +91,8 @@ function checkBlocker(view: StateView, { fingerprint: key, labels }: QueriedAler
       if (other?.resolved === false) return otherLabels(state, other, labels);
     }
   }
+  if (alert?.replacedBy !== undefined)
+    return { kind: 'replaced', successors: alertsText(alert.replacedBy, state) };
   const waiting = waitingAlertOf(view, labels);
   if (waiting !== undefined) {
     const { deferredAt, firesAt, waitsFor } = waiting;

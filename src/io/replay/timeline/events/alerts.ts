@@ -1,7 +1,8 @@
 /** Events of alerts: one fires, resolves, or is dropped from its group. */
 
 import { z } from 'zod';
-import type { Labels } from '../../../../commands/labels.ts';
+import { labelValue, type Labels } from '../../../../commands/labels.ts';
+import { ID_ANNOTATION } from '../../../../projections/conditions/composites.ts';
 import { valueOf } from '../../../../projections/series/values.ts';
 import { get } from '../../../../projections/store/table.ts';
 import type { ResolvedCause } from '../../../../projections/transitions.ts';
@@ -38,21 +39,26 @@ export const firing = defineEvent(
     /** Templates if the event has a `value`. */
     annotations: labelsField,
     generatorUrl: z.string(),
+    /** The fingerprints of the alerts whose problem it continues after an edit; absent for a new problem. */
+    replaces: z.array(z.string()).readonly().optional(),
   },
   {
     ...ABOUT_ALERT,
     stage: 'alert',
-    text({ check, fingerprint, pushedBy, value }) {
+    text({ check, fingerprint, pushedBy, replaces, value }) {
+      if (replaces !== undefined)
+        return `in place of ${replacedText(replaces)}, after an edit [${fingerprint}]`;
       if (value !== null) return `value ${value} [${fingerprint}]`;
       if (check !== null) return `no reading [${fingerprint}]`;
       return `${pushedBy === null ? 'pushed' : `pushed by ${pushedBy}`} [${fingerprint}]`;
     },
     fromTransition: {
       firing({ kind, ...alert }, position, { after }) {
-        const event = { ...position, what: kind, ...alert };
+        const row = after === null ? undefined : get(after.alerts, alert.fingerprint);
+        const replaces = row?.replaces;
+        const event = { ...position, what: kind, ...alert, ...(replaces && { replaces }) };
         if (alert.value !== null || alert.check === null || after === null) return [event];
         // Readers render with `value`, so without one they need the final texts.
-        const row = get(after.alerts, alert.fingerprint);
         const value = row === undefined ? null : valueOf(after, row);
         const texts = alertTexts({ ...alert, value });
         return [{ ...event, annotations: Object.entries(texts).flat() }];
@@ -60,6 +66,10 @@ export const firing = defineEvent(
     },
   },
 );
+
+function replacedText([first = '', ...others]: readonly string[]): string {
+  return others.length === 0 ? first : `${first} and ${others.length} more`;
+}
 
 const CAUSES: Readonly<Record<ResolvedCause, string>> = {
   recovered: 'recovered',
@@ -80,6 +90,8 @@ export const resolved = defineEvent(
     pushedBy: z.string().nullable(),
     /** Its last `$value`; only for a check with an expression or a policy. */
     value: z.number().optional(),
+    /** Its last annotations, rendered; only for an alert of Hosted Graphite's API. */
+    annotations: labelsField.optional(),
     /** The fingerprints of its successors; only for the cause `replaced`. */
     replacedBy: z.array(z.string()).readonly().optional(),
   },
@@ -90,8 +102,12 @@ export const resolved = defineEvent(
     fromTransition: {
       resolved({ kind, ...alert }, position, { after }) {
         const event = { ...position, what: kind, ...alert };
-        const origin = after === null ? null : get(after.alerts, alert.fingerprint)?.origin;
-        return [origin?.kind === 'expression' ? { ...event, value: origin.value } : event];
+        const row = after === null ? undefined : get(after.alerts, alert.fingerprint);
+        if (row?.origin?.kind !== 'expression') return [event];
+        const { value } = row.origin;
+        if (labelValue(row.annotations, ID_ANNOTATION) === '') return [{ ...event, value }];
+        const annotations = Object.entries(alertTexts({ ...row, value })).flat();
+        return [{ ...event, value, annotations }];
       },
     },
   },

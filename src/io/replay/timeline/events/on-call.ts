@@ -1,6 +1,7 @@
 /** Events of people: an acknowledgement and its end, a step of an escalation and the end of one, and overrides. */
 
 import { z } from 'zod';
+import { get } from '../../../../projections/store/table.ts';
 import type { EscalationChange } from '../../../../commands/decisions.ts';
 import type { Labels } from '../../../../commands/labels.ts';
 import type { Override } from '../../../../projections/tables/overrides.ts';
@@ -194,14 +195,28 @@ const ESCALATION_ENDS: Readonly<Record<EscalationEndCause, string>> = {
 /** An escalation has ended; `step` is the last one that it took. */
 export const stopped = defineEvent(
   'stopped',
-  { ...ESCALATION_FIELDS, cause: openEnum<EscalationEndCause>() },
+  {
+    ...ESCALATION_FIELDS,
+    cause: openEnum<EscalationEndCause>(),
+    /** Present if the cause is `resolved`, and an edit has replaced some of its alerts. */
+    hasReplaced: z.literal(true).optional(),
+  },
   {
     ...ABOUT_ESCALATION,
     text: (event) => `${stoppedText(event)}; ${groupText(event.group)}`,
     fromTransition: {
-      escalationEnded: ({ cause, escalation: { alerts, name, round, step }, group }, position) => [
-        { ...position, what: 'stopped', group, escalation: name, round, step, alerts, cause },
-      ],
+      escalationEnded(
+        { cause, escalation: { alerts, name, round, step }, group },
+        position,
+        { after },
+      ) {
+        const fields = { group, escalation: name, round, step, alerts, cause };
+        const hasReplaced =
+          cause === 'resolved' &&
+          after !== null &&
+          alerts.some((key) => get(after.alerts, key)?.replacedBy !== undefined);
+        return [{ ...position, what: 'stopped', ...fields, ...(hasReplaced && { hasReplaced }) }];
+      },
     },
   },
 );
@@ -210,8 +225,10 @@ export function stoppedText(event: {
   readonly round: number;
   readonly step: number;
   readonly cause: EscalationEndCause;
+  readonly hasReplaced?: true | undefined;
 }): string {
-  return `ended after ${stepName(event)}: ${ESCALATION_ENDS[event.cause]}`;
+  const why = event.hasReplaced ? 'an edit has replaced its alerts' : ESCALATION_ENDS[event.cause];
+  return `ended after ${stepName(event)}: ${why}`;
 }
 
 /** An override of a schedule was created, or cancelled. */

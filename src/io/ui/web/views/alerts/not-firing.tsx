@@ -5,6 +5,7 @@ import { Labels } from '../../components/labels.tsx';
 import { Time } from '../../components/time.tsx';
 import { withQuery } from '../../core/address.ts';
 import { useData } from '../../core/data.ts';
+import { linkTo } from '../../core/router.ts';
 import './detail.css';
 import { History } from './history.tsx';
 import { Waiting } from './origin.tsx';
@@ -17,11 +18,18 @@ export function NotFiring({ fingerprint }: { readonly fingerprint: string }) {
   );
   const [pending] = value?.pending ?? [];
   const [ended] = value?.alerts.filter(({ state }) => state === 'resolved') ?? [];
+  const [successor, ...others] = ended?.replacedBy ?? [];
   const labels = (pending ?? ended)?.labels;
   return (
     <section class="card gone">
       {pending !== undefined ? (
         <Waiting {...pending} />
+      ) : successor !== undefined ? (
+        <p>
+          An edit has replaced the alert of this link <Time at={ended?.endsAt ?? null} />. Its
+          problem goes on in <a href={linkTo(['alerts', successor])}>its successor</a>
+          {others.length > 0 && ` and ${others.length} more`}.
+        </p>
       ) : (
         <p>
           The alert of this link does not fire.

@@ -13,6 +13,7 @@ import { alertsOf, textOf, timesText, wordOf, type Repeats, type Told } from './
 const LOOKS: Readonly<Record<string, readonly [Tone, IconName]>> = {
   fired: ['bad', 'firing'],
   resolved: ['good', 'check'],
+  replaced: ['calm', 'edit'],
   sent: ['info', 'notifications'],
   failed: ['warn', 'warning'],
   unanswered: ['warn', 'question'],

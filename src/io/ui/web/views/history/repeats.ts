@@ -13,6 +13,7 @@ export interface Told {
   readonly labels?: Readonly<Record<string, string>>;
   readonly group?: string;
   readonly result?: string;
+  readonly cause?: string;
   readonly id?: string;
   /** Of a definition. */
   readonly kind?: string;
@@ -60,7 +61,8 @@ const WORDS: Readonly<Record<string, string>> = {
 };
 
 /** A kind without a word here is called by its name. */
-export function wordOf({ change, result, what }: Told): string {
+export function wordOf({ cause, change, result, what }: Told): string {
+  if (what === 'resolved' && cause === 'replaced') return 'replaced';
   if (what === 'definition') return change ?? what;
   return WORDS[what === 'outcome' ? (result ?? what) : what] ?? what;
 }
