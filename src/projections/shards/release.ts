@@ -99,13 +99,21 @@ function* removeReleasedAlerts(tx: Transaction, first: number): Steps<void> {
   for (const transition of tx.transitions.slice(first)) {
     yield* tx.pauseAmong('foldTimers');
     if (transition.kind !== 'resolved') continue;
-    const key = transition.fingerprint;
-    const alert = tx.get('alerts', key);
-    if (alert === undefined) continue;
-    tx.clearTimer('foldTimers', `alert:${key}`, alert.wakeAt);
-    tx.remove('alerts', key);
-    if (alert.origin !== null) countCheckAlert(tx, -1);
-    released.set(key, true);
+    // An alert that an edit has replaced goes with the last of its successors. The iteration reaches the added keys.
+    const keys = [transition.fingerprint];
+    for (const key of keys) {
+      const alert = tx.get('alerts', key);
+      if (alert === undefined) continue;
+      if (alert.replacedBy?.some((each) => released.get(each) !== true) === true) continue;
+      tx.clearTimer('foldTimers', `alert:${key}`, alert.wakeAt);
+      tx.remove('alerts', key);
+      if (alert.origin !== null) countCheckAlert(tx, -1);
+      released.set(key, true);
+      for (const each of alert.replaces ?? []) {
+        yield;
+        if (tx.get('alerts', each)?.replacedBy?.includes(key) === true) keys.push(each);
+      }
+    }
   }
   if (released.size === 0) return;
   for (const row of tx.walk('groups')) {

@@ -125,3 +125,12 @@ test('a series that its check has created takes its alert over, unless it has ha
   expect(desk().append(command, command).firing()).toHaveLength(1);
   expect(desk().reading('h1.x', 1).append(command).firing()).toEqual([]);
 });
+
+test('an alert that an edit has replaced is released with its successor, so no end is forwarded', () => {
+  const file = (of: string, severity: string): ReturnType<typeof configOf> =>
+    configOf(`${BASE}shard: {name: b, of: [${of}]}
+checks: [{name: High, series: '*.x', above: 5, severity: ${severity}}]`);
+  const desk = new Desk({ config: file('b', 'warning') }).reading('h1.x', 9).at('1:00');
+  expect(desk.config(file('b', 'critical')).at('2:00').state.alerts.size).toBe(2);
+  expect(desk.config(file('a, b, c', 'critical')).state.alerts.size).toBe(0);
+});
