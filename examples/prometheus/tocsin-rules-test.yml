@@ -115,6 +115,8 @@ tests:
       - {series: 'tocsin_check_unmatched{job="tocsin", instance="a", check="Typo"}', values: '1x30'}
       - {series: 'tocsin_check_unmatched{job="tocsin", instance="b", check="Typo"}', values: '1x30'}
       - {series: 'tocsin_check_unmatched{job="tocsin", instance="a", check="New"}', values: '_x14 1x15'}
+      - {series: 'tocsin_check_unknown{job="tocsin", instance="a", check="Stopped"}', values: '1x30'}
+      - {series: 'tocsin_check_unknown{job="tocsin", instance="a", check="Edited"}', values: '_x14 1x15'}
       - {series: 'tocsin_monitor_failing{job="tocsin", instance="a", monitor="graphite"}', values: '1x17 stale'}
       - {series: 'tocsin_monitor_failing{job="tocsin", instance="b", monitor="graphite"}', values: '_x18 1x12'}
       - {series: 'tocsin_monitor_failing{job="tocsin", instance="b", monitor="site"}', values: '_x18 1x12'}
@@ -124,6 +126,7 @@ tests:
         eval_time: 20m
         exp_samples:
           - {labels: '{alertname="TocsinCheckMatchesNothing", check="Typo"}', value: 1}
+          - {labels: '{alertname="TocsinCheckHasNoValue", check="Stopped"}', value: 1}
           - {labels: '{alertname="TocsinMonitorFailing", monitor="graphite"}', value: 1}
           - {labels: '{alertname="TocsinRulesFailing"}', value: 1}
 

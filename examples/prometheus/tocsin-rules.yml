@@ -226,6 +226,16 @@ groups:
           description: >-
             The pattern has a mistake, or its series do not arrive. `tocsin definition ls checks` shows the nearest names.
 
+      # An edited check is unknown until its next reading.
+      - alert: TocsinCheckHasNoValue
+        expr: max by (job, check) (tocsin_check_unknown{job="tocsin"}) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'No instance of the check {{ $labels.check }} has a value'
+          description: >-
+            Its series have stopped or report less often than stale_after, or its inputs do not join. `tocsin definition ls checks` shows the reason.
+
       - alert: TocsinMonitorFailing
         expr: max by (job, monitor) (tocsin_monitor_failing{job="tocsin"}) == 1
         for: 5m

@@ -156,16 +156,22 @@ export type TimeInterval = TypeOf<typeof timeIntervalSchema>;
 
 export type Condition = TypeOf<typeof conditionSchema>;
 
-export const checkSchema = record({
-  name,
-  /** A Graphite glob, with `name;tag=value` for tagged series. */
-  series: text(LIMITS.seriesName),
-  condition: conditionSchema,
-  forMs: span,
-  /** All labels but `series`: `alertname`, `severity` and those of the file. */
-  labels: labelsSchema,
-  annotations: annotationsSchema,
-});
+export const checkSchema = record(
+  {
+    name,
+    /** A Graphite glob, with `name;tag=value` for tagged series. */
+    series: text(LIMITS.seriesName),
+    condition: conditionSchema,
+    forMs: span,
+    /** All labels but `series`: `alertname`, `severity` and those of the file. */
+    labels: labelsSchema,
+    annotations: annotationsSchema,
+  },
+  {
+    /** Only views use it; absent for the default. */
+    staleAfterMs: span,
+  },
+);
 
 export type Check = TypeOf<typeof checkSchema>;
 

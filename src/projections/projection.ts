@@ -15,6 +15,7 @@ import type { Checks, Watchers } from './match/checks.ts';
 import { expressionChecksOf } from './conditions/compiled-checks.ts';
 import { instanceDue, judgeInstances } from './conditions/named-instances.ts';
 import { trackDue } from './conditions/tracks.ts';
+import { withCheckEdits } from './config/check-edits.ts';
 import { applyConfig } from './config/config.ts';
 import { define } from './definitions/define.ts';
 import { moveAlerts } from './definitions/reroute.ts';
@@ -96,7 +97,8 @@ export class Projection {
   ) {
     this.#state = state;
     this.#build = build;
-    this.#series = { ids, watchers: new WeakMap(), withoutBreach: new IdSet() };
+    const recorded = { readTime: 0, bits: new Int32Array(0) };
+    this.#series = { ids, watchers: new WeakMap(), withoutBreach: new IdSet(), recorded };
     // Before a node serves, because their first use cannot pause.
     expressionChecksOf(state);
   }
@@ -299,11 +301,11 @@ function* reduce(
       yield* refreshAlerts(tx, command);
       return;
     case 'config':
-      yield* duringEdit(tx, applyConfig(tx, command));
+      yield* withCheckEdits(tx, duringEdit(tx, applyConfig(tx, command)));
       yield* reloadPolls(tx);
       return;
     case 'define':
-      yield* duringEdit(tx, define(tx, command));
+      yield* withCheckEdits(tx, duringEdit(tx, define(tx, command)));
       return;
     case 'lead':
       yield* postpone(tx, resumeListening(tx, command));

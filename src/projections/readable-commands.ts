@@ -14,12 +14,24 @@ export function readableCommands(
   { reducers }: Pick<State, 'reducers'>,
   commands: readonly Command[],
 ): readonly Command[] {
-  return DEFINITIONS.reduce((readable, { fields = [], kind, since }) => {
+  return DEFINITIONS.reduce((readable, rule) => {
+    const { kind, since } = rule;
     const isIn = (command: Command): boolean =>
-      command.kind === kind || fields.some((field) => field in command);
+      command.kind === kind || withoutRule(command, rule) !== command;
     if (reducers.version >= since || !readable.some(isIn)) return readable;
-    return readable.flatMap((command) => (command.kind === kind ? [] : [without(command, fields)]));
+    return readable.flatMap((command) =>
+      command.kind === kind ? [] : [withoutRule(command, rule)],
+    );
   }, commands);
+}
+
+/** A command without the fields that came with a rule; the same object if it has none. */
+export function withoutRule<T extends Command>(
+  command: T,
+  { fields = [], strip }: RuleDefinition,
+): T {
+  const stripped = (strip?.(command) ?? command) as T;
+  return fields.some((field) => field in stripped) ? without(stripped, fields) : stripped;
 }
 
 /** A command without some of its fields; all others are as they were. */

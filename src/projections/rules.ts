@@ -5,6 +5,7 @@
 
 import type { Command } from '../commands/command.ts';
 import type { ApplyConfig } from '../commands/config.ts';
+import { hasStaleAfter, withoutStaleAfter } from './config/plain-stale-after.ts';
 import type { State } from './state.ts';
 import { FAILURES_SERIES } from './tables/failures.ts';
 
@@ -13,6 +14,8 @@ export interface RuleDefinition {
   /** A kind of command, and fields of commands, that earlier builds cannot read. */
   readonly kind?: Command['kind'];
   readonly fields?: readonly string[];
+  /** For a field deeper in a command: the command without that field, or the same object if it has none. */
+  readonly strip?: (command: Command) => Command;
   /** The part of a configuration that needs the rule, in the words of the file. */
   readonly setting?: string;
   /** Whether a configuration has that part; by default, whether it has one of `fields`. */
@@ -246,7 +249,18 @@ export const RULES = {
   /** The state names the definitions of the API that the file has replaced with different ones. */
   replacedDefinitions: { since: 9 },
 
-  // Unknown values
+  /** The state has the coarse time of the last reading of each series, and the time of the last edit of each check. */
+  readTimes: { since: 9 },
+  /** After an edit of a monitor, its health is unknown until its next result. */
+  editedPolls: { since: 9 },
+  /** A plain check keeps its `stale_after`, after which views show that a series has no value. */
+  plainStaleAfter: {
+    since: 9,
+    setting: 'values of stale_after in checks with only a threshold',
+    usedBy: ({ config }) => config.checks.some(hasStaleAfter),
+    strip: withoutStaleAfter,
+    wasIgnored: true,
+  },
 } as const satisfies Readonly<Record<string, RuleDefinition>>;
 
 function hasLongList({ routes }: ApplyConfig['config']['route']): boolean {

@@ -26,6 +26,7 @@ import { NOTIFICATIONS } from './tables/notifications.ts';
 import { ALERTING_RULES, LABEL_SETS, RULE_GROUPS } from './tables/prometheus.ts';
 import { OVERRIDES } from './tables/overrides.ts';
 import { POLLS } from './tables/polls.ts';
+import { CHECK_EDITS, READ_TIMES } from './tables/read-times.ts';
 import { REDUCERS } from './tables/reducers.ts';
 import { REQUESTS } from './tables/requests.ts';
 import { SECRETS } from './tables/secrets.ts';
@@ -46,6 +47,8 @@ export const TABLES = {
   values: VALUES,
   deferred: DEFERRED,
   seen: SEEN,
+  readTimes: READ_TIMES,
+  checkEdits: CHECK_EDITS,
   tracks: TRACKS,
   instances: INSTANCES,
   heartbeats: HEARTBEATS,

@@ -45,6 +45,8 @@ export interface SeriesIndex {
   readonly watchers: WeakMap<Checks, Watchers>;
   /** Series that certainly have no breach, as nearly all. One that is not in it may have none either. */
   readonly withoutBreach: IdSet;
+  /** Series that certainly have this read time already, with a bit for each: see `series/read-times.ts`. */
+  readonly recorded: { readTime: number; bits: Int32Array };
 }
 
 /**

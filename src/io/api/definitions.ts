@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { DEFINITION_KINDS, type DefinitionKind } from '../../commands/definitions.ts';
+import { unknownSchema } from './evaluations.ts';
 import { inHeader, inPath, inQuery, json, type Operation } from './operation.ts';
 import { optionalTime } from './words.ts';
 
@@ -27,6 +28,16 @@ export const checkStatusSchema = z.object({
     .readonly()
     .optional()
     .describe('Its patterns that match no series; absent without any.'),
+  unknown: unknownSchema
+    .extend({
+      count: z
+        .number()
+        .describe('Instances without an alert that have no value, or were not evaluated.'),
+      of: z.number().describe('All instances of the check.'),
+      instance: z.string().describe('The name of the one that `cause` and `reason` are about.'),
+    })
+    .optional()
+    .describe('Its unknown instances; absent without any, and if no pattern matches a series.'),
 });
 
 export type CheckStatus = z.infer<typeof checkStatusSchema>;

@@ -14,8 +14,8 @@ export const limitsSchema = z.object({
 
 export type Limits = z.infer<typeof limitsSchema>;
 
-/** The most urgent is first. */
-export const INSTANCE_STATES = ['firing', 'deferred', 'pending', 'no-data', 'ok'] as const;
+/** The most urgent is first. `no-data` is every unknown instance: it has no value, or was not evaluated. */
+const INSTANCE_STATES = ['firing', 'deferred', 'pending', 'no-data', 'ok'] as const;
 
 const instanceStateSchema = z.enum(INSTANCE_STATES);
 
@@ -53,11 +53,19 @@ const levelSchema = z.object({
   text: z.string().describe('Why it has this state.'),
 });
 
+export const unknownSchema = z.object({
+  cause: z
+    .enum(['not-evaluated', 'no-value'])
+    .describe('`not-evaluated`: the check has not evaluated it since it was created or edited.'),
+  reason: z.string(),
+});
+
 export const evaluationSchema = z.object({
   check: z.string(),
   name: z.string().describe('Its series, or its captures as `dc=eu`; empty without captures.'),
   state: instanceStateSchema.describe('The most urgent one of its levels.'),
   text: z.string().describe('Why it has this state.'),
+  unknown: unknownSchema.optional().describe('Present exactly if its state is `no-data`.'),
   value: value.describe('What the threshold judges; null for no value.'),
   readAt: optionalTime.describe('The newest reading of any input.'),
   when: z.boolean().nullable().describe('Null without `when`, or if that has no value.'),

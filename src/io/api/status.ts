@@ -73,6 +73,11 @@ const namesSchema = z.object({
 
 export const attentionSchema = z.object({
   unmatchedChecks: namesSchema.describe('Checks with a pattern that matches no series.'),
+  unknownChecks: namesSchema
+    .optional()
+    .describe(
+      'Other checks of which no instance has a value and was evaluated; absent without any.',
+    ),
   failingMonitors: namesSchema.describe('Monitors whose last poll failed, on any member.'),
   failingRules: namesSchema.describe('Prometheus rules whose last evaluation failed.'),
 });

@@ -26,7 +26,7 @@ export const instancesSchema = z.object({
   instances: z
     .array(evaluationSchema)
     .readonly()
-    .describe('Firing ones first, then deferred, pending, without data, and the others.'),
+    .describe('Firing ones first, then deferred, pending, unknown, and the others.'),
   points: z
     .array(pointsSchema)
     .readonly()
@@ -60,7 +60,8 @@ export const WATCHED_OPERATIONS: readonly Operation[] = [
     method: 'GET',
     path: '/attention',
     scope: 'read',
-    summary: 'The checks that match nothing, and the monitors and rules that fail.',
+    summary:
+      'The checks that match nothing or have no value, and the monitors and rules that fail.',
     answer: json(attentionSchema),
   },
   {

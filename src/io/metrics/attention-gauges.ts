@@ -1,10 +1,11 @@
 /**
- * Checks that match nothing, and monitors and rules that fail: all look healthy, because they raise no alert.
+ * Checks that match nothing or have no value, and monitors and rules that fail: all look healthy, because they raise no alert.
  *
  * Promise: each gauge with a name as its label has a bounded number of series; the gauge beside it counts all.
  */
 
 import { Gauge, type Registry } from 'prom-client';
+import type { UnknownChecks } from '../../projections/census/unknown.ts';
 import type { State } from '../../projections/state.ts';
 import { entries } from '../../projections/store/table.ts';
 import type { MonitorReport } from '../ports/status.ts';
@@ -18,6 +19,28 @@ export function unmatchedGauges(read: () => readonly string[], registers: Regist
   readGauges({ tocsin_checks_unmatched: [help, () => read().length] }, registers);
   const each = `1 for each of the first ${NAMES_MAX} checks with a pattern that matches no series.`;
   nameGauge({ name: 'tocsin_check_unmatched', help: each, label: 'check' }, read, registers);
+}
+
+export function unknownGauges(read: () => UnknownChecks, registers: Registry[]): void {
+  const total = (): number => [...read().instances.values()].reduce((sum, each) => sum + each, 0);
+  const checks = 'Checks that match series, and of which every instance is unknown.';
+  const instances = 'Instances of checks that have no value, or were not evaluated since an edit.';
+  readGauges(
+    {
+      tocsin_checks_unknown: [checks, () => read().names.length],
+      tocsin_instances_unknown: [instances, total],
+    },
+    registers,
+  );
+  const help = `1 for each of the first ${NAMES_MAX} checks that match series, and of which every instance is unknown.`;
+  nameGauge({ name: 'tocsin_check_unknown', help, label: 'check' }, () => read().names, registers);
+  const each = `The unknown instances of each of the first ${NAMES_MAX} checks that have any.`;
+  nameGauge(
+    { name: 'tocsin_check_unknown_instances', help: each, label: 'check' },
+    () => [...read().instances.keys()],
+    registers,
+    (name) => read().instances.get(name) ?? 0,
+  );
 }
 
 export function ruleGauges(read: () => readonly string[], registers: Registry[]): void {
@@ -53,6 +76,7 @@ function nameGauge(
   { help, label, name }: Readonly<Record<'name' | 'help' | 'label', string>>,
   read: () => readonly string[],
   registers: Registry[],
+  valueOf: (name: string) => number = () => 1,
 ): void {
   new Gauge({
     name,
@@ -61,7 +85,7 @@ function nameGauge(
     registers,
     collect() {
       this.reset();
-      for (const each of read().slice(0, NAMES_MAX)) this.set({ [label]: each }, 1);
+      for (const each of read().slice(0, NAMES_MAX)) this.set({ [label]: each }, valueOf(each));
     },
   });
 }

@@ -10,13 +10,20 @@ import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { UNREADABLE_STATUS, type Outcome } from '../../commands/delivery.ts';
 import { unmatchedChecks } from '../../projections/census/checks.ts';
 import { failingRuleNames } from '../../projections/census/rules.ts';
+import { unknownChecks, type UnknownChecks } from '../../projections/census/unknown.ts';
 import { deliveriesInSteps } from '../../projections/notifications/deliveries.ts';
 import type { Steps } from '../../projections/store/steps.ts';
 import type { AppliedEntry, NodeHandle, NodeObserver, StateLimitName } from '../ports/node.ts';
 import type { TransferReason, MonitorReport } from '../ports/status.ts';
 import type { SnapshotWritten } from '../ports/snapshots.ts';
 import { alertmanagerNames, type AlertmanagerNames } from './alertmanager-names.ts';
-import { failingGauges, ruleGauges, senderGauges, unmatchedGauges } from './attention-gauges.ts';
+import {
+  failingGauges,
+  ruleGauges,
+  senderGauges,
+  unknownGauges,
+  unmatchedGauges,
+} from './attention-gauges.ts';
 import {
   connectionCounters,
   type HistoryResult,
@@ -102,6 +109,7 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
   let muted = 0;
   let escalations = 0;
   let unmatched: readonly string[] = [];
+  let unknown: UnknownChecks = { names: [], instances: new Map() };
   let failingRules: readonly string[] = [];
   const connections = connectionCounters(options.connectionReasons, registers);
   const ticked = eventLoopLag(registers);
@@ -110,6 +118,7 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
     *count() {
       if (watched === null) return;
       unmatched = yield* unmatchedChecks(watched.view().state);
+      unknown = yield* unknownChecks(watched.view().state, watched.time().at);
       failingRules = yield* failingRuleNames(watched.view().state);
       yield* countsInSteps(watched.view().state, watched.time().at);
       muted = yield* mutedInSteps(watched.view().state, watched.time().at);
@@ -122,6 +131,7 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
       nodeGauges(node, options.integrations, () => muted, registers);
       stateLimitGauges(node, registers);
       unmatchedGauges(() => unmatched, registers);
+      unknownGauges(() => unknown, registers);
       ruleGauges(() => failingRules, registers);
       senderGauges(() => node.view().state, registers);
       onCallGauges(node, () => escalations, registers);

@@ -1,4 +1,4 @@
-/** The status of checks: their counts, and the patterns that match nothing with the names that they may mean. */
+/** The status of checks: their counts, their unknown instances, and the patterns that match nothing with the names that they may mean. */
 
 import {
   alertCountOf,
@@ -10,11 +10,23 @@ import {
   type AnyCheck,
   type SeriesCounts,
 } from '../../projections/census/checks.ts';
+import {
+  instanceCountOf,
+  unknownCountOf,
+  unknownCounts,
+  type UnknownInstances,
+  type UnknownTally,
+} from '../../projections/census/unknown.ts';
 import { seriesTotal } from '../../projections/series/series-ids.ts';
 import type { State } from '../../projections/state.ts';
+import { rowAt } from '../../projections/store/pages.ts';
 import type { Steps } from '../../projections/store/steps.ts';
 import type { CheckStatus, UnmatchedInput } from '../api/definitions.ts';
+import type { EvaluationAnswer } from '../api/evaluations.ts';
+import { Evaluator } from './evaluations.ts';
+import { plainInstance } from './instances.ts';
 import { nearestSeries } from './series-search.ts';
+import { notEvaluatedText } from './unknown-reasons.ts';
 
 /** The searches of similar names for one answer, and the names that they may compare together; the first is always made. */
 const SEARCHES_MAX = 20;
@@ -25,10 +37,11 @@ const OWN_SERIES_MAX = 16_384;
 
 /**
  * The result gives the status of each check of one answer. The first costs what its own series cost, and the second a
- * count of all checks. Similar names are searched only if there are at most `searchedMax` series.
+ * count of all checks. Similar names are searched only if there are at most `searchedMax` series. `at` is a log time.
  */
 export function* checkStatuses(
   state: State,
+  at: number,
   searchedMax = Infinity,
 ): Steps<(check: AnyCheck) => Steps<CheckStatus>> {
   yield;
@@ -37,14 +50,15 @@ export function* checkStatuses(
   let isFirst = true;
   let allSeries: SeriesCounts | undefined;
   let allAlerts: AlertTally | undefined;
+  let allUnknown: UnknownTally | undefined;
   return function* (check) {
     const own = isFirst ? yield* seriesCountOf(check, state.series) : null;
     isFirst = false;
     const series = own === null ? (allSeries ??= yield* seriesCounts(state)) : () => own;
-    const alerts =
-      own !== null && own.all <= OWN_SERIES_MAX
-        ? yield* alertCountOf(check, state)
-        : (allAlerts ??= yield* alertCounts(state)).get(check.id);
+    const isSmall = own !== null && own.all <= OWN_SERIES_MAX;
+    const alerts = isSmall
+      ? yield* alertCountOf(check, state)
+      : (allAlerts ??= yield* alertCounts(state)).get(check.id);
     const { firing = 0, pending = 0 } = alerts ?? {};
     const counts = { series: series(check.id).all, pending, firing };
     const unmatched: UnmatchedInput[] = [];
@@ -52,6 +66,48 @@ export function* checkStatuses(
       const nearest = searchesLeft-- > 0 ? yield* nearestSeries(state, glob) : [];
       unmatched.push({ input: name, pattern, nearest });
     }
-    return unmatched.length === 0 ? counts : { ...counts, unmatched };
+    const tally =
+      own === null
+        ? (allUnknown ??= yield* unknownCounts(state, at))
+        : yield* unknownCountOf(state, check, at);
+    const found = counts.series === 0 ? undefined : tally.get(check.id);
+    return {
+      ...counts,
+      ...(unmatched.length > 0 && { unmatched }),
+      ...(found && { unknown: yield* unknownStatus(state, check, counts.series, found, at) }),
+    };
   };
+}
+
+function* unknownStatus(
+  state: State,
+  check: AnyCheck,
+  series: number,
+  { cause, count, example }: UnknownInstances,
+  at: number,
+): Steps<NonNullable<CheckStatus['unknown']>> {
+  const of = instanceCountOf(state, check, series);
+  const instance = yield* instanceAt(state, check, example, at);
+  // A count of very many series is reused, so its example may have got a value since.
+  const reason = cause === 'no-value' ? 'no value' : notEvaluatedText(state, check.id);
+  const why = instance?.unknown ?? { cause, reason };
+  return { count: Math.min(count, of), of, instance: instance?.name ?? '', ...why };
+}
+
+function* instanceAt(
+  state: State,
+  check: AnyCheck,
+  key: UnknownInstances['example'],
+  at: number,
+): Steps<EvaluationAnswer | null> {
+  if ('glob' in check) {
+    const id = key as number;
+    return plainInstance(state, check, { id, name: rowAt(state.series, id) ?? '' }, at);
+  }
+  const evaluator = new Evaluator(state, at);
+  const view =
+    typeof key === 'number'
+      ? evaluator.seriesInstance(check, key)
+      : evaluator.namedInstance(check, key);
+  return view === null ? null : yield* evaluator.of(view);
 }

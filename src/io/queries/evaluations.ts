@@ -7,6 +7,14 @@
 import { fingerprint, labelValue, sameLabels, type Labels } from '../../commands/labels.ts';
 import { checksByName } from '../../projections/census/checks.ts';
 import {
+  isNamedEvaluated,
+  isSeriesEvaluated,
+  isUnknown,
+  levelVerdicts,
+  mostUrgent,
+  type Verdict,
+} from '../../projections/census/verdicts.ts';
+import {
   labelsOfLevel,
   type CompiledExpressionCheck,
 } from '../../projections/conditions/compiled-checks.ts';
@@ -34,11 +42,12 @@ import { rowAt } from '../../projections/store/pages.ts';
 import { firstOf, type Steps } from '../../projections/store/steps.ts';
 import { get } from '../../projections/store/table.ts';
 import { labelsObject } from '../../projections/views.ts';
-import { INSTANCE_STATES, type EvaluationAnswer } from '../api/evaluations.ts';
+import type { EvaluationAnswer, InstanceState } from '../api/evaluations.ts';
 import { timeOrNull } from '../lib/time/time-text.ts';
 import { callsIn, limitsOf, termText, thresholdText } from './formula-text.ts';
-import { hasNoValue, levelReason, type LevelFacts } from './level-reasons.ts';
+import { levelReason, reasonsOf, type LevelFacts } from './level-reasons.ts';
 import { seriesIdIn } from './series-search.ts';
+import { notEvaluatedText } from './unknown-reasons.ts';
 
 type InputAnswer = EvaluationAnswer['inputs'][number];
 type LevelAnswer = EvaluationAnswer['levels'][number];
@@ -102,7 +111,7 @@ export class Evaluator {
   }
 
   /** Whether a series has a reading that is not stale. */
-  isFresh({ check }: CompiledExpressionCheck, samples: Samples): boolean {
+  #isFresh({ check }: CompiledExpressionCheck, samples: Samples): boolean {
     const readAt = samples[READ_AT] as number;
     const { staleAfterMs } = check;
     const staleAt = endOfWait(this.#state.facts, readAt + staleAfterMs + 1, staleAfterMs);
@@ -130,16 +139,26 @@ export class Evaluator {
         numberOrNull(evaluation.valueOf(term)),
       ]),
     );
-    const levels = check.levels.map((_, level) =>
-      this.#level(view, level, { inputs, value, when }),
+    const isEvaluated = yield* this.#isEvaluated(view);
+    const verdicts = levelVerdicts({ compiled, instance, evaluation, isEvaluated });
+    const facts = verdicts.map((each, level) =>
+      this.#facts(view, level, each, { inputs, value, when }),
     );
-    const { state, text } = mostUrgent(levels);
+    const levels = facts.map((each, level) => this.#level(view, each, verdicts[level] as Verdict));
+    const verdict = mostUrgent(verdicts);
+    // Of levels with an alert the highest, and of quiet ones the lowest, which is the next to be reached.
+    const isQuiet = verdict === 'ok' || isUnknown(verdict);
+    const shown = isQuiet ? verdicts.indexOf(verdict) : verdicts.lastIndexOf(verdict);
+    const { state, text } = levels[shown] as LevelAnswer;
     const times = inputs.flatMap(({ readings }) => readings[0]?.readAt ?? []);
     return {
       check: check.name,
       name: instanceName(view),
       state,
       text,
+      ...(isUnknown(verdict) && {
+        unknown: { cause: verdict, reason: reasonsOf(facts[shown] as LevelFacts) },
+      }),
       value: numberOrNull(value),
       readAt: times.sort().at(-1) ?? null,
       when: formula.when === null || Number.isNaN(when) ? null : when !== 0,
@@ -147,6 +166,13 @@ export class Evaluator {
       inputs,
       levels,
     };
+  }
+
+  *#isEvaluated({ compiled, instance, seriesOf }: InstanceView): Steps<boolean> {
+    if ('captures' in instance)
+      return yield* isNamedEvaluated(this.#state, compiled, instance, seriesOf);
+    const [[, samples] = [0, []]] = seriesOf(0);
+    return isSeriesEvaluated(this.#state, compiled, samples[READ_AT_LOG_TIME] ?? 0, this.#now);
   }
 
   *#input({ compiled, seriesOf }: InstanceView, index: number): Steps<InputAnswer> {
@@ -165,7 +191,7 @@ export class Evaluator {
         series: rowAt(this.#state.series, id) ?? '',
         value: hasReading ? (samples[READING] as number) : null,
         readAt: hasReading ? timeOrNull(samples[READ_AT_LOG_TIME] as number) : null,
-        isStale: hasReading && !this.isFresh(compiled, samples),
+        isStale: hasReading && !this.#isFresh(compiled, samples),
         windows: input.windows.map((window) => ({
           text: termText(formula, { kind: 'window', input: index, window }),
           value: numberOrNull(valueOfWindow(samples, window, this.#now, { changesAt: Infinity })),
@@ -178,27 +204,37 @@ export class Evaluator {
     return answer;
   }
 
-  #level(
-    { compiled, instance, values }: InstanceView,
+  #facts(
+    { compiled, instance }: InstanceView,
     level: number,
+    verdict: Verdict,
     results: Pick<LevelFacts, 'inputs' | 'value' | 'when'>,
-  ): LevelAnswer {
-    const { check } = compiled;
+  ): LevelFacts {
+    return {
+      check: compiled.check,
+      level,
+      alert: instance.alerts.find((each) => each.level === level),
+      ...results,
+      now: this.#now,
+      gapsMs: this.#at - this.#now,
+      limit: limitReached(this.#state),
+      notEvaluated: verdict === 'not-evaluated' ? notEvaluatedText(this.#state, compiled.id) : null,
+    };
+  }
+
+  #level({ compiled, values }: InstanceView, facts: LevelFacts, verdict: Verdict): LevelAnswer {
+    const { alert, check, level } = facts;
     const { severity = null, threshold = null } = check.levels[level] ?? {};
-    const alert = instance.alerts.find((each) => each.level === level);
-    const times = { now: this.#now, gapsMs: this.#at - this.#now };
-    const facts = { check, level, alert, ...results, ...times, limit: limitReached(this.#state) };
     const labels = labelsOfLevel(compiled, values, level);
     const phase = alert?.phase ?? 'clear';
     const firesAt = alert?.phase === 'pending' ? firesAtOf(this.#state.facts, check, alert) : null;
-    const quiet = hasNoValue(facts) ? 'no-data' : 'ok';
     return {
       severity,
       threshold: threshold === null ? '' : thresholdText(threshold),
       limits: threshold === null ? null : limitsOf(threshold),
       fingerprint: fingerprint(labels),
       labels: labelsObject(labels),
-      state: phase === 'clear' ? quiet : phase,
+      state: stateOf(verdict),
       since: phase === 'clear' ? null : timeOrNull(alert?.since ?? 0),
       firesAt: timeOrNull(firesAt ?? 0),
       text: levelReason(facts),
@@ -224,11 +260,9 @@ export function instanceName({
   return compiled.formula.captures.map((name, i) => `${name}=${values[i] ?? ''}`).join(', ');
 }
 
-/** Of levels with an alert the highest, and of quiet ones the lowest, which is the next to be reached. */
-function mostUrgent(levels: readonly LevelAnswer[]): LevelAnswer {
-  const state = INSTANCE_STATES.find((each) => levels.some((level) => level.state === each));
-  const same = levels.filter((level) => level.state === state);
-  return same.at(state === 'ok' || state === 'no-data' ? 0 : -1) as LevelAnswer;
+/** The API has one state for both causes of an unknown instance. */
+export function stateOf(verdict: Verdict): InstanceState {
+  return isUnknown(verdict) ? 'no-data' : verdict;
 }
 
 function numberOrNull(value: number): number | null {

@@ -10,7 +10,7 @@ import type { Steps } from '../../projections/store/steps.ts';
 import type { ExplanationAnswer } from '../api/notifications.ts';
 import { counted } from '../lib/text/counted.ts';
 import { nearestName } from '../lib/text/edit-distance.ts';
-import { unmatchedText } from '../lib/text/evaluation-text.ts';
+import { unknownInstancesText, unmatchedText } from '../lib/text/evaluation-text.ts';
 import { checkStatuses } from './check-status.ts';
 import { instancesOfCheck } from './instances.ts';
 import { heartbeatText, ruleText } from './origins.ts';
@@ -39,7 +39,7 @@ export function* explainedChecks(
   if (named === undefined) {
     return { checks: [], hint: others.join('\n') || (yield* unknownText(state, name)) };
   }
-  const statusOf = yield* checkStatuses(state);
+  const statusOf = yield* checkStatuses(state, now);
   const checks: ExplainedChecks['checks'][number][] = [];
   for (const check of named) {
     const status = yield* statusOf(check);
@@ -50,13 +50,14 @@ export function* explainedChecks(
       quietWith: matchesAll.bind(null, matchers),
     };
     const { items: instances } = yield* instancesOfCheck(state, check, query, now);
-    const { firing, pending, series, unmatched } = status;
+    const { firing, pending, series, unknown, unmatched } = status;
     const watches = `watches ${counted(series, 'series', 'series')}: ${firing} firing, ${pending} pending`;
     const isCut = instances.length === INSTANCES_MAX;
     const shown = isCut
       ? `; only the first ${INSTANCES_MAX} instances without an alert are shown`
       : '';
-    const text = unmatched === undefined ? watches + shown : unmatchedText(status);
+    const rest = unknown === undefined ? '' : `; ${unknownInstancesText(unknown)}`;
+    const text = unmatched === undefined ? watches + rest + shown : unmatchedText(status);
     checks.push({ name, status, text: `The check ${name} ${text}`, instances });
   }
   return { checks, hint: [...checks.map(({ text }) => text), ...others].join('\n') };

@@ -2,30 +2,32 @@
 
 import { fingerprint, type Labels } from '../../commands/labels.ts';
 import type { AnyCheck } from '../../projections/census/checks.ts';
+import { namedInstancesOf, Verdicts } from '../../projections/census/unknown.ts';
+import { isUnknown, VERDICTS, type Verdict } from '../../projections/census/verdicts.ts';
 import {
   labelsOfLevel,
   type CompiledExpressionCheck,
 } from '../../projections/conditions/compiled-checks.ts';
 import type { InstanceView } from '../../projections/conditions/views.ts';
 import { alertLabels, inBreach, type CompiledCheck } from '../../projections/match/checks.ts';
+import { hasRule } from '../../projections/rules.ts';
 import { limitReached } from '../../projections/series/deferrals.ts';
 import { firesAt } from '../../projections/series/gaps.ts';
 import { valueOfBreach } from '../../projections/series/values.ts';
 import type { State } from '../../projections/state.ts';
 import { idAt, pagesIn, rowAt } from '../../projections/store/pages.ts';
 import type { First, Steps } from '../../projections/store/steps.ts';
-import { pagesOf } from '../../projections/store/table.ts';
-import type { Instance } from '../../projections/tables/conditions.ts';
-import { breachOf, isDeferred, type Breach } from '../../projections/tables/series.ts';
+import { breachOf } from '../../projections/tables/series.ts';
 import { labelsObject } from '../../projections/views.ts';
-import { INSTANCE_STATES, type EvaluationAnswer, type InstanceState } from '../api/evaluations.ts';
+import type { EvaluationAnswer } from '../api/evaluations.ts';
 import { numberText } from '../lib/text/evaluation-text.ts';
 import { timeOrNull } from '../lib/time/time-text.ts';
 import { waitingText } from '../replay/story/waiting.ts';
-import { Evaluator, instanceName } from './evaluations.ts';
+import { Evaluator, instanceName, stateOf } from './evaluations.ts';
 import { limitsOf, thresholdText } from './formula-text.ts';
 import { byText, Leading } from './leading.ts';
 import { firstSeries, isSelected, type FoundSeries } from './series-search.ts';
+import { plainUnknownText } from './unknown-reasons.ts';
 
 export interface InstanceQuery {
   /** In lower case: only instances whose name contains it. */
@@ -43,13 +45,13 @@ export interface LastReading {
 }
 
 interface Ranked {
-  /** The index in {@link INSTANCE_STATES}. */
+  /** The index in {@link VERDICTS}. */
   readonly rank: number;
   readonly name: string;
 }
 
 const byRank = (a: Ranked, b: Ranked): number => a.rank - b.rank || byText(a.name, b.name);
-const rankOf = (state: InstanceState): number => INSTANCE_STATES.indexOf(state);
+const rankOf = (verdict: Verdict): number => VERDICTS.indexOf(verdict);
 
 /** `at` is a log time. */
 export function* instancesOfCheck(
@@ -59,25 +61,31 @@ export function* instancesOfCheck(
   at: number,
 ): Steps<First<EvaluationAnswer>> {
   if ('formula' in check) return yield* expressionInstances(state, check, query, at);
-  const { count, items } = yield* plainSeries(state, check, query);
-  return { count, items: items.map((series) => plainInstance(state, check, series)) };
+  const { count, items } = yield* plainSeries(state, check, query, at);
+  return { count, items: items.map((series) => plainInstance(state, check, series, at)) };
 }
 
-/** The series in breach, and then the others by name. */
+/** The series in breach, then the unknown ones, and then the others, each by name. */
 export function* plainSeries(
   state: State,
   compiled: CompiledCheck,
   { countMax, offset, quietWith, text }: InstanceQuery,
+  at: number,
 ): Steps<First<FoundSeries>> {
   const end = offset + countMax;
-  const isQuiet = ({ id }: FoundSeries): boolean =>
-    breachOf(rowAt(state.breaches, id), compiled.id) === undefined;
+  const verdicts = new Verdicts(state, at);
   const selector = { glob: compiled.glob, text };
+  function* withoutBreach(countMax: number): Steps<First<FoundSeries>> {
+    const first = (wants: (verdict: Verdict) => boolean): Steps<First<FoundSeries>> =>
+      firstSeries(state, selector, countMax, (id) => wants(verdicts.ofSeries(compiled, id)));
+    const { count, items } = yield* first(isUnknown);
+    return { count, items: [...items, ...(yield* first((each) => each === 'ok')).items] };
+  }
   if (quietWith !== undefined) {
-    const { count, items } = yield* firstSeries(state, selector, QUIET_CANDIDATES_MAX);
+    const { count, items } = yield* withoutBreach(QUIET_CANDIDATES_MAX);
     const quiet: FoundSeries[] = [];
     for (const each of items) {
-      if (isQuiet(each) && quietWith(alertLabels(compiled.check, each.name))) quiet.push(each);
+      if (quietWith(alertLabels(compiled.check, each.name))) quiet.push(each);
       if (quiet.length === end) break;
       yield;
     }
@@ -86,45 +94,42 @@ export function* plainSeries(
   const first = new Leading<Ranked & FoundSeries>(end, byRank);
   for (const [position, page] of pagesIn(state.breaches)) {
     for (const [row, breaches] of page.rows.entries()) {
-      const breach = breachOf(breaches, compiled.id);
-      if (breach === undefined) continue;
+      if (breachOf(breaches, compiled.id) === undefined) continue;
       const id = idAt(position, page, row);
       const name = rowAt(state.series, id) ?? '';
       if (isSelected({ glob: null, text }, name)) {
-        first.offer({ id, name, rank: rankOf(stateOfBreach(breach)) });
+        first.offer({ id, name, rank: rankOf(verdicts.ofSeries(compiled, id)) });
       }
     }
     yield;
   }
-  const urgent = first.items();
-  // At most `urgent.length` of these are in breach, unless those fill the page alone.
-  const { count, items } = yield* firstSeries(state, selector, end);
-  return { count, items: [...urgent, ...items.filter(isQuiet)].slice(offset, end) };
+  const { count, items } = yield* withoutBreach(end);
+  return { count, items: [...first.items(), ...items].slice(offset, end) };
 }
 
 /** Series of a plain check among which those without an alert are looked for. */
 const QUIET_CANDIDATES_MAX = 1_000;
 
-function stateOfBreach(breach: Breach | undefined): InstanceState {
-  if (breach === undefined) return 'ok';
-  if (isDeferred(breach)) return 'deferred';
-  return breach.firesAt === 0 ? 'firing' : 'pending';
-}
-
 /** The state has a value only during a breach, and a time only for `missing`; `last` adds what the log has. */
 export function plainInstance(
   state: State,
-  { check, id: checkId }: CompiledCheck,
+  compiled: CompiledCheck,
   { id, name }: FoundSeries,
+  at: number,
   last?: LastReading,
 ): EvaluationAnswer {
+  const { check, id: checkId } = compiled;
   const { condition } = check;
   const breach = breachOf(rowAt(state.breaches, id), checkId);
   const hasValue = breach !== undefined && condition.kind !== 'missing';
   const value =
     last?.value ?? (hasValue ? valueOfBreach(state, breach, rowAt(state.values, id)) : null);
   const readAt = timeOrNull(last?.at ?? 0);
-  const own = stateOfBreach(breach);
+  const stored = new Verdicts(state, at).ofSeries(compiled, id);
+  // Before version 9 only the log shows a breach that an edited check has not evaluated.
+  const isUnseen = stored === 'ok' && value !== null && inBreach(condition, value, false);
+  const verdict = isUnseen && !hasRule(state, 'readTimes') ? 'not-evaluated' : stored;
+  const own = stateOf(verdict);
   const due = breach !== undefined && own === 'pending' ? firesAt(state.facts, breach) : 0;
   const phase = {
     ok: 'does not fire',
@@ -133,15 +138,22 @@ export function plainInstance(
     pending: waitingText(timeOrNull(due), null),
     deferred: waitingText(null, limitReached(state)),
   }[own];
-  const text = `${phase}: ${plainReason(condition, value, breach !== undefined)}`;
+  const reasons = [
+    ...(isUnknown(verdict) ? [plainUnknownText(state, compiled, id, verdict)] : []),
+    ...(isUnknown(verdict)
+      ? lastReadingText(condition, value)
+      : [plainReason(condition, value, breach !== undefined)]),
+  ].join('; ');
+  const text = `${phase}: ${reasons}`;
   const labels = alertLabels(check, name);
-  const reading = { series: name, value, readAt, isStale: false, windows: [] };
+  const reading = { series: name, value, readAt, isStale: verdict === 'no-value', windows: [] };
   return {
     check: check.name,
     name,
     state: own,
     text,
-    value,
+    ...(isUnknown(verdict) && { unknown: { cause: verdict, reason: reasons } }),
+    value: verdict === 'no-value' ? null : value,
     readAt,
     when: null,
     terms: [],
@@ -160,6 +172,16 @@ export function plainInstance(
       },
     ],
   };
+}
+
+/** What the last reading would give, if the log has it. */
+function lastReadingText(
+  condition: CompiledCheck['check']['condition'],
+  value: number | null,
+): readonly string[] {
+  if (value === null || condition.kind === 'missing') return [];
+  const not = inBreach(condition, value, false) ? '' : 'not ';
+  return [`the last reading, ${numberText(value)}, is ${not}${thresholdText(condition)}`];
 }
 
 function plainReason(
@@ -195,12 +217,12 @@ function* expressionInstances(
   const selector = { glob: null, text };
   const candidatesOf = compiled.check.isNamed ? namedCandidates : seriesCandidates;
   let count = 0;
-  for (const candidates of candidatesOf(state, compiled, evaluator)) {
+  for (const candidates of candidatesOf(state, compiled, evaluator, new Verdicts(state, at))) {
     for (const candidate of candidates ?? []) {
       if (!isSelected(selector, candidate.name)) continue;
       count++;
       if (quietWith !== undefined) {
-        if (!first.mayTake(candidate) || candidate.rank < rankOf('no-data')) continue;
+        if (!first.mayTake(candidate) || candidate.rank < rankOf('not-evaluated')) continue;
         yield;
         const values = candidate.view()?.values ?? [];
         const labels = compiled.check.levels.map((_, i) => labelsOfLevel(compiled, values, i));
@@ -219,25 +241,20 @@ function* expressionInstances(
   return { count, items };
 }
 
-function rankOfInstance({ alerts }: Instance, isFresh: boolean): number {
-  let rank = rankOf(isFresh ? 'ok' : 'no-data');
-  for (const { phase } of alerts) if (phase !== 'clear') rank = Math.min(rank, rankOf(phase));
-  return rank;
-}
-
 /** A page at a time. */
 function* seriesCandidates(
   state: State,
   compiled: CompiledExpressionCheck,
   evaluator: Evaluator,
+  verdicts: Verdicts,
 ): Generator<readonly Candidate[]> {
   for (const [position, page] of pagesIn(state.tracks)) {
     const candidates: Candidate[] = [];
     for (const [row, tracks] of page.rows.entries()) {
-      for (const { checkId, instance, samples } of tracks) {
-        if (checkId !== compiled.id || typeof instance === 'string') continue;
+      for (const track of tracks) {
+        if (track.checkId !== compiled.id) continue;
         const id = idAt(position, page, row);
-        const rank = rankOfInstance(instance, evaluator.isFresh(compiled, samples));
+        const rank = rankOf(verdicts.ofTrack(compiled, id, track));
         const view = () => evaluator.seriesInstance(compiled, id);
         candidates.push({ rank, name: rowAt(state.series, id) ?? '', view });
       }
@@ -251,38 +268,12 @@ function* namedCandidates(
   state: State,
   compiled: CompiledExpressionCheck,
   evaluator: Evaluator,
+  verdicts: Verdicts,
 ): Generator<readonly Candidate[] | void> {
-  const { length } = compiled.formula.captures;
-  for (const { rows } of pagesOf(state.instances)) {
-    for (const { captures, checkId } of rows) {
-      const isOwn = checkId === compiled.id && captures.length === length;
-      const view = isOwn ? evaluator.namedInstance(compiled, captures) : null;
-      if (view === null) continue;
-      const rank = rankOfInstance(view.instance, yield* hasFreshInputs(view, evaluator));
-      yield [{ rank, name: instanceName(view), view: () => view }];
-    }
-    yield;
+  for (const instance of namedInstancesOf(state, compiled)) {
+    const values = instance.captures;
+    const rank = rankOf(yield* verdicts.ofNamed(compiled, instance));
+    const view = () => evaluator.namedInstance(compiled, values);
+    yield [{ rank, name: instanceName({ compiled, values }), view }];
   }
-}
-
-/** Series that are read between two pauses. */
-const SERIES_PER_STEP = 1_024;
-
-/** Stands for "has a value" in the order, because evaluating every instance would take too long. */
-function* hasFreshInputs(
-  { compiled, seriesOf }: InstanceView,
-  evaluator: Evaluator,
-): Steps<boolean> {
-  const { captures, inputs } = compiled.formula;
-  for (const [index, input] of inputs.entries()) {
-    if (input.captures.length < captures.length) continue;
-    let [isFresh, count] = [false, 0];
-    for (const [, samples] of seriesOf(index)) {
-      isFresh = evaluator.isFresh(compiled, samples);
-      if (isFresh) break;
-      if (++count % SERIES_PER_STEP === 0) yield;
-    }
-    if (!isFresh) return false;
-  }
-  return true;
 }

@@ -1,15 +1,16 @@
 /** Why the alert of one level of an expression check fires, waits, or does not fire, in words. */
 
 import type { ExpressionCheck } from '../../commands/expression-checks.ts';
+import { resultOfLevel } from '../../projections/conditions/levels.ts';
 import { inBreach } from '../../projections/match/checks.ts';
 import type { LevelAlert } from '../../projections/tables/conditions.ts';
 import type { AlertLimit } from '../../projections/transitions.ts';
 import type { EvaluationAnswer } from '../api/evaluations.ts';
 import { numberText } from '../lib/text/evaluation-text.ts';
-import { durationText } from '../lib/time/durations.ts';
 import { timeText } from '../lib/time/time-text.ts';
 import { waitingText } from '../replay/story/waiting.ts';
 import { thresholdText } from './formula-text.ts';
+import { staleText } from './unknown-reasons.ts';
 
 export interface LevelFacts {
   readonly check: ExpressionCheck;
@@ -23,14 +24,13 @@ export interface LevelFacts {
   readonly now: number;
   readonly gapsMs: number;
   readonly limit: AlertLimit | null;
+  /** Since when the instance was not evaluated, in words; null if it was. */
+  readonly notEvaluated: string | null;
 }
 
 /** Whether the condition has no value, so that `no_data` applies. */
-export function hasNoValue(facts: LevelFacts): boolean {
-  const { check, level, value, when } = facts;
-  if (when === 0 || isWithinThreshold(facts)) return false;
-  const hasThreshold = (check.levels[level]?.threshold ?? null) !== null;
-  return Number.isNaN(when) || (hasThreshold && Number.isNaN(value));
+function hasNoValue({ alert, check, level, value, when }: LevelFacts): boolean {
+  return Number.isNaN(resultOfLevel(check, level, value, when, alert));
 }
 
 function isWithinThreshold({ alert, check, level, value }: LevelFacts): boolean {
@@ -41,11 +41,16 @@ function isWithinThreshold({ alert, check, level, value }: LevelFacts): boolean 
 }
 
 export function levelReason(facts: LevelFacts): string {
-  const reasons = [conditionText(facts), ...policyTexts(facts)].join('; ');
+  const reasons = reasonsOf(facts);
   const phase = facts.alert?.phase ?? 'clear';
   if (phase === 'firing') return `firing: ${reasons}`;
   if (phase === 'clear') return `does not fire: ${reasons}`;
   return `${waitingLevelText(facts)}: ${reasons}`;
+}
+
+/** The reasons without the state that they lead to. */
+export function reasonsOf(facts: LevelFacts): string {
+  return [facts.notEvaluated ?? [], conditionText(facts), policyTexts(facts)].flat().join('; ');
 }
 
 function waitingLevelText({ alert, check, gapsMs, limit }: LevelFacts): string {
@@ -75,10 +80,15 @@ function noValueText({ check, inputs }: LevelFacts): string {
     // The newest reading is first.
     const [newest] = readings;
     if (newest?.readAt === null) return `${name} has had no reading`;
-    const limit = `stale_after (${durationText(check.staleAfterMs)})`;
-    return newest?.isStale === true ? `the last reading of ${name} is older than ${limit}` : [];
+    return newest?.isStale === true ? staleText(name, check.staleAfterMs) : [];
   });
-  const other = 'a window has too few readings, or the result is not finite';
+  const thin = inputs.flatMap(({ readings }) =>
+    (readings[0]?.windows ?? []).flatMap(({ text, value }) => (value === null ? text : [])),
+  );
+  const other =
+    thin.length === 0
+      ? 'the result is not finite, as after a division by zero'
+      : `a window has too few readings: ${thin.join(', ')}`;
   return `no value, because ${causes.length === 0 ? other : causes.join(' and ')}`;
 }
 

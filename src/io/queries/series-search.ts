@@ -53,11 +53,12 @@ export function isSelected({ glob, text }: SeriesSelector, name: string): boolea
   );
 }
 
-/** The first selected series by name, and the number of all. */
+/** The first selected series by name that `wants` takes, and the number of all selected series. */
 export function* firstSeries(
   { series }: State,
   selector: SeriesSelector,
   countMax: number,
+  wants: (id: number) => boolean = () => true,
 ): Steps<First<FoundSeries>> {
   const known = matching.of(`${selector.glob?.text ?? ''} ${selector.text}`);
   const first = new Leading<FoundSeries>(countMax, (a, b) => byText(a.name, b.name));
@@ -67,7 +68,9 @@ export function* firstSeries(
     known.set(page, rows);
     count += rows.length;
     for (const row of rows) {
-      if (!first.offer({ id: idAt(position, page, row), name: page.rows[row] as string })) break;
+      const found = { id: idAt(position, page, row), name: page.rows[row] as string };
+      if (!first.mayTake(found)) break;
+      if (wants(found.id)) first.offer(found);
     }
     yield;
   }

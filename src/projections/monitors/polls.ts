@@ -85,8 +85,19 @@ function* prunePolls(tx: Transaction): Steps<void> {
       continue;
     }
     const failures = row.failures.filter(({ part }) => isPartOf(monitor, part, tx));
+    if (failures.length === 0 && isEdited(tx, monitor)) {
+      tx.remove('polls', name);
+      continue;
+    }
     if (failures.length < row.failures.length) tx.put('polls', name, { ...row, failures });
   }
+}
+
+/** Whether this entry has changed what a monitor polls. An earlier success then says nothing about it. */
+function isEdited(tx: Transaction, { name, settings, type }: Monitor): boolean {
+  const before = monitorsOf(tx.base).get(name);
+  if (before === undefined || !hasRule(tx, 'editedPolls')) return false;
+  return before.type !== type || before.settings !== settings;
 }
 
 function isPartOf(monitor: Monitor, part: string, { facts }: Pick<State, 'facts'>): boolean {

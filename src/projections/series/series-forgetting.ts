@@ -18,6 +18,7 @@ import { checksOf, checksOfSeries, type CompiledCheck } from '../match/checks.ts
 import { countsFailures } from '../notifications/failures.ts';
 import { rowAt } from '../store/pages.ts';
 import { hasRule } from '../rules.ts';
+import { forgetReadTime } from './read-times.ts';
 import { freeSeriesIds } from './series-ids.ts';
 import { endBreach } from './breaches.ts';
 import { unwatch, watchers } from './series.ts';
@@ -52,6 +53,7 @@ export function* forgetSeries(tx: Transaction, { ids, knownUntil }: ForgetSeries
 export function removeSeries(tx: Transaction, id: number, name: string, cause: RemovalCause): void {
   forgetTracks(tx, id, cause);
   tx.removeRow('seen', id);
+  forgetReadTime(tx, id);
   tx.removeRow('series', id);
   tx.series.ids.delete(name);
   unwatch(tx, id);

@@ -2,7 +2,7 @@
  * The projection of series and of the results of checks: names, breaches, missing readings.
  *
  * Promise: a reading that changes nothing writes nothing; only the begin and the end of a breach,
- * another value during it, and the coarse time of the last reading for a `missing` check, are written.
+ * another value during it, and coarse times of the last reading (see also `read-times.ts`) are written.
  */
 
 import type { Observe } from '../../commands/observe.ts';
@@ -22,6 +22,7 @@ import { missingAt } from './gaps.ts';
 import type { IdSet } from '../store/id-set.ts';
 import { hasRule } from '../rules.ts';
 import { alertsPerStep } from '../match/routing.ts';
+import { noteReading, noteReadings } from './read-times.ts';
 import { isFreedSince, seriesGenerationOf, seriesTotal, takeSeriesId } from './series-ids.ts';
 import { owns, refusesFrom, shardOf } from '../shards/ownership.ts';
 import { stateLimitsOf } from '../state-limits.ts';
@@ -41,6 +42,7 @@ const ROWS_PER_STEP = 2_048;
 /** Folds readings: interns new names, then judges each value against the checks of its series. */
 export function* observe(tx: Transaction, command: Observe): Steps<void> {
   const newIds = yield* internAll(tx, command);
+  noteReadings(tx, command, newIds);
   let next = 0;
   while ((next = judgeFrom(next, tx, command, newIds)) < command.ids.length) yield;
   if (expressionChecksOf(tx).byId.size === 0) return;
@@ -132,6 +134,7 @@ function nextToJudge(
  */
 export function observeOwn(tx: Transaction, name: string, value: number): void {
   const id = intern(tx, name);
+  noteReading(tx, id);
   judge(tx, id, value, watchers(tx, id));
   trackReading(tx, expressionChecksOf(tx), id, value);
 }

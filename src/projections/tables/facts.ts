@@ -12,6 +12,8 @@ export interface Facts {
   /** Ids of checks by `checkKey`, so that a reload keeps a breach with its check. */
   readonly checkIds: Readonly<Record<string, number>>;
   readonly nextCheckId: number;
+  /** The `readTime` of the last edit of any plain check; absent before the first one in version 9. */
+  readonly editReadTime?: number;
   /** Since when there has been no long gap: missing readings before it do not count. */
   readonly listeningSince: number;
   /** The listening times at which the last long gaps ended, in order; absent without any, and before version 9. */

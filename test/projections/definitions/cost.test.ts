@@ -126,7 +126,7 @@ describe('among 400 checks and 20,000 series of others', () => {
         fold: rowsFor(() => history.fold(define(change))),
         status: rowsFor(() =>
           checksNamed(history.state, 'Own').map((own) =>
-            finished(finished(checkStatuses(history.state, 0))(own)),
+            finished(finished(checkStatuses(history.state, 0, 0))(own)),
           ),
         ),
         budget: rowsFor(() => history.bytes()),

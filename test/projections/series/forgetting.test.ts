@@ -40,8 +40,9 @@ it('a week after a day with many alerts only series, configuration and audit are
   desk.wait('7d');
   expect(desk.notifications.length).toBeGreaterThan(3);
 
-  const { config: applied, facts, series, audit, reducers } = desk.state;
-  expect(desk.state).toEqual({ ...INITIAL_STATE, config: applied, facts, series, audit, reducers });
+  const { config: applied, facts, series, readTimes, audit, reducers } = desk.state;
+  const kept = { config: applied, facts, series, readTimes, audit, reducers };
+  expect(desk.state).toEqual({ ...INITIAL_STATE, ...kept });
   expect(applied).not.toBeNull();
   expect(facts.seriesCount).toBe(3);
   expect(Object.keys(series)).toHaveLength(1);

@@ -13,7 +13,7 @@ import {
 import { TOCSIN_API } from '../../api/operation.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { counted } from '../../lib/text/counted.ts';
-import { unmatchedText } from '../../lib/text/evaluation-text.ts';
+import { unknownInstancesText, unmatchedText } from '../../lib/text/evaluation-text.ts';
 import { askNode, refusal, type NodeFlags } from '../shared/ask-node.ts';
 import { nodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
@@ -72,8 +72,9 @@ export function definitionCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-A state in capitals needs attention: a check that MATCHES NOTHING, a monitor that is FAILING,
-a heartbeat that is DOWN. What the configuration file owns is changed only there.
+A state in capitals needs attention: a check that MATCHES NOTHING or is UNKNOWN in all instances,
+a monitor that is FAILING, a heartbeat that is DOWN. What the configuration file owns
+is changed only there.
 Exit codes: 0 done; 1 rejected; 2 wrong usage; 4 node unreachable or unavailable: retry later.
 
 Examples:
@@ -125,11 +126,7 @@ function wordsOf({ kind, status }: Row): Words {
   };
   if (kind === 'checks') return read(checkStatusSchema, checkWords);
   if (kind === 'monitors') {
-    return read(monitorStatusSchema, ({ members, problem }) =>
-      problem === null
-        ? ['ok', `polled by ${members.join(', ') || 'nobody'}`]
-        : ['FAILING', problem],
-    );
+    return read(monitorStatusSchema, monitorWords);
   }
   return read(heartbeatStatusSchema, ({ dueAt, lastPingAt, state }) => [
     state === 'down' ? 'DOWN' : state,
@@ -137,10 +134,20 @@ function wordsOf({ kind, status }: Row): Words {
   ]);
 }
 
+function monitorWords(status: z.infer<typeof monitorStatusSchema>): Words {
+  const { lastPollAt, members, problem } = status;
+  if (problem !== null) return ['FAILING', problem];
+  const by = `polled by ${members.join(', ') || 'nobody'}`;
+  if (lastPollAt === null) return ['unknown', `no result yet; ${by}`];
+  return [members.length === 0 ? 'unknown' : 'ok', by];
+}
+
 function checkWords(status: z.infer<typeof checkStatusSchema>): Words {
-  const { firing, pending, series, unmatched } = status;
+  const { firing, pending, series, unknown, unmatched } = status;
   if (unmatched !== undefined) return ['MATCHES NOTHING', unmatchedText(status)];
   const counts = `${counted(series, 'series', 'series')}, ${pending} pending, ${firing} firing`;
-  if (firing > 0) return ['firing', counts];
-  return [pending > 0 ? 'pending' : 'ok', counts];
+  const detail = unknown === undefined ? counts : `${counts}; ${unknownInstancesText(unknown)}`;
+  if (firing + pending > 0) return [firing > 0 ? 'firing' : 'pending', detail];
+  if (unknown === undefined) return ['ok', detail];
+  return [unknown.count === unknown.of ? 'UNKNOWN' : 'unknown', detail];
 }

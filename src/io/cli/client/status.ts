@@ -243,10 +243,12 @@ function attentionWarnings({ attention }: NodeAnswer): readonly string[] {
   if (attention === undefined) return [];
   const kinds = [
     [attention.unmatchedChecks, 'check matches nothing', 'checks match nothing', 'checks'],
+    [attention.unknownChecks, 'check has no value', 'checks have no value', 'checks'],
     [attention.failingMonitors, 'monitor fails', 'monitors fail', 'monitors'],
     [attention.failingRules, 'rule fails', 'rules fail', null],
   ] as const;
-  return kinds.flatMap(([{ count, names }, singular, plural, kind]) => {
+  return kinds.flatMap(([found, singular, plural, kind]) => {
+    const { count = 0, names = [] } = found ?? {};
     if (count === 0) return [];
     const shown = [...names, ...(count > names.length ? ['…'] : [])].join(', ');
     const where = kind === null ? 'GET /tocsin/v1/rules' : `tocsin definition ls ${kind}`;

@@ -5,7 +5,7 @@
  */
 
 import type { Check, Config, Shard } from '../../../commands/config.ts';
-import type { ExpressionCheck } from '../../../commands/expression-checks.ts';
+import { STALE_AFTER_MS, type ExpressionCheck } from '../../../commands/expression-checks.ts';
 import { annotationsFrom, labelPairs, labelsFrom } from '../../../commands/labels.ts';
 import { SPREAD_HINT, whySpread } from '../../../projections/shards/check-placement.ts';
 import type { Path } from '../../schema/tree.ts';
@@ -47,7 +47,9 @@ export function readChecks(
     const condition = levels[0]?.severity === null ? levels[0].threshold : null;
     let captures: readonly string[] = ['series'];
     if (typeof series === 'string' && condition !== null && isPlain(given)) {
-      checks.push({ name, series, condition, forMs, labels, annotations });
+      const { stale_after: staleAfterMs = STALE_AFTER_MS } = given;
+      const check = { name, series, condition, forMs, labels, annotations };
+      checks.push(staleAfterMs === STALE_AFTER_MS ? check : { ...check, staleAfterMs });
     } else {
       const read = readExpressionCheck(
         reader,
@@ -78,7 +80,7 @@ export function readChecks(
   return expressionChecks.length === 0 ? { checks } : { checks, expressionChecks };
 }
 
-/** `stale_after` alone changes nothing, because `no_data` keeps the state by default. */
+/** `stale_after` alone changes no alert, because `no_data` keeps the state by default. */
 function isPlain(given: GivenCheck): boolean {
   const { cooldown = 0, keep_firing_for: keepFiringMs = 0, no_data: noData = 'keep' } = given;
   const hasPolicy =

@@ -9,7 +9,7 @@ import type { ApplyConfig } from '../../../commands/config.ts';
 import { labelPairs, labelsFrom } from '../../../commands/labels.ts';
 import { encodeBatch } from '../../../log/codec.ts';
 import { fileCommandOf } from '../../../projections/definitions/lists.ts';
-import { without } from '../../../projections/readable-commands.ts';
+import { withoutRule } from '../../../projections/readable-commands.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
 import type { MaskedSecret } from '../../config/definitions/masks.ts';
@@ -85,7 +85,7 @@ export function commandFor(
   // another member may have replaced it: then it is not applied again.
   const form = earlierForms(file, state).find(({ command }) => hashOf(command) === announced);
   if (form === undefined) return said;
-  const applied = without(fileCommandOf(state.config), form.fields);
+  const applied = form.ignored.reduce(withoutRule<ApplyConfig>, fileCommandOf(state.config));
   const hash = hashOf(applied);
   return hash === announced || hash === hashOf(withoutEmptyAnnotations(form.command)) ? said : null;
 }

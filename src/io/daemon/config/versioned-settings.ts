@@ -7,7 +7,7 @@
  */
 
 import type { ApplyConfig } from '../../../commands/config.ts';
-import { without } from '../../../projections/readable-commands.ts';
+import { withoutRule } from '../../../projections/readable-commands.ts';
 import {
   FINALIZE_COMMAND,
   hasRule,
@@ -31,8 +31,8 @@ const SETTINGS: readonly Setting[] = Object.entries<RuleDefinition>(RULES).flatM
 /** A configuration without the ignored settings of some versions. */
 interface Form {
   readonly command: ApplyConfig;
-  /** The fields that are left out. */
-  readonly fields: readonly string[];
+  /** The rules whose fields are left out. */
+  readonly ignored: readonly RuleDefinition[];
 }
 
 /** The node asks with every tick; its hashes are kept by object, so the forms must stay the same. */
@@ -60,8 +60,7 @@ function formAt(command: ApplyConfig, version: number): Form {
   const kept = forms.get(version);
   if (kept !== undefined) return kept;
   const ignored = used.filter(({ since, wasIgnored }) => wasIgnored && since > version);
-  const fields = ignored.flatMap((setting) => setting.fields ?? []);
-  const form = { command: fields.length === 0 ? command : without(command, fields), fields };
+  const form = { command: ignored.reduce(withoutRule<ApplyConfig>, command), ignored };
   forms.set(version, form);
   return form;
 }

@@ -24,7 +24,7 @@ import { checkStatuses } from '../../queries/check-status.ts';
 import { heartbeatStatus } from '../../queries/heartbeats.ts';
 import { jsonText, problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
-import type { HttpModules } from '../modules.ts';
+import { readingTime, type HttpModules } from '../modules.ts';
 import { monitorStatuses } from './monitor-status.ts';
 
 export type DefinitionsOf = (state: State) => Promise<WrittenDefinitions>;
@@ -43,8 +43,8 @@ const STATUS_OF: Readonly<
     (state: State, modules: HttpModules, searchedMax?: number) => Steps<StatusOf>
   >
 > = {
-  *checks(state, _, searchedMax) {
-    const statusOf = yield* checkStatuses(state, searchedMax);
+  *checks(state, { node }, searchedMax) {
+    const statusOf = yield* checkStatuses(state, readingTime(node), searchedMax);
     const checkOf = checkFinder(state);
     return function* (item) {
       const check = checkOf(item);

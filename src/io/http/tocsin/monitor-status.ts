@@ -2,13 +2,14 @@
 
 import { unmatchedChecks } from '../../../projections/census/checks.ts';
 import { failingRuleNames } from '../../../projections/census/rules.ts';
+import { unknownChecks } from '../../../projections/census/unknown.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import type { DefinitionItem } from '../../api/definitions.ts';
 import type { NodeStatusAnswer } from '../../api/status.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
 import { monitorStatus } from '../../queries/monitors.ts';
-import type { HttpModules } from '../modules.ts';
+import { readingTime, type HttpModules } from '../modules.ts';
 
 /** The result gives null for a name that the applied configuration lacks. */
 export function monitorStatuses(
@@ -38,6 +39,7 @@ export function* attention(
   modules: HttpModules,
 ): Steps<NonNullable<NodeStatusAnswer['attention']>> {
   const unmatched = yield* unmatchedChecks(state);
+  const { names: unknown } = yield* unknownChecks(state, readingTime(modules.node));
   const statusOf = monitorStatuses(state, modules);
   const failing: string[] = [];
   for (const { name } of state.config?.command.config.monitors ?? []) {
@@ -48,6 +50,7 @@ export function* attention(
   const first = (all: readonly string[]) => ({ count: all.length, names: all.slice(0, NAMES_MAX) });
   return {
     unmatchedChecks: first(unmatched),
+    ...(unknown.length > 0 && { unknownChecks: first(unknown) }),
     failingMonitors: first(failing),
     failingRules: first(rules),
   };

@@ -78,7 +78,7 @@ async function getInstances(
   const check = items.map(checkFinder(state))[numbers.position];
   if (check === undefined) return problem(c, 404, notFoundText('checks', name));
   const work = c.get('work');
-  const status = await work.steps(statusOf(state, check));
+  const status = await work.steps(statusOf(state, check, now));
   const query = { text: searchOf(c), offset: numbers.offset, countMax: numbers.limit };
   let page: First<EvaluationAnswer>;
   let recent: Recent;
@@ -89,12 +89,12 @@ async function getInstances(
     );
     recent = await recentReadings(c, modules, names);
   } else {
-    const { count, items: series } = await work.steps(plainSeries(state, check, query));
+    const { count, items: series } = await work.steps(plainSeries(state, check, query, now));
     const names = series.map((each) => each.name);
     recent = await recentReadings(c, modules, names);
     const lastOf = new Map(recent.readings.map((each) => [each.series, each.last ?? undefined]));
     const instances = series.map((each) =>
-      plainInstance(state, check, each, lastOf.get(each.name)),
+      plainInstance(state, check, each, now, lastOf.get(each.name)),
     );
     page = { count, items: instances };
   }
@@ -109,8 +109,8 @@ async function getInstances(
   } satisfies InstancesAnswer);
 }
 
-function* statusOf(state: State, check: AnyCheck): Steps<InstancesAnswer['status']> {
-  return yield* (yield* checkStatuses(state))(check);
+function* statusOf(state: State, check: AnyCheck, now: number): Steps<InstancesAnswer['status']> {
+  return yield* (yield* checkStatuses(state, now))(check);
 }
 
 interface Recent {

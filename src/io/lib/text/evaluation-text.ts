@@ -63,6 +63,20 @@ export function evaluationLines({ inputs, levels, terms }: Evaluated): readonly 
   return [...ofInputs, ...terms.map(equation), ...ofLevels];
 }
 
+interface Unknown {
+  readonly count: number;
+  readonly of: number;
+  readonly instance: string;
+  readonly reason: string;
+}
+
+/** How many instances of a check are unknown, and the reason for one of them. */
+export function unknownInstancesText({ count, instance, of, reason }: Unknown): string {
+  const which = count === 1 ? instance : `such as ${instance}`;
+  if (instance === '') return `unknown: ${reason}`;
+  return `${count} of ${of} ${of === 1 ? 'instance' : 'instances'} unknown, ${which}: ${reason}`;
+}
+
 /** Continues a sentence whose subject is the check; empty if all its patterns match. */
 export function unmatchedText({ series, unmatched = [] }: Status): string {
   if (unmatched.length === 0) return '';

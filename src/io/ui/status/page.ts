@@ -7,6 +7,8 @@
  * bounded for an incident of any size; each state is a word and a shape, not only a colour.
  */
 
+import { unmatchedChecks } from '../../../projections/census/checks.ts';
+import { unknownChecks } from '../../../projections/census/unknown.ts';
 import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import type { PageFacts, StatusPage } from '../../ports/ui.ts';
@@ -47,7 +49,10 @@ function* document(facts: PageFacts, { version, localTimeIn }: PageOptions): Ste
   const groups = yield* groupsSection(view.state, now);
   const notifications = yield* notificationsSection(view.state, now);
   const deliveries = yield* deliveriesSection(view.state, now);
+  const unmatched = yield* unmatchedChecks(view.state);
+  const { instances: unknown } = yield* unknownChecks(view.state, now);
   const counts: Counts = {
+    unknownChecks: new Set([...unmatched, ...unknown.keys()]).size,
     firing: alerts.count,
     pending: pending.count,
     owed: notifications.owedCount,
@@ -88,10 +93,11 @@ function* document(facts: PageFacts, { version, localTimeIn }: PageOptions): Ste
 }
 
 /** The title summarizes the state for users who have the page in another tab. */
-function titleOf({ firing }: Counts, facts: PageFacts): string {
+function titleOf(counts: Counts, facts: PageFacts): string {
+  const { firing } = counts;
   if (facts.status.leader === null) return 'No leader · Tocsin';
   if (downNames(facts).length > 0) return `Member down · ${firing} firing · Tocsin`;
-  return firing === 0 ? 'All quiet · Tocsin' : `${firing} firing · Tocsin`;
+  return firing + counts.unknownChecks === 0 ? 'All quiet · Tocsin' : `${firing} firing · Tocsin`;
 }
 
 function refreshLink({ now, refreshes }: PageFacts): Markup {

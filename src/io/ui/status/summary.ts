@@ -12,6 +12,8 @@ export interface Counts {
   readonly groups: number;
   /** Notifications that have not arrived yet. */
   readonly owed: number;
+  /** Checks that match nothing or have unknown instances, and so might be in breach. */
+  readonly unknownChecks: number;
 }
 
 export function summary(counts: Counts, facts: PageFacts): Markup {
@@ -46,7 +48,7 @@ function tile(name: string, count: number, tone: 'bad' | 'warn' | 'good' | 'calm
   </div>`;
 }
 
-function verdict({ firing, pending }: Counts, facts: PageFacts): string {
+function verdict({ firing, pending, unknownChecks }: Counts, facts: PageFacts): string {
   const { view, status, isReady } = facts;
   if (status.leader === null) return '✗ No leader is known: no notification can be sent now.';
   if (!isReady) return '… Starting: the log is still being read.';
@@ -56,5 +58,7 @@ function verdict({ firing, pending }: Counts, facts: PageFacts): string {
     return `✗ Alerts of checks wait for capacity: ${deferred} deferred, ${firing} firing.`;
   if (firing > 0) return `▲ ${counted(firing, 'alert')} firing.`;
   if (pending > 0) return '◔ No alert is firing, but a check is in breach.';
+  if (unknownChecks > 0)
+    return `○ No alert is firing, but values are unknown in ${counted(unknownChecks, 'check')}.`;
   return downNames(facts).length === 0 ? '✓ All quiet.' : '○ No alert is firing.';
 }

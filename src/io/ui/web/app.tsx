@@ -15,7 +15,7 @@ import { Messages } from './components/messages.tsx';
 import { Loading, Problem } from './components/notices.tsx';
 import { isTravelOpen, PastBand, TravelDialog } from './components/time-travel.tsx';
 import { TroubleCount } from './components/trouble-count.tsx';
-import { troubles, useAttention } from './core/attention.ts';
+import { together, troubles, useAttention } from './core/attention.ts';
 import { counted } from './core/counted.ts';
 import { credentials } from './core/credentials.ts';
 import { useKeys } from './core/keys.ts';
@@ -125,8 +125,7 @@ function Failing() {
 /** A check that matches nothing raises no alert, so every view points to it. */
 function Unwatched() {
   useAttention();
-  const count = troubles.value.reduce((sum, each) => sum + each.count, 0);
-  return <TroubleCount count={count} words={troubles.value.map(({ words }) => words).join(', ')} />;
+  return <TroubleCount {...together(troubles.value)} />;
 }
 
 /** The member that answers, and whether it still does. */

@@ -17,6 +17,7 @@ export function checkOf(check: AnyCheck, words: Words): object {
           series: patterns.glob(check.series),
           ...conditionOf(check.condition),
           for: durationText(check.forMs),
+          ...(check.staleAfterMs && { stale_after: durationText(check.staleAfterMs) }),
         }
       : expressionKeysOf(check, words)),
     labels: Object.fromEntries(own.map(([label, value]) => [label, names.value(label, value)])),

@@ -111,8 +111,10 @@ export function redactedState(
   const {
     attemptTimers,
     breaches,
+    checkEdits,
     deferred,
     generations,
+    readTimes,
     reducers,
     requests,
     seen,
@@ -122,8 +124,10 @@ export function redactedState(
   return {
     attemptTimers,
     breaches,
+    checkEdits,
     deferred,
     generations,
+    readTimes,
     reducers,
     requests,
     seen,

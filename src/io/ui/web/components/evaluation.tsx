@@ -21,8 +21,14 @@ const STATES: Readonly<Record<InstanceState, readonly [Tone, IconName, string]>>
   ok: ['good', 'check', 'ok'],
 };
 
-export function InstanceMark({ state }: { readonly state: InstanceState }) {
-  const [tone, icon, words] = STATES[state];
+interface InstanceMarkProps {
+  readonly state: InstanceState;
+  readonly unknown?: EvaluationAnswer['unknown'];
+}
+
+export function InstanceMark({ state, unknown }: InstanceMarkProps) {
+  const [tone, icon, usual] = STATES[state];
+  const words = state === 'no-data' && unknown?.cause === 'not-evaluated' ? 'not evaluated' : usual;
   return (
     <Mark tone={tone} icon={icon}>
       {words}
@@ -62,12 +68,17 @@ interface EvaluationProps {
 }
 
 export function Evaluation({ evaluation, points, shown }: EvaluationProps) {
-  const { inputs, levels, terms, when } = evaluation;
+  const { inputs, levels, terms, unknown, when } = evaluation;
   return (
     <div class="evaluation">
       <Part title={levels.length > 1 ? 'Levels' : 'Condition'}>
         {levels.toReversed().map((level) => (
-          <Level key={level.fingerprint} {...level} isLinked={level.fingerprint !== shown} />
+          <Level
+            key={level.fingerprint}
+            {...level}
+            unknown={unknown}
+            isLinked={level.fingerprint !== shown}
+          />
         ))}
       </Part>
       {terms.length > 0 && (
@@ -111,7 +122,10 @@ function Part({
 /** The mark and the countdown say this part of a reason. */
 const STATE_WORDS = /^(?:firing|does not fire|pending.*?): /;
 
-function Level(level: EvaluationAnswer['levels'][number] & { readonly isLinked: boolean }) {
+type LevelProps = EvaluationAnswer['levels'][number] &
+  InstanceMarkProps & { readonly isLinked: boolean };
+
+function Level(level: LevelProps) {
   const { fingerprint, firesAt, isLinked, severity, state, text, threshold } = level;
   const hasAlert = state !== 'ok' && state !== 'no-data';
   return (
@@ -133,7 +147,7 @@ function Level(level: EvaluationAnswer['levels'][number] & { readonly isLinked: 
         )}
         <span class="soft small because">{text.replace(STATE_WORDS, '')}</span>
       </span>
-      <InstanceMark state={state} />
+      <InstanceMark state={state} unknown={level.unknown} />
     </li>
   );
 }

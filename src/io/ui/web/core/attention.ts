@@ -1,4 +1,4 @@
-/** What keeps alerts from firing and raises none itself: checks that match nothing, and monitors and rules that fail. */
+/** What keeps alerts from firing and raises none itself: checks that match nothing or have no value, and monitors and rules that fail. */
 
 import { computed, signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
@@ -8,11 +8,13 @@ import { useData, usePolling } from './data.ts';
 import { asked } from './past.ts';
 import { linkTo } from './router.ts';
 
-const KINDS = {
-  checks: ['unmatchedChecks', 'check matches nothing', 'checks match nothing'],
-  monitors: ['failingMonitors', 'monitor fails', 'monitors fail'],
-  rules: ['failingRules', 'rule fails', 'rules fail'],
-} as const;
+/** Each with its tab of the Checks view. */
+const KINDS = [
+  ['checks', 'unmatchedChecks', 'check matches nothing', 'checks match nothing'],
+  ['checks', 'unknownChecks', 'check has no value', 'checks have no value'],
+  ['monitors', 'failingMonitors', 'monitor fails', 'monitors fail'],
+  ['rules', 'failingRules', 'rule fails', 'rules fail'],
+] as const;
 
 type Answer = NonNullable<NodeStatusAnswer['attention']>;
 
@@ -30,12 +32,18 @@ const answer = signal<Answer | null>(null);
 
 /** Empty in the past, because the server knows this only for the present. */
 export const troubles = computed((): readonly Trouble[] =>
-  Object.entries(KINDS).flatMap(([tab, [key, one, many]]) => {
+  KINDS.flatMap(([tab, key, one, many]) => {
     const found = answer.value?.[key];
     if (found === undefined || found.count === 0) return [];
     return [{ ...found, tab, words: counted(found.count, one, many) }];
   }),
 );
+
+/** The number of some troubles, and their words in one text. */
+export function together(some: readonly Trouble[]): Pick<Trouble, 'count' | 'words'> {
+  const count = some.reduce((sum, each) => sum + each.count, 0);
+  return { count, words: some.map(({ words }) => words).join(', ') };
+}
 
 /** Keeps {@link troubles} up to date; the shell calls it. New series and polls raise no event. */
 export function useAttention(): void {

@@ -1,4 +1,4 @@
-/** The warning that alerts may be missing, because a check matches nothing or a monitor or rule fails. */
+/** The warning that alerts may be missing, because a check matches nothing or has no value, or a monitor or rule fails. */
 
 import { Icon } from '../../components/icon.tsx';
 import { troubles, watchedLink } from '../../core/attention.ts';
@@ -16,7 +16,7 @@ export function Unwatched() {
         {troubles.value.map(({ count, names, tab, words }) => {
           const named = [...new Set(names)].slice(0, NAMED_MAX);
           return (
-            <li key={tab}>
+            <li key={words}>
               <strong>{words}:</strong>
               {named.map((name) => (
                 <a

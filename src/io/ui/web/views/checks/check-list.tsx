@@ -5,7 +5,7 @@ import type { DefinitionItem } from '../../../../api/definitions.ts';
 import { Icon } from '../../components/icon.tsx';
 import { counted } from '../../core/counted.ts';
 import { linkTo } from '../../core/router.ts';
-import { CheckMark, Counts, isBlind, Unmatched } from './check-state.tsx';
+import { CheckMark, Counts, hasNoValue, isBlind, Unknown, Unmatched } from './check-state.tsx';
 import { useWatched } from './data.ts';
 import { Owner } from './definition.tsx';
 import { editLink } from './kinds.ts';
@@ -26,15 +26,14 @@ export function CheckList({ query }: TabProps) {
       query={query}
       data={data}
       items={checks}
-      rankOf={({ status }) =>
-        isBlind(status) ? 0 : status.firing > 0 ? 1 : status.pending > 0 ? 2 : 3
-      }
+      rankOf={rankOf}
       textOf={({ definition, name }) =>
         [name, conditionText(definition), ...patternsOf(definition)].join('\n')
       }
       summary={(all) => [
         counted(all.length, 'check'),
         some(all, 'matching nothing', ({ status }) => isBlind(status)),
+        some(all, 'without a value', ({ status }) => hasNoValue(status)),
         some(all, 'firing', ({ status }) => status.firing > 0),
         some(all, 'pending', ({ status }) => status.pending > 0),
       ]}
@@ -56,6 +55,12 @@ export function CheckList({ query }: TabProps) {
   );
 }
 
+function rankOf({ status }: Check): number {
+  if (isBlind(status) || hasNoValue(status)) return 0;
+  if (status.firing + status.pending > 0) return status.firing > 0 ? 1 : 2;
+  return status.unknown === undefined ? 4 : 3;
+}
+
 function positioned(items: readonly DefinitionItem<'checks'>[]): readonly Check[] {
   const seen = new Map<string, number>();
   return items.map((item) => {
@@ -67,7 +72,7 @@ function positioned(items: readonly DefinitionItem<'checks'>[]): readonly Check[
 
 function CheckRow({ definition, name, owner, position, status }: Check) {
   return (
-    <li class={isBlind(status) ? 'troubled' : undefined}>
+    <li class={isBlind(status) || hasNoValue(status) ? 'troubled' : undefined}>
       <a
         class="opener"
         href={linkTo(['checks', name], position === 0 ? {} : { position: `${position}` })}
@@ -87,6 +92,7 @@ function CheckRow({ definition, name, owner, position, status }: Check) {
         <Icon name="right" />
       </a>
       <Unmatched editor={editLink('checks', { name, position: `${position}` })} {...status} />
+      <Unknown {...status} />
     </li>
   );
 }

@@ -11,7 +11,7 @@ import { useData } from '../../core/data.ts';
 import { useKeys } from '../../core/keys.ts';
 import { go, linkTo, setQuery } from '../../core/router.ts';
 import { useCalm } from '../../core/use-calm.ts';
-import { CheckMark, Counts, Unmatched } from './check-state.tsx';
+import { CheckMark, Counts, Unknown, Unmatched } from './check-state.tsx';
 import { useWatched } from './data.ts';
 import { alertsLink, DefinitionText } from './definition.tsx';
 import { Instance } from './instance.tsx';
@@ -95,6 +95,7 @@ export function CheckPage({ name, position, query }: CheckPageProps) {
       {answer !== null && (
         <>
           <Unmatched editor={editing} {...answer.status} />
+          <Unknown {...answer.status} />
           {(answer.count > 0 || typed !== '' || states.isOld) && (
             <div class="bar">
               <Search name="Search its instances" text={typed} />
@@ -128,10 +129,9 @@ export function CheckPage({ name, position, query }: CheckPageProps) {
 
 /** The state keeps no value of a plain check's series outside a breach. */
 function withReadings(instance: EvaluationAnswer, read: InstancesAnswer | null): EvaluationAnswer {
-  const isCalm = ({ state }: EvaluationAnswer): boolean => state === 'ok' || state === 'no-data';
   const other = read?.instances.find(({ name }) => name === instance.name);
   if (other === undefined || (instance.readAt !== null && instance.value !== null)) return instance;
-  const isSame = other.state === instance.state || (isCalm(other) && isCalm(instance));
+  const isSame = other.state === instance.state && other.unknown?.cause === instance.unknown?.cause;
   return isSame && (other.readAt ?? '') >= (instance.readAt ?? '') ? other : instance;
 }
 

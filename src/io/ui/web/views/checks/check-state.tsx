@@ -1,4 +1,4 @@
-/** The status of a check: its state, its counts, and the patterns that match nothing. */
+/** The status of a check: its state, its counts, the patterns that match nothing, and its unknown instances. */
 
 import type { CheckStatus } from '../../../../api/definitions.ts';
 import { InstanceMark } from '../../components/evaluation.tsx';
@@ -11,6 +11,13 @@ export function isBlind({ unmatched = [] }: CheckStatus): boolean {
   return unmatched.length > 0;
 }
 
+/** Whether its patterns match, and yet every instance is unknown. */
+export function hasNoValue(status: CheckStatus): boolean {
+  return (
+    !isBlind(status) && status.unknown !== undefined && status.unknown.count === status.unknown.of
+  );
+}
+
 export function CheckMark(status: CheckStatus) {
   if (isBlind(status)) {
     return (
@@ -19,16 +26,26 @@ export function CheckMark(status: CheckStatus) {
       </Mark>
     );
   }
-  return (
-    <InstanceMark state={status.firing > 0 ? 'firing' : status.pending > 0 ? 'pending' : 'ok'} />
+  const { firing, pending, unknown } = status;
+  if (firing + pending > 0) return <InstanceMark state={firing > 0 ? 'firing' : 'pending'} />;
+  if (unknown === undefined) return <InstanceMark state="ok" />;
+  return hasNoValue(status) ? (
+    <Mark tone="bad" icon="warning">
+      {unknown.cause === 'no-value' ? 'no value' : 'not evaluated'}
+    </Mark>
+  ) : (
+    <Mark tone="warn" icon="question">
+      partly unknown
+    </Mark>
   );
 }
 
-export function Counts({ firing, pending, series }: CheckStatus) {
+export function Counts({ firing, pending, series, unknown }: CheckStatus) {
   return (
     <span class="counts">
       {firing > 0 && <strong class="bad">{firing.toLocaleString('en')} firing</strong>}
       {pending > 0 && <strong class="warn">{pending.toLocaleString('en')} pending</strong>}
+      {unknown !== undefined && <strong>{unknown.count.toLocaleString('en')} unknown</strong>}
       <span class="soft">{counted(series, 'series', 'series')}</span>
     </span>
   );
@@ -55,6 +72,27 @@ export function Unmatched({ editor, unmatched = [] }: CheckStatus & { readonly e
         </div>
       ))}
     </>
+  );
+}
+
+/** Why a check whose patterns match has no value at all. */
+export function Unknown(status: CheckStatus) {
+  if (status.unknown === undefined || !hasNoValue(status)) return null;
+  const { count, instance, reason } = status.unknown;
+  return (
+    <div class="unmatched">
+      <Icon name="warning" />
+      <p>
+        {count > 1 ? 'Every instance is unknown, such as ' : 'Unknown'}
+        {instance !== '' && (
+          <>
+            {count === 1 && ' for '}
+            <code>{instance}</code>
+          </>
+        )}
+        : {reason}.
+      </p>
+    </div>
   );
 }
 

@@ -4,7 +4,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { ButtonLink } from '../../components/button.tsx';
 import { Empty, Loading, Problem } from '../../components/notices.tsx';
 import { TroubleCount } from '../../components/trouble-count.tsx';
-import { troubles, watchedLink } from '../../core/attention.ts';
+import { together, troubles, watchedLink } from '../../core/attention.ts';
 import { useKeys } from '../../core/keys.ts';
 import { asked, pastUrl } from '../../core/past.ts';
 import { go, linkTo, type Route } from '../../core/router.ts';
@@ -86,7 +86,7 @@ function Watched({ path: [check], query }: Route) {
       <div class="bar">
         <nav class="kinds" aria-label="What is watched">
           {TABS.map(({ name, title }) => {
-            const trouble = troubles.value.find((each) => each.tab === name);
+            const own = troubles.value.filter((each) => each.tab === name);
             return (
               <a
                 key={name}
@@ -94,7 +94,7 @@ function Watched({ path: [check], query }: Route) {
                 aria-current={name === tab.name ? 'page' : undefined}
               >
                 {title}
-                {trouble !== undefined && <TroubleCount {...trouble} />}
+                <TroubleCount {...together(own)} />
               </a>
             );
           })}

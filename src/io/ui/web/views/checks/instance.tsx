@@ -22,7 +22,7 @@ interface InstanceProps {
 }
 
 export function Instance({ evaluation, isOnly, isRead, points }: InstanceProps) {
-  const { inputs, levels, name, readAt, state, value } = evaluation;
+  const { inputs, levels, name, readAt, state, unknown, value } = evaluation;
   const title = name === '' ? 'All series together' : name;
   const [input] = inputs;
   const single = inputs.length === 1 && input?.series === 1;
@@ -33,7 +33,7 @@ export function Instance({ evaluation, isOnly, isRead, points }: InstanceProps) 
   const line = (
     <>
       <span class="lead">
-        <InstanceMark state={state} />
+        <InstanceMark state={state} unknown={unknown} />
       </span>
       <span class="subject">
         <bdi class="title">{title}</bdi>
@@ -63,8 +63,8 @@ export function Instance({ evaluation, isOnly, isRead, points }: InstanceProps) 
   );
 }
 
-/** What fires or is about to, and the values of several inputs. */
-function Remarks({ inputs, levels }: EvaluationAnswer) {
+/** What fires or is about to, why the instance is unknown, and the values of several inputs. */
+function Remarks({ inputs, levels, unknown }: EvaluationAnswer) {
   const firing = levels.findLast(({ state }) => state === 'firing');
   const pending = levels.findLast(({ state }) => state === 'pending');
   const values = inputs.map(({ name, readings: [first], series }) => {
@@ -84,6 +84,7 @@ function Remarks({ inputs, levels }: EvaluationAnswer) {
           {pending.severity} <Fires at={pending.firesAt} />
         </span>
       )}
+      {unknown !== undefined && <span>{unknown.reason}</span>}
       {(inputs.length > 1 || inputs[0]?.series !== 1) && <span>{values.join(', ')}</span>}
     </span>
   );

@@ -1,0 +1,284 @@
+/**
+ * How many instances of each check are unknown: they have no value, or were not evaluated since an edit.
+ *
+ * Promise: the count of all checks reads each series once, and matches only names whose reading is old. Where that takes
+ * long, its result is reused for a while, so that views which ask often take a small share of the processor.
+ */
+
+import { expressionChecksOf, type CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
+import type { SharedResults } from '../conditions/evaluation.ts';
+import { evaluationOf, instanceKey, seriesOfInputs } from '../conditions/named-instances.ts';
+import { evaluationOfSeries } from '../conditions/tracks.ts';
+import { rowsOfState } from '../conditions/views.ts';
+import { READ_AT_LOG_TIME } from '../conditions/windows.ts';
+import { checksOf, watchingOf, type Checks, type Watching } from '../match/checks.ts';
+import { hasRule } from '../rules.ts';
+import { listeningTime } from '../series/gaps.ts';
+import { forCandidates } from '../series/matching-series.ts';
+import { readTimeOf, staleAgeOf } from '../series/read-times.ts';
+import { seriesTotal } from '../series/series-ids.ts';
+import type { AppliedConfig, State } from '../state.ts';
+import { idAt, pagesIn, rowAt, type Page } from '../store/pages.ts';
+import { EMPTY_LIST, itemsOf } from '../store/sorted-list.ts';
+import type { Steps } from '../store/steps.ts';
+import { get } from '../store/table.ts';
+import { rowsVisited, visitRows } from '../store/visited.ts';
+import type { NamedInstance, Track } from '../tables/conditions.ts';
+import { checksByName, inputsOf, seriesCounts, unmatchedInputs, type AnyCheck } from './checks.ts';
+import {
+  isNamedEvaluated,
+  isSeriesEvaluated,
+  isUnknown,
+  levelVerdicts,
+  mostUrgent,
+  plainVerdict,
+  verdictWithoutBreach,
+  type UnknownCause,
+  type Verdict,
+} from './verdicts.ts';
+
+export interface UnknownInstances {
+  count: number;
+  /** One of them: the id of its series, or the values of its captures. */
+  readonly example: number | readonly string[];
+  readonly cause: UnknownCause;
+}
+
+/** By the id of the check; a check without unknown instances is absent. */
+export type UnknownTally = ReadonlyMap<number, Readonly<UnknownInstances>>;
+
+/** Work between two pauses, in visited rows: about a millisecond. */
+const ROWS_PER_STEP = 1_024;
+/** A count of more series is reused, for a millisecond for each hundred series. */
+const EXACT_SERIES_MAX = 50_000;
+const SERIES_PER_REUSED_MS = 100;
+
+const lastCounts = new WeakMap<AppliedConfig, readonly [at: number, tally: UnknownTally]>();
+
+/** The verdicts on the instances of one state at one log time. */
+export class Verdicts {
+  readonly #state: State;
+  readonly #now: number;
+  readonly #shared: SharedResults = new Map();
+
+  constructor(state: State, at: number) {
+    this.#state = state;
+    this.#now = listeningTime(state.facts, at);
+  }
+
+  /** For a plain check or a single pattern. */
+  ofSeries(compiled: AnyCheck, id: number): Verdict {
+    if ('glob' in compiled) return plainVerdict(this.#state, compiled, id, this.#now);
+    const track = rowAt(this.#state.tracks, id)?.find(({ checkId }) => checkId === compiled.id);
+    return track === undefined ? 'ok' : this.ofTrack(compiled, id, track);
+  }
+
+  ofTrack(compiled: CompiledExpressionCheck, id: number, { instance, samples }: Track): Verdict {
+    if (typeof instance === 'string') throw new Error(`series ${id} belongs to ${instance}`);
+    visitRows(compiled.formula.cost);
+    const evaluation = evaluationOfSeries(
+      compiled,
+      id,
+      samples,
+      instance,
+      this.#now,
+      this.#state.facts,
+    );
+    const readAt = samples[READ_AT_LOG_TIME] as number;
+    const isEvaluated = isSeriesEvaluated(this.#state, compiled, readAt, this.#now);
+    return mostUrgent(levelVerdicts({ compiled, instance, evaluation, isEvaluated }));
+  }
+
+  *ofNamed(compiled: CompiledExpressionCheck, instance: NamedInstance): Steps<Verdict> {
+    const rows = rowsOfState(this.#state);
+    const evaluation = yield* evaluationOf(rows, compiled, instance, this.#now, this.#shared);
+    const seriesOf = seriesOfInputs(rows, compiled, instance);
+    const isEvaluated = yield* isNamedEvaluated(this.#state, compiled, instance, seriesOf);
+    return mostUrgent(levelVerdicts({ compiled, instance, evaluation, isEvaluated }));
+  }
+}
+
+/** The instances of a check with named inputs. */
+export function* namedInstancesOf(
+  { instances }: State,
+  { formula, id }: CompiledExpressionCheck,
+): Generator<NamedInstance> {
+  const shared = get(instances, instanceKey(id, []));
+  if (shared !== undefined && formula.captures.length === 0) yield shared;
+  for (const key of itemsOf(shared?.instances ?? EMPTY_LIST)) {
+    const instance = get(instances, key);
+    if (instance !== undefined) yield instance;
+  }
+}
+
+/** The number of instances of a check that has so many series. */
+export function instanceCountOf({ instances }: State, compiled: AnyCheck, series: number): number {
+  if ('glob' in compiled || !compiled.check.isNamed) return series;
+  if (compiled.formula.captures.length === 0) return 1;
+  const chunks = get(instances, instanceKey(compiled.id, []))?.instances ?? EMPTY_LIST;
+  return chunks.reduce((sum, chunk) => sum + chunk.length, 0);
+}
+
+type Tally = Map<number, UnknownInstances>;
+
+function add(
+  tally: Tally,
+  checkId: number,
+  verdict: Verdict,
+  example: UnknownInstances['example'],
+  count = 1,
+): void {
+  if (!isUnknown(verdict)) return;
+  const known = tally.get(checkId);
+  if (known === undefined) tally.set(checkId, { count, example, cause: verdict });
+  else known.count += count;
+}
+
+/** The count of one check, from the rows of its own series and instances. `at` is a log time. */
+export function* unknownCountOf(state: State, compiled: AnyCheck, at: number): Steps<UnknownTally> {
+  const tally: Tally = new Map();
+  const verdicts = new Verdicts(state, at);
+  if ('formula' in compiled && compiled.check.isNamed) {
+    yield* addNamed(tally, state, compiled, verdicts);
+    return tally;
+  }
+  const globs = inputsOf(compiled).map(({ glob }) => glob);
+  yield* forCandidates(state.series, globs, (_, id) =>
+    add(tally, compiled.id, verdicts.ofSeries(compiled, id), id),
+  );
+  return tally;
+}
+
+/** The count of all checks. */
+export function* unknownCounts(state: State, at: number): Steps<UnknownTally> {
+  const tally: Tally = new Map();
+  if (state.config === null) return tally;
+  const total = seriesTotal(state.facts);
+  const [lastAt = -Infinity, last = tally] = lastCounts.get(state.config) ?? [];
+  if (total > EXACT_SERIES_MAX && at >= lastAt && at - lastAt < total / SERIES_PER_REUSED_MS)
+    return last;
+  const verdicts = new Verdicts(state, at);
+  yield* addPlain(tally, state, listeningTime(state.facts, at));
+  yield* addTracks(tally, state, verdicts);
+  for (const compiled of expressionChecksOf(state).all) {
+    if (compiled.check.isNamed) yield* addNamed(tally, state, compiled, verdicts);
+  }
+  lastCounts.set(state.config, [at, tally]);
+  return tally;
+}
+
+function* addNamed(
+  tally: Tally,
+  state: State,
+  compiled: CompiledExpressionCheck,
+  verdicts: Verdicts,
+): Steps<void> {
+  for (const instance of namedInstancesOf(state, compiled)) {
+    yield add(tally, compiled.id, yield* verdicts.ofNamed(compiled, instance), instance.captures);
+  }
+}
+
+function* addTracks(tally: Tally, state: State, verdicts: Verdicts): Steps<void> {
+  const { byId } = expressionChecksOf(state);
+  let pauseAt = rowsVisited() + ROWS_PER_STEP;
+  for (const [position, page] of pagesIn(state.tracks)) {
+    yield;
+    for (let row = 0; row < page.rows.length; row++) {
+      const id = idAt(position, page, row);
+      for (const track of page.rows[row] ?? []) {
+        const compiled = typeof track.instance === 'string' ? undefined : byId.get(track.checkId);
+        if (compiled !== undefined)
+          add(tally, compiled.id, verdicts.ofTrack(compiled, id, track), id);
+      }
+      if (rowsVisited() < pauseAt) continue;
+      yield;
+      pauseAt = rowsVisited() + ROWS_PER_STEP;
+    }
+  }
+}
+
+/** The checks of the names of each page, as far as they were needed: at most 8 MB for a million series. */
+const matched = new WeakMap<Checks, WeakMap<Page<string>, (Watching | undefined)[]>>();
+
+/** Series with the same checks and the same read time. */
+interface Alike {
+  count: number;
+  readonly firstId: number;
+}
+
+function* addPlain(tally: Tally, state: State, now: number): Steps<void> {
+  const checks = checksOf(state.config, state.facts);
+  if (checks.all.length === 0 || !hasRule(state, 'readTimes')) return;
+  const staleAge = checks.all.reduce((ms, { check }) => Math.min(ms, staleAgeOf(check)), Infinity);
+  const recentFrom = Math.max(state.facts.editReadTime ?? 0, now - staleAge);
+  const byPage = matched.get(checks) ?? new WeakMap<Page<string>, (Watching | undefined)[]>();
+  matched.set(checks, byPage);
+  const groups = new Map<Watching, Map<number, Alike>>();
+  let pauseAt = rowsVisited() + ROWS_PER_STEP;
+  for (const [position, page] of pagesIn(state.series)) {
+    yield;
+    let ofNames = byPage.get(page);
+    for (let row = 0; row < page.rows.length; row++) {
+      const id = idAt(position, page, row);
+      const readTime = readTimeOf(state, id);
+      if (readTime >= recentFrom) continue;
+      if (ofNames === undefined) byPage.set(page, (ofNames = page.rows.map(() => undefined)));
+      const watching = (ofNames[row] ??= watchingOf(checks, page.rows[row] as string));
+      if (rowAt(state.breaches, id) === undefined) {
+        if (watching.checks.length > 0) addAlike(groups, watching, readTime, id);
+      } else {
+        visitRows(watching.checks.length);
+        for (const each of watching.checks)
+          add(tally, each.id, plainVerdict(state, each, id, now), id);
+      }
+      if (rowsVisited() < pauseAt) continue;
+      yield;
+      pauseAt = rowsVisited() + ROWS_PER_STEP;
+    }
+  }
+  for (const [watching, byTime] of groups) {
+    for (const [readTime, { count, firstId }] of byTime) {
+      for (const each of watching.checks)
+        add(tally, each.id, verdictWithoutBreach(state, each, readTime, now), firstId, count);
+      yield;
+    }
+  }
+}
+
+function addAlike(
+  groups: Map<Watching, Map<number, Alike>>,
+  watching: Watching,
+  readTime: number,
+  id: number,
+): void {
+  let byTime = groups.get(watching);
+  if (byTime === undefined) groups.set(watching, (byTime = new Map()));
+  const alike = byTime.get(readTime);
+  if (alike === undefined) byTime.set(readTime, { count: 1, firstId: id });
+  else alike.count++;
+}
+
+export interface UnknownChecks {
+  /** The names of the checks of which every instance is unknown, each once. A check that matches nothing is left out. */
+  readonly names: readonly string[];
+  /** The number of unknown instances by the name of their check; a check without any is absent. */
+  readonly instances: ReadonlyMap<string, number>;
+}
+
+export function* unknownChecks(state: State, at: number): Steps<UnknownChecks> {
+  const [tally, series] = [yield* unknownCounts(state, at), yield* seriesCounts(state)];
+  const names = new Set<string>();
+  const instances = new Map<string, number>();
+  for (const [name, checks] of tally.size === 0 ? [] : checksByName(state)) {
+    yield;
+    for (const each of checks) {
+      const { all } = series(each.id);
+      const count = all === 0 ? 0 : (tally.get(each.id)?.count ?? 0);
+      if (count === 0) continue;
+      instances.set(name, (instances.get(name) ?? 0) + count);
+      const isMatched = unmatchedInputs(state, each, series).length === 0;
+      if (isMatched && count >= instanceCountOf(state, each, all)) names.add(name);
+    }
+  }
+  return { names: [...names], instances };
+}

@@ -1,0 +1,88 @@
+/**
+ * Records when a check was created, or was changed in what it evaluates. Its earlier results say nothing about it then.
+ *
+ * Promise: a change that means the same is no edit: another spelling or order, or a move between the file and the API.
+ * Neither is a change of annotations, routes, `for`, `keep_firing_for` or `cooldown`. No series is read or written.
+ */
+
+import type { Condition } from '../../commands/config.ts';
+import type { AnyCheck } from '../census/checks.ts';
+import { expressionChecksOf, type Configured } from '../conditions/compiled-checks.ts';
+import { meaningOf } from '../conditions/kept-history.ts';
+import { checksOf } from '../match/checks.ts';
+import type { Glob } from '../match/glob.ts';
+import { hasRule } from '../rules.ts';
+import { listeningTime } from '../series/gaps.ts';
+import { staleAfterOf } from '../series/read-times.ts';
+import { listChanges } from '../store/list-changes.ts';
+import type { Steps } from '../store/steps.ts';
+import type { Transaction } from '../transaction.ts';
+
+/** Folds a change of the configuration, and records the edits of checks that it makes. */
+export function* withCheckEdits(tx: Transaction, change: Steps<void>): Steps<void> {
+  const before: Configured = { config: tx.config, facts: tx.facts };
+  yield* change;
+  if (tx.config === before.config || !hasRule(tx, 'readTimes')) return;
+  const changes = [
+    listChanges<AnyCheck>(
+      checksOf(before.config, before.facts).all,
+      checksOf(tx.config, tx.facts).all,
+    ),
+    listChanges<AnyCheck>(expressionChecksOf(before).all, expressionChecksOf(tx).all),
+  ];
+  const replaced = new Map<number, AnyCheck>();
+  const names = new Set<string>();
+  for (const each of changes.flatMap(({ removed }) => removed)) {
+    replaced.set(each.id, each);
+    yield void names.add(each.check.name);
+  }
+  const readTime = Math.max(listeningTime(tx.facts, tx.at), tx.facts.editReadTime ?? 0) + 1;
+  let hasPlainEdit = false;
+  for (const each of changes.flatMap(({ added }) => added)) {
+    yield;
+    const old = replaced.get(each.id);
+    replaced.delete(each.id);
+    if (old !== undefined && breachKeyOf(old) === breachKeyOf(each)) continue;
+    tx.setRow('checkEdits', each.id, { at: tx.at, readTime, isNew: !names.has(each.check.name) });
+    hasPlainEdit ||= 'glob' in each;
+  }
+  for (const [id, removed] of replaced) {
+    yield tx.removeRow('checkEdits', id);
+    // The period of read times may become longer, and they must not go back.
+    hasPlainEdit ||= 'glob' in removed;
+  }
+  if (hasPlainEdit) tx.facts = { ...tx.facts, editReadTime: readTime };
+}
+
+/** Equal for two checks that find the same breaches in the same readings. */
+function breachKeyOf(compiled: AnyCheck): string {
+  if ('glob' in compiled) {
+    const { check, glob } = compiled;
+    return JSON.stringify([
+      globMeaning(glob),
+      conditionMeaning(check.condition),
+      staleAfterOf(check),
+    ]);
+  }
+  const { check, formula } = compiled;
+  return JSON.stringify([
+    meaningOf(compiled).key,
+    formula.inputs
+      .map(({ captures, glob }) => JSON.stringify([globMeaning(glob), captures]))
+      .sort(),
+    check.levels.map(({ threshold }) => threshold && conditionMeaning(threshold)),
+    check.staleAfterMs,
+    check.noData,
+  ]);
+}
+
+/** Empty parts and the order of tags do not count. */
+function globMeaning({ parts, tags }: Glob): unknown {
+  const path = parts.map(({ text }) => text).filter((text) => text !== '');
+  return [path, tags.map(({ name, value }) => `${name}=${value.text}`).sort()];
+}
+
+/** The keys of an object have another order in a snapshot than in the log. `recover` only matters during a breach. */
+function conditionMeaning({ high, kind, low, missingMs }: Condition): unknown {
+  return [kind, low, high, missingMs];
+}
