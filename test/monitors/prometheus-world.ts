@@ -15,7 +15,7 @@ import { fingerprint, labelPairs, labelValue, type Labels } from '../../src/comm
 import { readConfigFile } from '../../src/io/config/files/file.ts';
 import type { PollResult } from '../../src/io/monitors/polling.ts';
 import { prometheusMonitor } from '../../src/io/monitors/prometheus/prometheus-monitor.ts';
-import { slotAfter } from '../../src/io/monitors/prometheus/schedule.ts';
+import { slotAfter, slotsOf } from '../../src/io/monitors/prometheus/schedule.ts';
 import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { entries } from '../../src/projections/store/table.ts';
 import { configFile, scratch } from '../blackbox/program.ts';
@@ -25,7 +25,7 @@ import { InstantNode } from '../support/instant-node.ts';
 
 /** A slot of the first group, if its interval divides a minute. */
 export const START = slotAfter(
-  { id: fingerprint(['p', 'g0']), intervalMs: 60_000 },
+  slotsOf({ id: fingerprint(['p', 'g0']), intervalMs: 60_000 }),
   1_800_000_000_000,
 );
 

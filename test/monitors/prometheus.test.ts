@@ -3,7 +3,11 @@
 import { expect, test } from 'vitest';
 import { bytesOf } from '../../src/commands/entry-size.ts';
 import { fingerprint } from '../../src/commands/labels.ts';
-import { firstEvaluationAt, nextEvaluationAt } from '../../src/io/monitors/prometheus/schedule.ts';
+import {
+  firstEvaluationAt,
+  nextEvaluationAt,
+  slotsOf,
+} from '../../src/io/monitors/prometheus/schedule.ts';
 import { TEMPLATE_LIMITS } from '../../src/io/template/limits.ts';
 import {
   failure,
@@ -185,10 +189,12 @@ test.each([
 });
 
 test('groups are spread over their interval, at the start and after a long outage', () => {
-  const groups = Array.from({ length: 300 }, (_, i) => ({
-    id: fingerprint(['p', `g${i}`]),
-    intervalMs: 30_000,
-  }));
+  const groups = Array.from({ length: 300 }, (_, i) =>
+    slotsOf({
+      id: fingerprint(['p', `g${i}`]),
+      intervalMs: 30_000,
+    }),
+  );
   for (const lastAt of [0, START - 3_600_000]) {
     const times = groups.map((group) => firstEvaluationAt(group, groups.length, lastAt, START));
     const perSecond = Array.from(
@@ -260,6 +266,25 @@ test('evaluations stay on their interval when they are late and after a hand-ove
   await second.after(7_300);
   expect(alerts()).toHaveLength(1);
   expect(node.evaluations.map(({ at }) => at - START)).toEqual([0, 10_000, 20_000, 30_000]);
+});
+
+test('a single group begins at once, and moves to its slot when no alert is pending', async () => {
+  const { url } = await server(() => vector([{}, '1']));
+  const { clock, firing, node, poller } = await world(
+    { url, timeout: null },
+    { rules: [{ alert: 'A', expr: 'a', for: '20s' }] },
+  );
+  clock.advance(3_000);
+  const first = poller();
+  await first.after(1_000);
+  first.stop();
+  const { after } = poller();
+  await after(10_000);
+  await after(10_000);
+  expect(firing()).toHaveLength(1);
+  await after(6_000);
+  const [start = 0, ...times] = node.evaluations.map(({ at }) => at - START);
+  expect(times).toEqual([start + 10_000, start + 20_000, 30_000]);
 });
 
 test('only what changed is recorded, and a large result is spread over several commands', async () => {

@@ -2,16 +2,24 @@
  * Evaluates the groups of Prometheus rule files and records each evaluation in the log. `<name>.up` is whether some URL
  * answered, `<name>.failing_rules` the number of rules with an error, both over all groups of the monitor.
  *
- * Promise: the evaluations of a group are whole intervals apart, whichever member makes them, so `for` ends on time.
+ * Promise: while a group has pending alerts its evaluations are whole intervals apart, whichever member makes them, so
+ * `for` ends on time.
  */
 
 import { merge, Observable } from 'rxjs';
 import type { Monitor } from '../../../commands/config.ts';
 import type { ReplicaStatus } from '../../../commands/evaluation.ts';
 import type { RuleGroup } from '../../../commands/rule-groups.ts';
-import { alertOfRule, groupStatus, ruleStatus } from '../../../projections/prometheus/views.ts';
+import {
+  activeSets,
+  alertOfRule,
+  groupStatus,
+  ruleStatus,
+} from '../../../projections/prometheus/views.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import { finishedInTurns } from '../../lib/turns.ts';
 import type { Clock } from '../../ports/system.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
 import type { PollResult } from '../polling.ts';
@@ -19,7 +27,14 @@ import type { GroupOutcome } from '../../../projections/prometheus/changes.ts';
 import { GroupEvaluator } from './evaluate.ts';
 import { record } from './record.ts';
 import { replicasOf } from './replica.ts';
-import { firstEvaluationAt, LATE_MS_MAX, nextEvaluationAt, slotAfter } from './schedule.ts';
+import {
+  firstEvaluationAt,
+  isInSlot,
+  LATE_MS_MAX,
+  nextEvaluationAt,
+  slotsOf,
+  type Slots,
+} from './schedule.ts';
 import { prometheusSchema, storedSettings } from './schema.ts';
 
 export const prometheusMonitor: MonitorType = { schema: prometheusSchema, run };
@@ -50,18 +65,22 @@ async function runGroup(
   const settings = storedSettings.parse(JSON.parse(monitor.settings));
   const evaluator = new GroupEvaluator(replicasOf(settings, group, context));
   const lastIn = (state: State): number => groupStatus(state, group.id)?.evaluatedAt ?? 0;
-  const { state: first } = node.view();
-  const groupCount = groupsOf(first, monitor.name).length;
-  const firstAt = firstEvaluationAt(group, groupCount, lastIn(first), node.time().at);
+  const slots = slotsOf(group);
+  const started = { at: node.time().at, lastAt: lastIn(node.view().state) };
+  const groupCount = groupsOf(node.view().state, monitor.name).length;
   /** By the id of the rule. Before the state can hold them, a member that takes over counts failures from zero. */
   const remembered = new Map<string, readonly ReplicaStatus[]>();
   let triedAt = 0;
   while (!signal.aborted) {
     const { state } = node.view();
-    const now = node.time();
     const lastAt = Math.max(triedAt, lastIn(state));
-    const isFirst = lastAt === lastIn(first) && triedAt === 0 && now.at - firstAt <= LATE_MS_MAX;
-    const at = isFirst ? firstAt : nextEvaluationAt(group, lastAt, now.at);
+    const isSettled = lastAt === 0 || isInSlot(slots, lastAt);
+    const own = isSettled ? slots : await finishedInTurns(clock, slotsAfter(state, group, lastAt));
+    if (signal.aborted) return;
+    const now = node.time();
+    const firstAt = firstEvaluationAt(own, groupCount, lastAt, started.at);
+    const isFirst = lastAt === started.lastAt && now.at - firstAt <= LATE_MS_MAX;
+    const at = isFirst ? firstAt : nextEvaluationAt(own, lastAt, now.at);
     if (at > now.at) {
       // Log time can step, and another member may evaluate meanwhile.
       await sleep(clock, Math.min(at - now.at, LATE_MS_MAX / 2), signal);
@@ -74,7 +93,7 @@ async function runGroup(
       group,
       at,
       timeMs: at + now.offsetMs,
-      nextMs: clock.monotonicMs() + slotAfter(group, at) - now.at,
+      nextMs: clock.monotonicMs() + at + group.intervalMs - now.at,
       externalLabels: settings.external_labels,
       externalUrl: state.config?.command.externalUrl?.replace(/\/+$/, '') ?? null,
       activeAtOf: (rule, key) => {
@@ -96,6 +115,18 @@ async function runGroup(
       report(resultOf(monitor.name, group, { ...outcome, errors }, node.view().state));
     }
   }
+}
+
+/** A group that was last evaluated outside its slots, as at its start, moves to them once no alert is pending. */
+function* slotsAfter(state: State, group: RuleGroup, lastAt: number): Steps<Slots> {
+  const { intervalMs, rules } = group;
+  for (const { id } of rules) {
+    for (const { phase } of activeSets(state, id)) {
+      if (phase === 'pending') return { intervalMs, offsetMs: lastAt % intervalMs };
+      yield;
+    }
+  }
+  return slotsOf(group);
 }
 
 function groupsOf({ config }: State, monitor: string): readonly RuleGroup[] {
