@@ -30,15 +30,15 @@ const RULES = `groups:
 `;
 
 /** The path of a configuration with this rule file. */
-async function configWith(rules: string): Promise<string> {
+async function configWith(rules: string, file = FILE): Promise<string> {
   const own = await temporaryFolder();
   await writeFile(path.join(own, 'rules.yml'), rules);
-  await writeFile(path.join(own, 'tocsin.yml'), FILE);
+  await writeFile(path.join(own, 'tocsin.yml'), file);
   return path.join(own, 'tocsin.yml');
 }
 
-async function commandOf(rules: string): Promise<ApplyConfig> {
-  const read = await readConfigFile({ file: await configWith(rules) });
+async function commandOf(rules: string, file = FILE): Promise<ApplyConfig> {
+  const read = await readConfigFile({ file: await configWith(rules, file) });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
   return { kind: 'config', ...read.command };
 }
@@ -159,6 +159,47 @@ test.for([[], ['--from', '2026-01-05T00:03:30Z']])('a redacted export %j', async
   expect(state.text).toContain('"evaluatedAt"');
   expect(replayed.text + state.text).not.toMatch(/private|HostDown|prom\/graph/);
 });
+
+test.for([0, 1])(
+  'a redacted export has an edit and a failing replica, from snapshot %i',
+  async (from) => {
+    const edited = new Desk({ config: null }).append(await commandOf(RULES));
+    for (const clock of ['0:00', '2:00'])
+      edited.at(clock).append(...evaluationOf(edited.state, edited.now, A));
+    const file = FILE.replace('[rules.yml]', '[rules.yml], external_labels: {env: private}');
+    edited.at('2:30').append(await commandOf(`${RULES}  params: {token: [private]}\n`, file));
+    const snapshots = [edited.log.length];
+    const replica = '0123456789abcdef';
+    const labels = ['alertname', 'HostDown', 'env', 'private', 'instance', 'private-a'];
+    for (const command of evaluationOf(edited.at('3:00').state, edited.now, {})) {
+      const appeared = [{ labels, annotations: [], value: '0', lackedBy: [replica] }];
+      const replicas = [
+        { id: replica, failures: 1 },
+        { id: 'ff', failures: 0 },
+      ];
+      edited.append({
+        ...command,
+        results: command.results.map((each) => ({ ...each, appeared, replicas })),
+      });
+    }
+    expect(edited.at('4:00').timeline('resolved')).toEqual([expect.stringContaining('replaced')]);
+    const out = path.join(await temporaryFolder(), 'out');
+    const range = from === 0 ? [] : ['--from', '2026-01-05T00:02:45Z'];
+    const exported = await ask(
+      exportCommand,
+      await recorded(edited, snapshots),
+      '--out',
+      out,
+      '--redact',
+      ...range,
+    );
+    expect(exported).toMatchObject({ code: 0 });
+    const replayed = await ask(replayCommand, out, '-o', 'json');
+    const state = await ask(snapshotCommand, 'show', out, '-o', 'json');
+    expect(replayed.text).toContain('"replaced"');
+    expect(replayed.text + state.text).not.toMatch(/private|HostDown|0123456789abcdef/);
+  },
+);
 
 describe('tocsin test', () => {
   async function tested(results: string, expected: string) {
