@@ -9,10 +9,10 @@
 import { Command, Option } from 'commander';
 import { z } from 'zod';
 import { memberSchema, nodeStatusSchema, type UpgradeAnswer } from '../../api/status.ts';
+import { replacementWarnings } from '../../../projections/definitions/replacement-warnings.ts';
 import { shardText } from '../../../projections/shards/ownership.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { counted } from '../../lib/text/counted.ts';
-import { replacementWarnings } from '../../queries/replaced-definitions.ts';
 import { call, errorText, nodeOptions, urlOfMember } from '../shared/client.ts';
 import type { WebClient } from '../shared/web-client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';

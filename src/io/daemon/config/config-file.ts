@@ -8,6 +8,7 @@
 import type { Actor } from '../../../commands/actor.ts';
 import type { ApplyConfig, Config, MetricPrefix } from '../../../commands/config.ts';
 import { encodeConfig, keepEncoded } from '../../../log/codec.ts';
+import { replacementWarnings } from '../../../projections/definitions/replacement-warnings.ts';
 import { REPLACED_NAMED_MAX } from '../../../projections/definitions/take-over.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
@@ -19,7 +20,6 @@ import type { NodeConfiguration } from '../../node/options.ts';
 import { finishedInTurns } from '../../lib/turns.ts';
 import type { AppliedEntry, NodeHandle } from '../../ports/node.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
-import { replacementWarnings } from '../../queries/replaced-definitions.ts';
 import { GLOBAL_DEFAULTS, type GlobalSettings } from '../../schema/global.ts';
 import { fromParts } from './config-parts.ts';
 import type { ConfigThread } from './config-thread.ts';
