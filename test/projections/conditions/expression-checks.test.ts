@@ -202,9 +202,9 @@ describe('without data', () => {
   });
 
   it('a gap counts towards no duration', () => {
-    const desk = deskWith({ above: 5, for: '1m', staleAfter: '2m', noData: 'resolve' });
+    const desk = deskWith({ above: 5, for: '1m', staleAfter: '3m', noData: 'resolve' });
     desk.reading(CPU, 9).at('0:30').dies().at('10:30').leads('b').at('20:00');
-    expect(alertsOf(desk)).toEqual([`11:00 firing ${A}`, `12:00.001 resolved ${A}: recovered`]);
+    expect(alertsOf(desk)).toEqual([`11:00 firing ${A}`, `13:00.001 resolved ${A}: recovered`]);
   });
 });
 

@@ -121,15 +121,16 @@ describe('a gap', () => {
     [{}, '5:00', '25:00', '32:00'],
     [{ cron: '10 * * * *' }, '1:00', '9:00', '12:00'],
     [{ cron: '10 * * * *' }, '5:00', '25:00', '27:00'],
-    [{ cron: '10 * * * *' }, '11:00', '25:00', '26:00'],
+    // A minute was left, and the job gets two to return.
+    [{ cron: '10 * * * *' }, '11:00', '25:00', '27:00'],
   ])('is left out of %j from %s to %s', (sketch, from, to, firesAt) => {
     const desk = deskWith(sketch).at(from).dies().at(to).leads('node-2').at('59:00');
     expect(eventsOf(desk)).toEqual([`${firesAt} overdue backup: late`]);
   });
 
-  it('is left out of the grace of a start', () => {
+  it('is left out of the grace of a start, which then lasts two minutes', () => {
     const desk = deskWith({}).ping('backup', 'start').at('1:00').dies().at('6:00').leads('node-2');
-    expect(eventsOf(desk.at('9:00'))).toEqual(['7:00 overdue backup: overrun']);
+    expect(eventsOf(desk.at('9:00'))).toEqual(['8:00 overdue backup: overrun']);
   });
 
   it('begins at most ten seconds early after a crash', () => {

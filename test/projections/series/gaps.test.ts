@@ -134,8 +134,8 @@ describe('a `missing` check', () => {
     expect(story.timeline('firing')).toEqual(['1:22 firing HighCpu(servers.a.cpu)']);
   });
 
-  it('starts its full period again after a long gap', () => {
-    const story = desk({ series: 'servers.*.cpu', missing: '10m' });
+  it('starts its full period again after a long gap in version 8', () => {
+    const story = desk({ series: 'servers.*.cpu', missing: '10m' }, 8);
     story.reading(CPU, 1).at('9:00').dies().at('1:09:00').leads('node-2').at('1:19:59');
     expect(story.timeline('firing')).toEqual([]);
     story.at('1:20:00');

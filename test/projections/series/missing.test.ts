@@ -72,16 +72,16 @@ describe('a series that was never seen', () => {
 });
 
 describe('a time in which no node listened', () => {
-  it('does not count as missing readings: the period begins with the new leader', () => {
+  it('does not count as missing readings: the period goes on with the new leader', () => {
     const desk = new Desk({ config: watching('servers.*.up') });
     desk.reading('servers.a.up', 1).at('1:00').dies().at('20:00').leads('node-2');
     expect(desk.notified()).toEqual([]);
 
-    desk.at('30:59');
+    desk.at('29:59');
     expect(desk.notified()).toEqual([]);
-    desk.at('31:00');
+    desk.at('30:00');
     expect(desk.notified()).toEqual([
-      '31:00 team | first notification | firing Silent(servers.a.up)',
+      '30:00 team | first notification | firing Silent(servers.a.up)',
     ]);
   });
 
