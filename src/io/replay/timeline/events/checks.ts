@@ -106,7 +106,10 @@ export const recovered = defineEvent(
     ...ABOUT_BREACH,
     text: ({ isByReload }) => `before it fired${isByReload ? ': its check has changed' : ''}`,
     fromTransition: {
-      recovered: (ended, position) => [{ ...position, what: 'recovered', ...breachFields(ended) }],
+      recovered(ended, position, { after, before }) {
+        const event = { ...position, what: 'recovered', ...breachFields(ended) } as const;
+        return [before?.config === after?.config ? event : { ...event, isByReload: true }];
+      },
       alertCleared(ended, position, { after, before }) {
         const event = { ...position, what: 'recovered', ...pendingFields(ended) } as const;
         return [before?.config === after?.config ? event : { ...event, isByReload: true }];
