@@ -1,5 +1,5 @@
 /**
- * Readings a second on three members, of this build and of the last release, which is built from the git history.
+ * Readings and pushed alerts a second on three members, of this build and of the last release, which is built from the git history.
  * Runs alternate, and so does the build that begins a pair; the figure is the median of the ratios of the pairs.
  * Beside it is the processor time of all members for a reading, which depends less on other work of the machine.
  * `--pairs=3` runs fewer.
@@ -9,9 +9,10 @@ import path from 'node:path';
 import { buildFromGit } from '../test/released/from-git.ts';
 import { Cluster } from './cluster/members.ts';
 import { inScratch, percentile } from './cluster/process.ts';
+import { measurePushes } from './cluster/pushes.ts';
 import { measureReadings } from './cluster/readings.ts';
 
-const RELEASE = '5dea275c';
+const RELEASE = '58267eae';
 const SERIES = 100_000;
 const MEASURE_MS = 3_000;
 const PAIRS = Number(
@@ -27,6 +28,9 @@ checks: [{name: High, series: 'servers.*.cpu.*', above: 90, for: 1h}]
 interface Run {
   readonly perSecond: number;
   readonly cpuNs: number;
+  /** Alerts a second, each pushed to all members. */
+  readonly fresh: number;
+  readonly refreshed: number;
 }
 
 if (!Number.isInteger(PAIRS) || PAIRS < 1) {
@@ -38,7 +42,15 @@ if (released === null) console.log(`skipped: the git history of this checkout la
 else await compare(path.resolve('dist/io/bundle/main.js'), released);
 
 async function compare(ourMain: string, theirMain: string): Promise<void> {
-  row('READINGS/S', `OF ${RELEASE}`, 'RATIO', 'CPU NS EACH', `OF ${RELEASE}`);
+  row(
+    'READINGS/S',
+    `OF ${RELEASE}`,
+    'RATIO',
+    'CPU NS EACH',
+    `OF ${RELEASE}`,
+    'NEW ALERTS',
+    'REFRESHED',
+  );
   const pairs: { readonly ours: Run; readonly theirs: Run }[] = [];
   while (pairs.length < PAIRS) {
     const early = pairs.length % 2 === 0 ? null : await measure(theirMain);
@@ -51,6 +63,8 @@ async function compare(ourMain: string, theirMain: string): Promise<void> {
       (ours.perSecond / theirs.perSecond).toFixed(2),
       whole(ours.cpuNs),
       whole(theirs.cpuNs),
+      (ours.fresh / theirs.fresh).toFixed(2),
+      (ours.refreshed / theirs.refreshed).toFixed(2),
     );
   }
   const median = (key: keyof Run): number =>
@@ -60,7 +74,11 @@ async function compare(ourMain: string, theirMain: string): Promise<void> {
     );
   const [ratio, cpuRatio] = [median('perSecond'), median('cpuNs')];
   console.log(`medians: ${ratio.toFixed(2)} × the rate, ${cpuRatio.toFixed(2)} × the CPU time`);
-  console.log(JSON.stringify({ bench: 'release', release: RELEASE, ratio, cpuRatio, pairs }));
+  const pushes = { freshRatio: median('fresh'), refreshedRatio: median('refreshed') };
+  const [fresh, refreshed] = Object.values(pushes).map((each) => each.toFixed(2));
+  console.log(`pushed alerts: ${fresh} × the rate of new ones, ${refreshed} × of refreshed ones`);
+  const about = { bench: 'release', release: RELEASE };
+  console.log(JSON.stringify({ ...about, ratio, cpuRatio, ...pushes, pairs }));
 }
 
 function measure(main: string): Promise<Run> {
@@ -69,7 +87,8 @@ function measure(main: string): Promise<Run> {
     try {
       const { cores, readingsPerSecond } = await measureReadings(cluster, SERIES, MEASURE_MS);
       const cpuNs = ((cores.leader + cores.followers) * 1e9) / readingsPerSecond;
-      return { perSecond: readingsPerSecond, cpuNs };
+      const urls = cluster.members.map(({ url }) => url);
+      return { perSecond: readingsPerSecond, cpuNs, ...(await measurePushes(urls, MEASURE_MS)) };
     } finally {
       await cluster.stop();
     }
