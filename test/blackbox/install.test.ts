@@ -26,16 +26,22 @@ beforeAll(async () => {
   home = await mkdtemp(path.join(tmpdir(), 'tocsin-'));
   const installed = path.join(home, 'installed');
   await mkdir(installed);
-  await thorough(installByNpm, installByCopy)(installed);
+  await install(installed);
   program = path.join(installed, 'node_modules/.bin/tocsin');
 }, 600_000);
 
-/** Packs a copy that has neither dependencies nor a build, and installs the package. It needs the registry. */
-async function installByNpm(installed: string): Promise<void> {
+/**
+ * Packs a copy of the checkout that has no build, and installs the package with its dependencies from the registry.
+ * In the long run `npm pack` also has to install the build tools; otherwise the copy uses the checkout's tools.
+ */
+async function install(installed: string): Promise<void> {
   const clone = path.join(home, 'clone');
   const filter = (file: string) =>
-    !/^(\.git|\.tocsin|dist|node_modules)$/.test(path.relative(ROOT, file));
+    !/^(\.git|\.tocsin|dist|node_modules|release)$/.test(path.relative(ROOT, file));
   await cp(ROOT, clone, { recursive: true, filter });
+  if (thorough(false, true)) {
+    await symlink(path.join(ROOT, 'node_modules'), path.join(clone, 'node_modules'));
+  }
   const env = { NODE_EXTRA_CA_CERTS: process.env['TOCSIN_TEST_REGISTRY_CA'], ...process.env };
   const pack = await execute('npm', ['pack', '--json', '--pack-destination', home], {
     cwd: clone,
@@ -43,26 +49,8 @@ async function installByNpm(installed: string): Promise<void> {
   });
   [packed] = JSON.parse(pack.stdout);
   await rm(clone, { recursive: true });
-  const install = ['install', '--prefer-offline', '--no-audit', path.join(home, packed.filename)];
-  await execute('npm', [...install, '--prefix', installed], { cwd: installed, env });
-}
-
-/** Copies the files that npm would pack of the present build, and links only the declared dependencies. */
-async function installByCopy(installed: string): Promise<void> {
-  const pack = ['pack', '--json', '--dry-run', '--ignore-scripts', '--offline'];
-  [packed] = JSON.parse((await execute('npm', pack, { cwd: ROOT })).stdout);
-  const modules = path.join(installed, 'node_modules');
-  const own = path.join(modules, 'tocsin');
-  for (const file of packed.files) await cp(path.join(ROOT, file.path), path.join(own, file.path));
-  await writeFile(path.join(own, 'dist/revision'), REVISION);
-  const link = async (target: string, name: string): Promise<void> => {
-    await mkdir(path.dirname(path.join(modules, name)), { recursive: true });
-    await symlink(target, path.join(modules, name));
-  };
-  const { bin, dependencies } = JSON.parse(await readFile(path.join(own, 'package.json'), 'utf8'));
-  for (const name of Object.keys(dependencies))
-    await link(path.join(ROOT, 'node_modules', name), name);
-  await link(path.join(own, bin.tocsin), '.bin/tocsin');
+  const words = ['install', '--prefer-offline', '--no-audit', path.join(home, packed.filename)];
+  await execute('npm', [...words, '--prefix', installed], { cwd: installed, env });
 }
 
 afterAll(() => rm(home, { recursive: true, force: true }));
