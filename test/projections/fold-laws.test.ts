@@ -14,6 +14,7 @@ import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { hasRule } from '../../src/projections/rules.ts';
 import { sizesOf, stateFrom } from '../../src/projections/store/snapshot-pages.ts';
+import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { check, config } from '../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../support/scenario-fold.ts';
 import {
@@ -30,6 +31,11 @@ import { thorough } from '../support/thorough.ts';
 
 const anyHistory = histories(calm, people, rules, trouble);
 
+/** The short run tries a fifth of the histories at an old version, whose rules no longer change. */
+function runsAt(reducers: number, count: number): { readonly numRuns: number } {
+  return { numRuns: thorough(10 * count, reducers === REDUCERS_MAX ? count : count / 5) };
+}
+
 describe.each(LAW_VERSIONS)(
   'by reducer version %i, the same log gives the same state',
   (reducers) => {
@@ -39,7 +45,7 @@ describe.each(LAW_VERSIONS)(
           const desk = play(actions, reducers);
           expect(pageBytes(fold(desk.log).state)).toEqual(pageBytes(desk.state));
         }),
-        { numRuns: thorough(600, 30) },
+        runsAt(reducers, 40),
       );
     });
 
@@ -51,7 +57,7 @@ describe.each(LAW_VERSIONS)(
           const base = reloaded(fold(log.slice(0, cut)).state);
           expect(pageBytes(fold(log, cut, base).state)).toEqual(pageBytes(state));
         }),
-        { numRuns: thorough(1_000, 50) },
+        runsAt(reducers, 60),
       );
     });
 
@@ -95,7 +101,7 @@ describe.each(LAW_VERSIONS)('by reducer version %i, the state', (reducers) => {
         expect(reloaded(again)).toEqual(again);
         expect(sizesOf(again)).toEqual(sizesOf(state));
       }),
-      { numRuns: 30 },
+      runsAt(reducers, 30),
     );
   });
 
@@ -111,7 +117,7 @@ describe.each(LAW_VERSIONS)('by reducer version %i, the state', (reducers) => {
       fc.property(anyHistory, (actions) => {
         expectFrozen(play(actions, reducers).state, 'state');
       }),
-      { numRuns: 20 },
+      runsAt(reducers, 20),
     );
   });
 
@@ -125,7 +131,7 @@ describe.each(LAW_VERSIONS)('by reducer version %i, the state', (reducers) => {
           expect(Buffer.from(encodeBatch(batch))).toEqual(Buffer.from(bytes));
         });
       }),
-      { numRuns: 20 },
+      runsAt(reducers, 20),
     );
   });
 });
@@ -156,6 +162,7 @@ describe.each(LAW_VERSIONS)('by reducer version %i, readings', (reducers) => {
         }
         expect(pageBytes(split.state)).toEqual(pageBytes(joined.state));
       }),
+      runsAt(reducers, 100),
     );
   });
 

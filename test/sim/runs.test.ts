@@ -4,6 +4,7 @@
  */
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { NEWEST_BUILD } from '../../src/io/sim/builds.ts';
 import { FIRST_ACTIONS } from '../../src/io/sim/schedule.ts';
 import { Coverage } from '../../src/io/sim/coverage.ts';
 import { freezeStates } from '../../src/projections/transaction.ts';
@@ -30,6 +31,8 @@ const ONCE_BROKEN = [
   { seed: 1472, founder: 1 },
   { seed: 454_054_591, founder: 0 },
 ];
+/** The same faults under the rules of today. */
+const WITH_NEWEST_BUILD = ONCE_BROKEN.map(({ seed }) => ({ seed, founder: NEWEST_BUILD }));
 const NEW_SEEDS = thorough(6, 1);
 const FAULTY_MS = 60_000;
 /** A run takes a second; finding the shortest trace of one that failed takes minutes. */
@@ -51,8 +54,8 @@ describe('a cluster under random faults', () => {
     },
   );
 
-  test.for(thorough(ONCE_BROKEN, []))(
-    'does not fail again: seed $seed',
+  test.for([...ONCE_BROKEN, ...thorough(WITH_NEWEST_BUILD, [])])(
+    'does not fail again: %j',
     { timeout: RUN_MS_MAX },
     async (once) => {
       const run = await runCluster({ ...once, faultyMs: FAULTY_MS, kinds: FIRST_ACTIONS });

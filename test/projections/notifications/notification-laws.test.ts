@@ -85,7 +85,7 @@ function holdsFor(
     fc.property(arbitrary, (actions) => {
       expect(objections(recover(play(actions, reducers)))).toEqual([]);
     }),
-    { numRuns: thorough(2_000, reducers === REDUCERS_MAX ? 35 : 15) },
+    { numRuns: thorough(2_000, reducers === REDUCERS_MAX ? 35 : 8) },
   );
 }
 

@@ -19,6 +19,7 @@ import {
   trouble,
 } from '../../support/scenario-histories.ts';
 import { Desk } from '../../support/scenario.ts';
+import { thorough } from '../../support/thorough.ts';
 
 const HIGH = config({ checks: [check({ name: 'High', series: '*' })] });
 
@@ -125,9 +126,15 @@ describe('the room that a leader has found in the heaps', () => {
 });
 
 it.each([
-  [6, 1],
-  [7, 2],
-])(
+  [REDUCERS_MAX, 2],
+  ...thorough(
+    [
+      [6, 1],
+      [7, 2],
+    ],
+    [],
+  ),
+] as const)(
   'with version %i, 40,000 series that go missing at once take %i entries',
   (reducers, entries) => {
     const model = config({ checks: [check({ series: '*', missing: '10s' })] });

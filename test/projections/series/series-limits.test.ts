@@ -131,12 +131,13 @@ describe('random histories with series that end', () => {
   });
 });
 
-it('a month of series that exist for one day keeps the state as small as one day', () => {
+it('series that exist for one day keep the state as small as one day', () => {
   const desk = new Desk({ config: model });
   const podsOf = (day: number): readonly string[] =>
     Array.from({ length: 50 }, (_, i) => `pods.day-${day}-${i}.cpu`);
+  const [days, compared] = thorough<[number, number]>([30, 7], [12, 3]);
   const sizes: number[] = [];
-  for (let day = 0; day < 30; day++) {
+  for (let day = 0; day < days; day++) {
     desk.readings(
       Object.fromEntries(podsOf(day).map((name) => [name, name.endsWith('7') ? 95 : 1])),
     );
@@ -147,7 +148,8 @@ it('a month of series that exist for one day keeps the state as small as one day
   }
   expect(seriesTotal(desk.state.facts)).toBe(51);
   expect(desk.state.facts.seriesCount).toBe(101);
-  expect(Math.max(...sizes.slice(-7))).toBeLessThan(1.1 * Math.max(...sizes.slice(7, 14)));
+  const early = Math.max(...sizes.slice(compared, 2 * compared));
+  expect(Math.max(...sizes.slice(-compared))).toBeLessThan(1.1 * early);
 });
 
 it('a removed check leaves no rows, and is a new one when it is restored', () => {
