@@ -169,6 +169,7 @@ describe('the schema of the configuration', () => {
     'test/config/every-key.yml',
     'test/released/5502540.yml',
     'test/released/5dea275c.yml',
+    'test/released/58267eae.yml',
   ];
 
   test.each([

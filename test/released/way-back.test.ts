@@ -27,12 +27,14 @@ const TODAY = PROGRAM[1] as string;
 
 const CASES = thorough<readonly (readonly [Release, number])[]>(
   [
+    ['58267eae', 3],
+    ['58267eae', 1],
     ['5dea275c', 3],
     ['5dea275c', 1],
     ['5502540', 3],
     ['5502540', 1],
   ],
-  [['5dea275c', 3]],
+  [['58267eae', 3]],
 );
 
 it.for(CASES)(
