@@ -1,7 +1,7 @@
 /**
  * Stores that earlier builds wrote, committed under snapshots/golden: this build must read them and
  * show what they showed then. `TOCSIN_GOLDEN=make npx vitest run test/snapshots/golden.test.ts`
- * writes the one of the current format; see snapshots/README.md for when that is allowed.
+ * writes the store of the reducer version that is not released yet, and no other.
  */
 
 import {
@@ -28,6 +28,7 @@ import type { SnapshotMeta } from '../../src/io/ports/snapshots.ts';
 import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
 import { labelHash } from '../../src/projections/notifications/label-hash.ts';
 import { EMPTY_CONFIG } from '../../src/raft/confchange.ts';
+import { RELEASES } from '../released/from-git.ts';
 import { Desk } from '../support/scenario.ts';
 import { evaluationOf, ruleMonitors } from '../support/rule-groups.ts';
 import {
@@ -54,16 +55,21 @@ const CURRENT = [
   { reducers: 6, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}-fold-6`) },
   { reducers: 7, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}-fold-7`) },
   { reducers: 8, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}-fold-8`) },
+  { reducers: 9, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}-fold-9`) },
 ] as const;
+
+const RELEASED_VERSION = Math.max(...Object.values(RELEASES).map(({ reducers }) => reducers));
 
 beforeAll(async () => {
   if (process.env['TOCSIN_GOLDEN'] !== 'make') return;
-  for (const { golden, reducers } of CURRENT) await makeGolden(golden, reducers);
+  for (const { golden, reducers } of CURRENT) {
+    if (reducers > RELEASED_VERSION) await makeGolden(golden, reducers);
+  }
 });
 
 afterAll(removeTemporaryFolders);
 
-describe.each(['v1', 'v2', 'v2-fold-3', 'v2-fold-5', 'v2-fold-6', 'v2-fold-7', 'v2-fold-8'])(
+describe.each(['v1', ...CURRENT.map(({ golden }) => path.basename(golden))])(
   'the golden store %s',
   (version) => {
     const golden = path.join(GOLDENS, version);
@@ -114,6 +120,7 @@ describe('the golden store of this format', () => {
 
 /** A bit of everything that a state can hold, in a handful of commands. */
 function story(reducers: number, onHalf: (desk: Desk) => void = () => undefined): Desk {
+  if (reducers >= 9) return editsDuringAnIncident(reducers, onHalf);
   if (reducers >= 8) return slowReceiver(reducers, onHalf);
   if (reducers >= 7) return littleRoom(reducers, onHalf);
   if (reducers >= 5) return daysOfFailures(reducers, onHalf);
@@ -215,6 +222,35 @@ function slowReceiver(reducers: number, onHalf: (desk: Desk) => void): Desk {
     .at('7:00')
     .dies()
     .answersNow('team', 503);
+}
+
+/** What version 9 keeps: alerts that an edit has replaced, an alert with two sources, and waits that a gap has interrupted. */
+function editsDuringAnIncident(reducers: number, onHalf: (desk: Desk) => void): Desk {
+  const modelWith = (severity: string): Config =>
+    config({
+      checks: [
+        check({ labels: { severity } }),
+        check({ name: 'Load', series: 'hosts.*.load' }),
+        check({ name: 'Quiet', series: 'backup.*', missing: '25h' }),
+      ],
+      heartbeats: [heartbeat({ interval: '1h' })],
+      monitors: ruleMonitors('1m', { name: 'Down' }),
+    });
+  const desk = new Desk({ reducers: 8, config: modelWith('warning') });
+  desk.readings({ 'servers.a.cpu': 99, 'hosts.a.load': 95, 'backup.nightly': 1 });
+  desk.ping('backup').at('2:00');
+  onHalf(desk);
+  desk.append({ kind: 'reducers', version: reducers });
+  return desk
+    .append(...evaluationOf(desk.state, desk.now, { a: 1 }))
+    .push({ alertname: 'Load', series: 'hosts.a.load' }, { until: '1:00:00' })
+    .at('3:00')
+    .dies()
+    .at('10:00')
+    .leads('node-2')
+    .at('11:00')
+    .config(modelWith('critical'))
+    .at('16:00');
 }
 
 const ON_CALL = {
