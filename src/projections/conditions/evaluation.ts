@@ -39,7 +39,10 @@ export class Evaluation implements Horizon {
   changesAt = Infinity;
   /** Whether a `missing` was true. */
   hasMissed = false;
-  /** Whether it needed a series that has had no reading since an edit or a move gave that series to the check. */
+  /**
+   * Whether a `default`, a `count` or a function over series has left out a series that has had no reading since an edit or a
+   * move gave it to the check. Elsewhere such a series just has no value.
+   */
   hasUnread = false;
   /** Whether a `held` or a `missing` was false only because its time is not up: nothing has contradicted it since the instance began. */
   isTooEarly = false;
@@ -54,6 +57,8 @@ export class Evaluation implements Horizon {
   #heldBefore: Map<number, number> | null = null;
   /** The series that a function over series is at; -1 outside of one. */
   #series = -1;
+  /** How many `default` enclose the term that is evaluated. */
+  #defaults = 0;
   /** Series since the last pause, each by the cost of its formula. */
   #work = 0;
 
@@ -144,7 +149,7 @@ export class Evaluation implements Horizon {
         return term.value;
       case 'input': {
         const samples = this.samples[term.input];
-        if (samples === undefined || this.#isUnread(samples)) return NaN;
+        if (samples === undefined || this.#isUnread(samples, false)) return NaN;
         const isStale = this.#isOver((samples[READ_AT] as number) + 1, this.#staleAfterMs);
         return isStale ? NaN : (samples[READING] as number);
       }
@@ -157,7 +162,7 @@ export class Evaluation implements Horizon {
       case 'window': {
         const samples = this.samples[term.input];
         if (samples === undefined) return resultOf(term.window.name, 0, 0);
-        this.#isUnread(samples);
+        this.#isUnread(samples, term.window.name === 'count');
         return valueOfWindow(samples, term.window, this.#now, this);
       }
       case 'missing': {
@@ -175,7 +180,9 @@ export class Evaluation implements Horizon {
       case 'aggregate':
         return this.#results?.[term.slot] ?? NaN;
       case 'default': {
+        this.#defaults++;
         const value = this.valueOf(term.of);
+        this.#defaults--;
         return Number.isNaN(value) ? term.value : value;
       }
     }
@@ -200,9 +207,9 @@ export class Evaluation implements Horizon {
     return this.hasCome(endOfWait(this.#gaps, since + waitMs, waitMs));
   }
 
-  #isUnread(samples: Samples): boolean {
+  #isUnread(samples: Samples, isCounted: boolean): boolean {
     if (samples[READ_AT] !== NEVER) return false;
-    this.hasUnread = true;
+    this.hasUnread ||= isCounted || this.#series >= 0 || this.#defaults > 0;
     return true;
   }
 

@@ -5,7 +5,7 @@
  * Promise: a level has a row only while it differs from one that was never in breach.
  */
 
-import type { ExpressionCheck } from '../../commands/expression-checks.ts';
+import { STALE_AFTER_MS, type ExpressionCheck } from '../../commands/expression-checks.ts';
 import type { Labels } from '../../commands/labels.ts';
 import {
   DEFERRED_RETRY_MS,
@@ -106,7 +106,9 @@ function lacksEvidence(
 ): boolean {
   if (!alert.isInBreach) return false;
   if (evaluation.isTooEarly && alert.changedAt < startedAt) return true;
-  return evaluation.hasUnread && !evaluation.hasCome(startedAt + staleAfterMs);
+  // A series that is dead must not hold the alert for a long `stale_after`.
+  const waitMs = Math.min(staleAfterMs, STALE_AFTER_MS);
+  return evaluation.hasUnread && !evaluation.hasCome(startedAt + waitMs);
 }
 
 export function withLevel(

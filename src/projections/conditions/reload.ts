@@ -147,7 +147,7 @@ export class ConditionsReload {
     const tx = this.#tx;
     const orphan = orphanOfBreach(tx, check, id, breach);
     if (orphan.missingFrom === null && this.#succession !== null) {
-      // Only a `missing` check records the time of a reading.
+      // Only a `missing` check records the time of a reading closely enough.
       const readAt = tx.rowAt('seen', id) ?? tx.at;
       this.#newest.set(id, [listenedAt(tx, readAt), orphan.alert.value + 0, readAt]);
     }

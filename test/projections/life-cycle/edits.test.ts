@@ -140,6 +140,12 @@ describe('an edit that leaves a check in breach', () => {
     expect(resolutions(desk.reading('b.y', 0).wait('1m'))).toHaveLength(1);
   });
 
+  it('recovers without a new input that cannot change the result', () => {
+    const desk = feed(new Desk({ config: checks(FORMS.plain) }), HIGH, 1);
+    desk.config(checks(FORMS.composite));
+    expect(resolutions(feed(desk, { 'a.load': 0 }, 3))).toHaveLength(2);
+  });
+
   it('is folded as a recovery in version 8', () => {
     const desk = feed(new Desk({ config: checks(FORMS.plain), reducers: 8 }), HIGH, 2);
     desk.config(checks(FORMS['another severity']));
