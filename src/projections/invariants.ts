@@ -476,7 +476,7 @@ function checkSuccessors({ alerts }: State): void {
     if (replacedBy === undefined) continue;
     hold(
       19,
-      resolved && replacedBy.length > 0,
+      resolved && (replacedBy.length > 0 || undecidedUntil !== undefined),
       `${key} fires or has no successor, and is replaced`,
     );
     for (const each of undecidedUntil === undefined ? replacedBy : []) {

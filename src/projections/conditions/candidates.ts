@@ -10,7 +10,7 @@ import { alertLabels, inBreach, type CompiledCheck } from '../match/checks.ts';
 import { adoptBreach, dropBreach, phaseOfBreach, plainAlert } from '../series/breaches.ts';
 import { listeningTime } from '../series/gaps.ts';
 import { seriesName } from '../series/series-ids.ts';
-import { STALE_AFTER_MS } from '../../commands/expression-checks.ts';
+import { STALE_AFTER_MS, type ExpressionCheck } from '../../commands/expression-checks.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Instance, NamedInstance, Track } from '../tables/conditions.ts';
 import { breachOf } from '../tables/series.ts';
@@ -150,6 +150,16 @@ export function namedCandidate(
   });
 }
 
+/**
+ * Whether the orphan went on although its own last result had no breach, by a policy that the check still has. Otherwise a
+ * result without a breach comes from the edit, which has narrowed the check.
+ */
+function outlastsRecovery({ among, keepFiringMs }: ExpressionCheck, { alert }: Orphan): boolean {
+  if (alert.phase === 'firing' && alert.coolsUntil > 0) return true;
+  if (!alert.isInBreach) return keepFiringMs > 0;
+  return among !== null && alert.recent > 0 && alert.recent % 2 === 0;
+}
+
 function expressionCandidate(tx: Transaction, access: InstanceAccess): Candidate {
   const { subject } = access;
   const { compiled } = subject;
@@ -173,8 +183,7 @@ function expressionCandidate(tx: Transaction, access: InstanceAccess): Candidate
       const { lacksPast, value, when } = evaluated;
       const isIncomplete =
         lacksPast || incompleteForMs(orphan.shape.meaning, meaningOf(compiled)) > 0;
-      // Under these policies, one result without a breach does not end an alert.
-      const lingers = check.among !== null || check.keepFiringMs > 0 || orphan.alert.coolsUntil > 0;
+      const lingers = outlastsRecovery(check, orphan);
       return check.levels.map((_, level): Result => {
         const result = resultOfLevel(check, level, value, when, orphan.alert);
         if (result === 1) return 'breach';

@@ -9,7 +9,7 @@
  */
 
 import { fingerprint } from '../../commands/labels.ts';
-import { endAlert, replaceAlert } from '../life-cycle/life-cycle.ts';
+import { endAlert, replaceAlert, type Replacement } from '../life-cycle/life-cycle.ts';
 import { checksOf, type Checks, type CompiledCheck } from '../match/checks.ts';
 import { watchers } from '../series/series.ts';
 import { LargeMap } from '../store/large-map.ts';
@@ -32,6 +32,7 @@ import {
   type ExpressionChecks,
 } from './compiled-checks.ts';
 import { instanceKey } from './named-instances.ts';
+import { checksOfNewPolls } from './new-polls.ts';
 import { shapeOf, shapeOfPlain, type CheckShape, type Orphan } from './orphans.ts';
 import type { Samples } from './windows.ts';
 
@@ -62,6 +63,7 @@ export class Succession {
   readonly #newestOf: (series: number) => Samples | undefined;
   readonly #named = new LargeMap<string, Candidate>();
   #names: { readonly before: ReadonlySet<string>; readonly after: ReadonlySet<string> } | undefined;
+  #awaited: ReadonlyMap<string, Replacement> | undefined;
   #namedChecks: Map<string, CompiledExpressionCheck[]> | undefined;
 
   constructor(
@@ -80,7 +82,8 @@ export class Succession {
     if (alert.phase === 'clear') return;
     const successors: string[] = [];
     const unknown: (readonly [Candidate, number])[] = [];
-    for (const { candidate, relation } of yield* this.#relatedTo(orphan)) {
+    const related = yield* this.#relatedTo(orphan);
+    for (const { candidate, relation } of related) {
       yield;
       const results = relation === 'namesake' ? [] : yield* candidate.results(orphan);
       const levels = relation === 'namesake' ? [] : levelsFor(orphan, candidate, results);
@@ -97,6 +100,10 @@ export class Succession {
     }
     if (alert.phase !== 'firing') return endAlert(this.#tx, source, alert.phase, 'check changed');
     const lastValue = alert.value;
+    if (related.length === 0) {
+      const awaited = (this.#awaited ??= yield* checksOfNewPolls(this.#tx));
+      return replaceAlert(this.#tx, source, [], { lastValue, ...awaited.get(orphan.shape.name) });
+    }
     if (second === undefined) return replaceAlert(this.#tx, source, successors, { lastValue });
     // To fire all of several unknown instances would page for the healthy ones. The resolution waits for their evaluation.
     const waitMs = unknown.reduce((most, [each]) => Math.max(most, each.decidesInMs), 0);

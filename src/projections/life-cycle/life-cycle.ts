@@ -169,6 +169,8 @@ export interface Replacement {
   readonly lastValue?: number | undefined;
   /** Present if the successors cannot be evaluated yet, and so do not fire: the log time by which they will have been. */
   readonly undecidedUntil?: number;
+  /** With `undecidedUntil`, if not even their labels are known: the name of the check that will fire the successors. */
+  readonly awaitedCheck?: string;
 }
 
 /**
@@ -180,17 +182,18 @@ export function replaceAlert(
   tx: Transaction,
   alert: SourceAlert,
   successors: readonly string[],
-  { lastValue, undecidedUntil }: Replacement = {},
+  { lastValue, ...undecided }: Replacement = {},
 ): void {
   const key = fingerprint(labelsOfAlert(alert));
   const goesOn = (each: string): boolean =>
-    undecidedUntil !== undefined || tx.get('alerts', each)?.resolved === false;
+    undecided.undecidedUntil !== undefined || tx.get('alerts', each)?.resolved === false;
   const replacedBy = successors.filter((each) => each !== key && goesOn(each));
-  if (replacedBy.length === 0) return endAlert(tx, alert, 'firing', 'check changed', lastValue);
+  if (replacedBy.length === 0 && undecided.awaitedCheck === undefined)
+    return endAlert(tx, alert, 'firing', 'check changed', lastValue);
   tx.hasReplacedAlerts = true;
   withdrawAlert(tx, key, sourceOf(alert), {
     cause: 'replaced',
     lastValue,
-    successors: undecidedUntil === undefined ? { replacedBy } : { replacedBy, undecidedUntil },
+    successors: { replacedBy, ...undecided },
   });
 }

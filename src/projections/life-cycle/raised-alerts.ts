@@ -109,7 +109,9 @@ export interface Withdrawal {
   /** Replaces the value of the alert's origin. */
   readonly lastValue?: number | undefined;
   /** Only for the cause `replaced`. */
-  readonly successors?: Pick<Alert, 'undecidedUntil'> & { readonly replacedBy: readonly string[] };
+  readonly successors?: Pick<Alert, 'awaitedCheck' | 'undecidedUntil'> & {
+    readonly replacedBy: readonly string[];
+  };
 }
 
 /** A source no longer fires the alert with the fingerprint `key`. The alert is resolved, unless another source fires it. */

@@ -12,7 +12,7 @@ import { endAck, passAck } from '../on-call/acks.ts';
 import { hasRule } from '../rules.ts';
 import type { Alert } from '../state.ts';
 import { LargeMap } from '../store/large-map.ts';
-import type { Steps } from '../store/steps.ts';
+import { sorted, type Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 
 /** Whether the problem of an alert is over: the alert is resolved, and no successor goes on in its place. */
@@ -77,6 +77,7 @@ export function* releaseReplaced(tx: Transaction): Steps<void> {
     const { replaces: _replaces, ...rest } = successor;
     tx.put('alerts', key, rest);
   }
+  yield* linkAwaitedChecks(tx);
   // A released alert adds its own predecessors, and the iteration reaches them.
   for (const key of tx.replacedToReview) {
     yield;
@@ -92,6 +93,34 @@ export function* releaseReplaced(tx: Transaction): Steps<void> {
     tx.put('alerts', key, { ...rest, endsAt: tx.at, updatedAt: tx.at });
     for (const each of replaces) yield void tx.replacedToReview.add(each);
   }
+}
+
+/** An alert that waited for a check takes so many of its alerts as successors. */
+const AWAITED_SUCCESSORS_MAX = 64;
+
+/** Gives each replaced alert whose wait for a check is over the alerts of that check as its successors. */
+function* linkAwaitedChecks(tx: Transaction): Steps<void> {
+  const byCheck = new Map<string, readonly string[]>();
+  for (const key of tx.replacedToReview) {
+    yield;
+    const alert = tx.get('alerts', key);
+    if (alert?.awaitedCheck === undefined || alert.undecidedUntil !== undefined) continue;
+    const { awaitedCheck, ...rest } = alert;
+    const replacedBy = byCheck.get(awaitedCheck) ?? (yield* firstAlertsOf(tx, awaitedCheck));
+    byCheck.set(awaitedCheck, replacedBy);
+    for (const each of replacedBy) linkSuccessor(tx, key, alert, each);
+    tx.put('alerts', key, { ...rest, replacedBy });
+  }
+}
+
+function* firstAlertsOf(tx: Transaction, check: string): Steps<readonly string[]> {
+  const firing = yield* tx.selected(
+    'alerts',
+    (each) => !each.resolved && each.origin?.check === check,
+  );
+  // The order of a table differs between members.
+  const keys = yield* sorted([...firing.keys()], (a, b) => (a < b ? -1 : 1));
+  return keys.slice(0, AWAITED_SUCCESSORS_MAX);
 }
 
 /** Alerts that are read between two pauses. */

@@ -37,6 +37,8 @@ export interface Alert extends ByClientClock {
   readonly replacedBy?: readonly string[];
   /** Until this log time, `replacedBy` lists alerts that could not be evaluated at the edit and may still fire. */
   readonly undecidedUntil?: number;
+  /** The name of a check whose series do not exist yet. The alerts that it fires by `undecidedUntil` are the successors. */
+  readonly awaitedCheck?: string;
   /** The fingerprints of the replaced alerts that wait for its end. */
   readonly replaces?: readonly string[];
 }

@@ -146,6 +146,29 @@ describe('an edit that leaves a check in breach', () => {
     expect(resolutions(feed(desk, { 'a.load': 0 }, 3))).toHaveLength(2);
   });
 
+  it.each([
+    [9, []],
+    [0, ['team {alertname="Load", series="v1.x"}']],
+  ])('waits for the series of a new query, whose first value is %d', (value, ended) => {
+    const polling = (prefix: string) =>
+      fileOf(
+        `monitors: [{name: g, graphite: {url: 'http://127.0.0.1:1', targets: [x], interval: 10s, series_prefix: ${prefix}.}}]\n` +
+          `checks: [{name: Load, series: '${prefix}.*', above: 5}]`,
+      );
+    const desk = feed(new Desk({ config: polling('v1') }), { 'v1.x': 9 }, 1);
+    expect(resolutions(desk.config(polling('v2')).wait('15s'))).toEqual([]);
+    expect(resolutions(feed(desk, { 'v2.x': value }, 5))).toEqual(ended);
+    expect(resolutions(feed(desk, { 'v2.x': 0 }, 2)).toSorted()).toEqual(pages(desk).toSorted());
+  });
+
+  it('keeps an alert that a policy holds after its breach', () => {
+    for (const policy of ['keep_firing_for: 10m', 'for: 2 of 5']) {
+      const desk = feed(new Desk({ config: checks(`${FORMS.plain}, ${policy}`) }), HIGH, 4);
+      feed(desk, LOW, 1).config(checks(`${FORMS['another severity']}, ${policy}`));
+      expect(resolutions(feed(desk, HIGH, 2))).toEqual([]);
+    }
+  });
+
   it('is folded as a recovery in version 8', () => {
     const desk = feed(new Desk({ config: checks(FORMS.plain), reducers: 8 }), HIGH, 2);
     desk.config(checks(FORMS['another severity']));
@@ -160,6 +183,7 @@ describe('an edit that removes or narrows a check', () => {
     ['removed', 'name: Other, series: b.load, above: 5'],
     ['another pattern', 'name: Load, series: b.load, above: 5'],
     ['a higher threshold with other labels', `${LOAD}, above: 50`],
+    ['a higher threshold with a policy', `${LOAD}, above: 50, keep_firing_for: 1s`],
     ['a higher threshold of an expression', `${LOAD}, value: series * 2, above: 50`],
     [
       'replaced by a check that is not known to be in breach',

@@ -320,7 +320,9 @@ function storySection({ names, report, times }: SectionContext): readonly Sectio
         line.times > 1 ? `${line.text} (×${line.times})` : line.text,
       ]);
     const ending =
-      replacedBy === undefined ? 'resolved' : `replaced by ${names.all(replacedBy)} at`;
+      replacedBy === undefined
+        ? 'resolved'
+        : `replaced by ${names.all(replacedBy) || 'a new query'} at`;
     const state =
       resolvedAt === null
         ? 'still firing at the end'

@@ -11,6 +11,8 @@ const NAMES_MAX = 3;
 
 /** The first few alerts with their fingerprints, and the number of the others. */
 export function alertsText(fingerprints: readonly string[], state: State | null): string {
+  // Only the successors of an alert can be an empty list.
+  if (fingerprints.length === 0) return 'the alerts of a new query, which was not polled yet';
   const names = fingerprints.slice(0, NAMES_MAX).map((key) => {
     const labels = state === null ? undefined : get(state.alerts, key)?.labels;
     return labels === undefined ? `[${key}]` : `${alertName(labels)} [${key}]`;

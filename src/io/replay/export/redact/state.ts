@@ -302,6 +302,9 @@ function alertIn(row: Alert, groupKey: (key: string) => string, words: Words): A
       formerOrigins: formerOrigins.map((each) => each && originIn(each, words)),
     }),
     ...(replacedBy && { replacedBy: replacedBy.map((each) => names.fingerprint(each)) }),
+    ...(row.awaitedCheck !== undefined && {
+      awaitedCheck: names.value('alertname', row.awaitedCheck),
+    }),
     ...(replaces && { replaces: replaces.map((each) => names.fingerprint(each)) }),
   };
 }

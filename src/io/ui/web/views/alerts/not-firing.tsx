@@ -24,6 +24,11 @@ export function NotFiring({ fingerprint }: { readonly fingerprint: string }) {
     <section class="card gone">
       {pending !== undefined ? (
         <Waiting {...pending} />
+      ) : ended?.replacedBy?.length === 0 ? (
+        <p>
+          An edit has changed the query of this alert <Time at={ended.endsAt} />. It has not
+          recovered: the new query decides.
+        </p>
       ) : successor !== undefined ? (
         <p>
           An edit has replaced the alert of this link <Time at={ended?.endsAt ?? null} />. Its
