@@ -15,7 +15,6 @@ import { seriesGenerationOf } from '../../../src/projections/series/series-ids.t
 import { valueOf } from '../../../src/projections/series/values.ts';
 import { entries } from '../../../src/projections/store/table.ts';
 import { nextTimer } from '../../../src/projections/store/timers.ts';
-import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { check, config, expressionCheck } from '../../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../../support/scenario-fold.ts';
 import { thorough } from '../../support/thorough.ts';
