@@ -17,7 +17,7 @@ import type { RuleRow } from '../tables/prometheus.ts';
 import type { Transaction } from '../transaction.ts';
 import type { EndCause } from '../transitions.ts';
 import { ruleIndexOf, type PlacedRule, type RuleIndex } from './definitions.ts';
-import { editOf, heirsOf } from './heirs.ts';
+import { editOf, continuationsOf } from './edited-rules.ts';
 import { SetsOfRule } from './label-sets.ts';
 import { clockAt } from './rule-time.ts';
 import { settleEdit } from './succession.ts';
@@ -119,7 +119,7 @@ export function* ruleDue(tx: Transaction, id: string): Steps<void> {
   store(tx, placed, hasExpired ? yield* withoutSets(tx, placed, row, 'expired') : row);
 }
 
-/** Called when a configuration was applied: passes the row of each rule to its heir, and ends the rules without one. */
+/** Called when a configuration was applied: passes the row of each rule to its continuation, and ends the rules without one. */
 export function* reloadRules(tx: Transaction, before: RuleIndex): Steps<void> {
   const after = ruleIndexOf(tx);
   for (const id of before.groups.keys()) {
@@ -128,31 +128,31 @@ export function* reloadRules(tx: Transaction, before: RuleIndex): Steps<void> {
     yield;
   }
   const knowsEdits = hasRule(tx, 'ruleSuccessors');
-  const heirs = knowsEdits ? yield* heirsOf(before, after) : after.rules;
+  const continuations = knowsEdits ? yield* continuationsOf(before, after) : after.rules;
   const moved: (readonly [PlacedRule, RuleRow])[] = [];
   for (const [id, last] of before.rules) {
     yield* tx.pauseAmong('foldTimers');
-    const [heir, row] = [heirs.get(id), tx.get('alertingRules', id)];
+    const [continuation, row] = [continuations.get(id), tx.get('alertingRules', id)];
     if (row === undefined) continue;
-    if (heir === undefined) {
+    if (continuation === undefined) {
       store(tx, last, yield* withoutSets(tx, last, row, 'check changed'));
       tx.remove('alertingRules', id);
       continue;
     }
-    const edit = knowsEdits ? editOf(last, heir, row, tx.at) : undefined;
+    const edit = knowsEdits ? editOf(last, continuation, row, tx.at) : undefined;
     const kept = edit === undefined ? row : { ...row, edit };
-    if (heir.rule.id === id) {
-      store(tx, heir, kept);
+    if (continuation.rule.id === id) {
+      store(tx, continuation, kept);
       continue;
     }
     // Two rules can exchange their ids, so all rows leave before any arrives.
     if (row.wakeAt !== 0) tx.clearTimer('foldTimers', ruleTimer(id), row.wakeAt);
     tx.remove('alertingRules', id);
-    moved.push([heir, { ...kept, wakeAt: 0 }]);
+    moved.push([continuation, { ...kept, wakeAt: 0 }]);
   }
   const renamed = new LargeMap<string, true>();
-  for (const [heir, row] of moved) {
-    store(tx, heir, row);
+  for (const [continuation, row] of moved) {
+    store(tx, continuation, row);
     yield* tx.pauseAmong('foldTimers');
     for (const key of itemsOf(row.sets)) {
       yield;
@@ -161,7 +161,7 @@ export function* reloadRules(tx: Transaction, before: RuleIndex): Steps<void> {
       renamed.set(key, true);
       const alerts = set.alerts.map((each) => ({
         ...each,
-        rule: heirs.get(each.rule)?.rule.id ?? each.rule,
+        rule: continuations.get(each.rule)?.rule.id ?? each.rule,
       }));
       tx.put('labelSets', key, { ...set, alerts });
     }

@@ -12,7 +12,7 @@ import type { Steps } from '../store/steps.ts';
 import type { RuleAlert, RuleEdit } from '../tables/prometheus.ts';
 import type { Transaction } from '../transaction.ts';
 import type { PlacedRule } from './definitions.ts';
-import { groupedBy } from './heirs.ts';
+import { groupedBy } from './edited-rules.ts';
 import type { SetsOfRule } from './label-sets.ts';
 import { isConfirmed, isHeld } from './replicas.ts';
 

@@ -62,7 +62,8 @@ it('a wait of under two minutes begins again', () => {
 });
 
 it('a window that runs empty just after a gap is no recovery', () => {
-  const text = "checks: [{name: W, series: {x: 'a.<k>'}, value: 'avg(x, 1m)', above: 5, no_data: resolve}]";
+  const text =
+    "checks: [{name: W, series: {x: 'a.<k>'}, value: 'avg(x, 1m)', above: 5, no_data: resolve}]";
   const desk = waiting(text, 9).at('0:55').dies().at('5:00').leads('b');
   desk.at('6:30').reading('a.b', 9).at('7:00');
   expect(changes(desk)).toEqual(['0:00 firing']);

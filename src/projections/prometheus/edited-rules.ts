@@ -1,4 +1,4 @@
-/** Which rule goes on in the place of each rule after a reload: its *heir*. */
+/** Which rule goes on in the place of each rule after a reload: its *continuation*. */
 
 import { labelPairs, sameLabels, type Labels } from '../../commands/labels.ts';
 import type { Steps } from '../store/steps.ts';
@@ -7,7 +7,7 @@ import type { PlacedRule, RuleIndex } from './definitions.ts';
 
 type Likeness = (placed: PlacedRule) => readonly unknown[];
 
-/** Two monitors may read the same files, so a rule looks for its heir in its own monitor first. */
+/** Two monitors may read the same files, so a rule looks for its continuation in its own monitor first. */
 const SCOPES: readonly Likeness[] = [
   ({ monitor }) => [monitor],
   ({ externalLabels }) => externalLabels,
@@ -27,36 +27,36 @@ const LIKENESSES: readonly Likeness[] = [
   ({ rule }) => [rule.expr],
 ];
 
-/** By the id of the former rule. A rule without an heir is left out, and no rule is the heir of two. */
-export function* heirsOf(
+/** By the id of the former rule. A rule without a continuation is left out, and no rule is the continuation of two. */
+export function* continuationsOf(
   before: RuleIndex,
   after: RuleIndex,
 ): Steps<ReadonlyMap<string, PlacedRule>> {
-  const heirs = new Map<string, PlacedRule>();
+  const continuations = new Map<string, PlacedRule>();
   const [left, free] = [new Set<PlacedRule>(), new Set(after.rules.values())];
   for (const [id, last] of before.rules) {
     yield;
     const same = after.rules.get(id);
     if (same?.rule.expr !== last.rule.expr) left.add(last);
-    else if (free.delete(same)) heirs.set(id, same);
+    else if (free.delete(same)) continuations.set(id, same);
   }
   for (const scope of SCOPES) {
     for (const likeness of LIKENESSES) {
-      if (left.size === 0 || free.size === 0) return heirs;
+      if (left.size === 0 || free.size === 0) return continuations;
       const keyOf = (placed: PlacedRule): string =>
         JSON.stringify([scope(placed), likeness(placed)]);
       const alike = yield* groupedBy([...free].reverse(), keyOf);
       for (const last of left) {
         yield;
-        const heir = alike.get(keyOf(last))?.pop();
-        if (heir === undefined) continue;
-        heirs.set(last.rule.id, heir);
+        const continuation = alike.get(keyOf(last))?.pop();
+        if (continuation === undefined) continue;
+        continuations.set(last.rule.id, continuation);
         left.delete(last);
-        free.delete(heir);
+        free.delete(continuation);
       }
     }
   }
-  return heirs;
+  return continuations;
 }
 
 export function* groupedBy<Item>(
@@ -74,26 +74,26 @@ export function* groupedBy<Item>(
   return groups;
 }
 
-/** What the row of an heir remembers; undefined if the same data gives the heir the same alerts. `at` is the time of the reload. */
+/** What the row of a continuation remembers; undefined if the same data gives the continuation the same alerts. `at` is the time of the reload. */
 export function editOf(
   last: PlacedRule,
-  heir: PlacedRule,
+  continuation: PlacedRule,
   row: RuleRow,
   at: number,
 ): RuleEdit | undefined {
   const isSame =
-    last.rule.name === heir.rule.name &&
-    last.rule.expr === heir.rule.expr &&
-    last.group.params === heir.group.params &&
-    sameLabels(last.rule.labels, heir.rule.labels) &&
-    sameLabels(last.externalLabels, heir.externalLabels) &&
-    sameLabels(last.urls, heir.urls);
+    last.rule.name === continuation.rule.name &&
+    last.rule.expr === continuation.rule.expr &&
+    last.group.params === continuation.group.params &&
+    sameLabels(last.rule.labels, continuation.rule.labels) &&
+    sameLabels(last.externalLabels, continuation.externalLabels) &&
+    sameLabels(last.urls, continuation.urls);
   if (isSame) return row.edit;
   const changed = new Set([
     ...(row.edit?.changedLabels ?? []),
-    ...(last.rule.name === heir.rule.name ? [] : ['alertname']),
-    ...differingNames(last.rule.labels, heir.rule.labels),
-    ...differingNames(last.externalLabels, heir.externalLabels),
+    ...(last.rule.name === continuation.rule.name ? [] : ['alertname']),
+    ...differingNames(last.rule.labels, continuation.rule.labels),
+    ...differingNames(last.externalLabels, continuation.externalLabels),
   ]);
   // Edits can follow each other without a result between them; the newest names matter most.
   return { at, changedLabels: [...changed].slice(-CHANGED_LABELS_MAX), formerSets: row.sets };
