@@ -167,6 +167,28 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
     expect(complaints).toEqual([]);
   });
 
+  it('shows an edited check as not evaluated, and no series as ok before its next reading', async () => {
+    const url = `${node.url}/tocsin/v1/checks/Edited`;
+    const save = (above: number) =>
+      fetch(url, { method: 'PUT', body: JSON.stringify({ series: 'edited.*', above }) });
+    const send = (body: string) =>
+      fetch(`${node.url}/tocsin/v1/observations`, { method: 'POST', body });
+    await save(95);
+    await send('edited.a 90.95\nedited.b 1\n');
+    await save(89);
+    await open('#/checks/Edited');
+    await textOf(row('edited.a')).toMatch(
+      /^unknown edited\.a not evaluated since the check was edited .*90\.95, is above 89/,
+    );
+    await textOf(page.locator('.unmatched')).toContain('Every instance is unknown');
+    await open('#/alerts');
+    await textOf(page.locator('.unwatched')).toContain('1 check has no value: Edited');
+    await send('edited.b 1\n');
+    await open('#/checks?q=Edited');
+    await textOf(row('Edited')).toMatch(/^partly unknown .* 1 unknown 2 series/);
+    await fetch(url, { method: 'DELETE' });
+  });
+
   it('says what it cannot show of the past, and of a check that does not exist', async () => {
     await open('#/checks/Gone');
     await textOf(page.getByRole('alert')).toContain('Gone');

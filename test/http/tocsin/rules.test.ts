@@ -113,3 +113,32 @@ it('says which alerts are stale, and serves ALERTS in a form that any Prometheus
   desk.clock.advance(1_000);
   expect(await views()).toEqual([true, true]);
 });
+
+it('has no health for a rule from a change of its query until its next evaluation', async () => {
+  const desk = await openDesk();
+  const healthWith = async (expr: string) => {
+    const monitors = ruleMonitors('10s', {}).map((monitor) => ({
+      ...monitor,
+      ruleGroups: (monitor.ruleGroups ?? []).map((group) => ({
+        ...group,
+        rules: group.rules.map((rule) => ({ ...rule, expr })),
+      })),
+    }));
+    desk.clock.advance(5_000);
+    desk.node.fold([
+      { kind: 'config', origin: '', source: '', externalUrl: null, config: config({ monitors }) },
+    ]);
+    const answer = (await (await desk.get('/tocsin/v1/rules')).json()) as RulesAnswer;
+    return answer.data.groups[0]?.rules[0]?.health;
+  };
+  const evaluate = () => desk.node.fold(evaluationOf(desk.node.view().state, desk.clock.now(), {}));
+  expect(await healthWith('up == 0')).toBe('unknown');
+  evaluate();
+  expect(await healthWith('up == 0')).toBe('ok');
+  expect([await healthWith('up == 1'), await healthWith('up == 1')]).toEqual([
+    'unknown',
+    'unknown',
+  ]);
+  evaluate();
+  expect(await healthWith('up == 1')).toBe('ok');
+});

@@ -28,7 +28,7 @@ interface InstanceMarkProps {
 
 export function InstanceMark({ state, unknown }: InstanceMarkProps) {
   const [tone, icon, usual] = STATES[state];
-  const words = state === 'no-data' && unknown?.cause === 'not-evaluated' ? 'not evaluated' : usual;
+  const words = state === 'no-data' && unknown?.cause === 'not-evaluated' ? 'unknown' : usual;
   return (
     <Mark tone={tone} icon={icon}>
       {words}
