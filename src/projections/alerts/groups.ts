@@ -25,7 +25,7 @@ import {
   routingOf,
   type RouteNode,
 } from '../match/routing.ts';
-import { withoutAwaited, withUnresolved } from '../on-call/announced.ts';
+import { announcedTo, withoutAwaited, withUnresolved } from '../on-call/announced.ts';
 import { countAwaited } from '../on-call/departed.ts';
 import { postponeDigests } from '../on-call/digest-windows.ts';
 import { postponed, withoutEscalation } from '../on-call/escalations.ts';
@@ -196,12 +196,33 @@ export function* markNotified(
   if (group === undefined) return;
   // This delivery says nothing about the attempts of a newer notification.
   const isLast = newerOwed(tx, group, integration, told.notification) === undefined;
+  const last = withUnresolved(configOf(tx).command.config, group, integration, told);
+  const recorded = yield* withReplaced(tx, group, integration, last);
   yield* settle(tx, key, integration, told.notification, {
     ...withDelivery(tx, key, isLast ? withoutUncertain(group, integration) : group, integration),
-    told: withFields(group.told, {
-      [integration]: withUnresolved(configOf(tx).command.config, group, integration, told),
-    }),
+    told: withFields(group.told, { [integration]: recorded }),
   });
+}
+
+/** A notification lists a successor in place of the alert that it replaces, but the integration still waits for the end of both. */
+function* withReplaced(
+  tx: Transaction,
+  group: Group,
+  integration: string,
+  told: LastNotified,
+): Steps<LastNotified> {
+  if (!hasRule(tx, 'successors') || told.unresolved !== undefined) return told;
+  const ended: string[] = [];
+  let count = 0;
+  for (const fingerprint of announcedTo(group, integration)) {
+    if (++count % MEMBERS_PER_STEP === 0) yield;
+    // Its successors may have ended during the attempt, so `replacedBy` does not show every replaced alert.
+    if (tx.get('alerts', fingerprint)?.resolved === true) ended.push(fingerprint);
+  }
+  if (ended.length === 0) return told;
+  const named = new Set([...told.firing, ...told.resolved]);
+  const unresolved = ended.filter((each) => !named.has(each));
+  return unresolved.length === 0 ? told : { ...told, unresolved };
 }
 
 /** Called when a notification will never be delivered: the next tick decides again. */
