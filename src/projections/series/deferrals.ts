@@ -40,13 +40,19 @@ export function limitReached(state: State): AlertLimit | null {
 
 /**
  * The same during an entry; `isNew` is false for an alert that has a row and needs only groups. Rows that the entry has
- * removed still count: their capacity is freed at its end. `factor` multiplies `max_alerts`, and not the limit of memory.
+ * removed still count: their capacity is freed at its end. A `factor` over 1 is for successors: it multiplies
+ * `max_alerts`, and lets the first alerts of an entry exceed the limit of memory.
  */
 export function limitReachedIn(tx: Transaction, isNew = true, factor = 1): AlertLimit | null {
   const { added, base } = tx;
   const [alerts, groups] = [base.alerts.size + added.alerts, base.groups.size + added.groups];
-  return limitAt(tx, alerts, groups, isNew, factor);
+  const limit = limitAt(tx, alerts, groups, isNew, factor);
+  const isExempt = limit === 'memory' && factor > 1 && added.alerts < SUCCESSORS_BEYOND_MEMORY;
+  return isExempt ? null : limit;
 }
+
+/** A deferred successor makes its edit look like a recovery. So many alerts, each with a group, take a few megabytes. */
+const SUCCESSORS_BEYOND_MEMORY = 1_000;
 
 function limitAt(
   state: Limited,

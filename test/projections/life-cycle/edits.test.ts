@@ -246,6 +246,14 @@ describe('the groups of a replaced alert', () => {
     ]);
   });
 
+  it('get the resolution although group_by has changed since they listed the successor', () => {
+    const desk = feed(new Desk({ config: grouped('alertname', FORMS.plain) }), HIGH, 2);
+    feed(desk.config(grouped('alertname', FORMS['another severity'])), HIGH, 2);
+    feed(desk.config(grouped('series', FORMS['another severity'])), HIGH, 2);
+    expect(resolutions(desk)).toEqual([]);
+    expect(new Set(resolutions(feed(desk, LOW, 2)))).toEqual(new Set(pages(desk)));
+  });
+
   it('do not say that all is resolved when their other alerts end', () => {
     const disk = 'name: Disk, series: a.disk, above: 5, severity: warning';
     const desk = new Desk({ config: grouped('severity', FORMS.plain, disk) });
@@ -277,6 +285,18 @@ describe('the groups of a replaced alert', () => {
     expect(resolutions(desk.config(fileOf('')).wait('1m'))).toEqual([]);
     expect(resolutions(feed(desk, LOW, 3)).toSorted()).toEqual(pages(desk).toSorted());
     expect(pages(desk).map((each) => each.split(' ')[0])).toEqual(['own', 'own']);
+  });
+
+  it('get the resolution after the API has moved the successor to another group', () => {
+    const saved = (severity: string, by: string) => {
+      const load = check({ name: 'Load', series: 'a.load', above: 5, labels: { severity } });
+      return define(put(load, ownRoute({ receiver: 'own', groupBy: [by] })));
+    };
+    const desk = new Desk({ config: fileOf('') });
+    feed(desk.append(saved('warning', 'alertname')), HIGH, 2);
+    feed(desk.append(saved('critical', 'alertname')), HIGH, 2);
+    feed(desk.append(saved('critical', 'series')), HIGH, 2);
+    expect(new Set(resolutions(feed(desk, LOW, 3)))).toEqual(new Set(pages(desk)));
   });
 
   it('go on with their escalation', () => {
@@ -313,6 +333,12 @@ describe('a successor', () => {
     const desk = new Desk({ config: null }).config(checks(FORMS.plain), { maxAlerts: 1 });
     feed(desk, HIGH, 1).config(checks(FORMS['another severity']), { maxAlerts: 1 });
     expect(get(desk.state.alerts, keyOf(WARNING))?.replacedBy).toHaveLength(1);
+  });
+
+  it('fires although memory is short', () => {
+    const desk = feed(new Desk({ config: checks(FORMS.plain) }), HIGH, 1);
+    desk.append({ kind: 'room', rows: 1 }).config(checks(FORMS['another severity']));
+    expect([firing(desk).length, resolutions(desk.wait('1m'))]).toEqual([1, []]);
   });
 
   it('is the same on a member that has started from a snapshot', () => {
