@@ -16,7 +16,12 @@ import {
   type ByClientClock,
 } from '../client-time.ts';
 import { passToNextSource, withPushInFront } from '../life-cycle/shared-alerts.ts';
-import { isOver, withPredecessors, withSettledSuccessors } from '../life-cycle/successors.ts';
+import {
+  isOver,
+  withContinuation,
+  withPredecessors,
+  withSettledSuccessors,
+} from '../life-cycle/successors.ts';
 import { countCheckAlert } from '../series/deferrals.ts';
 import { hold, isHeld } from '../senders/holds.ts';
 import { lostSince } from '../series/gaps.ts';
@@ -76,13 +81,15 @@ function pushAlert(
   const isRaised = before !== undefined && before.origin !== null;
   const isShared = isRaised && !isOver(before) && hasRule(tx, 'sharedAlerts');
   // A client can end only its own push, and Prometheus repeats an end for some minutes.
-  if (isShared && own.resolved) return;
+  if (own.resolved && (isShared || before?.replacedBy !== undefined)) return;
   if (before === undefined) tx.added.alerts++;
   else if (isRaised) countCheckAlert(tx, -1);
   let after = merged(tx, before, own);
   if (isShared && !before.resolved) after = withPushInFront(tx, key, before, after);
   const begins = !after.resolved && (before === undefined || before.resolved);
   if (begins) {
+    // The successors of a replaced alert go on after this push has ended.
+    if (before?.replacedBy !== undefined) after = { ...after, continuedIn: before.replacedBy };
     beginFiring(tx, key, after, { check: null, value: null, pushedBy });
   } else if (after.resolved && before !== undefined && !before.resolved) {
     if (!passToNextSource(tx, key, after)) resolveAlert(tx, key, after, 'pushed', pushedBy);
@@ -146,13 +153,14 @@ function merged(tx: Transaction, before: Alert | undefined, pushed: Alert): Aler
 /** A new row of an alert, with what links the row before it to groups, to further sources and to replaced alerts. */
 export function withLinks(row: Alert, before: Alert | undefined): Alert {
   if (before === undefined) return row;
-  const { awaitedBy, formerOrigins, others, replaces } = before;
-  if ((awaitedBy ?? formerOrigins ?? others ?? replaces) === undefined) return row;
+  const { awaitedBy, continuedIn, formerOrigins, others, replaces } = before;
+  if ((awaitedBy ?? continuedIn ?? formerOrigins ?? others ?? replaces) === undefined) return row;
   const isNewOccurrence = before.resolved && !row.resolved;
   return {
     ...row,
     ...(awaitedBy !== undefined && { awaitedBy }),
     ...(formerOrigins !== undefined && !isNewOccurrence && { formerOrigins }),
+    ...(continuedIn !== undefined && { continuedIn }),
     ...(others !== undefined && { others }),
     ...(replaces !== undefined && { replaces }),
   };
@@ -205,14 +213,15 @@ function hasFurtherRecipients({ config }: Transaction): boolean {
   return config !== null && directoryOf(config.command.config).hasFurtherRecipients;
 }
 
-/** Ends an occurrence of an alert; `alert` is its resolved row. */
+/** Ends an occurrence of an alert; `ended` is its resolved row. */
 export function resolveAlert(
   tx: Transaction,
   key: string,
-  alert: Alert,
+  ended: Alert,
   cause: ResolvedCause,
   pushedBy: string | null = null,
 ): void {
+  const alert = withContinuation(tx, key, ended);
   const { labels, replacedBy } = alert;
   tx.note({
     kind: 'resolved',
@@ -220,7 +229,7 @@ export function resolveAlert(
     labels,
     cause,
     pushedBy,
-    ...(replacedBy && { replacedBy }),
+    ...(replacedBy && { cause: 'replaced', pushedBy: null, replacedBy }),
   });
   tx.put('alerts', key, withWakeUp(tx, key, alert));
   if (alert.replaces !== undefined) tx.endedSuccessors.set(key, alert.replaces);

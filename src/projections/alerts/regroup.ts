@@ -40,7 +40,7 @@ export const RELOAD: GivenUp = { cause: 'reload', replacedBy: null };
 export function* regroup(tx: Transaction, routing: Routing): Steps<void> {
   tx.isRegroupDue = false;
   const previous = new PreviousGroups();
-  /** The groups that there were, if they had a replaced alert. */
+  /** The groups that there were, if they had an alert with successors. */
   const withReplaced = new Set<Group>();
   /** The groups that there were, then those that alerts join. */
   const keys = new LargeMap<string, Group | true>();
@@ -61,7 +61,7 @@ export function* regroup(tx: Transaction, routing: Routing): Steps<void> {
     if (row === undefined) continue;
     const [fingerprint, alert] = row;
     if (!isGrouped(alert)) continue;
-    for (const key of alert.replacedBy === undefined ? [] : alert.groups) {
+    for (const key of (alert.replacedBy ?? alert.continuedIn) === undefined ? [] : alert.groups) {
       const old = keys.get(key);
       if (typeof old === 'object' && old !== null) withReplaced.add(old);
     }

@@ -121,8 +121,10 @@ export function withdrawAlert(
   source: SourceId,
   { cause, lastValue, successors }: Withdrawal,
 ): void {
-  const alert = tx.get('alerts', key);
-  if (alert === undefined || alert.resolved) return;
+  const stored = tx.get('alerts', key);
+  if (stored === undefined || stored.resolved) return;
+  const alert =
+    successors === undefined ? stored : { ...stored, continuedIn: successors.replacedBy };
   // Before version 9, every source but a rule ends an alert whoever fires it.
   const isStrict = source.kind === 'rule' || hasRule(tx, 'sharedAlerts');
   if (isStrict && !isFrom(alert.origin, source)) return leaveAlert(tx, key, alert, source);

@@ -48,6 +48,21 @@ export function linkSuccessor(tx: Transaction, oldKey: string, old: Alert, key: 
   else if (predecessors === 0) passAck(tx, oldKey, key);
 }
 
+/**
+ * The row of an alert whose last source has ended. If an edit has passed an earlier source to successors that still fire, the
+ * problem goes on, and the alert is replaced by them.
+ */
+export function withContinuation(tx: Transaction, key: string, alert: Alert): Alert {
+  if (alert.continuedIn === undefined) return alert;
+  const { continuedIn, ...rest } = alert;
+  if (rest.replacedBy !== undefined) return rest;
+  const firing = firingSuccessors((each) => tx.get('alerts', each), { replacedBy: continuedIn });
+  const replacedBy = [...firing.keys()].filter((each) => each !== key);
+  for (const each of replacedBy) linkSuccessor(tx, key, rest, each);
+  tx.hasReplacedAlerts ||= replacedBy.length > 0;
+  return replacedBy.length === 0 ? rest : { ...rest, replacedBy };
+}
+
 /** An alert that fires again after it was replaced keeps only the predecessors that still wait for it. */
 export function withPredecessors(tx: Transaction, key: string, alert: Alert): Alert {
   if (alert.replaces === undefined) return alert;
@@ -142,7 +157,7 @@ const LINKS_MAX = 256;
 /** The firing alerts that go on in place of a replaced alert, also after further edits. */
 export function firingSuccessors(
   alertAt: (key: string) => Alert | undefined,
-  { replacedBy = [] }: Alert,
+  { replacedBy = [] }: Pick<Alert, 'replacedBy'>,
 ): ReadonlyMap<string, Alert> {
   const firing = new Map<string, Alert>();
   const keys = new Set(replacedBy.slice(0, LINKS_MAX));

@@ -35,6 +35,8 @@ export interface Alert extends ByClientClock {
   readonly formerOrigins?: readonly (Origin | null)[];
   /** The fingerprints of its successors, if an edit has replaced it, until they have ended: see `life-cycle/successors.ts`. */
   readonly replacedBy?: readonly string[];
+  /** The successors to which an edit has passed one of its sources, while another source went on firing it. */
+  readonly continuedIn?: readonly string[];
   /** Until this log time, `replacedBy` lists alerts that could not be evaluated at the edit and may still fire. */
   readonly undecidedUntil?: number;
   /** The name of a check whose series do not exist yet. The alerts that it fires by `undecidedUntil` are the successors. */

@@ -72,6 +72,28 @@ describe('an alert with two sources', () => {
     expect(desk.firing()[0]?.generatorUrl).toBe('http://prom/graph');
   });
 
+  it('is not resolved with its push after an edit has given its check other labels', () => {
+    const { check, push } = SOURCES as Record<'check' | 'push', Source>;
+    const desk = new Desk({ config: CONFIG });
+    for (const source of [check, push]) source.start(desk.wait('1m'));
+    const edited = "name: Down, series: {x: '<instance>.load'}, above: 5, severity: page";
+    desk.wait('1m').config(checks(`${edited}, routes: [{receiver: own}]`));
+    for (const step of ['stop', 'stop', 'start', 'stop'] as const) push[step](desk.wait('1m'));
+    expect(resolutions(desk.wait('1m'))).toEqual([]);
+    check.stop(desk);
+    expect(resolutions(desk.wait('1m')).toSorted()).toEqual(pages(desk).toSorted());
+  });
+
+  it('is resolved for the receiver of a check that was renamed during the push', () => {
+    const { check, push } = SOURCES as Record<'check' | 'push', Source>;
+    const desk = new Desk({ config: CONFIG });
+    for (const source of [check, push]) source.start(desk.wait('1m'));
+    const renamed = "name: Busy, series: {x: '<instance>.load'}, above: 5";
+    desk.wait('1m').config(checks(`${renamed}, routes: [{receiver: own}]`));
+    for (const source of [push, check]) source.stop(desk.wait('1m'));
+    expect(resolutions(desk.wait('1m')).toSorted()).toEqual(pages(desk).toSorted());
+  });
+
   it('is not ended by the end of a push that never fired', () => {
     const desk = new Desk({ config: fileOf('heartbeats: [{name: job, interval: 1m, grace: 1m}]') });
     desk.at('3:00').push({ alertname: 'job' }, { from: '2:00', until: '3:00' });

@@ -284,7 +284,7 @@ function originIn(origin: Origin, { names }: Words): Origin {
 
 function alertIn(row: Alert, groupKey: (key: string) => string, words: Words): Alert {
   const { names } = words;
-  const { formerOrigins, origin, others, replacedBy, replaces } = row;
+  const { continuedIn, formerOrigins, origin, others, replacedBy, replaces } = row;
   const claimIn = (claim: Claim): Claim => ({
     origin: originIn(claim.origin, words),
     annotations: [],
@@ -306,6 +306,7 @@ function alertIn(row: Alert, groupKey: (key: string) => string, words: Words): A
       awaitedCheck: names.value('alertname', row.awaitedCheck),
     }),
     ...(replaces && { replaces: replaces.map((each) => names.fingerprint(each)) }),
+    ...(continuedIn && { continuedIn: continuedIn.map((each) => names.fingerprint(each)) }),
   };
 }
 
