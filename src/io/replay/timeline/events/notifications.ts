@@ -4,7 +4,6 @@ import { z } from 'zod';
 import type { Flush, Reason, Verdict } from '../../../../commands/decisions.ts';
 import type { Outcome } from '../../../../commands/delivery.ts';
 import { keyOf } from '../../../../projections/notifications/uncertain-deliveries.ts';
-import { directoryOf } from '../../../../projections/on-call/directory.ts';
 import type { Notification, State } from '../../../../projections/state.ts';
 import { get } from '../../../../projections/store/table.ts';
 import type { GivenUpCause } from '../../../../projections/transitions.ts';
@@ -123,11 +122,9 @@ function flushFields({ firing, group, muted, resolved, tick }: Flush) {
   return { group, tickAt: tick, firing, resolved, muted };
 }
 
-/** A person or a fallback gets only some alerts of a decision, and may get the end of a muted one. */
+/** A person or a fallback gets only some alerts of a decision. A notification may also have the end of an alert that is muted, or has left the group. */
 function ownAlerts({ muted }: Flush, id: string | null, at: number, state: State | null) {
-  const config = state?.config?.command.config;
-  if (state === null || id === null || config === undefined || !directoryOf(config).isInUse)
-    return {};
+  if (state === null || id === null) return {};
   const row = get(state.notifications, id);
   if (row?.decidedAt !== at) return {};
   const { firing, resolved } = row;
