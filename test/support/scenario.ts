@@ -36,6 +36,7 @@ import { nextCronTime } from '../../src/io/lib/time/cron.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { config as defaultConfig, matchers, span } from './scenario-config.ts';
+import { reloaded } from './scenario-fold.ts';
 import { checkInvariants } from './scenario-invariants.ts';
 
 /**
@@ -103,7 +104,7 @@ export class Desk {
   readonly notifications: ReceivedNotification[] = [];
   /** The log: every entry's bytes, the first one at index 1. */
   readonly log: Uint8Array[] = [];
-  readonly #projection = new Projection(INITIAL_STATE);
+  #projection = new Projection(INITIAL_STATE);
   readonly #start: number;
   readonly #senders: ReadonlySet<string>;
   readonly #answers = new Map<string, Answer[]>();
@@ -270,6 +271,12 @@ export class Desk {
   dies(): this {
     this.#leader = null;
     this.#heardAt = this.#now;
+    return this;
+  }
+
+  /** The leader goes on with the state that it would read from a snapshot. */
+  restarts(): this {
+    this.#projection = new Projection(reloaded(this.state));
     return this;
   }
 

@@ -132,7 +132,7 @@ async function pathsOf(
   }
 }
 
-function ruleGroupsOf(
+export function ruleGroupsOf(
   monitor: Monitor,
   files: readonly (readonly [path: string, groups: readonly WrittenGroup[]])[],
 ): readonly RuleGroup[] {

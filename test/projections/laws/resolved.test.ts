@@ -1,0 +1,69 @@
+/** Resolved needs evidence: whatever happens to a source, no receiver is told of an end while the problem goes on. */
+
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { ALERT_SOURCES } from '../../../src/projections/sources/registry.ts';
+import { entries } from '../../../src/projections/store/table.ts';
+import { thorough } from '../../support/thorough.ts';
+import { concerns, DRIVERS, SOURCE_DRIVERS } from './drivers.ts';
+import { histories, play, SETTLE_TICKS, setups, worldOf } from './histories.ts';
+import { World } from './world.ts';
+
+describe('the drivers', () => {
+  it('cover every registered source', () => {
+    expect(Object.keys(SOURCE_DRIVERS).toSorted()).toEqual(Object.keys(ALERT_SOURCES).toSorted());
+  });
+
+  it.each(Object.entries(SOURCE_DRIVERS))(
+    'make the source "%s" fire, and no other',
+    (kind, driver) => {
+      const property = fc.property(setups(driver), (setup) => {
+        const { state } = new World(driver, setup).run(1).run(SETTLE_TICKS, ['alpha']).desk;
+        const firing = Object.entries(ALERT_SOURCES).filter(([, source]) =>
+          [...source.firing(state)].some((labels) => labels !== undefined),
+        );
+        expect(firing.map(([name]) => name)).toEqual([kind]);
+      });
+      fc.assert(property, { numRuns: thorough(20, 1) });
+    },
+  );
+});
+
+describe.each(DRIVERS)('a problem that "%s" reports', (_, driver) => {
+  it('is resolved only after its recovery, once for each receiver, and leaves nothing behind', () => {
+    const property = fc.property(histories(driver), (history) => {
+      const aboutAlpha = (subject: string): boolean => concerns(subject, 'alpha');
+      const [calm, world] = [{ ...history, steps: [] }, history].map((each) =>
+        play(worldOf(driver, each), each).run(SETTLE_TICKS, ['alpha']),
+      ) as [World, World];
+      const ends = (): readonly string[] =>
+        world
+          .told()
+          .filter(({ isResolved, subject }) => isResolved && aboutAlpha(subject))
+          .map(({ subject }) => subject);
+      const open = world.open().filter(aboutAlpha);
+      expect(calm.open()).not.toEqual([]);
+      expect(open, `\n${world.story()}`).toEqual(expect.arrayContaining([...calm.open()]));
+      expect(ends(), `\n${world.story()}`).toEqual([]);
+      expect(world.desk.firing(), `\n${world.story()}`).not.toEqual([]);
+
+      world.run(SETTLE_TICKS, []);
+      // A successor that could not be evaluated at an edit is awaited for as long as its data may be stale.
+      const rows = [...entries(world.desk.state.alerts)];
+      if (rows.some(([, alert]) => alert.undecidedUntil !== undefined)) world.run(70);
+      // A receiver keeps one incident for each group, so an alert that was told in two groups ends in both.
+      const inGroups = world
+        .told()
+        .filter(({ isResolved, subject }) => isResolved && aboutAlpha(subject))
+        .map(
+          ({ notification, subject }) => `${subject} in ${notification.group.replace(/^\d+ /, '')}`,
+        );
+      expect(inGroups, `\n${world.story()}`).toEqual([...new Set(inGroups)]);
+      expect(world.open(), `\n${world.story()}`).toEqual([]);
+      world.failover(3_600_000);
+      const { alerts, groups } = world.run(2).desk.state;
+      expect([alerts.size, groups.size], `\n${world.story()}`).toEqual([0, 0]);
+    });
+    fc.assert(property, { numRuns: thorough(60, 4) });
+  });
+});

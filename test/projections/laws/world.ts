@@ -1,0 +1,215 @@
+/** A cluster with one source of alerts, and all that can happen to both. Definitions go through the real readers. */
+
+import { stringify } from 'yaml';
+import type { DefinitionChange } from '../../../src/commands/definitions.ts';
+import { labelsText } from '../../../src/commands/labels.ts';
+import { readDefinition } from '../../../src/io/config/definitions/read.ts';
+import { readConfig } from '../../../src/io/config/read.ts';
+import { readRuleFile } from '../../../src/io/config/rule-files/rule-file.ts';
+import { ruleGroupsOf } from '../../../src/io/config/rule-files/rule-files.ts';
+import { configOf } from '../../../src/projections/match/routing.ts';
+import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
+import { define, remove } from '../../support/scenario-definitions.ts';
+import { Desk, type ReceivedNotification } from '../../support/scenario.ts';
+import { concerns, PUSHED_NAME, push } from './drivers.ts';
+import type { Definition, Driver, Fields, Host, Written } from './drivers.ts';
+
+/** The pause between two moments with data, and the `group_interval`. */
+export const TICK_MS = 10_000;
+export const RECEIVERS = ['team', 'pager', 'own'];
+const KINDS = ['checks', 'heartbeats'] as const;
+
+/** The definition of the source, and the file around it. */
+export interface Setup extends Definition {
+  readonly isInFile: boolean;
+  readonly groupBy: readonly string[];
+  readonly groupWait: string;
+  /** Whether a route that matches nothing comes before the others. */
+  readonly hasIdleRoute: boolean;
+  /** Whether keys, and lists whose order has no meaning, are written backwards. */
+  readonly isReversed: boolean;
+  readonly isJson: boolean;
+}
+
+export class World {
+  readonly desk: Desk;
+  readonly driver: Driver;
+  setup: Setup;
+  broken: readonly Host[] = [];
+  /** The labels that a second source fires, or null. */
+  #shared: Readonly<Record<string, string>> | null = null;
+  #leaders = 1;
+
+  constructor(driver: Driver, setup: Setup, reducers = REDUCERS_MAX) {
+    this.desk = new Desk({ config: null, reducers });
+    this.driver = driver;
+    this.setup = setup;
+    this.reload();
+    if (!setup.isInFile) this.#define({});
+  }
+
+  /** Lets data arrive so many times. */
+  run(ticks: number, broken = this.broken): this {
+    this.broken = broken;
+    for (let i = 0; i < ticks; i++) this.driver.send(this.#tick(), broken, this.setup);
+    return this;
+  }
+
+  /** No data arrives for so long. A source that asks for its data fails at the beginning. */
+  starve(ms: number): void {
+    this.#tick();
+    this.driver.starve?.(this.desk);
+    this.desk.until(this.desk.now + ms - TICK_MS);
+  }
+
+  #tick(): Desk {
+    return this.desk.until(this.desk.now + TICK_MS);
+  }
+
+  failover(gapMs: number): void {
+    const { desk } = this;
+    desk
+      .dies()
+      .until(desk.now + gapMs)
+      .leads(`node-${++this.#leaders}`);
+  }
+
+  upgrade(): void {
+    this.desk.append({ kind: 'reducers', version: REDUCERS_MAX });
+  }
+
+  /** A second source begins to fire an alert of the host, or stops. */
+  share(host: Host, fires: boolean): void {
+    const firing = this.desk.firing().map(({ labels }) => labels);
+    const labels = this.#shared ?? firing.find((each) => concerns(JSON.stringify(each), host));
+    if (labels === undefined || (!fires && this.#shared === null)) return;
+    if (labels['alertname'] === PUSHED_NAME) this.desk.reading(`${host}.twin`, fires ? 9 : 0);
+    else push(this.desk, labels, fires);
+    this.#shared = fires ? labels : null;
+  }
+
+  /** Changes the setup, by a reload or through the API, depending on where the changed parts are. */
+  edit(change: Partial<Setup>): void {
+    const [fileBefore, written] = [this.#file(), this.driver.write(this.setup)];
+    this.setup = { ...this.setup, ...change };
+    if (!this.setup.isInFile) this.#define(written);
+    if (this.#file().join() !== fileBefore.join()) this.reload();
+  }
+
+  reload(): void {
+    const [source, rules] = this.#file();
+    const read = readConfig(source, { file: 'tocsin.yml' });
+    if (!read.ok) throw new Error(JSON.stringify(read.problems));
+    const monitors = read.command.config.monitors.map((monitor) => {
+      const { groups, problems } = readRuleFile(rules, 'rules.yml', false);
+      if (problems.length > 0) throw new Error(JSON.stringify(problems));
+      return { ...monitor, ruleGroups: ruleGroupsOf(monitor, [['rules.yml', groups]]) };
+    });
+    const config = { ...read.command.config, monitors };
+    this.desk.append({ kind: 'config', ...read.command, config });
+  }
+
+  #file(): readonly [configuration: string, rules: string] {
+    const { groupBy, groupWait, hasIdleRoute, isInFile, isJson, isReversed } = this.setup;
+    const { ruleGroups, ...items } = this.driver.write(this.setup);
+    const { checks = [], heartbeats = [] } = isInFile ? items : {};
+    const routes = [
+      ...(hasIdleRoute ? [{ matchers: ['alertname="Idle"'], receiver: 'own' }] : []),
+      { matchers: ['severity="critical"'], receiver: 'pager' },
+    ];
+    const prometheus = { url: 'http://127.0.0.1:1', rule_files: ['rules.yml'], interval: '10s' };
+    const times = { group_wait: groupWait, group_interval: '10s' };
+    const file = {
+      route: { receiver: 'team', group_by: groupBy, ...times, routes },
+      receivers: RECEIVERS.map((name) => ({
+        name,
+        webhook_configs: [{ url: 'http://127.0.0.1:1/' }],
+      })),
+      checks: [...checks, { name: 'Idle', series: 'idle.*', above: 1 }],
+      heartbeats,
+      monitors: ruleGroups === undefined ? [] : [{ name: 'prom', prometheus }],
+    };
+    const text = (fields: Fields): string => {
+      const ordered = isReversed ? reversed(fields) : fields;
+      return isJson
+        ? JSON.stringify(ordered)
+        : stringify(ordered, { aliasDuplicateObjects: false });
+    };
+    return [text(file), text({ groups: ruleGroups ?? [] })];
+  }
+
+  #define(before: Written): void {
+    const after = this.driver.write(this.setup);
+    const context = { applied: configOf(this.desk.state).command, classicNames: false };
+    const changes = KINDS.flatMap((kind): DefinitionChange[] => {
+      const [items = [], olds = []] = [after[kind], before[kind]];
+      const gone = olds.filter((old) => !items.some(({ name }) => name === old['name']));
+      const puts = items.map((item) => {
+        const name = String(item['name']);
+        const read = readDefinition(kind, name, JSON.stringify(item), context);
+        if (!read.ok) throw new Error(read.message);
+        return { kind, name, expected: null, definition: read.definition };
+      });
+      return [...gone.map(({ name }) => remove(kind, String(name))), ...puts];
+    });
+    if (changes.length > 0) this.desk.append(define(...changes));
+    const [refusal] = this.desk.timeline('ignored').filter((line) => line.includes('define'));
+    if (refusal !== undefined) throw new Error(refusal);
+  }
+
+  /** Each time that a receiver has learnt that an alert fires or is resolved. Repetitions of what it knew are left out. */
+  news(): readonly News[] {
+    const known = new Map<string, boolean>();
+    return this.told().filter(({ isResolved, subject }) => {
+      const isNew = known.get(subject) !== isResolved;
+      known.set(subject, isResolved);
+      return isNew;
+    });
+  }
+
+  /** Each alert of each notification that a receiver got. */
+  told(): readonly News[] {
+    return this.desk.notifications.flatMap((notification) =>
+      notification.alerts.map(({ labels, resolved }) => ({
+        at: notification.at,
+        notification,
+        subject: `${notification.integration.split('/')[0]} ${labelsText(labels)}`,
+        isResolved: resolved,
+      })),
+    );
+  }
+
+  /** The subjects that receivers take for firing. */
+  open(): readonly string[] {
+    const last = new Map(this.news().map(({ isResolved, subject }) => [subject, isResolved]));
+    return [...last].flatMap(([subject, isResolved]) => (isResolved ? [] : [subject]));
+  }
+
+  /** For the message of a failure. */
+  story(): string {
+    const { desk } = this;
+    const events = desk.timeline('firing', 'resolved', 'config', 'definition', 'leader');
+    return [...events, '', ...desk.notified(), ''].join('\n');
+  }
+}
+
+interface News {
+  readonly at: number;
+  /** The receiver and the labels of the alert. */
+  readonly subject: string;
+  readonly isResolved: boolean;
+  readonly notification: ReceivedNotification;
+}
+
+/** Routes are tried in their order, and levels are listed from the lowest. */
+const ORDERED = new Set(['routes', 'above']);
+
+function reversed(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(reversed).toReversed();
+  if (typeof value !== 'object' || value === null) return value;
+  const fields = Object.entries(value).map(([key, each]) => [
+    key,
+    ORDERED.has(key) ? each : reversed(each),
+  ]);
+  return Object.fromEntries(fields.toReversed());
+}
