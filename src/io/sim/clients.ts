@@ -26,7 +26,7 @@ export class Clients {
   }
 
   work(pauseMsMax: number): void {
-    const { cluster } = this.#modules;
+    const { cluster, count } = this.#modules;
     const hosts = cluster.living();
     const host = hosts[Math.floor(this.#random.next() * hosts.length)];
     const isPush = this.#random.next() < 0.6;
@@ -34,7 +34,7 @@ export class Clients {
     const series = `servers.${Math.floor(this.#random.next() * 4)}.cpu`;
     if (host !== undefined) {
       if (isPush) this.#push(host, `op-${++this.#commands}`);
-      else this.#read(host, series, value);
+      else offerReading(host, series, value, (code) => count(`reading lost: ${code}`));
     }
     const pauseMs = 1 + this.#random.next() ** 4 * pauseMsMax;
     cluster.time.after(pauseMs, () => this.work(pauseMsMax));
@@ -51,22 +51,28 @@ export class Clients {
       .propose([command])
       .then((result) => this.#modules.onAnswer(alertname, result));
   }
+}
 
-  #read(host: Host, series: string, value: number): void {
-    const { node } = host.process ?? {};
-    if (node === undefined) return;
-    const id = node.seriesId(series);
-    const generation = node.seriesGeneration();
-    node.offer(
-      {
-        kind: 'observe',
-        source: 'carbon',
-        names: id < 0 ? [series] : [],
-        ids: Int32Array.of(id < 0 ? -1 : id),
-        values: Float64Array.of(value),
-        ...(generation > 0 && { generation }),
-      },
-      ({ code }) => this.#modules.count(`reading lost: ${code}`),
-    );
-  }
+/** Gives one reading to the node of a host, as its carbon port does. */
+export function offerReading(
+  host: Host,
+  series: string,
+  value: number,
+  onLost: (code: string) => void,
+): void {
+  const { node } = host.process ?? {};
+  if (node === undefined) return;
+  const id = node.seriesId(series);
+  const generation = node.seriesGeneration();
+  node.offer(
+    {
+      kind: 'observe',
+      source: 'carbon',
+      names: id < 0 ? [series] : [],
+      ids: Int32Array.of(id < 0 ? -1 : id),
+      values: Float64Array.of(value),
+      ...(generation > 0 && { generation }),
+    },
+    ({ code }) => onLost(code),
+  );
 }

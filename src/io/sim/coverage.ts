@@ -21,6 +21,7 @@ const EXPECTED = [
   'command acknowledged',
   'configuration changed',
   'dead member replaced',
+  'end of an alert notified',
   'ended with the newest reducers',
   'entries truncated',
   'reducers switched',

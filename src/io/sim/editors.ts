@@ -188,12 +188,12 @@ export class Editors {
   }
 }
 
-function versionOf({ definitions }: State, kind: DefinitionKind, name: string): number {
+export function versionOf({ definitions }: State, kind: DefinitionKind, name: string): number {
   return get(definitions, definitionKey(kind, name))?.version ?? 0;
 }
 
 /** Of the version that a member shows. */
-function change(
+export function change(
   state: State,
   kind: DefinitionKind,
   name: string,

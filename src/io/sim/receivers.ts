@@ -286,7 +286,7 @@ function messageOf({ id, notification, receipt }: Delivery): string {
   return receipt?.['message'] ?? `message ${id}`;
 }
 
-function nameOf(labels: Parameters<typeof labelPairs>[0]): string {
+export function nameOf(labels: Parameters<typeof labelPairs>[0]): string {
   const pairs = [...labelPairs(labels)];
   const name = pairs.find(([label]) => label === 'alertname')?.[1] ?? '';
   const rest = pairs.filter(([label]) => label !== 'alertname').map(([, value]) => value);

@@ -38,6 +38,8 @@ import { EscalationLaws } from './escalation-laws.ts';
 import { Gray } from './gray.ts';
 import { heapFor } from './heap.ts';
 import { Jobs, JOBS_SETTLE_MS } from './jobs.ts';
+import { AlertLaws } from './life-cycle/alert-laws.ts';
+import { Relabellers } from './life-cycle/relabellers.ts';
 import { Listening } from './listening.ts';
 import { Pushers } from './pushers.ts';
 import { Responders } from './responders.ts';
@@ -65,6 +67,8 @@ export interface SimulationOptions {
   readonly hasEditors?: boolean;
   /** Whether a client pushes its alerts to every member. */
   readonly hasPushers?: boolean;
+  /** Whether people relabel and rename a check and a heartbeat while they fire. */
+  readonly hasRelabellers?: boolean;
   /** Members at the beginning. */
   readonly members: number;
   /** Whether shards forward to it, and reloads change its own `shard`. */
@@ -142,6 +146,8 @@ class Simulation implements Witness {
   readonly #rules: RulePollers;
   readonly #escalations: EscalationLaws;
   readonly #senders: Senders;
+  readonly #alerts: AlertLaws;
+  readonly #relabellers: Relabellers;
   /** The newest entry that any node has folded. */
   #foldedIndex = 0;
   #committedIndex = 0;
@@ -171,10 +177,13 @@ class Simulation implements Witness {
       cluster: this.#cluster,
       listening: this.#listening,
       count: this.#coverage.count,
+      guard: (check: () => void) => this.#guard(check),
     };
+    this.#alerts = new AlertLaws(this.#foldVersion, world);
+    this.#relabellers = new Relabellers(config, seed, world);
     this.#jobs = new Jobs(config.heartbeats ?? [], seed, world);
     this.#editors = new Editors(config, seed, world);
-    this.#pushers = new Pushers(config, seed, { ...world, guard: (check) => this.#guard(check) });
+    this.#pushers = new Pushers(config, seed, world);
     this.#rules = new RulePollers(config, seed, world);
     this.#escalations = new EscalationLaws(config, world.count);
     this.#pollers = new PollerLaw(this.#cluster, world.count);
@@ -185,9 +194,7 @@ class Simulation implements Witness {
       perTenSeconds: options.actionsPerTenSeconds,
     });
     const { kinds = ACTIONS, only } = options;
-    this.#actions = drawn.filter(({ kind }, i) => {
-      return (only?.has(i) ?? true) && kinds.includes(kind);
-    });
+    this.#actions = drawn.filter(({ kind }, i) => (only?.has(i) ?? true) && kinds.includes(kind));
     this.#faults = new Faults({
       cluster: this.#cluster,
       note: (line) => this.#note(line),
@@ -234,6 +241,7 @@ class Simulation implements Witness {
     this.#jobs.start(faultyMs);
     this.#rules.start(faultyMs);
     if (this.#options.hasEditors === true) this.#editors.act(faultyMs);
+    if (this.#options.hasRelabellers === true) this.#relabellers.act(faultyMs);
     if (this.#options.hasPushers === true) this.#pushers.push();
     new Responders(config, seed, this.#cluster).act(faultyMs);
     await this.#pass(faultyMs);
@@ -296,8 +304,9 @@ class Simulation implements Witness {
     if (lost.length > 0) throw new LawBroken('nothing acknowledged is lost', lost.join(' '));
     expectSwitched(this.#cluster);
     this.#pollers.expectAllListed();
+    const actors = [this.#rules, this.#editors, this.#senders, this.#relabellers];
     const others = (): LawBroken | null =>
-      this.#rules.unsettled() ?? this.#editors.unsettled() ?? this.#senders.unsettled();
+      actors.reduce<LawBroken | null>((broken, each) => broken ?? each.unsettled(), null);
     const isSettled = (): boolean => (this.#jobs.unsettled() ?? others()) === null;
     if (!isSettled()) await this.#pass(JOBS_SETTLE_MS, isSettled);
     const unsettled = this.#jobs.unsettled(true) ?? others();
@@ -395,12 +404,10 @@ class Simulation implements Witness {
     if (index > this.#foldedIndex) {
       this.#foldedIndex = index;
       this.#listening.applied(entry, this.#cluster.wallMs());
-      this.#senders.applied(entry, host.process?.node.view().state);
       this.#jobs.applied(entry);
-      this.#rules.applied(entry, host.process?.node.view().state);
-      this.#editors.applied(entry, host.process?.node.view().state);
-      this.#pushers.applied(entry, host.process?.node.view().state);
-      this.#escalations.applied(entry, host.process?.node.view().state);
+      const actors = [this.#senders, this.#rules, this.#editors, this.#pushers];
+      for (const each of [...actors, this.#escalations, this.#alerts])
+        each.applied(entry, host.process?.node.view().state);
       expectTimely(host, batch, this.#coverage.count);
     }
     this.#watchFold(host);
@@ -438,9 +445,8 @@ class Simulation implements Witness {
   /** Running members that lack entries which another one has just dropped. */
   #countLacking(host: Host): void {
     const firstIndex = host.process?.log.firstIndex ?? 1;
-    const lacking = this.#cluster.living().filter(({ process }) => {
-      return process !== null && process.log.lastIndex + 1 < firstIndex;
-    });
+    const ends = this.#cluster.living().map(({ process }) => process?.log.lastIndex ?? Infinity);
+    const lacking = ends.filter((lastIndex) => lastIndex + 1 < firstIndex);
     this.#coverage.count('history dropped that a member lacks', lacking.length);
   }
 

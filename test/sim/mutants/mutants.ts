@@ -7,12 +7,13 @@ import type { Edit } from '../../support/broken-copy.ts';
 
 export interface Mutant {
   readonly name: string;
-  /** What shows it: faults of machines and networks, unless hostile frames, aimed stops or escalations do. */
-  readonly attack?: 'frames' | 'stops' | 'on-call';
+  /** What shows it: faults of machines and networks, unless hostile frames, aimed stops, escalations or edits do. */
+  readonly attack?: 'frames' | 'stops' | 'on-call' | 'edits';
   readonly edits: readonly (Edit & { readonly file: string })[];
 }
 
 import { FRAME_MUTANTS } from './frame-mutants.ts';
+import { LIFE_CYCLE_MUTANTS } from './life-cycle-mutants.ts';
 import { ON_CALL_MUTANTS } from './on-call-mutants.ts';
 
 const ANNOUNCEMENT = 'src/io/node/cluster/announcement.ts';
@@ -25,6 +26,7 @@ const SENDER = 'src/io/node/delivery/sender.ts';
 export const MUTANTS: readonly Mutant[] = [
   ...FRAME_MUTANTS,
   ...ON_CALL_MUTANTS,
+  ...LIFE_CYCLE_MUTANTS,
   {
     name: 'a follower is ready at its own commit index',
     edits: [

@@ -1,0 +1,35 @@
+/** Bugs of the life cycle of alerts, each of which lets a problem pass for healthy. */
+
+import type { Mutant } from './mutants.ts';
+
+function mutant(name: string, file: string, was: string, becomes: string): Mutant {
+  const edit = { file: `src/projections/${file}.ts`, was, becomes };
+  return { name, attack: 'edits', edits: [edit] };
+}
+
+export const LIFE_CYCLE_MUTANTS: readonly Mutant[] = [
+  mutant(
+    'an edit resolves the alert that it replaces',
+    'life-cycle/life-cycle',
+    'each !== key && goesOn(each)',
+    'each === key && goesOn(each)',
+  ),
+  mutant(
+    'a replaced alert counts as over',
+    'life-cycle/successors',
+    'return resolved && replacedBy === undefined;',
+    'return resolved;',
+  ),
+  mutant(
+    'the end of a push ends an alert that a check fires too',
+    'alerts/alerts',
+    'if (!passToNextSource(tx, key, after)) resolveAlert(',
+    'resolveAlert(',
+  ),
+  mutant(
+    'a check is ok before its first reading after an edit',
+    'census/verdicts',
+    "if (!isEvaluated) return 'not-evaluated';",
+    '',
+  ),
+];
