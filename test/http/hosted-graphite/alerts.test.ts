@@ -25,6 +25,8 @@ describe('alerts', () => {
       status: 'healthy',
       info: null,
       on_query_failure: null,
+      // Its metric has had no reading.
+      unknown: true,
     };
     expect(await get('alerts/?')).toEqual({ alerts: [shown], next_page: false });
     await ok('PUT', `alerts/${id}/`, shown);

@@ -1,6 +1,7 @@
 /** Which alerts are triggered, and by which metrics. */
 
-import { alertCounts, checksByName } from '../../../projections/census/checks.ts';
+import { alertCounts, checksByName, seriesCounts } from '../../../projections/census/checks.ts';
+import { unknownChecks } from '../../../projections/census/unknown.ts';
 import { instancesOf, type InstanceView } from '../../../projections/conditions/views.ts';
 import { NEVER, READ_AT, READING, type Samples } from '../../../projections/conditions/windows.ts';
 import { listeningTime } from '../../../projections/series/gaps.ts';
@@ -41,6 +42,19 @@ export function* triggeredMetrics(
     }
   }
   return triggered;
+}
+
+/** The names of the alerts that match no metric, or have a metric without a value or that was not evaluated since an edit. */
+export function* unknownAlerts(
+  state: State,
+  at: number,
+  alerts: readonly Alert[],
+): Steps<ReadonlySet<string>> {
+  const [{ instances }, seriesOf] = [yield* unknownChecks(state, at), yield* seriesCounts(state)];
+  const checks = checksByName(state);
+  const isUnknown = (name: string): boolean =>
+    instances.has(name) || (checks.get(name) ?? []).every(({ id }) => seriesOf(id).all === 0);
+  return new Set(alerts.map(({ name }) => name).filter(isUnknown));
 }
 
 function hasLasted({ compiled, instance }: InstanceView, now: number): boolean {

@@ -29,7 +29,7 @@ import {
   type AlertFields,
   type AlertRequest,
 } from './alert-request.ts';
-import { triggeredMetrics } from './alert-status.ts';
+import { triggeredMetrics, unknownAlerts } from './alert-status.ts';
 import { commit, created } from './changes.ts';
 import { CHANNELS } from './channels.ts';
 import { bodyOf, invalid, nameOf, textsOf, type Form } from './form.ts';
@@ -122,6 +122,7 @@ async function alertsJson(
 ): Promise<readonly object[]> {
   const mutes = await Mutes.read(c, modules);
   const triggered = await c.get('work').steps(triggeredMetrics(state, mutes.at, alerts));
+  const unknown = await c.get('work').steps(unknownAlerts(state, mutes.at, alerts));
   return alerts.map((alert) => ({
     name: alert.name,
     id: alert.id,
@@ -132,6 +133,8 @@ async function alertsJson(
     currently_triggered_metrics: [...new Set(triggered.get(alert.name))].sort(),
     muted: mutes.isMuted(alert),
     status: triggered.has(alert.name) ? 'alerting' : 'healthy',
+    // Hosted Graphite's clients know only these two statuses.
+    ...(unknown.has(alert.name) && { unknown: true }),
   }));
 }
 
