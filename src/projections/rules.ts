@@ -22,6 +22,8 @@ export interface RuleDefinition {
   readonly usedBy?: (command: ApplyConfig) => boolean;
   /** Earlier releases accept the setting and ignore it, so a file that has it keeps working. */
   readonly wasIgnored?: true;
+  /** With `wasIgnored`: no notification depends on the setting, so a reload may also add it. */
+  readonly onlyAffectsViews?: true;
 }
 
 export const RULES = {
@@ -260,6 +262,7 @@ export const RULES = {
     usedBy: ({ config }) => config.checks.some(hasStaleAfter),
     strip: withoutStaleAfter,
     wasIgnored: true,
+    onlyAffectsViews: true,
   },
 } as const satisfies Readonly<Record<string, RuleDefinition>>;
 

@@ -94,7 +94,9 @@ export function versionRefusal(
   state: State,
 ): string | null {
   const refused = missingSettings(command, state).filter(
-    (setting) => !setting.wasIgnored || !knownOf(before).used.includes(setting),
+    (setting) =>
+      setting.onlyAffectsViews !== true &&
+      (!setting.wasIgnored || !knownOf(before).used.includes(setting)),
   );
   return refused.length === 0 ? null : sentences(refused, state).join('\n');
 }
