@@ -50,7 +50,16 @@ export function levelReason(facts: LevelFacts): string {
 
 /** The reasons without the state that they lead to. */
 export function reasonsOf(facts: LevelFacts): string {
-  return [facts.notEvaluated ?? [], conditionText(facts), policyTexts(facts)].flat().join('; ');
+  return [facts.notEvaluated ?? [], conditionText(facts), inheritedText(facts), policyTexts(facts)]
+    .flat()
+    .join('; ');
+}
+
+/** An alert that is still recorded as in breach, although the result is now false, has not been ended by an evaluation. */
+function inheritedText({ alert, check, level, value, when }: LevelFacts): readonly string[] {
+  if (alert?.phase !== 'firing' || !alert.isInBreach || check.among !== null) return [];
+  if (resultOfLevel(check, level, value, when, alert) !== 0) return [];
+  return ['it goes on until an evaluation of complete data finds no breach'];
 }
 
 function waitingLevelText({ alert, check, gapsMs, limit }: LevelFacts): string {
@@ -106,7 +115,9 @@ function policyTexts({ alert, check, gapsMs, now }: LevelFacts): readonly string
   }
   if (coolsUntil > now) {
     const what =
-      phase === 'firing' ? 'it came from another shard: its windows are full' : 'cooldown ends';
+      phase === 'firing'
+        ? 'it goes on after an edit or a move, until its windows are full'
+        : 'cooldown ends';
     texts.push(`${what} at ${timeText(coolsUntil + gapsMs)}`);
   }
   return texts;

@@ -18,6 +18,7 @@ import {
 import { passToNextSource, withPushInFront } from '../life-cycle/shared-alerts.ts';
 import {
   isOver,
+  nextLookAt,
   withContinuation,
   withPredecessors,
   withSettledSuccessors,
@@ -250,7 +251,7 @@ function withWakeUp(tx: Transaction, key: string, alert: Alert): Alert {
 function wakeUpAt(tx: Transaction, key: string, alert: Alert): number {
   const { wakeAt } = alert;
   const dueAt = alert.resolved
-    ? (alert.undecidedUntil ?? tx.at + RESOLVED_KEEP_MS)
+    ? (nextLookAt(tx, alert) ?? tx.at + RESOLVED_KEEP_MS)
     : logTimeOf(alert.endsAt, alert);
   if (dueAt === 0) return wakeAt;
   if (wakeAt !== 0 && wakeAt <= dueAt) return wakeAt;

@@ -168,7 +168,8 @@ function* tick(tx: Transaction, group: Group, command: Flush): Steps<void> {
   const isStillSending =
     Object.keys(owed).length > 0 || (keeps.size > 0 && hasRule(tx, 'overtaking'));
   const told: Record<string, LastNotified> = { ...group.told };
-  if (command.verdicts.length === 0 && group.alerts.length > 0) {
+  // The decision of a missed tick can have no verdict either.
+  if (command.verdicts.length + undecided.length === 0 && group.alerts.length > 0) {
     const reason = 'the receiver has no integrations';
     const integration = group.receiver;
     tx.note({

@@ -24,7 +24,8 @@ import {
   type RouteNode,
   type Routing,
 } from '../match/routing.ts';
-import { awaitedOf, awaitsEnds, countAwaited } from '../on-call/departed.ts';
+import { hasRule } from '../rules.ts';
+import { awaitedOf, awaitsEnds, countAwaited, withOwedEnds } from '../on-call/departed.ts';
 import { listHeld, unlistHeld } from '../on-call/digest-windows.ts';
 import { filtered, usesOnCall, withPart } from '../on-call/group-parts.ts';
 import { moveOffTick } from '../on-call/off-ticks.ts';
@@ -40,10 +41,8 @@ export const RELOAD: GivenUp = { cause: 'reload', replacedBy: null };
 export function* regroup(tx: Transaction, routing: Routing): Steps<void> {
   tx.isRegroupDue = false;
   const previous = new PreviousGroups();
-  /** The groups that there were, if they had an alert with successors. */
-  const withReplaced = new Set<Group>();
   /** The groups that there were, then those that alerts join. */
-  const keys = new LargeMap<string, Group | true>();
+  const keys = new LargeMap<string, true>();
   for (const row of tx.walk('groups')) {
     yield* tx.pauseAmong('flushTimers');
     if (row === undefined) continue;
@@ -52,7 +51,7 @@ export function* regroup(tx: Transaction, routing: Routing): Steps<void> {
     tx.clearTimer('flushTimers', key, group.nextFlush);
     moveOffTick(tx, key, group, undefined);
     tx.remove('groups', key);
-    keys.set(key, group);
+    keys.set(key, true);
     if (group.departed !== undefined) yield* countAwaited(tx, group.departed, -1);
   }
   yield* unlistHeld(tx);
@@ -61,13 +60,9 @@ export function* regroup(tx: Transaction, routing: Routing): Steps<void> {
     if (row === undefined) continue;
     const [fingerprint, alert] = row;
     if (!isGrouped(alert)) continue;
-    for (const key of (alert.replacedBy ?? alert.continuedIn) === undefined ? [] : alert.groups) {
-      const old = keys.get(key);
-      if (typeof old === 'object' && old !== null) withReplaced.add(old);
-    }
     const ungrouped = { ...alert, groups: [] };
-    const joined = placesOf(routing, alert, previous).map(([node, identity]) => {
-      if (keys.get(identity.key) === undefined) keys.set(identity.key, true);
+    const joined = placesOf(tx, routing, alert, previous).map(([node, identity]) => {
+      keys.set(identity.key, true);
       return joinGroup(tx, node, fingerprint, ungrouped, identity);
     });
     const isSame =
@@ -76,21 +71,21 @@ export function* regroup(tx: Transaction, routing: Routing): Steps<void> {
     // An unchanged row is written too: the order of writes is that of the next walk in this entry.
     tx.put('alerts', fingerprint, isSame ? alert : { ...alert, groups: joined });
   }
-  /** A receiver that was notified of a replaced alert must get its resolution, also if the edit has removed its route. */
-  const owing = (old: Group): Group => (withReplaced.has(old) ? { ...old, owesEnds: true } : old);
   for (const [key] of keys) {
     yield;
     const group = tx.get('groups', key);
     if (group === undefined) continue;
     const old = previous.of(group.receiver, group.text)?.shift();
     if (old === undefined) continue;
-    inherit(tx, key, group, owing(old), yield* departedFrom(tx, owing(old), group));
+    const owing = yield* withOwedEnds(tx, old, group.alerts);
+    inherit(tx, key, group, owing, yield* departedFrom(tx, owing, group));
   }
   // Beyond the routes, so that no alert joins such a group.
   let position = routing.nodes.length;
   for (const groups of previous.all) {
     yield;
-    for (const old of groups.map(owing)) {
+    for (const each of groups) {
+      const old = yield* withOwedEnds(tx, each, []);
       const { escalation, labels, owed, route, text } = old;
       if (escalation !== undefined) {
         tx.note({
@@ -147,7 +142,12 @@ class PreviousGroups {
 type Place = readonly [node: RouteNode, identity: GroupIdentity];
 
 /** The groups of an alert. The routes of the API are no part of the file, so the ends that they owe stay with them. */
-function placesOf(routing: Routing, alert: Alert, previous: PreviousGroups): readonly Place[] {
+function placesOf(
+  tx: Transaction,
+  routing: Routing,
+  alert: Alert,
+  previous: PreviousGroups,
+): readonly Place[] {
   const places: Place[] = [];
   for (const key of alert.resolved ? alert.groups : []) {
     const old = previous.defined.get(key) ?? null;
@@ -156,13 +156,15 @@ function placesOf(routing: Routing, alert: Alert, previous: PreviousGroups): rea
       places.push([node, { key, text: old.text, labels: old.labels }]);
   }
   if (places.length > 0 && places.length === alert.groups.length) return places;
-  const isReplaced = alert.replacedBy !== undefined;
+  const opensNoGroup =
+    alert.replacedBy !== undefined ||
+    (alert.resolved && alert.origin !== null && hasRule(tx, 'successors'));
   const others = routesOfAlert(routing, alert)
     .filter((node) => !places.some(([kept]) => kept === node))
     .map((node): Place => [node, sharedIdentity(node, alert, previous)])
-    // A replaced alert opens no group: its successors are notified there.
+    // The groups that had it stay for its resolution, and a new group would have nothing to say.
     .filter(
-      ([{ route }, { text }]) => !isReplaced || previous.of(route.receiver, text) !== undefined,
+      ([{ route }, { text }]) => !opensNoGroup || previous.of(route.receiver, text) !== undefined,
     );
   return places.concat(others);
 }

@@ -16,7 +16,7 @@ import type { Instance, NamedInstance, Track } from '../tables/conditions.ts';
 import { breachOf } from '../tables/series.ts';
 import type { Transaction } from '../transaction.ts';
 import type { CompiledExpressionCheck } from './compiled-checks.ts';
-import type { Evaluation } from './evaluation.ts';
+import type { Evaluation, FormulaResult } from './evaluation.ts';
 import { incompleteForMs, meaningOf } from './kept-history.ts';
 import {
   alertOfLevel,
@@ -165,24 +165,22 @@ function expressionCandidate(tx: Transaction, access: InstanceAccess): Candidate
   const { compiled } = subject;
   const { check, formula } = compiled;
   /** Many orphans may ask one instance over many series, so it is evaluated once. */
-  let evaluated: { value: number; when: number; lacksPast: boolean } | undefined;
+  let evaluated: FormulaResult | undefined;
   const withSilence = (instance: Instance, { missingFrom }: Orphan): Instance =>
     missingFrom === null ? instance : { ...instance, missingFrom };
   return {
     levels: check.levels.map((_, level) => labelsOf(subject, { level })),
-    decidesInMs: check.staleAfterMs + formula.longestMs + check.forMs,
+    decidesInMs: Math.min(check.staleAfterMs, STALE_AFTER_MS) + formula.longestMs + check.forMs,
     phaseOf: (level) => access.read().alerts.find((each) => each.level === level)?.phase ?? 'clear',
     *results(orphan) {
       if (evaluated === undefined) {
         const now = listeningTime(tx.facts, tx.at);
         const evaluation = yield* access.evaluate(withSilence(access.read(), orphan), now);
-        const value = evaluation.valueOf(formula.value);
-        const when = formula.when === null ? 1 : evaluation.valueOf(formula.when);
-        evaluated = { value, when, lacksPast: evaluation.hasUnread || evaluation.isTooEarly };
+        evaluated = evaluation.resultOf(formula);
       }
-      const { lacksPast, value, when } = evaluated;
+      const { doubts, value, when } = evaluated;
       const isIncomplete =
-        lacksPast || incompleteForMs(orphan.shape.meaning, meaningOf(compiled)) > 0;
+        doubts !== 0 || incompleteForMs(orphan.shape.meaning, meaningOf(compiled)) > 0;
       const lingers = outlastsRecovery(check, orphan);
       return check.levels.map((_, level): Result => {
         const result = resultOfLevel(check, level, value, when, orphan.alert);

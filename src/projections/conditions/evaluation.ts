@@ -27,7 +27,7 @@ export type SeriesOfInput = (input: number) => Iterable<readonly [id: number, sa
 /** Results that all instances of a check share; valid until a reading or the time changes. */
 export type SharedResults = Map<
   Aggregate,
-  { readonly result: number; readonly changesAt: number; readonly hasUnread: boolean }
+  { readonly result: number; readonly changesAt: number; readonly doubts: number }
 >;
 
 /** Series that are evaluated between two pauses: about a millisecond. */
@@ -35,17 +35,26 @@ const SERIES_PER_STEP = 2_048;
 
 const NOTHING_HELD: readonly number[] = [];
 
+/** Doubts are bits. Each is a reason why a result may only show that an edit has left the instance without its past. */
+export const DOUBTS = {
+  /** An input has no series yet, or a series has had no reading since the check got it. */
+  unread: 1,
+  /** A `held` or a `missing` is false only because its time is not up. */
+  tooEarly: 2,
+} as const;
+
+export interface FormulaResult {
+  readonly value: number;
+  /** 1 without the key `when`. */
+  readonly when: number;
+  /** The {@link DOUBTS} about `when` if that is false, and otherwise about `value`. */
+  readonly doubts: number;
+}
+
 export class Evaluation implements Horizon {
   changesAt = Infinity;
   /** Whether a `missing` was true. */
   hasMissed = false;
-  /**
-   * Whether a `default`, a `count` or a function over series has left out a series that has had no reading since an edit or a
-   * move gave it to the check. Elsewhere such a series just has no value.
-   */
-  hasUnread = false;
-  /** Whether a `held` or a `missing` was false only because its time is not up: nothing has contradicted it since the instance began. */
-  isTooEarly = false;
   /** The samples that each input stands for; undefined without a series. */
   readonly samples: (Samples | undefined)[];
   readonly #staleAfterMs: number;
@@ -57,8 +66,9 @@ export class Evaluation implements Horizon {
   #heldBefore: Map<number, number> | null = null;
   /** The series that a function over series is at; -1 outside of one. */
   #series = -1;
-  /** How many `default` enclose the term that is evaluated. */
-  #defaults = 0;
+  /** The doubts about the terms evaluated so far, and about each function over series. */
+  #doubts = 0;
+  #doubtsOfResults: number[] | null = null;
   /** Series since the last pause, each by the cost of its formula. */
   #work = 0;
 
@@ -111,15 +121,17 @@ export class Evaluation implements Horizon {
       addPairs((this.#heldBefore ??= new Map()), held.slice(from, from + 2 * SERIES_PER_STEP));
     }
     const results: number[] = (this.#results = []);
+    const doubts: number[] = (this.#doubtsOfResults = []);
     for (const aggregate of aggregates) {
       let known = shared.get(aggregate);
       if (known === undefined) {
+        this.#doubts = 0;
         const result = yield* this.#over(aggregate, seriesOf, cost);
-        known = { result, changesAt: this.changesAt, hasUnread: this.hasUnread };
+        known = { result, changesAt: this.changesAt, doubts: this.#doubts };
         if (aggregate.isShared) shared.set(aggregate, known);
       }
       results.push(known.result);
-      this.hasUnread ||= known.hasUnread;
+      doubts.push(known.doubts);
       this.changesAt = Math.min(this.changesAt, known.changesAt);
     }
   }
@@ -138,9 +150,20 @@ export class Evaluation implements Horizon {
       const value = this.valueOf(of);
       if (!Number.isNaN(value)) total = combined(name, total, weight++, value);
     }
+    if (this.#series === -1) this.#doubts |= DOUBTS.unread;
     this.#series = -1;
     this.samples[input] = outside;
     return resultOf(name, total, weight);
+  }
+
+  /** Evaluates both expressions of a formula. */
+  resultOf(formula: Formula): FormulaResult {
+    this.#doubts = 0;
+    const value = this.valueOf(formula.value);
+    const ofValue = this.#doubts;
+    this.#doubts = 0;
+    const when = formula.when === null ? 1 : this.valueOf(formula.when);
+    return { value, when, doubts: when === 0 ? this.#doubts : ofValue };
   }
 
   valueOf(term: Term): number {
@@ -149,7 +172,7 @@ export class Evaluation implements Horizon {
         return term.value;
       case 'input': {
         const samples = this.samples[term.input];
-        if (samples === undefined || this.#isUnread(samples, false)) return NaN;
+        if (!this.#isRead(samples)) return NaN;
         const isStale = this.#isOver((samples[READ_AT] as number) + 1, this.#staleAfterMs);
         return isStale ? NaN : (samples[READING] as number);
       }
@@ -158,11 +181,10 @@ export class Evaluation implements Horizon {
       case 'negate':
         return 0 - this.valueOf(term.of);
       case 'binary':
-        return applied(term.operator, this.valueOf(term.left), this.valueOf(term.right));
+        return this.#binary(term);
       case 'window': {
         const samples = this.samples[term.input];
-        if (samples === undefined) return resultOf(term.window.name, 0, 0);
-        this.#isUnread(samples, term.window.name === 'count');
+        if (!this.#isRead(samples)) return resultOf(term.window.name, 0, 0);
         return valueOfWindow(samples, term.window, this.#now, this);
       }
       case 'missing': {
@@ -172,17 +194,16 @@ export class Evaluation implements Horizon {
           term.ms,
         );
         this.hasMissed ||= isMissing;
-        this.isTooEarly ||= !isMissing && readAt < this.#instance.startedAt;
+        if (!isMissing && readAt < this.#instance.startedAt) this.#doubts |= DOUBTS.tooEarly;
         return Number(isMissing);
       }
       case 'held':
         return this.#hold(term.slot, this.valueOf(term.of), term.ms);
       case 'aggregate':
+        this.#doubts |= this.#doubtsOfResults?.[term.slot] ?? 0;
         return this.#results?.[term.slot] ?? NaN;
       case 'default': {
-        this.#defaults++;
         const value = this.valueOf(term.of);
-        this.#defaults--;
         return Number.isNaN(value) ? term.value : value;
       }
     }
@@ -207,10 +228,27 @@ export class Evaluation implements Horizon {
     return this.hasCome(endOfWait(this.#gaps, since + waitMs, waitMs));
   }
 
-  #isUnread(samples: Samples, isCounted: boolean): boolean {
-    if (samples[READ_AT] !== NEVER) return false;
-    this.hasUnread ||= isCounted || this.#series >= 0 || this.#defaults > 0;
-    return true;
+  #isRead(samples: Samples | undefined): samples is Samples {
+    if (samples !== undefined && samples[READ_AT] !== NEVER) return true;
+    this.#doubts |= DOUBTS.unread;
+    return false;
+  }
+
+  /** A side of `&&` or `||` that decides alone, and about which there is no doubt, removes the doubts about the other side. */
+  #binary({ left, operator, right }: Term & { readonly kind: 'binary' }): number {
+    if (operator !== '&&' && operator !== '||')
+      return applied(operator, this.valueOf(left), this.valueOf(right));
+    const before = this.#doubts;
+    this.#doubts = 0;
+    const first = this.valueOf(left);
+    const ofFirst = this.#doubts;
+    this.#doubts = 0;
+    const second = this.valueOf(right);
+    const isCertain =
+      (ofFirst === 0 && decidesAlone(operator, first)) ||
+      (this.#doubts === 0 && decidesAlone(operator, second));
+    this.#doubts = isCertain ? before : before | ofFirst | this.#doubts;
+    return applied(operator, first, second);
   }
 
   #hold(slot: number, value: number, ms: number): number {
@@ -220,9 +258,13 @@ export class Evaluation implements Horizon {
     const since = this.#heldBefore.get(key) ?? this.#now;
     (this.#held ??= []).push(key, since);
     const hasLasted = this.hasCome(since + ms);
-    this.isTooEarly ||= !hasLasted;
+    if (!hasLasted) this.#doubts |= DOUBTS.tooEarly;
     return Number(hasLasted);
   }
+}
+
+function decidesAlone(operator: '&&' | '||', side: number): boolean {
+  return operator === '&&' ? side === 0 : Boolean(side);
 }
 
 /** From when `missing` counts for an input without a reading. */

@@ -108,9 +108,9 @@ export function keptSamples(
   return samples;
 }
 
-/** The buckets of a window that is over twice as long are too coarse: they would put old readings into the new window. */
+/** The buckets of a much longer window are too coarse: they would put old readings into the new window. That harms a total most. */
 function canFill(from: Window, to: Window): boolean {
-  return from.name === to.name && from.ms <= 2 * to.ms;
+  return from.name === to.name && from.ms <= (needsFullWindow(to) ? 2 : 5) * to.ms;
 }
 
 /** Orders earlier windows as sources: the same duration first, then longer windows, which have all that is needed. */

@@ -24,7 +24,7 @@ import type { Instance, LevelAlert } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';
 import { labelsOfLevel, type CompiledExpressionCheck } from './compiled-checks.ts';
 import { continuedAnnotations } from './composites.ts';
-import { applied, type Evaluation } from './evaluation.ts';
+import { applied, DOUBTS, type Evaluation } from './evaluation.ts';
 
 /** Why an instance is evaluated. After `start` only its timer is set, unless it misses a series: its windows are empty. */
 export type Occasion = 'reading' | 'timer' | 'start';
@@ -56,8 +56,7 @@ export function judged<Row extends Instance>(
 ): Row {
   const { check, formula } = subject.compiled;
   const now = listeningTime(tx.facts, tx.at);
-  const value = evaluation.valueOf(formula.value);
-  const when = formula.when === null ? 1 : evaluation.valueOf(formula.when);
+  const { doubts, value, when } = evaluation.resultOf(formula);
   if (occasion === 'start' && !evaluation.hasMissed) {
     evaluation.hasCome(now + Math.min(check.staleAfterMs, formula.windowMs || Infinity));
     for (const alert of instance.alerts) evaluation.hasCome(Math.max(dueAt(check, alert), now + 1));
@@ -69,7 +68,7 @@ export function judged<Row extends Instance>(
     const before = alerts.find((each) => each.level === level);
     let result = resultOfLevel(check, level, value, when, before);
     if (result === 0 && before?.phase === 'firing' && hasRule(tx, 'successors')) {
-      if (lacksEvidence(check, instance, before, evaluation)) continue;
+      if (lacksEvidence(check, instance, before, evaluation, doubts)) continue;
     }
     const hasValue = !Number.isNaN(result);
     hadValue ||= hasValue;
@@ -94,21 +93,19 @@ export function judged<Row extends Instance>(
   return isSame ? instance : { ...instance, alerts, held, hadValue };
 }
 
-/**
- * Whether "no breach" only shows that an edit has left the instance without its past: a sum lacks series that have not
- * reported yet, or the alert is older than the instance and a `held` or a `missing` is still counting.
- */
+/** Whether "no breach" proves nothing, because the breach is older than the instance that an edit has started, and that instance lacks its past. */
 function lacksEvidence(
   { staleAfterMs }: ExpressionCheck,
   { startedAt }: Instance,
   alert: LevelAlert,
   evaluation: Evaluation,
+  doubts: number,
 ): boolean {
-  if (!alert.isInBreach) return false;
-  if (evaluation.isTooEarly && alert.changedAt < startedAt) return true;
+  if (!alert.isInBreach || alert.changedAt >= startedAt) return false;
+  if ((doubts & DOUBTS.tooEarly) !== 0) return true;
   // A series that is dead must not hold the alert for a long `stale_after`.
   const waitMs = Math.min(staleAfterMs, STALE_AFTER_MS);
-  return evaluation.hasUnread && !evaluation.hasCome(startedAt + waitMs);
+  return (doubts & DOUBTS.unread) !== 0 && !evaluation.hasCome(startedAt + waitMs);
 }
 
 export function withLevel(

@@ -101,10 +101,14 @@ export function continuedLevel(
   // A firing alert that had no count of readings must not resolve at the next reading in breach.
   const isUncounted = alert.recent === 0 && alert.isInBreach && isFiring;
   const recent = among === null ? 0 : lowestBits(isUncounted ? -1 : alert.recent, among.readings);
-  const waitMs = hasRule(tx, 'successors')
-    ? incompleteForMs(shape.meaning, meaningOf(compiled))
-    : 0;
-  if (!isFiring || waitMs === 0) return { ...alert, level, recent };
-  const completeAt = listeningTime(tx.facts, tx.at) + waitMs + EVALUATION_MARGIN_MS;
-  return { ...alert, level, recent, coolsUntil: Math.max(alert.coolsUntil, completeAt) };
+  if (!isFiring || !hasRule(tx, 'successors')) return { ...alert, level, recent };
+  const now = listeningTime(tx.facts, tx.at);
+  const waitMs = incompleteForMs(shape.meaning, meaningOf(compiled));
+  const coolsUntil = Math.max(
+    alert.coolsUntil,
+    waitMs === 0 ? 0 : now + waitMs + EVALUATION_MARGIN_MS,
+  );
+  // A breach that is older than its instance is known to be inherited, also if it began in this millisecond.
+  const changedAt = alert.isInBreach ? Math.min(alert.changedAt, now - 1) : alert.changedAt;
+  return { ...alert, level, recent, changedAt, coolsUntil };
 }

@@ -45,7 +45,7 @@ export interface AllChecks {
 /**
  * How a check after the edit relates to the check of an orphan.
  * - `edited`: it is that check, under its name or under a new name with the same condition.
- * - `renamed`: it has a new name and another condition, and the old name is gone. Only a breach makes it a successor.
+ * - `renamed`: it has a new name and another condition, and the old name is gone. It fires at the edit only if it is in breach.
  * - `namesake`: it has the same name and was not changed. It is a successor only where it fires already.
  */
 type Relation = 'edited' | 'renamed' | 'namesake';
@@ -81,7 +81,7 @@ export class Succession {
     const { alert, source } = orphan;
     if (alert.phase === 'clear') return;
     const successors: string[] = [];
-    const unknown: (readonly [Candidate, number])[] = [];
+    const unknown: (readonly [Candidate, level: number, Relation])[] = [];
     const related = yield* this.#relatedTo(orphan);
     for (const { candidate, relation } of related) {
       yield;
@@ -89,14 +89,15 @@ export class Succession {
       const levels = relation === 'namesake' ? [] : levelsFor(orphan, candidate, results);
       for (const level of levels) {
         if (results[level] === 'breach') adopt(candidate, level, orphan);
-        else if (relation === 'edited') unknown.push([candidate, level]);
+        else unknown.push([candidate, level, relation]);
       }
       successors.push(...firingAmong(candidate, levels));
     }
-    const [only, second] = successors.length === 0 ? unknown : [];
-    if (only !== undefined && second === undefined) {
-      adopt(only[0], only[1], orphan);
-      successors.push(...firingAmong(only[0], [only[1]]));
+    const [first, second] = successors.length === 0 ? unknown : [];
+    const isOnlyEdited = first?.[2] === 'edited' && second === undefined;
+    if (isOnlyEdited) {
+      adopt(first[0], first[1], orphan);
+      successors.push(...firingAmong(first[0], [first[1]]));
     }
     if (alert.phase !== 'firing') return endAlert(this.#tx, source, alert.phase, 'check changed');
     const lastValue = alert.value;
@@ -104,8 +105,9 @@ export class Succession {
       const awaited = (this.#awaited ??= yield* checksOfNewPolls(this.#tx));
       return replaceAlert(this.#tx, source, [], { lastValue, ...awaited.get(orphan.shape.name) });
     }
-    if (second === undefined) return replaceAlert(this.#tx, source, successors, { lastValue });
-    // To fire all of several unknown instances would page for the healthy ones. The resolution waits for their evaluation.
+    if (first === undefined || isOnlyEdited)
+      return replaceAlert(this.#tx, source, successors, { lastValue });
+    // To fire several unknown instances, or a check that may be unrelated, could page falsely. The resolution waits for them.
     const waitMs = unknown.reduce((most, [each]) => Math.max(most, each.decidesInMs), 0);
     const possible = unknown.flatMap(([{ levels }]) => levels.map(fingerprint));
     replaceAlert(this.#tx, source, possible, { lastValue, undecidedUntil: this.#tx.at + waitMs });
@@ -186,10 +188,11 @@ export class Succession {
   /** `before` is what the check with the same id was before the edit; undefined for a check that gives new labels. */
   #relation(old: CheckShape, shape: CheckShape, before: unknown, after: unknown): Relation | null {
     if (shape.name === old.name) return isSameData(before, after) ? 'namesake' : 'edited';
-    if (before !== undefined) return null;
+    if (isSameData(before, after)) return null;
     const isSameCondition =
       shape.meaning.key === old.meaning.key && isSameData(shape.thresholds, old.thresholds);
     if (isSameCondition) return 'edited';
+    if (before !== undefined) return null;
     this.#names ??= { before: namesOf(this.#before), after: namesOf(this.#after) };
     return this.#names.after.has(old.name) || this.#names.before.has(shape.name) ? null : 'renamed';
   }

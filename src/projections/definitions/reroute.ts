@@ -10,10 +10,10 @@ import { joinGroup, removeGroup, withoutMembers } from '../alerts/groups.ts';
 import { RELOAD } from '../alerts/regroup.ts';
 import { configOf, groupOf, routeOfGroup, routesOfAlert, routingOf } from '../match/routing.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
-import { awaitedOf, countAwaited } from '../on-call/departed.ts';
+import { awaitedOf, countAwaited, withOwedEnds } from '../on-call/departed.ts';
 import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
 import { withoutEscalation } from '../on-call/escalations.ts';
-import { usesOnCall, withDeparted, withPart } from '../on-call/group-parts.ts';
+import { usesOnCall, withDeparted } from '../on-call/group-parts.ts';
 import { sorted, type Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 import { FIRST_DEFINED_ROUTE } from './own-routes.ts';
@@ -80,15 +80,17 @@ function* endDepartures(tx: Transaction, fingerprint: string): Steps<void> {
 
 function* leave(tx: Transaction, key: string, alerts: readonly string[]): Steps<void> {
   yield* tx.pauseAmong('flushTimers');
-  const group = tx.get('groups', key);
-  if (group === undefined) return;
+  const stored = tx.get('groups', key);
+  if (stored === undefined) return;
+  const left = new Set(alerts);
+  const staying = stored.alerts.filter((each) => !left.has(each));
+  const group = yield* withOwedEnds(tx, stored, staying);
   const isInUse = usesOnCall(configOf(tx).command.config, group);
   const awaited = isInUse ? yield* awaitedOf(tx, group, alerts) : [];
   yield* countAwaited(tx, awaited, 1);
   const departed = [...(group.departed ?? []), ...awaited].sort();
-  let rest = withPart(withoutMembers(group, alerts, awaited), 'departed', departed);
+  let rest = withDeparted(withoutMembers(group, alerts, awaited), departed);
   if (rest.escalation !== undefined) {
-    const left = new Set(alerts);
     const escalated = rest.escalation.alerts.filter((each) => !left.has(each));
     rest =
       escalated.length === 0 || rest.alerts.length === 0

@@ -71,14 +71,28 @@ export function withPredecessors(tx: Transaction, key: string, alert: Alert): Al
   return replaces.length === 0 ? rest : { ...rest, replaces };
 }
 
-/** At `undecidedUntil`, the successors that fire by then stay successors, and the wait for the others ends. */
+/** The wait for undecided successors ends when one of them has fired, or at `undecidedUntil`. The alerts that fire then are the successors. */
 export function withSettledSuccessors(tx: Transaction, key: string, alert: Alert): Alert {
-  if (alert.undecidedUntil === undefined || alert.undecidedUntil > tx.at) return alert;
-  const { replacedBy: possible = [], undecidedUntil: _until, ...rest } = alert;
-  const replacedBy = possible.filter((each) => tx.get('alerts', each)?.resolved === false);
+  if (alert.undecidedUntil === undefined) return alert;
+  const { replacedBy: possible = [], undecidedUntil, ...rest } = alert;
+  const rows = possible.map((each) => tx.get('alerts', each));
+  const hasFired = rows.some((row) => row && (!row.resolved || row.startsAt > alert.updatedAt));
+  if (!hasFired && undecidedUntil > tx.at) return alert;
+  const replacedBy = possible.filter((_, i) => rows[i]?.resolved === false);
   for (const each of replacedBy) linkSuccessor(tx, key, alert, each);
   tx.replacedToReview.add(key);
   return { ...rest, replacedBy };
+}
+
+/** When a replaced alert next looks whether an undecided successor has fired: after a quarter of the time since the edit. */
+export function nextLookAt(
+  { at }: Transaction,
+  { undecidedUntil, updatedAt }: Alert,
+): number | undefined {
+  return (
+    undecidedUntil &&
+    Math.min(undecidedUntil, at + Math.max(1_000, Math.floor((at - updatedAt) / 4)))
+  );
 }
 
 /** Called at the end of an entry: lets groups notify the end of each replaced alert whose last successor has ended. */

@@ -5,8 +5,9 @@
  * Promise: the row of such an alert is kept, because `awaitedBy` counts the groups that list it.
  */
 
-import { configOf } from '../match/routing.ts';
-import type { Group } from '../state.ts';
+import { configOf, ownerOf } from '../match/routing.ts';
+import { hasRule } from '../rules.ts';
+import type { Alert, Group } from '../state.ts';
 import { sorted, type Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 import { announcedTo, isPromisedEnds, recordedKeys } from './announced.ts';
@@ -14,6 +15,35 @@ import { recipientOf } from './directory.ts';
 
 /** Alerts that are read between two pauses. */
 const ALERTS_PER_STEP = 1_024;
+
+/**
+ * Whether a group that an alert leaves stays for the resolution of that alert. It does for every alert that the fold has
+ * raised and ended, and for a firing alert of a check or a heartbeat whose new groups have other receivers. Pushed alerts
+ * behave as in Alertmanager.
+ */
+function staysForEnd(tx: Transaction, { receiver }: Group, alert: Alert): boolean {
+  if ((alert.replacedBy ?? alert.continuedIn) !== undefined) return true;
+  if (alert.origin === null) return false;
+  if (alert.resolved) return true;
+  const hasReceiver = (key: string): boolean => tx.get('groups', key)?.receiver === receiver;
+  return ownerOf(alert.origin) !== '' && !alert.groups.some(hasReceiver);
+}
+
+/** A group whose alerts have got new groups, with `owesEnds` if it must stay for one of them. It keeps the alerts in `staying`. */
+export function* withOwedEnds(
+  tx: Transaction,
+  group: Group,
+  staying: readonly string[],
+): Steps<Group> {
+  if (group.owesEnds === true || !hasRule(tx, 'successors')) return group;
+  const stays = new Set(staying);
+  for (const [i, fingerprint] of group.alerts.entries()) {
+    if (i % ALERTS_PER_STEP === ALERTS_PER_STEP - 1) yield;
+    const alert = stays.has(fingerprint) ? undefined : tx.get('alerts', fingerprint);
+    if (alert !== undefined && staysForEnd(tx, group, alert)) return { ...group, owesEnds: true };
+  }
+  return group;
+}
 
 /** Whether an integration must learn of ends wherever a reload routes the alerts. */
 export function awaitsEnds(tx: Transaction, group: Group, key: string): boolean {

@@ -43,7 +43,7 @@ export interface Group {
   readonly held?: Readonly<Record<string, Held>>;
   /** Alerts that a reload has routed elsewhere, and whose ends are still owed. With them `alerts` may be empty. */
   readonly departed?: readonly string[];
-  /** Present if every integration is owed the ends in `departed`, because an edit has replaced one of these alerts. */
+  /** Present if every integration is owed the ends in `departed`, because an edit has taken an alert of a check out of the group. */
   readonly owesEnds?: true;
   /** The `group_interval` of a group that a reload has removed, and that only waits for ends. Its `route` is 0. */
   readonly formerIntervalMs?: number;

@@ -69,7 +69,8 @@ it('a firing alert follows the new routes of its check', () => {
     '1:00 web',
     '2:00 db',
   ]);
-  expect(at.state.groups.size).toBe(2);
+  // The group of `team` stays for the resolution.
+  expect(at.state.groups.size).toBe(3);
 });
 
 it('a missing check watches the series that exist, and only while its pattern matches', () => {

@@ -169,6 +169,41 @@ describe('an edit that leaves a check in breach', () => {
     }
   });
 
+  it.each(['max(b > 5)', 'max(b) > 5', 'count(b) > 0'])(
+    'waits for an input without a series in %s',
+    (term) => {
+      const desk = feed(new Desk({ config: checks(FORMS.plain) }), HIGH, 1);
+      desk.config(
+        checks(
+          `name: Load, series: {a: a.load, b: 'new.*'}, when: 'default(a > 5, 0) && default(${term}, 0)'`,
+        ),
+      );
+      expect(resolutions(feed(feed(desk, HIGH, 3), { ...HIGH, 'new.x': 9 }, 3))).toEqual([]);
+      expect(resolutions(feed(desk, LOW, 2))).toHaveLength(2);
+    },
+  );
+
+  it('waits for a renamed check whose new condition cannot be evaluated yet', () => {
+    const desk = feed(new Desk({ config: checks(FORMS.plain) }), HIGH, 1);
+    desk.config(checks("name: Sum, series: a.load, value: 'sum(series, 1m)', above: 40"));
+    expect([firing(desk), resolutions(feed(desk, HIGH, 8))]).toEqual([[], []]);
+    expect(resolutions(feed(desk, LOW, 5))).toHaveLength(2);
+  });
+
+  it('follows two checks that exchange their names', () => {
+    const both = (a: string, b: string) =>
+      checks(`name: ${a}, series: a.load, above: 5`, `name: ${b}, series: a.limit, above: 6`);
+    const desk = feed(new Desk({ config: both('A', 'B') }), HIGH, 1);
+    expect(resolutions(feed(desk.config(both('B', 'A')), HIGH, 2))).toEqual([]);
+  });
+
+  it('keeps the peak of a maximum whose window becomes shorter', () => {
+    const peak = (span: string) => checks(`${LOAD}, value: 'max(series, ${span})', above: 5`);
+    const desk = feed(feed(new Desk({ config: peak('4m') }), HIGH, 1), LOW, 1);
+    expect(resolutions(feed(desk.config(peak('1m')), LOW, 3))).toEqual([]);
+    expect(resolutions(feed(desk, LOW, 5))).toHaveLength(1);
+  });
+
   it('is folded as a recovery in version 8', () => {
     const desk = feed(new Desk({ config: checks(FORMS.plain), reducers: 8 }), HIGH, 2);
     desk.config(checks(FORMS['another severity']));
@@ -185,10 +220,6 @@ describe('an edit that removes or narrows a check', () => {
     ['a higher threshold with other labels', `${LOAD}, above: 50`],
     ['a higher threshold with a policy', `${LOAD}, above: 50, keep_firing_for: 1s`],
     ['a higher threshold of an expression', `${LOAD}, value: series * 2, above: 50`],
-    [
-      'replaced by a check that is not known to be in breach',
-      "name: Rise, series: a.load, value: 'delta(series, 1m)', above: 5",
-    ],
   ])('resolves its alert: %s', (_, after) => {
     const desk = feed(new Desk({ config: checks(FORMS.plain) }), HIGH, 2);
     desk.config(checks(after)).wait('10s');
@@ -196,6 +227,19 @@ describe('an edit that removes or narrows a check', () => {
       '0:20 resolved Load(a.load,warning): check changed',
     ]);
     expect([firing(desk), resolutions(desk).length]).toEqual([[], 1]);
+  });
+
+  it('resolves its alert late, and pages nobody, if a new check on its series is never in breach', () => {
+    const desk = feed(new Desk({ config: checks(FORMS.plain) }), HIGH, 1);
+    desk.config(checks("name: Rise, series: a.load, value: 'delta(series, 1m)', above: 5"));
+    expect([resolutions(desk.wait('12m')).length, pages(desk).length]).toEqual([1, 1]);
+  });
+
+  it('sends the resolution to the receiver of its own route', () => {
+    const desk = new Desk({ config: checks(`${FORMS.plain}, routes: [{receiver: own}]`) });
+    feed(desk, HIGH, 1).config(fileOf('')).wait('20s');
+    expect(desk.notified().at(-1)).toContain('own | all alerts resolved');
+    expect([desk.withheld(), desk.state.groups.size]).toEqual([[], 0]);
   });
 
   it('does not wait for the check of somebody else on the same series', () => {
@@ -312,6 +356,23 @@ describe('the groups of a replaced alert', () => {
       '10:00 own | escalation step | firing Load(a.load,critical)',
     );
     expect(desk.timeline('escalationEnded')).toEqual([]);
+  });
+});
+
+describe('an edit of the routes of a firing check', () => {
+  const byFile = (desk: Desk, receiver: string) =>
+    desk.config(checks(`${LOAD}, above: 5, routes: [{receiver: ${receiver}}]`));
+  const byApi = (desk: Desk, receiver: string) =>
+    desk.append(define(put(check({ series: 'a.load', above: 5 }), ownRoute({ receiver }))));
+
+  it.each([
+    ['the file', byFile],
+    ['the API', byApi],
+  ])('in %s leaves the former receiver its resolution', (_, route) => {
+    const desk = feed(route(new Desk({ config: fileOf('') }), 'own'), HIGH, 2);
+    expect(resolutions(feed(route(desk, 'team'), HIGH, 2))).toEqual([]);
+    expect(resolutions(feed(desk, LOW, 3)).toSorted()).toEqual(pages(desk).toSorted());
+    expect([pages(desk).length, desk.state.groups.size]).toEqual([2, 0]);
   });
 });
 

@@ -42,6 +42,7 @@ import {
 } from './story-lines.ts';
 import { deferredText } from './waiting.ts';
 import { whyNot, type RangeEnd } from './why-not.ts';
+import { hasRule } from '../../../projections/rules.ts';
 
 type Decision = EventOf<'notify' | 'withhold'>;
 
@@ -290,6 +291,8 @@ export class AlertStory {
   /** A configuration was applied: it matters where it leads the alert elsewhere. */
   configured(event: EventOf<'config' | 'definition'>, state: State | null): void {
     const before = this.#receivers;
+    // The end of an alert goes to the receivers that were notified of it, whatever the routes say now.
+    if (this.#hasEndedIn(state)) return;
     const after = this.#receiversIn(state);
     this.#receivers = after;
     if (this.#isIdle || before.length === 0 || before.join() === after.join()) return;
@@ -486,6 +489,12 @@ export class AlertStory {
     }
     progress.open = this.#lines.add(position, { ...content, receiver });
     return progress.open;
+  }
+
+  #hasEndedIn(state: State | null): boolean {
+    if (state === null || !hasRule(state, 'successors')) return false;
+    const row = get(state.alerts, this.fingerprint);
+    return row?.resolved === true && row.origin !== null && !this.#isIdle;
   }
 
   #receiversIn(state: State | null): readonly string[] {
