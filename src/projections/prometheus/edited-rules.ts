@@ -4,27 +4,36 @@ import { labelPairs, sameLabels, type Labels } from '../../commands/labels.ts';
 import type { Steps } from '../store/steps.ts';
 import type { RuleEdit, RuleRow } from '../tables/prometheus.ts';
 import type { PlacedRule, RuleIndex } from './definitions.ts';
+import { byLikeness, likenessOf, queryOf } from './likeness.ts';
 
-type Likeness = (placed: PlacedRule) => readonly unknown[];
+type Key = (placed: PlacedRule) => readonly unknown[];
 
 /** Two monitors may read the same files, so a rule looks for its continuation in its own monitor first. */
-const SCOPES: readonly Likeness[] = [
+const SCOPES: readonly Key[] = [
   ({ monitor }) => [monitor],
   ({ externalLabels }) => externalLabels,
   () => [],
 ];
 
+interface Round {
+  /** Only rules with equal keys are paired. */
+  readonly key: Key;
+  /** Whether the round is only for former rules whose query no rule has any more. */
+  readonly needsLostQuery?: true;
+}
+
 /** The closest first. Rules with equal group, name and labels have ids by their order, so the query tells them apart. */
-const LIKENESSES: readonly Likeness[] = [
-  ({ group, rule }) => [group.name, rule.name, rule.labels, rule.expr],
-  ({ rule }) => [rule.name, rule.labels, rule.expr],
-  ({ group, rule }) => [group.name, rule.name, rule.labels],
-  ({ rule }) => [rule.name, rule.expr],
-  ({ rule }) => [rule.name, rule.labels],
-  ({ group, rule }) => [group.name, rule.name],
-  ({ rule }) => [rule.name],
-  ({ rule }) => [rule.labels, rule.expr],
-  ({ rule }) => [rule.expr],
+const ROUNDS: readonly Round[] = [
+  { key: (each) => [each.group.name, each.rule.name, each.rule.labels, queryOf(each).text] },
+  { key: (each) => [each.rule.name, each.rule.labels, queryOf(each).text] },
+  // When the thresholds 80 and 90 become 90 and 95, the first rule has not been renamed from the second.
+  { key: (each) => [each.rule.name, each.rule.labels, queryOf(each).shape], needsLostQuery: true },
+  { key: (each) => [each.rule.labels, queryOf(each).text] },
+  { key: (each) => [each.rule.name, queryOf(each).text] },
+  { key: (each) => [queryOf(each).text] },
+  { key: ({ group, rule }) => [group.name, rule.name, rule.labels] },
+  { key: ({ rule }) => [rule.name, rule.labels] },
+  { key: ({ rule }) => [rule.name] },
 ];
 
 /** By the id of the former rule. A rule without a continuation is left out, and no rule is the continuation of two. */
@@ -40,23 +49,59 @@ export function* continuationsOf(
     if (same?.rule.expr !== last.rule.expr) left.add(last);
     else if (free.delete(same)) continuations.set(id, same);
   }
+  if (left.size === 0) return continuations;
+  const [queries, names] = [new Set<string>(), new Set<string>()];
+  for (const placed of free) {
+    queries.add(queryOf(placed).text);
+    yield void names.add(placed.rule.name);
+  }
   for (const scope of SCOPES) {
-    for (const likeness of LIKENESSES) {
+    for (const { key, needsLostQuery } of ROUNDS) {
       if (left.size === 0 || free.size === 0) return continuations;
-      const keyOf = (placed: PlacedRule): string =>
-        JSON.stringify([scope(placed), likeness(placed)]);
-      const alike = yield* groupedBy([...free].reverse(), keyOf);
-      for (const last of left) {
-        yield;
-        const continuation = alike.get(keyOf(last))?.pop();
-        if (continuation === undefined) continue;
-        continuations.set(last.rule.id, continuation);
-        left.delete(last);
-        free.delete(continuation);
+      const keyOf = (placed: PlacedRule): string => JSON.stringify([scope(placed), key(placed)]);
+      const candidates = yield* groupedBy(free, keyOf);
+      for (const [shared, alike] of yield* groupedBy(left, keyOf)) {
+        const lasts = alike.filter((last) => !needsLostQuery || !queries.has(queryOf(last).text));
+        for (const { last, next } of yield* rankedPairs(
+          lasts,
+          candidates.get(shared) ?? [],
+          names,
+        )) {
+          if (!left.has(last) || !free.delete(next)) continue;
+          continuations.set(last.rule.id, next);
+          left.delete(last);
+        }
       }
     }
   }
   return continuations;
+}
+
+interface Pair {
+  readonly last: PlacedRule;
+  readonly next: PlacedRule;
+  readonly likeness: readonly number[];
+}
+
+/** Rules with one key that would make more pairs are paired in their order. */
+const PAIRS_MAX = 1_024;
+
+/** The most alike first. At equal likeness a former rule comes first if its name is not among the new `names`. */
+function* rankedPairs(
+  lasts: readonly PlacedRule[],
+  nexts: readonly PlacedRule[],
+  names: ReadonlySet<string>,
+): Steps<readonly Pair[]> {
+  const pairs: Pair[] = [];
+  const isFull = lasts.length * nexts.length <= PAIRS_MAX;
+  for (const [i, last] of lasts.entries()) {
+    yield;
+    for (const next of isFull ? nexts : nexts.slice(i, i + 1)) {
+      const likeness = [...likenessOf(last, next), Number(!names.has(last.rule.name))];
+      yield void pairs.push({ last, next, likeness });
+    }
+  }
+  return pairs.sort((a, b) => byLikeness(a.likeness, b.likeness));
 }
 
 export function* groupedBy<Item>(

@@ -232,3 +232,53 @@ it('links many alerts to many successors without their product', () => {
     [...entries(desk.state.alerts)].flatMap(([, { replacedBy = [] }]) => replacedBy),
   ).toHaveLength(40);
 });
+
+describe('a rule goes on as the rule that is most like it', () => {
+  const [warning, critical] = [{ severity: 'warning' }, { severity: 'critical' }];
+  const rule = (name: string, expr: string, labels: Pairs = warning) => ({ name, expr, labels });
+  const results = (expr: string) => (expr.includes('99') ? [] : [expr.startsWith('b') ? B : A]);
+  const cpu = rule('Cpu', 'c>80');
+  const cases: Readonly<Record<string, readonly [readonly Sketch[], readonly Sketch[]]>> = {
+    'shared labels': [
+      [cpu],
+      [rule('Cpu', 'c>99', critical), rule('Cpu', 'c>81', { ...warning, team: 'a' })],
+    ],
+    'the nearest threshold': [[cpu], [rule('Cpu', 'c>99'), rule('Cpu', 'c>79')]],
+    'a similar query': [[cpu], [rule('Cpu', 'x99>80'), rule('Cpu', 'c>=80')]],
+    'a split': [[cpu], [rule('CpuWarn', 'c>80'), rule('Cpu', 'c>99', critical)]],
+    'a split with equal labels': [[cpu], [rule('CpuWarn', 'c>80'), rule('Cpu', 'c>99')]],
+    'white space and comments': [[cpu], [rule('Load', 'c > 80 # busy\n')]],
+    'white space in a string': [
+      [rule('A', 'c{a="9 9"}')],
+      [rule('B', 'c{a="99"}'), rule('C', 'c{ a="9 9" }')],
+    ],
+    'exchanged names': [
+      [rule('A', 'a'), rule('B', 'b')],
+      [rule('B', 'a'), rule('A', 'b')],
+    ],
+    'exchanged names with equal results': [
+      [rule('A', 'a'), rule('B', 'c')],
+      [rule('B', 'a'), rule('A', 'c')],
+    ],
+    'shifted thresholds': [
+      [cpu, rule('Hot', 'c>90')],
+      [rule('Cpu', 'c>90'), rule('Hot', 'c>95')],
+    ],
+    'a shared query': [
+      [cpu, rule('Hot', 'c>80')],
+      [rule('Cpu', 'c>80 or d'), rule('Warm', 'c>80')],
+    ],
+  };
+  it.for(Object.entries(cases))('%s', ([, [before, after]]) => {
+    for (const edited of [after, after.toReversed()]) {
+      const desk = new RuleDesk(...before);
+      for (let i = 0; i < 4; i++) desk.evaluates(results);
+      desk.edits(...edited).evaluates(results);
+      expect(desk.firing()).toHaveLength(before.length);
+      expect(desk.causes().filter((cause) => cause !== 'replaced')).toEqual([]);
+      expect(resolutions(desk.evaluates(results).evaluates(results))).toEqual([]);
+      desk.has([], 4);
+      expect([...entries(desk.state.alerts)].every(([, alert]) => isOver(alert))).toBe(true);
+    }
+  });
+});
