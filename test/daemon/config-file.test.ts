@@ -9,6 +9,7 @@ import { ConfigFile } from '../../src/io/daemon/config/config-file.ts';
 import { inParts } from '../../src/io/daemon/config/config-parts.ts';
 import type { ConfigThread } from '../../src/io/daemon/config/config-thread.ts';
 import { readConfiguration } from '../../src/io/daemon/config/configuration.ts';
+import { monitorStatus } from '../../src/io/queries/monitors.ts';
 import { NEWEST_BUILD } from '../../src/io/sim/builds.ts';
 import type { Host } from '../../src/io/sim/host.ts';
 import type { VirtualTime } from '../../src/io/sim/virtual-time.ts';
@@ -63,7 +64,7 @@ async function reloadOnNewMember(text: string, { isCutOff = false } = {}) {
       hosts.map(({ nodeId }) => nodeId),
     );
   const reloaded = await time.until(file.reload(nodeOf(host), ACTOR));
-  return { reloaded, before, after: leader.view().state.config };
+  return { reloaded, before, after: leader.view().state.config, state: leader.view().state };
 }
 
 test('it applies the limits of the file', async () => {
@@ -84,4 +85,21 @@ test('it is refused if the member does not catch up', async () => {
   const { after, before, reloaded } = await reloadOnNewMember(text, { isCutOff: true });
   expect(reloaded).toMatchObject({ ok: false, message: expect.stringContaining('not ready') });
   expect(after).toBe(before);
+});
+
+test('a pattern of rule files that matches nothing is applied, and the answer and the status say so', async () => {
+  const { after, reloaded, state } = await reloadOnNewMember(`route: {receiver: team}
+monitors: [{name: p, prometheus: {url: 'http://127.0.0.1:1', rule_files: ['rules/*.yaml']}}]`);
+  expect(reloaded).toEqual({
+    ok: true,
+    warnings: [
+      expect.stringContaining('"rules/*.yaml" matches no file'),
+      'the monitor "p" has no alerting rule',
+    ],
+  });
+  expect(
+    after?.command.config.monitors.map(
+      (each) => monitorStatus(state, each, { leader: null }).problem,
+    ),
+  ).toEqual([expect.stringContaining('has no alerting rule')]);
 });

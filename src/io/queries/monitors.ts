@@ -2,6 +2,7 @@
 
 import type { Monitor } from '../../commands/config.ts';
 import { membersOf } from '../../projections/monitors/placement.ts';
+import { lacksRules } from '../../projections/prometheus/definitions.ts';
 import { hasRule } from '../../projections/rules.ts';
 import type { State } from '../../projections/state.ts';
 import { get } from '../../projections/store/table.ts';
@@ -24,6 +25,10 @@ export function monitorStatus(
   { leader, local }: { readonly leader: string | null; readonly local?: MonitorReport | undefined },
 ): MonitorStatus {
   const members = membersOf(monitor, { leader, pollers: state.facts.pollers });
+  if (lacksRules(monitor)) {
+    const problem = 'has no alerting rule: its rule_files match no file, or only files without one';
+    return { members, problem, lastPollAt: null, failingSince: null };
+  }
   if (!hasRule(state, 'pollResults')) {
     return { members, problem: local?.problem ?? null, lastPollAt: null, failingSince: null };
   }

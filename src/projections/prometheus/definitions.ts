@@ -54,3 +54,8 @@ export function indexRules({ monitors }: Pick<Config, 'monitors'>): RuleIndex {
   indexes.set(monitors, index);
   return index;
 }
+
+/** Whether a monitor is meant to evaluate rules, and its files have none. */
+export function lacksRules({ ruleGroups }: Pick<Monitor, 'ruleGroups'>): boolean {
+  return ruleGroups?.every(({ rules }) => rules.length === 0) ?? false;
+}

@@ -9,6 +9,7 @@ import type { Config, Monitor } from '../../../commands/config.ts';
 import { fingerprint } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { RULE_GROUPS_MAX, type RuleGroup } from '../../../commands/rule-groups.ts';
+import { lacksRules } from '../../../projections/prometheus/definitions.ts';
 import { isFields, Scalar, type Path } from '../../schema/tree.ts';
 import { BadPattern, matchingPaths, resolved } from '../files/file-glob.ts';
 import type { TextPosition } from '../files/yaml.ts';
@@ -112,6 +113,24 @@ export async function readRuleFiles(
   return { ...found, config: { ...config, monitors } };
 }
 
+const NO_FILE = 'matches no file';
+
+/**
+ * The warnings that tell of rules that may have gone by mistake, which ends their alerts. `warnings` are all warnings of
+ * the configuration, as lines.
+ */
+export function missingRuleWarnings(
+  config: Config,
+  warnings: readonly string[],
+): readonly string[] {
+  return [
+    ...warnings.filter((line) => line.includes('.rule_files') && line.includes(NO_FILE)),
+    ...config.monitors
+      .filter(lacksRules)
+      .map(({ name }) => `the monitor "${name}" has no alerting rule`),
+  ];
+}
+
 async function pathsOf(
   pattern: string,
   folder: string,
@@ -123,7 +142,7 @@ async function pathsOf(
     const hint = 'the path is relative to the directory of the configuration file';
     // As in `promtool check config`: a file that is named without wildcards must exist.
     const findings = /[*?[]/.test(pattern) ? warnings : problems;
-    if (paths.length === 0) findings.push(at(`"${pattern}" matches no file`, hint));
+    if (paths.length === 0) findings.push(at(`"${pattern}" ${NO_FILE}`, hint));
     return paths.map((path) => normalize(path));
   } catch (error) {
     if (!(error instanceof BadPattern)) throw error;

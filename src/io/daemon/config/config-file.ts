@@ -13,7 +13,7 @@ import { REPLACED_NAMED_MAX } from '../../../projections/definitions/take-over.t
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { jsonOf } from '../../config/files/json.ts';
-import { ruleFilePaths } from '../../config/rule-files/rule-files.ts';
+import { missingRuleWarnings, ruleFilePaths } from '../../config/rule-files/rule-files.ts';
 import type { FailedReload, Reloaded } from '../../http/modules.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
 import type { NodeConfiguration } from '../../node/options.ts';
@@ -222,7 +222,9 @@ export class ConfigFile implements NodeConfiguration {
     this.#command = config.command;
     this.#warn([...config.warnings, ...ignoredWarnings(config.command, state)]);
     logger.info('configuration applied', { file: this.#options.file });
-    return outcome;
+    const missing = missingRuleWarnings(config.command.config, config.warnings);
+    if (missing.length === 0) return outcome;
+    return { ok: true, warnings: [...(outcome.warnings ?? []), ...missing] };
   }
 
   async #waitFor(node: Pick<NodeHandle, 'ready'>): Promise<void> {
