@@ -250,7 +250,7 @@ export type ResolvedCause =
   | 'recovered'
   /** Its client has pushed its end. */
   | 'pushed'
-  /** Its client has not pushed it again in time, or its rule has had no result for `series_expiry`. */
+  /** Its client has not pushed it again in time, its rule has had no result for `series_expiry`, or its replicas fail. */
   | 'expired'
   /** A person has removed or narrowed its definition. */
   | 'check changed'

@@ -2,6 +2,8 @@
 
 import { once } from 'node:events';
 import { describe, expect, test, vi } from 'vitest';
+import { failingReplicas } from '../../src/io/metrics/replica-gauges.ts';
+import { finished } from '../../src/projections/store/steps.ts';
 import {
   failure,
   marked,
@@ -65,6 +67,14 @@ describe.each([8, 9])('at reducer version %i', (reducers) => {
     expect(await evaluates(reply, has('5'))).toEqual(['5']);
   });
 
+  test('an alert goes on while the incomplete answer of its replica has it', async () => {
+    const { evaluates } = await pair({ reducers });
+    const incomplete = (...names: readonly string[]): Reply => [206, has(...names)?.[1]];
+    await evaluates(has(), has('1', '2'));
+    expect(await evaluates(has(), incomplete('1', '3'), 6)).toEqual(['1']);
+    expect(await evaluates(has(), incomplete())).toEqual([]);
+  });
+
   test('time in which no replica answers does not count', async () => {
     const { evaluates } = await pair({ reducers });
     await evaluates(has('1'), has('1'));
@@ -101,7 +111,11 @@ describe.each([8, 9])('at reducer version %i', (reducers) => {
       clock.advance(round === 1 ? 0 : 9_000);
       await hangs;
       await expect.poll(waits).toBe(round);
-      expect(await after(1_000)).toEqual({ problem: null, 'p.up': 1, 'p.failing_rules': 0 });
+      expect(await after(1_000)).toEqual({
+        problem: round === 1 ? null : expect.stringContaining(a.url),
+        'p.up': 1,
+        'p.failing_rules': 0,
+      });
       expect(firing()).toEqual(['1', '1']);
     }
     expect(b.asked).toHaveLength(4);
@@ -164,4 +178,25 @@ test('the queries of a template go to the replica that has the sample', async ()
   await poller().after(0);
   expect(objectOf(alerts()[0]?.annotations)).toEqual({ other: '7' });
   expect(alerts()[0]?.generatorUrl).toContain(full.url);
+});
+
+test('a failing replica is the problem of its monitor and is in the metrics, without its secrets', async () => {
+  let reply = DOWN;
+  const [a, b] = [await server(() => has()), await server(() => reply)];
+  const { node, poller } = await world(
+    { url: [a.url, `${b.url.replace('//', '//me:secret@')}/b?token=secret`] },
+    { rules: rules('q') },
+  );
+  const { after } = poller();
+  const shown = async (ms: number) => [
+    (await after(ms)).problem,
+    finished(failingReplicas(node.view().state)),
+  ];
+  expect(await shown(0)).toEqual([null, []]);
+  expect(await shown(10_000)).toEqual([
+    `group g0: rule A0: the replica ${b.url}/b gives no result: ${new URL(b.url).host}: answered 502`,
+    [{ monitor: 'p', url: `${b.url}/b` }],
+  ]);
+  reply = has();
+  expect(await shown(10_000)).toEqual([null, []]);
 });

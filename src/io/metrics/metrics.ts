@@ -41,6 +41,7 @@ import {
   stateLimitGauges,
   type OmittingLimit,
 } from './state-limits.ts';
+import { failingReplicas, replicaGauges, type FailingReplica } from './replica-gauges.ts';
 
 export interface MetricsOptions {
   readonly version: string;
@@ -111,6 +112,7 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
   let unmatched: readonly string[] = [];
   let unknown: UnknownChecks = { names: [], instances: new Map() };
   let failingRules: readonly string[] = [];
+  let replicas: readonly FailingReplica[] = [];
   const connections = connectionCounters(options.connectionReasons, registers);
   const ticked = eventLoopLag(registers);
   return {
@@ -120,6 +122,7 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
       unmatched = yield* unmatchedChecks(watched.view().state);
       unknown = yield* unknownChecks(watched.view().state, watched.time().at);
       failingRules = yield* failingRuleNames(watched.view().state);
+      replicas = yield* failingReplicas(watched.view().state);
       yield* countsInSteps(watched.view().state, watched.time().at);
       muted = yield* mutedInSteps(watched.view().state, watched.time().at);
       escalations = yield* escalationsInSteps(watched.view().state);
@@ -133,6 +136,7 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
       unmatchedGauges(() => unmatched, registers);
       unknownGauges(() => unknown, registers);
       ruleGauges(() => failingRules, registers);
+      replicaGauges(() => replicas, registers);
       senderGauges(() => node.view().state, registers);
       onCallGauges(node, () => escalations, registers);
     },

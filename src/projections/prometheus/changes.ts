@@ -20,6 +20,10 @@ export interface RuleOutcome extends Pick<
 > {
   /** By their fingerprints; none with an error. `lackedBy` names only replicas that gave a result this time. */
   readonly alerts: ReadonlyMap<string, RuleAlert>;
+  /** The fingerprints in incomplete answers. Such an answer begins no alert, but shows that these alerts go on. */
+  readonly stillSeen?: ReadonlySet<string>;
+  /** Why each replica gave no result while another gave one, by its id. It is not recorded. */
+  readonly replicaErrors?: ReadonlyMap<string, string>;
 }
 
 export interface GroupOutcome extends Pick<Evaluation, 'group' | 'at' | 'isAnswered'> {
@@ -50,7 +54,15 @@ export function* evaluationCommands(
   const parts = [results];
   let length = 0;
   const recordsReplicas = hasRule(state, 'ruleReplicas');
-  for (const { alerts, error, generatorUrl, replicas = [], rule, tookMs } of outcome.rules) {
+  for (const {
+    alerts,
+    error,
+    generatorUrl,
+    replicas = [],
+    rule,
+    stillSeen,
+    tookMs,
+  } of outcome.rules) {
     const recorded = recordsReplicas && replicas.length > 0 ? { replicas } : {};
     const isKnown = generatorUrl === ruleStatus(state, rule)?.generatorUrl;
     const open = (): OpenResult => {
@@ -88,7 +100,8 @@ export function* evaluationCommands(
       const { annotations, fingerprint, lackedBy: lackedBefore = [] } = set;
       const alert = alerts.get(fingerprint);
       present.add(fingerprint);
-      if (alert === undefined && !isHeld(replicas, lackedBefore)) {
+      const goesOn = set.phase === 'firing' && stillSeen?.has(fingerprint) === true;
+      if (alert === undefined && !goesOn && !isHeld(replicas, lackedBefore)) {
         next().vanished.push(fingerprint);
         continue;
       }

@@ -108,7 +108,9 @@ export class SetsOfRule {
   judge(key: string): void {
     const alert = this.#own(key);
     if (alert === undefined) return;
-    if (this.hasEnded(alert)) return this.end(key, 'recovered');
+    // If only failing replicas had the label set, no result shows a recovery.
+    if (this.hasEnded(alert))
+      return this.end(key, isConfirmed(this.row, alert) ? 'recovered' : 'expired');
     if (alert.phase === 'pending' && this.row.clock - alert.since < this.#placed.rule.forMs) return;
     if (alert.phase !== 'firing' && !isConfirmed(this.row, alert)) return;
     const phase = this.#fire(key, alert);

@@ -11,6 +11,11 @@ import type { RuleAlert, RuleRow } from '../tables/prometheus.ts';
 /** For so many intervals Alertmanager keeps the alerts of a Prometheus that has stopped sending them. */
 export const KEPT_INTERVALS = 4;
 
+/** A replica that is only slow has one failure until its late result is recorded, so it takes two. */
+export function isFailing({ failures }: ReplicaStatus): boolean {
+  return failures >= 2;
+}
+
 type Lacking = Pick<RuleAlert, 'lackedBy'>;
 
 /** Whether a label set that is in no result goes on, because a replica that had it has only begun to fail. */

@@ -282,3 +282,23 @@ describe('a rule goes on as the rule that is most like it', () => {
     }
   });
 });
+
+it.for([
+  ['expired', 1],
+  ['recovered', 5],
+] as const)(
+  'an alert ends as %s if a replica loses it after %i failures of the other',
+  ([cause, lostAt]) => {
+    const desk = new RuleDesk({}).has([A], 4);
+    for (let failures = 1; failures <= 5; failures++) {
+      desk.evaluates(
+        () => (failures < lostAt ? [A] : []),
+        [
+          { id: 'aa', failures: 0 },
+          { id: 'bb', failures },
+        ],
+      );
+    }
+    expect(desk.causes()).toEqual([cause]);
+  },
+);

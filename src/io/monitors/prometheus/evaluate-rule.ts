@@ -9,7 +9,12 @@ import { timeZones } from '../../lib/time/template-zones.ts';
 import { finishedInTurns } from '../../lib/turns.ts';
 import type { Clock } from '../../ports/system.ts';
 import { TEMPLATE_LIMITS } from '../../template/limits.ts';
-import { answerOf, queryLink, type QueryAnswer } from '../../template/prometheus/functions.ts';
+import {
+  answerOf,
+  queryLink,
+  type QueryAnswer,
+  type Sample,
+} from '../../template/prometheus/functions.ts';
 import type { Queried } from './replica.ts';
 
 export interface RuleEvaluation {
@@ -34,15 +39,41 @@ export interface ReplicaResult extends Pick<RuleOutcome, 'alerts' | 'generatorUr
   readonly hasFailedText: boolean;
 }
 
-/** The alerts of a rule, or its error. */
+/** What a replica gives for a rule. */
+export interface Evaluated {
+  /** A text is an error. */
+  readonly result: ReplicaResult | string;
+  /** The alerts in its answer, if the error is that the answer is incomplete. */
+  readonly incomplete?: ReplicaResult['alerts'];
+}
+
 export async function evaluateRule(
   rule: AlertingRule,
+  evaluation: RuleEvaluation,
+  replica: QueriedReplica,
+): Promise<Evaluated> {
+  const queried = await replica.query(
+    rule.expr,
+    evaluation.timeMs - evaluation.group.queryOffsetMs,
+  );
+  if (queried.ok) return { result: await alertsOf(rule, queried.samples, evaluation, replica) };
+  // Only the labels are needed, so the queries of annotations are not sent.
+  const seen = await alertsOf(
+    { ...rule, annotations: [] },
+    queried.samples ?? [],
+    evaluation,
+    replica,
+  );
+  return { result: queried.error, ...(typeof seen === 'object' && { incomplete: seen.alerts }) };
+}
+
+/** The alerts of a rule, or its error. */
+async function alertsOf(
+  rule: AlertingRule,
+  samples: readonly Sample[],
   { activeAtOf, clock, externalLabels, externalUrl, group, timeMs }: RuleEvaluation,
   { link: url, query }: QueriedReplica,
 ): Promise<ReplicaResult | string> {
-  const queried = await query(rule.expr, timeMs - group.queryOffsetMs);
-  if (!queried.ok) return queried.error;
-  const { samples } = queried;
   if (group.limit > 0 && samples.length > group.limit) {
     return `exceeded limit of ${group.limit} with ${samples.length} alerts`;
   }

@@ -104,9 +104,10 @@ export class GroupEvaluator {
       ...group.rules.slice(0, first),
     ].entries()) {
       const startMs = clock.monotonicMs();
-      const result = await evaluateRule(rule, evaluation, { link: replica.link, query });
+      const evaluated = await evaluateRule(rule, evaluation, { link: replica.link, query });
       const tookMs = Math.round(clock.monotonicMs() - startMs);
-      if (!controller.signal.aborted) replies.set(rule.id, { replica: replica.id, result, tookMs });
+      if (!controller.signal.aborted)
+        replies.set(rule.id, { ...evaluated, replica: replica.id, tookMs });
       else {
         // The first rule has had the whole interval.
         this.#resumesAt.set(replica, (first + Math.max(1, i)) % group.rules.length);

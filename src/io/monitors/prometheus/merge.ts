@@ -6,13 +6,11 @@ import type { RuleAlert, RuleOutcome } from '../../../projections/prometheus/cha
 import { withLacking } from '../../../projections/prometheus/replicas.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { cutText } from '../../lib/text/cut-labels.ts';
-import type { ReplicaResult } from './evaluate-rule.ts';
+import type { Evaluated, ReplicaResult } from './evaluate-rule.ts';
 
 /** What one replica has given for one rule. */
-export interface Reply {
+export interface Reply extends Evaluated {
   readonly replica: string;
-  /** A text is an error. */
-  readonly result: ReplicaResult | string;
   readonly tookMs: number;
 }
 
@@ -44,7 +42,12 @@ export function* mergedOutcome(
     const failures = before.find((each) => each.id === id)?.failures ?? 0;
     return { id, failures: typeof result === 'object' ? 0 : failures + 1 };
   });
-  return { ...outcome, replicas };
+  const [stillSeen, replicaErrors] = [new Set<string>(), new Map<string, string>()];
+  for (const { incomplete, replica, result } of replies) {
+    if (typeof result === 'string') replicaErrors.set(replica, result);
+    for (const key of incomplete?.keys() ?? []) yield void stillSeen.add(key);
+  }
+  return { ...outcome, replicas, stillSeen, replicaErrors };
 }
 
 /** An alert has the value and the annotations of the first replica that has it and could expand its templates. */

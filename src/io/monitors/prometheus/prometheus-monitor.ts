@@ -16,6 +16,7 @@ import {
   groupStatus,
   ruleStatus,
 } from '../../../projections/prometheus/views.ts';
+import { isFailing } from '../../../projections/prometheus/replicas.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
@@ -23,10 +24,10 @@ import { finishedInTurns } from '../../lib/turns.ts';
 import type { Clock } from '../../ports/system.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
 import type { PollResult } from '../polling.ts';
-import type { GroupOutcome } from '../../../projections/prometheus/changes.ts';
+import type { GroupOutcome, RuleOutcome } from '../../../projections/prometheus/changes.ts';
 import { GroupEvaluator } from './evaluate.ts';
 import { record } from './record.ts';
-import { replicasOf } from './replica.ts';
+import { replicasOf, type Replica } from './replica.ts';
 import {
   firstEvaluationAt,
   isInSlot,
@@ -63,7 +64,8 @@ async function runGroup(
 ): Promise<void> {
   const { clock, node } = context;
   const settings = storedSettings.parse(JSON.parse(monitor.settings));
-  const evaluator = new GroupEvaluator(replicasOf(settings, group, context));
+  const urls = replicasOf(settings, group, context);
+  const evaluator = new GroupEvaluator(urls);
   const lastIn = (state: State): number => groupStatus(state, group.id)?.evaluatedAt ?? 0;
   const slots = slotsOf(group);
   const started = { at: node.time().at, lastAt: lastIn(node.view().state) };
@@ -112,7 +114,8 @@ async function runGroup(
         if (error === null) remembered.set(rule, replicas);
       }
       if (wasReported || errors.size < group.rules.length) continue;
-      report(resultOf(monitor.name, group, { ...outcome, errors }, node.view().state));
+      const result = resultOf(monitor.name, group, { ...outcome, errors }, node.view().state);
+      report({ ...result, problem: result.problem ?? replicaProblem(group, outcome.rules, urls) });
     }
   }
 }
@@ -164,6 +167,22 @@ function resultOf(name: string, group: RuleGroup, outcome: Recorded, state: Stat
     ],
     problem: problem === undefined ? null : `group ${group.name}: ${problem}`,
   };
+}
+
+/** Names the first replica that fails while another gives results. */
+function replicaProblem(
+  group: RuleGroup,
+  outcomes: readonly RuleOutcome[],
+  urls: readonly Replica[],
+): string | null {
+  for (const { replicaErrors, replicas, rule } of outcomes) {
+    const failing = replicas?.find(isFailing);
+    if (failing === undefined) continue;
+    const link = urls.find(({ id }) => id === failing.id)?.link;
+    const name = group.rules.find(({ id }) => id === rule)?.name;
+    return `group ${group.name}: rule ${name}: the replica ${link} gives no result: ${replicaErrors?.get(failing.id)}`;
+  }
+  return null;
 }
 
 function sleep(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {

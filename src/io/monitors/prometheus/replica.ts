@@ -5,10 +5,10 @@
  * server marks as incomplete is an error, unless the group allows it.
  */
 
-import { fingerprint } from '../../../commands/labels.ts';
 import type { RuleGroup } from '../../../commands/rule-groups.ts';
 import { MINUTE_MS } from '../../lib/time/durations.ts';
 import { finishedInTurns } from '../../lib/turns.ts';
+import { linkOf, pathOf, urlsById } from '../../lib/replica-urls.ts';
 import type { Sample } from '../../template/prometheus/functions.ts';
 import { sendPoll, type HttpAnswer, type HttpPoll } from '../http-poll.ts';
 import type { MonitorContext } from '../monitor-type.ts';
@@ -23,6 +23,8 @@ export type Queried =
       readonly isAnswered: boolean;
       /** True if the query itself is at fault, so that it fails at any time. */
       readonly isBadQuery?: boolean;
+      /** The samples of an incomplete answer. */
+      readonly samples?: readonly Sample[];
     };
 
 const ANSWER_BYTES_MAX = 16 * 1024 * 1024;
@@ -39,15 +41,10 @@ export function replicasOf(
   group: RuleGroup,
   modules: Modules,
 ): readonly Replica[] {
-  const replicas: Replica[] = [];
-  for (const text of settings.url) {
-    const url = new URL(text);
-    // Without the password, so that a new password leaves the replica the same.
-    let id = fingerprint([url.origin, pathOf(url), url.search, url.username]);
-    while (replicas.some((each) => each.id === id)) id = fingerprint([id, '']);
-    replicas.push(new Replica(id, url, { group, settings }, modules));
-  }
-  return replicas;
+  return Array.from(
+    urlsById(settings.url),
+    ([id, url]) => new Replica(id, url, { group, settings }, modules),
+  );
 }
 
 export class Replica {
@@ -68,7 +65,7 @@ export class Replica {
   ) {
     this.id = id;
     this.host = url.host;
-    this.link = url.origin + pathOf(url);
+    this.link = linkOf(url);
     this.#url = url;
     this.#group = group;
     this.#settings = settings;
@@ -142,7 +139,8 @@ export class Replica {
     if (answer?.ok === true && status < 300) {
       const why = answer.incomplete ?? (status === 206 ? 'Partial Content' : null);
       if (why === null || this.#group.allowsPartial === true) return answer;
-      return { ok: false, error: `${answered} with incomplete data: ${why}`, isAnswered: true };
+      const error = `${answered} with incomplete data: ${why}`;
+      return { ok: false, error, isAnswered: true, samples: answer.samples };
     }
     if (answer?.ok === false) {
       const error = status < 300 ? answer.error : `${answered}: ${answer.error}`;
@@ -157,8 +155,4 @@ export class Replica {
 
 function unanswered(error: string): Queried {
   return { ok: false, error, isAnswered: false };
-}
-
-function pathOf({ pathname }: URL): string {
-  return pathname.replace(/\/+$/, '');
 }

@@ -74,7 +74,7 @@ function replacedText([first = '', ...others]: readonly string[]): string {
 const CAUSES: Readonly<Record<ResolvedCause, string>> = {
   recovered: 'recovered',
   pushed: 'its sender says that it is over',
-  expired: 'its end came, and it was not pushed again',
+  expired: 'its end came, and it was not pushed again or confirmed by its rule',
   'check changed': 'its check has changed',
   replaced: 'it has not recovered: an edit has replaced it by an alert with other labels',
   'series forgotten': 'its series had no reading for series_expiry and was forgotten',

@@ -1,0 +1,39 @@
+/** The URLs of `prometheus` monitors that fail while another URL gives results. It is the same on every member. */
+
+import { Gauge, type Registry } from 'prom-client';
+import { ruleIndexOf } from '../../projections/prometheus/definitions.ts';
+import { isFailing } from '../../projections/prometheus/replicas.ts';
+import { ruleStatus } from '../../projections/prometheus/views.ts';
+import type { State } from '../../projections/state.ts';
+import type { Steps } from '../../projections/store/steps.ts';
+import { linkOf, urlsById } from '../lib/replica-urls.ts';
+
+export type FailingReplica = Readonly<Record<'monitor' | 'url', string>>;
+
+const SHOWN_MAX = 100;
+
+export function* failingReplicas(state: State): Steps<readonly FailingReplica[]> {
+  const found = new Map<string, FailingReplica>();
+  for (const [ruleId, { monitor, urls }] of ruleIndexOf(state).rules) {
+    yield;
+    for (const { id } of ruleStatus(state, ruleId)?.replicas?.filter(isFailing) ?? []) {
+      const key = `${id} ${monitor}`;
+      const url = found.has(key) ? undefined : urlsById(urls).get(id);
+      if (url !== undefined) found.set(key, { monitor, url: linkOf(url) });
+    }
+  }
+  return [...found.values()].slice(0, SHOWN_MAX);
+}
+
+export function replicaGauges(read: () => readonly FailingReplica[], registers: Registry[]): void {
+  new Gauge({
+    name: 'tocsin_replica_failing',
+    help: `1 for each of the first ${SHOWN_MAX} URLs of Prometheus monitors that gave no result for a rule twice in a row, while another URL gave one.`,
+    labelNames: ['monitor', 'url'],
+    registers,
+    collect() {
+      this.reset();
+      for (const labels of read()) this.set(labels, 1);
+    },
+  });
+}
