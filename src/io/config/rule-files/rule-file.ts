@@ -13,6 +13,7 @@ import {
   type AlertingRule,
   type RuleGroup,
 } from '../../../commands/rule-groups.ts';
+import { alertsSeriesIn } from '../../../projections/prometheus/alerts-series.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { duration, fields, integer, maybe, name, text, textTree } from '../../schema/fields.ts';
 import { isFields, type Path, type Value } from '../../schema/tree.ts';
@@ -169,16 +170,8 @@ function checkRecord(reader: Reader, given: GivenRule, path: Path): void {
   }
 }
 
-/** A text in quotes or a comment, and the name of the series in a matcher on `__name__`. */
-const QUOTED = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`|#.*/g;
-const QUOTED_NAME = /(?:__name__\s*=~?|\{)\s*["'`](ALERTS(?:_FOR_STATE)?)["'`]/;
-
 function warnOfAlertsSeries(reader: Reader, expr: string, path: Path): void {
-  if (!expr.includes('ALERTS')) return;
-  const [, series] =
-    /(?<![\w:])(ALERTS(?:_FOR_STATE)?)(?![\w:])/.exec(expr.replace(QUOTED, ' ')) ??
-    QUOTED_NAME.exec(expr) ??
-    [];
+  const series = alertsSeriesIn(expr);
   if (series === undefined) return;
   const message = `reads ${series}, which Prometheus writes only for the rules that it evaluates itself`;
   reader.warning(path, message, 'let it scrape /tocsin/v1/rules/metrics with honor_labels: true');
