@@ -7,6 +7,7 @@
 import type { Evaluation, RuleResult } from '../../commands/evaluation.ts';
 import { sameLabels, type Labels } from '../../commands/labels.ts';
 import { hasRule } from '../rules.ts';
+import { awaitsScrape } from './alerts-series.ts';
 import { isHeld, lackingReplicas, withLacking } from './replicas.ts';
 import { groupStatus, presentSets, ruleStatus } from './views.ts';
 import type { State } from '../state.ts';
@@ -94,13 +95,15 @@ export function* evaluationCommands(
       return result;
     };
     if (error !== null) continue;
+    const endsNothing = awaitsScrape(state, rule, at);
     const present = new Set<string>();
     for (const set of presentSets(state, rule)) {
       yield;
       const { annotations, fingerprint, lackedBy: lackedBefore = [] } = set;
       const alert = alerts.get(fingerprint);
       present.add(fingerprint);
-      const goesOn = set.phase === 'firing' && stillSeen?.has(fingerprint) === true;
+      const goesOn =
+        set.phase === 'firing' && (endsNothing || stillSeen?.has(fingerprint) === true);
       if (alert === undefined && !goesOn && !isHeld(replicas, lackedBefore)) {
         next().vanished.push(fingerprint);
         continue;

@@ -58,3 +58,17 @@ it('goes on to the next step of its escalation', () => {
   evaluates('0:00', { a: 1 }).at('6:00');
   expect(desk.notified().at(-1)).toBe('5:00 ben | escalation step | firing Down(a)');
 });
+
+it.each([8, 9])(
+  'a rule that reads ALERTS ends no alert for two minutes after a restart, at version %i',
+  (reducers) => {
+    const monitors = ruleMonitors('10s', { name: 'Meta', expr: 'count(ALERTS) > 0' }, {});
+    const { desk, evaluates } = deskOf({ monitors }, { reducers });
+    evaluates('0:10', { a: 1 }, { a: 1 }).dies().at('0:15').leads('node-1');
+    expect(evaluates('0:20 2:10', {}, {}).timeline('resolved')).toEqual([
+      expect.stringContaining('Down'),
+    ]);
+    evaluates('2:20', {}, {});
+    expect(desk.firing()).toEqual([]);
+  },
+);
