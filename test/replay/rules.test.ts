@@ -76,6 +76,8 @@ test('replay and explain show what was pending, and when the rule failed', async
     'fails, and its alerts stay as they are: private error (group private-hosts of prom)',
     'has a result again (group private-hosts of prom)',
   ]);
+  const fired = await ask(replayCommand, folder, '--alert', 'HostDown', '--what', 'firing');
+  expect(fired.lines[1]).toContain('a result of its rule [');
   const explained = (await ask(explainCommand, folder, 'instance="private-a"')).lines.join('\n');
   expect(explained).toMatch(
     /00:00.*result of its rule[^]*02:00.*fires[^]*03:00.*its rule fails[^]*05:00.*resolved/,

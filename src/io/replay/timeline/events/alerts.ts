@@ -45,11 +45,13 @@ export const firing = defineEvent(
   {
     ...ABOUT_ALERT,
     stage: 'alert',
-    text({ check, fingerprint, pushedBy, replaces, value }) {
+    text({ check, fingerprint, generatorUrl, pushedBy, replaces, value }) {
       if (replaces !== undefined)
         return `in place of ${replacedText(replaces)}, after an edit [${fingerprint}]`;
       if (value !== null) return `value ${value} [${fingerprint}]`;
-      if (check !== null) return `no reading [${fingerprint}]`;
+      // Of the alerts that are not pushed, only the alerts of rules have a generator URL.
+      if (check !== null)
+        return `${generatorUrl === '' ? 'no reading' : 'a result of its rule'} [${fingerprint}]`;
       return `${pushedBy === null ? 'pushed' : `pushed by ${pushedBy}`} [${fingerprint}]`;
     },
     fromTransition: {
