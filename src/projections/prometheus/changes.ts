@@ -64,6 +64,11 @@ export function* evaluationCommands(
     stillSeen,
     tookMs,
   } of outcome.rules) {
+    const isEarly = error === null && awaitsScrape(state, rule, at);
+    const isEdited = ruleStatus(state, rule)?.edit !== undefined;
+    // The first result after an edit decides the successors, so it cannot hold alerts. An empty one is left out.
+    if (isEarly && isEdited && alerts.size === 0) continue;
+    const endsNothing = isEarly && !isEdited;
     const recorded = recordsReplicas && replicas.length > 0 ? { replicas } : {};
     const isKnown = generatorUrl === ruleStatus(state, rule)?.generatorUrl;
     const open = (): OpenResult => {
@@ -95,7 +100,6 @@ export function* evaluationCommands(
       return result;
     };
     if (error !== null) continue;
-    const endsNothing = awaitsScrape(state, rule, at);
     const present = new Set<string>();
     for (const set of presentSets(state, rule)) {
       yield;

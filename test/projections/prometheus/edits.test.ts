@@ -302,3 +302,9 @@ it.for([
     expect(desk.causes()).toEqual([cause]);
   },
 );
+
+it('finds the successor of a rule that reads ALERTS and is edited during a restart', () => {
+  const desk = new RuleDesk({ expr: 'ALERTS' }).has([A], 4);
+  desk.dies().wait('5s').leads('node-1').edits({ expr: 'ALERTS', name: 'Dead' });
+  expect(desk.has([]).has([A], 14).causes()).toEqual(['replaced']);
+});
