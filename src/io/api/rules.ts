@@ -61,7 +61,7 @@ const groupSchema = z.object({
 
 export type RuleGroupAnswer = z.infer<typeof groupSchema>;
 
-const rulesSchema = z.object({
+export const rulesSchema = z.object({
   status: z.literal('success'),
   data: z.object({ groups: z.array(groupSchema).readonly() }),
 });

@@ -2,6 +2,8 @@
 
 import { expect, it } from 'vitest';
 import type { RulesAnswer } from '../../../src/io/api/rules.ts';
+import { alertCommand } from '../../../src/io/cli/client/alert.ts';
+import { Captured } from '../../cli/recording.ts';
 import { evaluationOf, ruleMonitors } from '../../support/rule-groups.ts';
 import { config } from '../../support/scenario-config.ts';
 import { NOON, openDesk } from '../harness.ts';
@@ -141,4 +143,28 @@ it('has no health for a rule from a change of its query until its next evaluatio
   ]);
   evaluate();
   expect(await healthWith('up == 1')).toBe('ok');
+});
+
+it('marks a stale alert in the table of alert ls, and not in its other formats', async () => {
+  const desk = await openDesk();
+  const monitors = ruleMonitors('10s', {}, { name: 'Slow' });
+  desk.node.fold([
+    { kind: 'config', origin: '', source: '', externalUrl: null, config: config({ monitors }) },
+  ]);
+  desk.node.fold(evaluationOf(desk.node.view().state, NOON, { a: 1 }, { a: 1 }));
+  desk.clock.advance(50_000);
+  desk.node.fold(evaluationOf(desk.node.view().state, NOON + 50_000, 'timeout', { a: 1 }));
+  const states = async (format: string) => {
+    const [stdout, stderr] = [new Captured(), new Captured()];
+    const args = ['ls', '-o', format, '--url', desk.url, '--timeout', '1m'];
+    await alertCommand({ stdout, stderr, finish: () => undefined }).parseAsync(args, {
+      from: 'user',
+    });
+    return stdout.lines
+      .slice(1)
+      .map((line) => /^(\w+)\W+(active(?:,stale)?)/.exec(line)?.slice(1).join(' '))
+      .sort();
+  };
+  expect(await states('table')).toEqual(['Down active,stale', 'Slow active']);
+  expect(await states('csv')).toEqual(['Down active', 'Slow active']);
 });

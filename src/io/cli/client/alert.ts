@@ -24,6 +24,7 @@ import {
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
 import { ackCommands, askAcks } from './alert-acks.ts';
+import { askStaleness } from './stale-alerts.ts';
 
 interface ListFlags extends NodeFlags {
   readonly output: Format;
@@ -94,9 +95,14 @@ Examples:
   tocsin alert add Down host=h1 --annotation summary="h1 is down"
   tocsin alert ack Down host=h1 --duration 2h --comment "rebooting"`;
 
-const COLUMNS: readonly Column<AlertAnswer>[] = [
+const columnsOf = (
+  isStale: (labels: AlertAnswer['labels']) => boolean,
+): readonly Column<AlertAnswer>[] => [
   { title: 'ALERT', text: ({ labels }) => labels['alertname'] ?? '' },
-  { title: 'STATE', text: ({ status }) => status.state },
+  {
+    title: 'STATE',
+    text: ({ labels, status }) => status.state + (isStale(labels) ? ',stale' : ''),
+  },
   { title: 'STARTS', text: ({ startsAt }) => startsAt },
   { title: 'LABELS', text: ({ labels }) => labelText(labels) },
   {
@@ -136,7 +142,9 @@ async function listAlerts(
   );
   if (!asked.ok) return refusal(asked, io);
   if (acked) return listAcked(asked.value, flags, io);
-  await new Output(io.stdout).lines(listLines('alerts', COLUMNS, asked.value, output));
+  const showsStale = asked.value.length > 0 && (output === 'table' || output === 'wide');
+  const columns = columnsOf(showsStale ? await askStaleness(flags) : () => false);
+  await new Output(io.stdout).lines(listLines('alerts', columns, asked.value, output));
   return EXIT.ok;
 }
 
