@@ -9,7 +9,7 @@ import type { Transaction } from '../transaction.ts';
 import { checkWithId, expressionChecksOf } from './compiled-checks.ts';
 import { alertOfLevel, fireLevel, labelsOf, lowestBits, type Subject } from './levels.ts';
 import { subjectOf } from './named-instances.ts';
-import { EVALUATION_MARGIN_MS } from './orphans.ts';
+import { EVALUATION_MARGIN_MS } from './instance-timers.ts';
 import { subjectOfSeries } from './tracks.ts';
 import { NEVER, READ_AT } from './windows.ts';
 

@@ -8,6 +8,9 @@ import { gapsSince } from '../series/gaps.ts';
 import type { Instance } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';
 
+/** Named inputs are evaluated once a second, so a result may come that much after its time. */
+export const EVALUATION_MARGIN_MS = 2_000;
+
 /** The timer of the instance of a single pattern. */
 export function trackTimer(check: number, series: number): string {
   return `track:${check}:${series}`;

@@ -12,6 +12,7 @@ import type { Breach } from '../tables/series.ts';
 import type { Transaction } from '../transaction.ts';
 import type { CompiledExpressionCheck } from './compiled-checks.ts';
 import { silentSince } from './evaluation.ts';
+import { EVALUATION_MARGIN_MS } from './instance-timers.ts';
 import { incompleteForMs, meaningOf, PLAIN_MEANING, type Meaning } from './kept-history.ts';
 import { alertOfLevel, lowestBits, QUIET, type Subject } from './levels.ts';
 
@@ -85,9 +86,6 @@ export function orphansOfInstance(
     return { source, labels, shape: shapeOf(compiled), alert, missingFrom, series, captures };
   });
 }
-
-/** Named inputs are evaluated once a second, so a result may come that much after its time. */
-export const EVALUATION_MARGIN_MS = 2_000;
 
 /** The row with which a level of an expression check continues an orphan. */
 export function continuedLevel(
