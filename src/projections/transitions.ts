@@ -179,12 +179,14 @@ interface SenderChanged {
   readonly change: SenderChange;
 }
 
-/** A forwarded alert did not expire, because its sender could not refresh it. */
+/** A forwarded alert did not expire, because its sender could not refresh it or because it may be moving. */
 interface AlertHeld {
   readonly kind: 'held';
   readonly fingerprint: string;
   readonly labels: Labels;
   readonly sender: string;
+  /** Present if the sender is not silent, and the alert waits for another shard to raise it. */
+  readonly isMoving?: true;
 }
 
 /** A heartbeat went down because no ping came in time. */

@@ -510,7 +510,7 @@ function transitionText(transition: Transition): string {
     case 'sender':
       return `sender ${transition.sender} ${transition.change}`;
     case 'held':
-      return `held ${nameOf(transition)} for ${transition.sender}`;
+      return `held ${nameOf(transition)} for ${transition.sender}${transition.isMoving ? ', moving' : ''}`;
     case 'definition':
       return `${transition.of}/${transition.name} ${transition.change}`;
     case 'breach':

@@ -1,9 +1,10 @@
 /** Senders in the fold: a dead shard raises an alert, its alerts are held, and every row ends. */
 
 import { describe, expect, it } from 'vitest';
-import { senderOf, withSender } from '../../../src/commands/senders.ts';
+import { senderOf, withMark, withSender } from '../../../src/commands/senders.ts';
 import type { SenderSignal, SenderTerms } from '../../../src/commands/senders.ts';
 import { heldText, senderRows } from '../../../src/io/queries/senders.ts';
+import { heldText as heldEventText } from '../../../src/io/replay/timeline/events/senders.ts';
 import { alertTexts } from '../../../src/io/template/alert-texts.ts';
 import { auditEvents } from '../../../src/projections/cluster/audit.ts';
 import { entries } from '../../../src/projections/store/table.ts';
@@ -35,10 +36,10 @@ class Shards extends Desk {
     return this.append({ kind: 'sender', sender, signal, terms: null });
   }
 
-  forward(sender: string, alertname: string, forMs = 240_000): this {
+  forward(sender: string, alertname: string, forMs = 240_000, url = 'http://shard/'): this {
     const times = { startsAt: this.now, endsAt: this.now + forMs };
     const about = { labels: ['alertname', alertname], annotations: [] };
-    const alerts = [{ ...about, ...times, generatorUrl: withSender('http://shard/', sender) }];
+    const alerts = [{ ...about, ...times, generatorUrl: withSender(url, sender) }];
     return this.append({ kind: 'alerts', source: 'Tocsin', alerts });
   }
 
@@ -146,5 +147,42 @@ describe('the end of a sender', () => {
   it('comes after a week', () => {
     const desk = new Shards('a').stop('a').wait('169h');
     expect([desk.firing(), desk.states]).toEqual([[], '']);
+  });
+});
+
+describe('an alert that no shard raises after a resize', () => {
+  const MOVABLE = withMark('http://shard/', 'wait', '0');
+  const withAlert = (): Shards => new Shards('a', 'b').forward('b', 'Gone', 240_000, MOVABLE);
+
+  it('expires although its shard lost its data and left while the notifying cluster was down', () => {
+    const desk = withAlert().start(['b'], ['a', 'b'], 'c2').run(1).dies().wait('10s');
+    desk.leads('node-2').stop('b').start(['a'], ['a']).run(2);
+    expect(desk.states).toBe('a up, b left');
+    desk.dies().wait('5m').leads('node-1').run(5);
+    expect(desk.firing()).toHaveLength(1);
+    expect([desk.run(1).firing(), desk.states]).toEqual([[], 'a up']);
+  });
+
+  it('expires a week after its last refresh if the shards never agree', () => {
+    const desk = withAlert();
+    const announce = (sender: string, shards: readonly string[]): Shards =>
+      desk.append({
+        kind: 'sender',
+        sender,
+        signal: 'alive',
+        terms: { ...TERMS, periodMs: 3_600_000, shards },
+      });
+    for (let hour = 0; hour < 169; hour++) {
+      expect(desk.firing()).toHaveLength(hour < 168 ? 1 : 0);
+      announce('a', ['a', 'b']);
+      announce('b', ['b', 'a']).wait('1h');
+    }
+  });
+
+  it('is said to be moving, unless its shard is silent', () => {
+    const held = (desk: Shards): readonly string[] => desk.run(5).timeline('held');
+    expect(held(withAlert().start(['b'], ['b', 'a']))).toEqual(['4:00 held Gone for b, moving']);
+    expect(held(withAlert().stop('b'))).toEqual(['4:00 held Gone for b']);
+    expect(heldEventText({ sender: 'b', isMoving: true })).toContain('may be moving');
   });
 });

@@ -32,13 +32,25 @@ export const sender = defineEvent(
   },
 );
 
-function heldText(event: { readonly sender: string }): string {
+export function heldText(event: {
+  readonly sender: string;
+  readonly isMoving?: true | undefined;
+}): string {
+  if (event.isMoving) {
+    return `does not expire: shard ${event.sender} no longer sends it, and it may be moving to another shard`;
+  }
   return `does not expire: its sender ${event.sender} could not refresh it`;
 }
 
 export const held = defineEvent(
   'held',
-  { labels: labelsField, fingerprint: storedAs<never>(z.string()), sender: z.string() },
+  {
+    labels: labelsField,
+    fingerprint: storedAs<never>(z.string()),
+    sender: z.string(),
+    /** Present if the sender was not silent, and the alert waited for another shard to raise it. */
+    isMoving: z.literal(true).optional(),
+  },
   {
     stage: 'alert',
     subject: ({ labels }) => alertName(labels),
@@ -47,8 +59,8 @@ export const held = defineEvent(
     storyLine: (event, { labels }) =>
       sameLabels(labels, event.labels) ? { what: 'held', text: heldText(event) } : null,
     fromTransition: {
-      held: ({ labels, sender: name }, position) => [
-        { ...position, what: 'held', labels, sender: name },
+      held: ({ isMoving, labels, sender: name }, position) => [
+        { ...position, what: 'held', labels, sender: name, ...(isMoving && { isMoving }) },
       ],
     },
   },
