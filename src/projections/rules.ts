@@ -248,6 +248,8 @@ export const RULES = {
   resumedWaits: { since: 9 },
   /** The alerts of shards do not expire during a resize, until the new owners have had time to raise them. */
   heldMoves: { since: 9 },
+  /** A shard takes over the alert of a series that it has read, unless the readings have shown a recovery. */
+  lateTakeOvers: { since: 9 },
   /** The state names the definitions of the API that the file has replaced with different ones. */
   replacedDefinitions: { since: 9 },
 

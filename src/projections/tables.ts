@@ -27,6 +27,7 @@ import { ALERTING_RULES, LABEL_SETS, RULE_GROUPS } from './tables/prometheus.ts'
 import { OVERRIDES } from './tables/overrides.ts';
 import { POLLS } from './tables/polls.ts';
 import { CHECK_EDITS, READ_TIMES } from './tables/read-times.ts';
+import { UNDECIDED } from './tables/undecided.ts';
 import { REDUCERS } from './tables/reducers.ts';
 import { REQUESTS } from './tables/requests.ts';
 import { SECRETS } from './tables/secrets.ts';
@@ -48,6 +49,7 @@ export const TABLES = {
   deferred: DEFERRED,
   seen: SEEN,
   readTimes: READ_TIMES,
+  undecided: UNDECIDED,
   checkEdits: CHECK_EDITS,
   tracks: TRACKS,
   instances: INSTANCES,

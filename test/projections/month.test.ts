@@ -298,7 +298,12 @@ it(`after ${DAYS} days of churn, failing receivers and a storm, no table is larg
   expect(grown(early, late)).toEqual([]);
   // A table that stays empty is not tested: give it input above, or name it here.
   const empty = Object.keys(TABLES).filter((name) => late[name] === 0);
-  expect(['members', 'requests', 'attemptTimers', 'scheduleTimers', 'deferred']).toEqual(
-    expect.arrayContaining(empty),
-  );
+  expect([
+    'members',
+    'requests',
+    'attemptTimers',
+    'scheduleTimers',
+    'deferred',
+    'undecided',
+  ]).toEqual(expect.arrayContaining(empty));
 });

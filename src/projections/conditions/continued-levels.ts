@@ -3,29 +3,35 @@
 import { fingerprint } from '../../commands/labels.ts';
 import type { MovedSeries } from '../../commands/senders.ts';
 import { makePending } from '../life-cycle/life-cycle.ts';
-import { listeningTime } from '../series/gaps.ts';
 import type { Instance, LevelAlert } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';
 import { checkWithId, expressionChecksOf } from './compiled-checks.ts';
-import { alertOfLevel, fireLevel, labelsOf, lowestBits, type Subject } from './levels.ts';
+import {
+  alertOfLevel,
+  fireLevel,
+  hasFired,
+  labelsOf,
+  movedAlert,
+  withLevel,
+  type Subject,
+} from './levels.ts';
 import { subjectOf } from './named-instances.ts';
-import { EVALUATION_MARGIN_MS } from './instance-timers.ts';
 import { subjectOfSeries } from './tracks.ts';
 import { NEVER, READ_AT } from './windows.ts';
 
-/** Changes nothing if the series has had a reading, or if its instance has had a value or has an alert. */
+/** An instance that has had a reading, a value or an alert continues only the alerts that it presumes. */
 export function continueLevels(tx: Transaction, id: number, moved: MovedSeries['alerts']): void {
   const tracks = tx.rowAt('tracks', id)?.map((track) => {
     const { checkId, instance, samples } = track;
-    if (samples[READ_AT] !== NEVER) return track;
+    const isRead = samples[READ_AT] !== NEVER;
     const compiled = checkWithId(expressionChecksOf(tx), checkId);
     if (typeof instance !== 'string') {
       const subject = subjectOfSeries(tx, compiled, id);
-      return { ...track, instance: continued(tx, subject, instance, moved) };
+      return { ...track, instance: continued(tx, subject, instance, isRead, moved) };
     }
     const row = tx.get('instances', instance);
     if (row === undefined) return track;
-    tx.put('instances', instance, continued(tx, subjectOf(compiled, row), row, moved));
+    tx.put('instances', instance, continued(tx, subjectOf(compiled, row), row, isRead, moved));
     return track;
   });
   if (tracks !== undefined) tx.setRow('tracks', id, tracks);
@@ -35,33 +41,27 @@ function continued<Row extends Instance>(
   tx: Transaction,
   subject: Subject,
   instance: Row,
+  isRead: boolean,
   moved: MovedSeries['alerts'],
 ): Row {
-  // Other series of the instance have been judged here.
-  if (instance.hadValue || instance.alerts.length > 0) return instance;
-  const { among, levels } = subject.compiled.check;
-  const { longestMs } = subject.compiled.formula;
-  const now = listeningTime(tx.facts, tx.at);
-  const alerts: LevelAlert[] = [];
+  const { compiled } = subject;
+  const isNew = !isRead && !instance.hadValue && instance.alerts.length === 0;
+  const candidates = isNew
+    ? compiled.check.levels.map((_, level) => movedAlert(tx, compiled, instance, level))
+    : (instance.presumed ?? []);
+  let { alerts } = instance;
   // The highest level first, so that it inhibits the others from their first moment.
-  for (let level = levels.length - 1; level >= 0; level--) {
+  for (const candidate of candidates.toReversed()) {
+    const { level } = candidate;
     const own = fingerprint(labelsOf(subject, { level }));
     const value = moved.find((each) => each.fingerprint === own)?.value;
-    if (value === undefined) continue;
-    const alert: LevelAlert = {
-      level,
-      phase: 'pending',
-      isInBreach: true,
-      changedAt: now,
-      since: tx.at,
-      // Windows that are not full yet would end it falsely.
-      coolsUntil: longestMs === 0 ? 0 : now + longestMs + EVALUATION_MARGIN_MS,
-      recent: among === null ? 0 : lowestBits(-1, among.readings),
-      value,
-    };
+    const before = alerts.find((each) => each.level === level);
+    if (value === undefined || (before !== undefined && hasFired(before))) continue;
+    const alert: LevelAlert = { ...candidate, phase: 'pending', since: tx.at, value };
     makePending(tx, alertOfLevel(subject, alert), { value, firesAt: tx.at, isTakenOver: true });
     const phase = fireLevel(tx, subject, alert);
-    alerts.unshift({ ...alert, phase, coolsUntil: phase === 'firing' ? alert.coolsUntil : 0 });
+    const coolsUntil = phase === 'firing' ? alert.coolsUntil : 0;
+    alerts = withLevel(alerts, level, [{ ...alert, phase, coolsUntil }]);
   }
   return { ...instance, alerts };
 }

@@ -19,12 +19,14 @@ import {
 import { inBreach } from '../match/checks.ts';
 import { hasRule } from '../rules.ts';
 import { gapsSince, listeningTime } from '../series/gaps.ts';
+import { expectsTakeOvers, hasRecover } from '../series/undecided.ts';
 import type { Facts } from '../state.ts';
 import type { Instance, LevelAlert } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';
 import { labelsOfLevel, type CompiledExpressionCheck } from './compiled-checks.ts';
 import { continuedAnnotations } from './composites.ts';
-import { applied, DOUBTS, type Evaluation } from './evaluation.ts';
+import { applied, DOUBTS, type Evaluation, type FormulaResult } from './evaluation.ts';
+import { EVALUATION_MARGIN_MS } from './instance-timers.ts';
 
 /** Why an instance is evaluated. After `start` only its timer is set, unless it misses a series: its windows are empty. */
 export type Occasion = 'reading' | 'timer' | 'start';
@@ -56,7 +58,8 @@ export function judged<Row extends Instance>(
 ): Row {
   const { check, formula } = subject.compiled;
   const now = listeningTime(tx.facts, tx.at);
-  const { doubts, value, when } = evaluation.resultOf(formula);
+  const found = evaluation.resultOf(formula);
+  const { doubts, value, when } = found;
   if (occasion === 'start' && !evaluation.hasMissed) {
     evaluation.hasCome(now + Math.min(check.staleAfterMs, formula.windowMs || Infinity));
     for (const alert of instance.alerts) evaluation.hasCome(Math.max(dueAt(check, alert), now + 1));
@@ -69,6 +72,7 @@ export function judged<Row extends Instance>(
     let result = resultOfLevel(check, level, value, when, before);
     if (result === 0 && before?.phase === 'firing' && hasRule(tx, 'successors')) {
       if (lacksEvidence(check, instance, before, evaluation, doubts)) continue;
+      if (expectsTakeOvers(tx) && awaitsWindows(check, before, evaluation)) continue;
     }
     const hasValue = !Number.isNaN(result);
     hadValue ||= hasValue;
@@ -90,10 +94,95 @@ export function judged<Row extends Instance>(
   const { held } = evaluation;
   const isSame =
     alerts === instance.alerts && held === instance.held && hadValue === instance.hadValue;
-  return isSame ? instance : { ...instance, alerts, held, hadValue };
+  const after = isSame ? instance : { ...instance, alerts, held, hadValue };
+  if (!hadValue || !mayPresume(tx, subject.compiled, instance)) return after;
+  const firing = [...instance.alerts, ...alerts].filter(hasFired).map(({ level }) => level);
+  const before =
+    instance.presumed ??
+    check.levels.map((_, level) => movedAlert(tx, subject.compiled, instance, level));
+  const presumed = before.flatMap((alert) =>
+    firing.includes(alert.level)
+      ? []
+      : judgedPresumed(check, instance, alert, evaluation, found, occasion, now),
+  );
+  const row: Row & { presumed?: Instance['presumed'] } = { ...after, presumed };
+  if (presumed.length === 0) delete row.presumed;
+  return row;
 }
 
-/** Whether "no breach" proves nothing, because the breach is older than the instance that an edit has started, and that instance lacks its past. */
+export function hasFired({ phase }: LevelAlert): boolean {
+  return phase === 'firing' || phase === 'deferred';
+}
+
+/** Whether an instance has presumed alerts, or gets them with its first value. */
+export function mayPresume(
+  tx: Transaction,
+  { check, formula }: CompiledExpressionCheck,
+  { hadValue, presumed }: Instance,
+): boolean {
+  if (hadValue) return presumed !== undefined;
+  // Any other check fires by itself if the cause of a moved alert lasts.
+  return expectsTakeOvers(tx) && (usesLastResults(check) || check.keepFiringMs + formula.holds > 0);
+}
+
+function usesLastResults({ among, levels }: ExpressionCheck): boolean {
+  return among !== null || levels.some(({ threshold }) => threshold && hasRecover(threshold));
+}
+
+/** The alert of a level that was firing on another shard until now. */
+export function movedAlert(
+  tx: Transaction,
+  { check: { among }, formula: { longestMs } }: CompiledExpressionCheck,
+  { startedAt }: Instance,
+  level: number,
+): LevelAlert {
+  const now = listeningTime(tx.facts, tx.at);
+  return {
+    level,
+    phase: 'firing',
+    isInBreach: true,
+    // A breach that is older than its instance does not end for a `held` whose time is not up: see `lacksEvidence`.
+    changedAt: hasRule(tx, 'lateTakeOvers') ? startedAt - 1 : now,
+    since: tx.at,
+    // Windows that are not full yet would end it falsely.
+    coolsUntil: longestMs === 0 ? 0 : now + longestMs + EVALUATION_MARGIN_MS,
+    recent: among === null ? 0 : lowestBits(-1, among.readings),
+    value: 0,
+  };
+}
+
+/** A presumed alert after an evaluation; an empty list if a real alert would have ended. */
+function judgedPresumed(
+  check: ExpressionCheck,
+  instance: Instance,
+  before: LevelAlert,
+  evaluation: Evaluation,
+  { doubts, value, when }: FormulaResult,
+  occasion: Occasion,
+  now: number,
+): readonly LevelAlert[] {
+  const result = resultOfLevel(check, before.level, value, when, before);
+  let alert = before;
+  if (Number.isNaN(result)) {
+    if (check.noData === 'resolve') alert = withResult(check, alert, false, 'no data', now);
+  } else if (
+    result === 1 ||
+    !(
+      lacksEvidence(check, instance, alert, evaluation, doubts) ||
+      awaitsWindows(check, alert, evaluation)
+    )
+  ) {
+    alert = withResult(check, alert, result === 1, occasion, now);
+  }
+  return evaluation.hasCome(dueAt(check, alert)) ? [] : [alert];
+}
+
+/** Whether "no breach" comes from windows that are not full yet, and `recover` or `N of M` would remember that result. */
+function awaitsWindows(check: ExpressionCheck, alert: LevelAlert, evaluation: Evaluation): boolean {
+  return usesLastResults(check) && !evaluation.hasCome(alert.coolsUntil);
+}
+
+/** Whether "no breach" proves nothing, because the breach is older than the instance that an edit or a move has started, and that instance lacks its past. */
 function lacksEvidence(
   { staleAfterMs }: ExpressionCheck,
   { startedAt }: Instance,

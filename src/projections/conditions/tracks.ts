@@ -28,7 +28,7 @@ import {
   trackTimer,
   withTimer,
 } from './instance-timers.ts';
-import { alertOfLevel, judged, type Occasion, type Subject } from './levels.ts';
+import { alertOfLevel, judged, mayPresume, type Occasion, type Subject } from './levels.ts';
 import { joinInstance, leaveInstance } from './named-instances.ts';
 import { quietUntil } from './quiet-series.ts';
 import { emptySamples, withReading, type Samples } from './windows.ts';
@@ -134,7 +134,8 @@ function judgedSeries(
   occasion: Occasion,
 ): Instance {
   const now = listeningTime(tx.facts, tx.at);
-  if (compiled.quiet !== null && before.alerts.length === 0 && occasion !== 'start') {
+  const isClear = before.alerts.length === 0 && !mayPresume(tx, compiled, before);
+  if (compiled.quiet !== null && isClear && occasion !== 'start') {
     const until = quietUntil(compiled.quiet, samples, now);
     if (until > now) {
       return wakingAt(

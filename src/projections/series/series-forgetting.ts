@@ -54,6 +54,7 @@ export function removeSeries(tx: Transaction, id: number, name: string, cause: R
   forgetTracks(tx, id, cause);
   tx.removeRow('seen', id);
   forgetReadTime(tx, id);
+  if (tx.rowAt('undecided', id) !== undefined) tx.removeRow('undecided', id);
   tx.removeRow('series', id);
   tx.series.ids.delete(name);
   unwatch(tx, id);

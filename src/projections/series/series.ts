@@ -23,6 +23,7 @@ import type { IdSet } from '../store/id-set.ts';
 import { hasRule } from '../rules.ts';
 import { alertsPerStep } from '../match/routing.ts';
 import { noteReading, noteReadings } from './read-times.ts';
+import { decideBy, markUndecided } from './undecided.ts';
 import { isFreedSince, seriesGenerationOf, seriesTotal, takeSeriesId } from './series-ids.ts';
 import { owns, refusesFrom, shardOf } from '../shards/ownership.ts';
 import { stateLimitsOf } from '../state-limits.ts';
@@ -179,7 +180,9 @@ function intern(tx: Transaction, name: string): number {
   const id = takeSeriesId(tx);
   tx.series.ids.set(name, id);
   tx.setRow('series', id, name);
-  watch(tx, id, watchers(tx, id));
+  const watching = watchers(tx, id);
+  watch(tx, id, watching);
+  markUndecided(tx, id, watching);
   trackSeries(tx, id, name);
   return id;
 }
@@ -242,6 +245,7 @@ function judge(
   watching: readonly CompiledCheck[],
 ): void {
   const breaches = tx.breachesAt(id);
+  if (!tx.series.withoutBreach.has(id)) decideBy(tx, id, value, watching);
   let isOtherValue = false;
   for (const compiled of watching) {
     const breach = breachOf(breaches, compiled.id);
@@ -266,7 +270,7 @@ function markSeen(tx: Transaction, id: number, watching: readonly CompiledCheck[
   if (seen === undefined || tx.at - seen >= seenStepMs(watching)) tx.setRow('seen', id, tx.at);
 }
 
-/** Fires the alert of a series that this entry has created, because its breach has lasted on another shard. */
+/** Fires the alert of a series without a breach, because its breach has lasted on another shard. */
 export function continueBreach(
   tx: Transaction,
   id: number,

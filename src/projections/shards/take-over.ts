@@ -1,11 +1,11 @@
 /**
- * Folds `takeOver`: series that had an alert on their former shard, and no reading here yet.
+ * Folds `takeOver`: series that had an alert on their former shard.
  *
- * Promise: a reading on this shard always wins, and the command can be repeated.
+ * Promise: no alert begins whose recovery the readings on this shard have shown, so the command can be repeated.
  */
 
 import { fingerprint } from '../../commands/labels.ts';
-import type { TakeOver } from '../../commands/senders.ts';
+import type { MovedSeries, TakeOver } from '../../commands/senders.ts';
 import { expressionChecksOf } from '../conditions/compiled-checks.ts';
 import { continueLevels } from '../conditions/continued-levels.ts';
 import { alertLabels, checksOf, checksOfSeries } from '../match/checks.ts';
@@ -14,13 +14,15 @@ import { seriesTotal } from '../series/series-ids.ts';
 import { continueBreach, requireSeries, watchers } from '../series/series.ts';
 import { stateLimitsOf } from '../state-limits.ts';
 import type { Steps } from '../store/steps.ts';
+import { breachOf } from '../tables/series.ts';
 import type { Transaction } from '../transaction.ts';
 
 export function* takeOver(tx: Transaction, command: TakeOver): Steps<void> {
-  for (const { alerts, name } of command.series) {
+  for (const moved of command.series) {
     yield;
+    const { alerts, name } = moved;
     const known = tx.series.ids.get(name);
-    // A check that names a series in full has created it, perhaps without a reading.
+    if (known !== undefined) continueBreaches(tx, known, moved, tx.rowAt('undecided', known) ?? []);
     if (known !== undefined && hasRule(tx, 'heldMoves')) continueLevels(tx, known, alerts);
     if (known !== undefined || !isChecked(tx, name)) continue;
     if (seriesTotal(tx.facts) >= stateLimitsOf(tx).maxSeries) {
@@ -30,12 +32,24 @@ export function* takeOver(tx: Transaction, command: TakeOver): Steps<void> {
     requireSeries(tx, name);
     const id = tx.series.ids.get(name);
     if (id === undefined) continue;
-    for (const compiled of watchers(tx, id)) {
-      const own = fingerprint(alertLabels(compiled.check, name));
-      const alert = alerts.find((each) => each.fingerprint === own);
-      if (alert !== undefined) continueBreach(tx, id, compiled, alert.value);
-    }
+    continueBreaches(tx, id, moved);
     continueLevels(tx, id, alerts);
+  }
+}
+
+/** Continues the alerts of plain checks. `only` has ids of checks. */
+function continueBreaches(
+  tx: Transaction,
+  id: number,
+  { alerts, name }: MovedSeries,
+  only?: readonly number[],
+): void {
+  for (const compiled of watchers(tx, id)) {
+    if (only?.includes(compiled.id) === false) continue;
+    if (breachOf(tx.breachesAt(id), compiled.id) !== undefined) continue;
+    const own = fingerprint(alertLabels(compiled.check, name));
+    const alert = alerts.find((each) => each.fingerprint === own);
+    if (alert !== undefined) continueBreach(tx, id, compiled, alert.value);
   }
 }
 

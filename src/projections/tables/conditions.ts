@@ -35,6 +35,11 @@ export interface Instance {
   readonly held: readonly number[];
   /** Ascending by level. */
   readonly alerts: readonly LevelAlert[];
+  /**
+   * Only on a shard: the alerts that the instance would have now if all its levels had been firing before its first value.
+   * A take-over makes such an alert real. A level leaves the list for good when it recovers, or fires on this shard.
+   */
+  readonly presumed?: readonly LevelAlert[];
 }
 
 export interface NamedInstance extends Instance {

@@ -103,3 +103,23 @@ shard: {name: ${name}, of: [${of}], standby: ${!of.includes(name)}}`;
   await tier.wait('2s');
   expect(story().slice(1)).toEqual([expect.stringMatching(/^pushed/)]);
 });
+
+test('alerts that only `recover` or `keep_firing_for` holds outlast a resize with readings', async () => {
+  const tier = await new Tier().start();
+  const file = (name: string, of: string): string => `${FORWARDING}checks:
+  - {name: A, series: 'h*', above: 90, recover: 70}
+  - {name: B, series: 'h*', above: 90, keep_firing_for: 70s}
+shard: {name: ${name}, of: [${of}], standby: ${!of.includes(name)}}`;
+  const [s1, s2] = [await tier.shard(file('s1', 's1')), await tier.shard(file('s2', 's1'))];
+  const story = (): readonly string[] => tier.story.filter((line) => !line.startsWith('held'));
+  await s1.reading(NAME, 95);
+  await tier.wait('3s');
+  await s2.propose(configCommand(configOf(file('s2', 's1, s2'))));
+  await s2.reading(NAME, 80);
+  await s1.propose(configCommand(configOf(file('s1', 's1, s2'))));
+  await tier.wait('60s');
+  expect(story().toSorted()).toEqual(['firing A', 'firing B']);
+  await s2.reading(NAME, 10);
+  await tier.wait('15s');
+  expect(story().slice(2)).toEqual(['pushed A', 'pushed B']);
+});

@@ -1,12 +1,13 @@
-/** A series with an alert moves to another shard while it is silent. */
+/** A series with an alert moves to another shard while it is silent, or while its readings would not raise the alert. */
 
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import type { StateLimits } from '../../../src/commands/config.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
 import { rowsOf } from '../../../src/projections/store/pages.ts';
 import { BASE, configOf } from '../../config/reading.ts';
 import { Desk } from '../../support/scenario.ts';
+import { thorough } from '../../support/thorough.ts';
 
 // Of a, b and c: b owns h2.x, c owns h1.x and job2.
 const CHECKS = `checks:
@@ -133,4 +134,116 @@ checks: [{name: High, series: '*.x', above: 5, severity: ${severity}}]`);
   const desk = new Desk({ config: file('b', 'warning') }).reading('h1.x', 9).at('1:00');
   expect(desk.config(file('b', 'critical')).at('2:00').state.alerts.size).toBe(2);
   expect(desk.config(file('a, b, c', 'critical')).state.alerts.size).toBe(0);
+});
+
+/** Checks with an alert that 80 keeps firing and does not raise, and that 10 ends. */
+const WITH_RECOVER = [
+  ["series: '*.x', above: 90, recover: 70", OWN],
+  ["series: '*.x', above: 90, recover: 70, for: 1m", OWN],
+  [
+    "series: '*.x', above: {warning: 90, critical: 99}, recover: {warning: 70, critical: 95}",
+    { ...OWN, severity: 'warning' },
+  ],
+  ["series: '*.x', above: 90, recover: 70, for: 2 of 3", OWN],
+  ["series: '*.x', value: 'avg(series, 1m)', above: 90, recover: 70", OWN],
+  ["series: '*.x', value: 'sum(series, 1m)', above: 900, recover: 350", OWN],
+  ["series: '*.x', value: series, when: 'held(series > 50, 1m)', above: 90, recover: 70", OWN],
+  ["series: {p: '<host>.x'}, value: p, above: 90, recover: 70", { host: 'h1' }],
+] as const;
+
+/** A shard that gets a reading of h1.x every ten seconds. */
+class NewOwner extends Desk {
+  readonly #check: string;
+  readonly #command: Command;
+
+  constructor(check: string, labels: Readonly<Record<string, string>>, reducers = 9) {
+    super({ config: NewOwner.#file(check, 'a, b, c'), reducers });
+    this.#check = check;
+    const own = fingerprint(labelsFrom(Object.entries({ alertname: 'E', ...labels })));
+    const alerts = [{ fingerprint: own, value: 95 }];
+    this.#command = { kind: 'takeOver', series: [{ name: 'h1.x', alerts }] };
+  }
+
+  static #file(check: string, of: string): ReturnType<typeof configOf> {
+    return configOf(`${BASE}shard: {name: c, of: [${of}]}\nchecks: [{name: E, ${check}}]`);
+  }
+
+  reads(value: number, times: number): this {
+    for (let i = 0; i < times; i++) this.reading('h1.x', value).wait('10s');
+    return this;
+  }
+
+  takesOver(): this {
+    return this.append(this.#command);
+  }
+
+  /** Keeps h1.x. */
+  reloads(): this {
+    return this.config(NewOwner.#file(this.#check, 'a, bb, c'));
+  }
+
+  get story(): string {
+    return this.timeline('firing', 'resolved')
+      .map((line) => line.split(' ')[1])
+      .join(' ');
+  }
+}
+
+describe.each(WITH_RECOVER)('an alert that only `recover` holds: %s', (check, labels) => {
+  test.each(thorough([0, 1, 30], [1]))(
+    'is taken over after %d readings, and ends once',
+    (count) => {
+      const desk = new NewOwner(check, labels).reads(80, count).reloads().takesOver();
+      expect(desk.reads(80, 10).takesOver().story).toBe('firing');
+      expect(desk.reads(10, 10).reads(80, 10).takesOver().story).toBe('firing resolved');
+    },
+  );
+
+  test('is not taken over after a recovery', () => {
+    const desk = new NewOwner(check, labels).reads(80, 2).reads(10, 10).reads(80, 10);
+    expect(desk.takesOver().story).toBe('');
+  });
+
+  test('does not begin anew after the shard has fired and resolved it', () => {
+    const desk = new NewOwner(check, labels).reads(check.includes('sum') ? 200 : 95, 10);
+    expect(desk.reads(10, 10).reads(80, 10).takesOver().story).toBe('firing resolved');
+  });
+
+  test('is not taken over after a reading before version 9', () => {
+    expect(new NewOwner(check, labels, 8).reads(80, 1).takesOver().story).toBe('');
+  });
+});
+
+test('`keep_firing_for` goes on, and counts from the first reading without a breach', () => {
+  const desk = (): NewOwner => new NewOwner("series: '*.x', above: 90, keep_firing_for: 100s", OWN);
+  expect(desk().reads(10, 2).takesOver().reads(10, 7).reads(95, 1).reads(10, 9).story).toBe(
+    'firing',
+  );
+  const silent = desk().reads(10, 2).takesOver().wait('10m');
+  expect(silent.timeline('resolved')).toEqual(['1:40 resolved E(h1.x): recovered']);
+  expect(desk().reads(10, 11).takesOver().story).toBe('');
+});
+
+test('`N of M` goes on until enough readings are without a breach', () => {
+  const desk = (): NewOwner => new NewOwner("series: '*.x', above: 90, for: 3 of 5", OWN);
+  const taken = desk().reads(10, 1).reads(95, 1).takesOver().reads(10, 1);
+  expect([taken.story, taken.reads(10, 1).story]).toEqual(['firing', 'firing resolved']);
+  expect(desk().reads(10, 3).takesOver().story).toBe('');
+});
+
+test('a `held` that begins with a late first reading ends no alert', () => {
+  const desk = new NewOwner("series: '*.x', when: 'held(series > 50, 1m)'", OWN).takesOver();
+  expect(desk.wait('30s').reads(80, 12).story).toBe('firing');
+  expect(desk.reads(10, 1).story).toBe('firing resolved');
+});
+
+test('a series is undecided only until a reading decides, or until it moves away', () => {
+  const check = "series: '*.x', above: 90, recover: 70";
+  const desk = (): NewOwner => new NewOwner(check, OWN).reads(80, 1);
+  const rows = ({ state }: Desk): number => [...rowsOf(state.undecided)].length;
+  const standby = configOf(
+    `${BASE}shard: {name: c, of: [a], standby: true}\nchecks: [{name: E, ${check}}]`,
+  );
+  const desks = [desk(), desk().reads(10, 1), desk().reads(95, 1), desk().config(standby)];
+  expect(desks.map((each) => rows(each))).toEqual([1, 0, 0, 0]);
 });
