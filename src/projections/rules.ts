@@ -223,6 +223,8 @@ export const RULES = {
   successors: { since: 9 },
   /** Several sources can fire one label set. The alert takes the routes of each, and ends with its last source. */
   sharedAlerts: { since: 9 },
+  /** While an alert fires, a `held` that has lasted keeps its time through a silence of its series. */
+  lastingHolds: { since: 9 },
   /** A composite alert of Hosted Graphite's API has the metric and the value of the series that triggered it. */
   compositeCauses: { since: 9 },
 

@@ -63,6 +63,8 @@ export class Evaluation implements Horizon {
   readonly #gaps: Resumptions;
   #results: number[] | null = null;
   #held: number[] | null = null;
+  /** The pairs of each `held` that has lasted, and whose expression has no value now. */
+  #lasted: number[] | null = null;
   #heldBefore: Map<number, number> | null = null;
   /** The series that a function over series is at; -1 outside of one. */
   #series = -1;
@@ -87,10 +89,14 @@ export class Evaluation implements Horizon {
     this.samples = samples;
   }
 
-  /** The `held` of the instance after this evaluation; the same list if nothing has changed. */
-  get held(): readonly number[] {
+  /**
+   * The `held` of the instance after this evaluation; the same list if nothing has changed. With `keepsLasted`, a `held` that
+   * has lasted keeps its time while its expression has no value.
+   */
+  heldAfter(keepsLasted: boolean): readonly number[] {
     const before = this.#instance.held;
-    const after = this.#held ?? NOTHING_HELD;
+    const held = this.#held ?? NOTHING_HELD;
+    const after = keepsLasted && this.#lasted !== null ? held.concat(this.#lasted) : held;
     const isSame = before.length === after.length && before.every((each, i) => each === after[i]);
     return isSame ? before : after;
   }
@@ -252,10 +258,14 @@ export class Evaluation implements Horizon {
   }
 
   #hold(slot: number, value: number, ms: number): number {
-    if (value === 0 || Number.isNaN(value)) return value + 0;
+    if (value === 0) return 0;
     const key = (this.#series + 1) * TIME_FUNCTIONS_MAX + slot;
     this.#heldBefore ??= addPairs(new Map(), this.#instance.held);
     const since = this.#heldBefore.get(key) ?? this.#now;
+    if (Number.isNaN(value)) {
+      if (since + ms <= this.#now) (this.#lasted ??= []).push(key, since);
+      return NaN;
+    }
     (this.#held ??= []).push(key, since);
     const hasLasted = this.hasCome(since + ms);
     if (!hasLasted) this.#doubts |= DOUBTS.tooEarly;

@@ -91,7 +91,9 @@ export function judged<Row extends Instance>(
     const isQuiet = alert.phase === 'clear' && alert.recent === 0 && alert.coolsUntil <= now;
     if (alert !== before || isQuiet) alerts = withLevel(alerts, level, isQuiet ? [] : [alert]);
   }
-  const { held } = evaluation;
+  // Otherwise the first reading after a silence would resolve the alert, although that reading is in breach.
+  const isFiring = alerts.some(({ phase }) => phase === 'firing');
+  const held = evaluation.heldAfter(isFiring && hasRule(tx, 'lastingHolds'));
   const isSame =
     alerts === instance.alerts && held === instance.held && hadValue === instance.hadValue;
   const after = isSame ? instance : { ...instance, alerts, held, hadValue };

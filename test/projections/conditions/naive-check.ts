@@ -73,6 +73,8 @@ interface Scope {
 export class NaiveCheck {
   readonly instances = new Map<string, Instance>();
   readonly #series = new Map<string, Series>();
+  /** For each `held` that has lasted and has no value in this judgement, what forgets its time. */
+  readonly #lasted: (() => void)[] = [];
   readonly #sketch: Sketch;
   /** The ends of the gaps of over ten seconds. */
   readonly resumptions: number[] = [];
@@ -173,6 +175,8 @@ export class NaiveCheck {
         this.#tell('firing', instance.key, i);
       }
     });
+    const lasted = this.#lasted.splice(0);
+    if (!instance.levels.some(({ isFiring }) => isFiring)) for (const forget of lasted) forget();
   }
 
   /** A wait is over if, at some moment, it had lasted and no long gap had just ended. */
@@ -230,6 +234,10 @@ export class NaiveCheck {
         const since = instance.trueSince.get(tree) ?? new Map<Series | null, number>();
         instance.trueSince.set(tree, since);
         const series = scope.member?.series ?? null;
+        if (value === null && now - (since.get(series) ?? now) >= tree.ms) {
+          this.#lasted.push(() => since.delete(series));
+          return null;
+        }
         if (value === null || value === 0) {
           since.delete(series);
           return value === null ? null : 0;

@@ -376,6 +376,12 @@ describe('an edit of the routes of a firing check', () => {
   });
 });
 
+it('a held that has lasted does not resolve its alert when readings in breach return after a silence', () => {
+  const desk = feed(new Desk({ config: checks(`${FORMS.held}, stale_after: 1m`) }), HIGH, 6);
+  expect(resolutions(feed(desk.wait('3m'), HIGH, 2))).toEqual([]);
+  expect(resolutions(feed(desk, LOW, 2))).toHaveLength(1);
+});
+
 describe('a successor', () => {
   const WARNING = { alertname: 'Load', series: 'a.load', severity: 'warning' };
 
