@@ -31,6 +31,7 @@ import { filtered, usesOnCall, withPart } from '../on-call/group-parts.ts';
 import { moveOffTick } from '../on-call/off-ticks.ts';
 import type { Alert, Group } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
+import { get } from '../store/table.ts';
 import type { Transaction } from '../transaction.ts';
 import type { GivenUp } from '../transitions.ts';
 
@@ -156,17 +157,22 @@ function placesOf(
       places.push([node, { key, text: old.text, labels: old.labels }]);
   }
   if (places.length > 0 && places.length === alert.groups.length) return places;
-  const opensNoGroup =
+  const joinsNoGroup =
     alert.replacedBy !== undefined ||
     (alert.resolved && alert.origin !== null && hasRule(tx, 'successors'));
   const others = routesOfAlert(routing, alert)
     .filter((node) => !places.some(([kept]) => kept === node))
     .map((node): Place => [node, sharedIdentity(node, alert, previous)])
-    // The groups that had it stay for its resolution, and a new group would have nothing to say.
-    .filter(
-      ([{ route }, { text }]) => !opensNoGroup || previous.of(route.receiver, text) !== undefined,
-    );
+    // The groups that had it stay for its resolution, and no other group was told of it.
+    .filter(([{ route }, { text }]) => !joinsNoGroup || wasIn(tx, alert, route.receiver, text));
   return places.concat(others);
+}
+
+function wasIn(tx: Transaction, { groups }: Alert, receiver: string, text: string): boolean {
+  return groups.some((key) => {
+    const group = get(tx.base.groups, key);
+    return group?.receiver === receiver && group.text === text;
+  });
 }
 
 /** The group of an alert on a route, with the strings that the state has already in place of equal new ones. */

@@ -321,6 +321,14 @@ describe('the groups of a replaced alert', () => {
     expect([pages(desk).length, desk.state.groups.size]).toEqual([2, 0]);
   });
 
+  it('are the only groups that get its resolution', () => {
+    const disk = 'name: Disk, series: a.disk, above: 5, severity: warning';
+    const own = (form: string) => grouped('severity', `${form}, routes: [{receiver: own}]`, disk);
+    const desk = feed(new Desk({ config: own(FORMS.plain) }), { ...HIGH, 'a.disk': 9 }, 2);
+    feed(feed(desk.config(own(FORMS.renamed)), HIGH, 2), LOW, 3);
+    expect(resolutions(desk).map((each) => each.split(' ')[0])).toEqual(['own', 'own']);
+  });
+
   it('get the resolution after a rename through the API', () => {
     const named = (name: string) =>
       put(check({ name, series: 'a.load', above: 5 }), ownRoute({ receiver: 'own' }));
