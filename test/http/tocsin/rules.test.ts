@@ -162,7 +162,7 @@ it('marks a stale alert in the table of alert ls, and not in its other formats',
     });
     return stdout.lines
       .slice(1)
-      .map((line) => /^(\w+)\W+(active(?:,stale)?)/.exec(line)?.slice(1).join(' '))
+      .map((line) => /^(\w+)\W+(active(?:,stale)?)/.exec(line)?.slice(1).join(' ') ?? line)
       .sort();
   };
   expect(await states('table')).toEqual(['Down active,stale', 'Slow active']);

@@ -6,6 +6,7 @@ import { decodeBatch } from '../../../src/log/codec.ts';
 import { membersOf, shareOf } from '../../../src/projections/monitors/placement.ts';
 import { POLL_FAILURES_MAX } from '../../../src/projections/tables/polls.ts';
 import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
+import { ruleMonitors } from '../../support/rule-groups.ts';
 import { config } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
 
@@ -21,7 +22,7 @@ function groups(count: number): readonly RuleGroup[] {
     intervalMs: 1_000,
     queryOffsetMs: 0,
     limit: 0,
-    rules: [],
+    rules: ruleMonitors('10s', { name: `r${i}` })[0]?.ruleGroups?.[0]?.rules ?? [],
   }));
 }
 
