@@ -30,7 +30,7 @@ export async function buildProgram() {
   const ssr = { noExternal: true, external: UNBUNDLED };
   // Source maps have the comments; those with a licence stay.
   const comments = { legal: true, annotation: false, jsdoc: false };
-  // Short local names keep the package under 5 MB. Functions keep their names and lines, for stack traces.
+  // Short local names keep the package small. Functions keep their names and lines, for stack traces.
   const minify = {
     mangle: { toplevel: false, keepNames: { function: true, class: true } },
     compress: false,

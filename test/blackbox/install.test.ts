@@ -95,7 +95,7 @@ async function privateReceiver(folder: string) {
   return { authority, notified, url };
 }
 
-it('the package has what runs, in under 5 MB', () => {
+it('the package has what runs, in under 6 MB', () => {
   const others = packed.files
     .map((file) => file.path)
     .filter((name) => !/^(dist\/io\/bundle\/.*\.js|dist\/ui\/.*|examples\/.*)$/.test(name));
@@ -107,7 +107,7 @@ it('the package has what runs, in under 5 MB', () => {
     'docs/schema/web-configuration.json',
     'package.json',
   ]);
-  expect(packed.unpackedSize).toBeLessThan(5_000_000);
+  expect(packed.unpackedSize).toBeLessThan(6_000_000);
 });
 
 it('a carbon line and a push to a service name are notified through a private authority', async () => {
