@@ -6,6 +6,7 @@
 import type { Monitor } from '../../commands/config.ts';
 import type { Replacement } from '../life-cycle/life-cycle.ts';
 import { checksOf } from '../match/checks.ts';
+import { textSetting } from '../monitors/settings.ts';
 import type { State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
@@ -44,8 +45,8 @@ function* monitorsByPrefix({ config }: Pick<State, 'config'>): Steps<ReadonlyMap
   const byPrefix = new Map<string, Monitor>();
   for (const monitor of config?.command.config.monitors ?? []) {
     yield;
-    const { series_prefix: prefix } = JSON.parse(monitor.settings) as { series_prefix?: string };
-    if (prefix !== undefined && prefix !== '') byPrefix.set(prefix, monitor);
+    const prefix = textSetting(monitor, 'series_prefix');
+    if (prefix !== '') byPrefix.set(prefix, monitor);
   }
   return byPrefix;
 }

@@ -3,6 +3,7 @@
 import type { Config, Monitor } from '../../commands/config.ts';
 import type { Labels } from '../../commands/labels.ts';
 import type { AlertingRule, RuleGroup } from '../../commands/rule-groups.ts';
+import { listSetting } from '../monitors/settings.ts';
 import type { State } from '../state.ts';
 
 /** The settings of a monitor that decide which labels the alerts of its rules have. */
@@ -12,11 +13,9 @@ interface DataSource {
   readonly urls: readonly string[];
 }
 
-export function dataSourceOf({ settings }: Pick<Monitor, 'settings'>): DataSource {
-  const stored = JSON.parse(settings) as Readonly<
-    Partial<Record<'external_labels' | 'url', Labels>>
-  >;
-  return { externalLabels: stored.external_labels ?? [], urls: (stored.url ?? []).toSorted() };
+export function dataSourceOf(monitor: Pick<Monitor, 'settings'>): DataSource {
+  const urls = listSetting(monitor, 'url').toSorted();
+  return { externalLabels: listSetting(monitor, 'external_labels'), urls };
 }
 
 export interface PlacedRule extends DataSource {
