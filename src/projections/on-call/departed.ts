@@ -37,9 +37,12 @@ export function* withOwedEnds(
 ): Steps<Group> {
   if (group.owesEnds === true || !hasRule(tx, 'successors')) return group;
   const stays = new Set(staying);
+  const muted = new Set(group.last?.muted.map(({ fingerprint }) => fingerprint));
   for (const [i, fingerprint] of group.alerts.entries()) {
     if (i % ALERTS_PER_STEP === ALERTS_PER_STEP - 1) yield;
     const alert = stays.has(fingerprint) ? undefined : tx.get('alerts', fingerprint);
+    // The end of a muted alert is not notified, and the end of a departed alert cannot be muted.
+    if (muted.has(fingerprint) && alert?.replacedBy === undefined) continue;
     if (alert !== undefined && staysForEnd(tx, group, alert)) return { ...group, owesEnds: true };
   }
   return group;

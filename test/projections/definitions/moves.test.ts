@@ -145,7 +145,11 @@ it.each(SOURCES)(
   (kind, keys) => {
     const item = `${keys}, ${ROUTES}`;
     const desk = send(new Desk({ config: null }).append(file(kind, item)), kind, false).at('1:00');
-    desk.silence('s', ['alertname="X"'], { until: '1:00:00' }).append(file()).at('10:00');
+    desk
+      .silence('s', ['alertname="X"'], { until: '1:00:00' })
+      .at('7:00')
+      .append(file())
+      .at('10:00');
     send(put(desk, kind, item), kind, false)
       .at('11:00')
       .unsilence('s')
