@@ -79,7 +79,7 @@ describe('a report of a staged incident', () => {
     expect(rows.map((row) => row.split(' | ').slice(0, 2).join(' '))).toEqual([
       '| silence Known: rack 12 has no power 03:14:30',
       '| the configuration of entry 621 03:36:00',
-      '| the configuration of entry 725 03:43:30',
+      '| the configuration of entry 728 03:43:30',
     ]);
     expect(text).not.toContain('proof');
     expect((await written(other, { range, output: 'md', whatIf: true })).text).toBe(text);

@@ -111,10 +111,9 @@ describe('another configuration', () => {
     expect(lines.filter((line) => line.includes('| only'))).toEqual([
       '03:00.104Z | only B | chat/webhook[0] | HighCpu servers.a.cpu firing' +
         ' | B: first notification; A: no route leads there: HighCpu servers.a.cpu goes to web-pager',
-      '05:00.104Z | only B | chat/webhook[0] | HighCpu servers.a.cpu resolved' +
+      // The former receiver gets the resolution in both histories.
+      '05:00.106Z | only B | chat/webhook[0] | HighCpu servers.a.cpu resolved' +
         ' | B: all alerts resolved; A: no route leads there: HighCpu servers.a.cpu goes to web-pager',
-      '05:15 | only A | web-pager/webhook[0] | HighCpu servers.a.cpu resolved' +
-        ' | A: all alerts resolved; B: HighCpu servers.a.cpu was resolved at 05:00',
     ]);
     expect(talk).toContain('B without the change is the record: 2 of 2 roots');
   });

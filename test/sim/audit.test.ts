@@ -12,6 +12,7 @@ import { type Host, type Witness } from '../../src/io/sim/host.ts';
 import { auditEvents } from '../../src/projections/cluster/audit.ts';
 import { witness } from './cluster-by-hand.ts';
 import { CONFIG } from './runs.ts';
+import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 
 const ANN = { kind: 'user', name: 'ann' } as const;
 const BOT = { kind: 'token', name: 'bot' } as const;
@@ -95,7 +96,7 @@ test('while a member runs the build before, requests are served and it meets not
   for (const each of cluster.living()) {
     expect(eventsOf(each)).toEqual([
       ['createSilence', 'known', 'ann'],
-      ['finalizeUpgrade', '8', expect.any(String)],
+      ['finalizeUpgrade', String(REDUCERS_MAX), expect.any(String)],
     ]);
   }
 });

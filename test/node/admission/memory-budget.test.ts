@@ -112,6 +112,8 @@ it('series that are forgotten give their room back', async () => {
   await fill(world);
   const ids = Int32Array.from({ length: FITTING }, (_, id) => id);
   await world.propose({ kind: 'forgetSeries', ids, knownUntil: world.clock.now() });
+  // The budget counts the series again in the background.
+  await world.wait('1s');
   await fill(world, 'web-other');
   expect(seriesTotal(world.state.facts)).toBe(FITTING);
 });

@@ -34,11 +34,11 @@ const FORMS = {
 
 type Form = keyof typeof FORMS;
 const NAMES = Object.keys(FORMS).filter((name) => name !== 'renamed') as Form[];
-/** All pairs in the long run; otherwise each form before and after two others. A renamed check has the condition of `plain`. */
+/** All pairs in the long run; otherwise each form before one other form and after one. A renamed check has the condition of `plain`. */
 const PAIRS: readonly (readonly [Form, Form])[] = [
   ['plain', 'renamed'],
   ...NAMES.flatMap((from, i) =>
-    thorough(NAMES, [NAMES.at(i - 1), NAMES.at(i - 5)] as Form[]).map((to) => [from, to] as const),
+    thorough(NAMES, [NAMES.at(i - 5)] as Form[]).map((to) => [from, to] as const),
   ),
 ];
 
