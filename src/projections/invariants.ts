@@ -47,7 +47,6 @@ import { faultsOfDefinitions } from './definitions/invariants.ts';
 import { deferredCount, limitReached } from './series/deferrals.ts';
 import { heartbeatsOf } from './heartbeats/definitions.ts';
 import { expectsPings, heartbeatTimer } from './heartbeats/heartbeats.ts';
-import { isOver } from './life-cycle/successors.ts';
 import { senderTimer } from './senders/senders.ts';
 import { NOT_OURS } from './notifications/imported.ts';
 import { ruleIndexOf } from './prometheus/definitions.ts';
@@ -57,7 +56,7 @@ import { ackTimer, isOccurrenceBefore } from './on-call/acks.ts';
 import { digestTimer } from './on-call/digest-windows.ts';
 import { offTickAt, offTickTimer } from './on-call/off-ticks.ts';
 import { firstForgetAt, overridesTimer } from './on-call/overrides.ts';
-import { ALERT_SOURCES } from './sources/registry.ts';
+import { faultsOfSources, faultsOfSuccessors } from './sources/invariants.ts';
 import { rowAt, rowsOf } from './store/pages.ts';
 import { hasRule } from './rules.ts';
 import type { Group, Notification, State } from './state.ts';
@@ -89,7 +88,7 @@ export function checkState(state: State): void {
   checkPromises(state);
   checkEscalations(state);
   for (const fault of faultsOfDefinitions(state)) hold(18, false, fault);
-  checkSuccessors(state);
+  for (const fault of faultsOfSuccessors(state)) hold(19, false, fault);
 }
 
 /** 1. */
@@ -469,44 +468,9 @@ function checkEscalations(state: State): void {
   }
 }
 
-/** 19. */
-function checkSuccessors({ alerts }: State): void {
-  for (const [key, { others, replacedBy, resolved, undecidedUntil }] of entries(alerts)) {
-    hold(19, others === undefined || !resolved, `${key} is resolved, and a source still fires it`);
-    if (replacedBy === undefined) continue;
-    hold(
-      19,
-      resolved && (replacedBy.length > 0 || undecidedUntil !== undefined),
-      `${key} fires or has no successor, and is replaced`,
-    );
-    for (const each of undecidedUntil === undefined ? replacedBy : []) {
-      const successor = get(alerts, each);
-      const goesOn = successor !== undefined && !isOver(successor);
-      hold(
-        19,
-        goesOn && successor.replaces?.includes(key) === true,
-        `${key} waits for ${each} in vain`,
-      );
-    }
-  }
-}
-
 /** 20. */
 export function checkSources(state: State): void {
-  const claimed = new Set<string>();
-  for (const [key, { origin, others = [], resolved }] of entries(state.alerts)) {
-    for (const each of resolved ? [] : [origin, ...others.map((other) => other.origin)]) {
-      if (each !== null) claimed.add(`${each.kind ?? 'plain'} ${key}`);
-    }
-  }
-  const fired = new Set<string>();
-  for (const [kind, source] of Object.entries(ALERT_SOURCES)) {
-    for (const labels of source.firing(state))
-      if (labels) fired.add(`${kind} ${fingerprint(labels)}`);
-  }
-  for (const each of fired)
-    hold(20, claimed.has(each), `${each} is in breach, and its alert is over`);
-  for (const each of claimed) hold(20, fired.has(each), `no source would end ${each}`);
+  for (const fault of faultsOfSources(state)) hold(20, false, fault);
 }
 
 function hold(invariant: number, holds: boolean, otherwise: string): void {

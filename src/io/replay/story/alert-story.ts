@@ -28,7 +28,7 @@ import { timeOrNull, timeText } from '../../lib/time/time-text.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { BLOCKING_REASONS, mutedBlocker, withheldBlocker } from '../why-not/blocker.ts';
 import { endLine, firingLine } from './alert-lines.ts';
-import { definitionLine } from './definitions.ts';
+import { definitionLine, keepsReceivers } from './definitions.ts';
 import { EscalationTrail, type OnCallEvent } from './escalation-trail.ts';
 import { causeName, integrationName, reasonText, receiverOf, roundedSpan } from './names.ts';
 import { GIVEN_UP, newProgress, notifiedTimes, owedLines, type Progress } from './progress.ts';
@@ -42,7 +42,6 @@ import {
 } from './story-lines.ts';
 import { deferredText } from './waiting.ts';
 import { whyNot, type RangeEnd } from './why-not.ts';
-import { hasRule } from '../../../projections/rules.ts';
 
 type Decision = EventOf<'notify' | 'withhold'>;
 
@@ -291,8 +290,7 @@ export class AlertStory {
   /** A configuration was applied: it matters where it leads the alert elsewhere. */
   configured(event: EventOf<'config' | 'definition'>, state: State | null): void {
     const before = this.#receivers;
-    // The end of an alert goes to the receivers that were notified of it, whatever the routes say now.
-    if (this.#hasEndedIn(state)) return;
+    if (!this.#isIdle && keepsReceivers(state, this.fingerprint)) return;
     const after = this.#receiversIn(state);
     this.#receivers = after;
     if (this.#isIdle || before.length === 0 || before.join() === after.join()) return;
@@ -489,12 +487,6 @@ export class AlertStory {
     }
     progress.open = this.#lines.add(position, { ...content, receiver });
     return progress.open;
-  }
-
-  #hasEndedIn(state: State | null): boolean {
-    if (state === null || !hasRule(state, 'successors')) return false;
-    const row = get(state.alerts, this.fingerprint);
-    return row?.resolved === true && row.origin !== null && !this.#isIdle;
   }
 
   #receiversIn(state: State | null): readonly string[] {

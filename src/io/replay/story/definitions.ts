@@ -1,8 +1,9 @@
-/** The changes of the API that belong to the history of an alert. */
+/** The changes of definitions that belong to the history of an alert. */
 
 import { singular } from '../../../commands/definitions.ts';
 import { fingerprint, type Labels } from '../../../commands/labels.ts';
 import { routesOfLabels, routingOf } from '../../../projections/match/routing.ts';
+import { hasRule } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import { detailText, type EventOf } from '../timeline/timeline-event.ts';
@@ -29,4 +30,11 @@ function isOnRoutes({ kind, name }: EventOf<'definition'>, labels: Labels, state
       ? route.receiver === name
       : [...route.muteIntervals, ...route.activeIntervals].includes(name),
   );
+}
+
+/** The end of an alert that the fold has raised goes to the receivers that were notified of it, whatever the routes say now. */
+export function keepsReceivers(state: State | null, key: string): boolean {
+  if (state === null || !hasRule(state, 'successors')) return false;
+  const row = get(state.alerts, key);
+  return row?.resolved === true && row.origin !== null;
 }
