@@ -34,7 +34,9 @@ export const checkStatusSchema = z.object({
         .number()
         .describe('Instances without an alert that have no value, or were not evaluated.'),
       of: z.number().describe('All instances of the check.'),
-      instance: z.string().describe('The name of the one that `cause` and `reason` are about.'),
+      instance: z
+        .string()
+        .describe('The name of the instance that `cause` and `reason` are about.'),
     })
     .optional()
     .describe('Its unknown instances; absent without any, and if no pattern matches a series.'),

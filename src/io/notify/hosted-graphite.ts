@@ -11,7 +11,7 @@ import type { Steps } from '../../projections/store/steps.ts';
 import { MESSAGE_TEXT, RELEASED_MESSAGE_TEXT } from '../lib/channel-texts.ts';
 import { alertTexts } from '../template/alert-texts.ts';
 
-/** The stored settings of an integration, with today's text if they are those of a channel of an earlier release. */
+/** The stored settings of an integration, with today's text if an earlier release made them for a channel. */
 export function withCurrentText(settings: string): string {
   return settings.replace(JSON.stringify(RELEASED_MESSAGE_TEXT), () =>
     JSON.stringify(MESSAGE_TEXT),

@@ -89,7 +89,7 @@ export interface AttemptContext extends IntegrationContext {
 export interface Integration<Settings> {
   readonly schema: IntegrationSchema<Settings>;
   readonly repeatability: Repeatability;
-  /** Whether a program reads the labels, which must then be those that silences and the API have. */
+  /** Whether a program reads the labels, which must then be the labels that silences and the API have. */
   sendsStoredLabels?(settings: Settings): boolean;
   /**
    * One attempt. Rejects with a `TemplateError` of `texts.exact` alone: any other fault is a result. It

@@ -22,7 +22,7 @@ export function* ruleMetricsText(state: State, offsetMs: number): Generator<stri
 }
 
 interface Sample {
-  /** Labels that replace those of the alert. */
+  /** Labels that replace the alert's own labels. */
   readonly own: readonly (readonly [string, string])[];
   readonly value: number;
 }

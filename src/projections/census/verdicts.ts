@@ -129,7 +129,7 @@ export function levelVerdicts(evaluated: Evaluated): readonly Verdict[] {
   return check.levels.map((_, level) => {
     const alert = instance.alerts.find((each) => each.level === level);
     const result = resultOfLevel(check, level, value, when, alert);
-    // A breach without an alert is one that the fold has not seen.
+    // A breach has no alert if the fold has not seen it.
     return verdictOf(alert?.phase ?? 'clear', isEvaluated && result !== 1, !Number.isNaN(result));
   });
 }

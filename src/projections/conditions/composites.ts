@@ -56,7 +56,7 @@ interface Cause {
   readonly value: number;
 }
 
-/** The check as it applies to this evaluation: its annotation `metric` and its value are those of the cause. */
+/** The check as it applies to this evaluation: its annotation `metric` and its value come from the cause. */
 export function* withCause(
   tx: Transaction,
   compiled: CompiledExpressionCheck,

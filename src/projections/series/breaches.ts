@@ -116,7 +116,7 @@ function newestValue(tx: Transaction, id: number, breach: Breach): number {
   return valueOfBreach(tx, breach, tx.rowAt('values', id));
 }
 
-/** Adds a breach, or replaces that of the same check. */
+/** Adds a breach, or replaces the breach of the same check. */
 function setBreach(tx: Transaction, id: number, breach: Breach): void {
   const breaches = tx.breachesAt(id);
   if (breaches === undefined) return tx.setRow('breaches', id, [breach]);

@@ -22,7 +22,7 @@ export const READ_TIMES = {
 export interface CheckEdit {
   /** The log time of the edit. */
   readonly at: number;
-  /** A listening time that is after the read time of every earlier reading, and not after that of any later one. */
+  /** A listening time that is after the read time of every earlier reading, and not after the read time of any later reading. */
   readonly readTime: number;
   /** Whether no check had its name before. */
   readonly isNew: boolean;

@@ -1,4 +1,4 @@
-/** What a link covers: the alerts of its group that fired when its message was decided, and still do; and the successors of those that an edit has replaced. */
+/** What a link covers: the alerts of its group that fired when its message was decided, and still do; and the successors of the alerts that an edit has replaced. */
 
 import type { Group, State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';

@@ -78,7 +78,7 @@ function isComposite({ expression }: AlertFields): boolean {
   return expression.trim().toLowerCase() !== 'a';
 }
 
-/** The criterion whose metric and value the check has. The fold gives a composite alert those of its cause instead. */
+/** The criterion whose metric and value the check has. The fold gives a composite alert the metric and value of its cause instead. */
 export function leadOf(inputs: readonly Input[]): Input {
   return inputs.find(({ type }) => type !== 'missing') ?? (inputs[0] as Input);
 }

@@ -4,7 +4,7 @@ import type { Check } from '../../../commands/config.ts';
 import { alertLabels } from '../../../projections/match/checks.ts';
 import type { PendingChanged, Transition } from '../../../projections/transitions.ts';
 
-/** The transitions of plain checks in the form of all others; null for one that is not about a waiting alert. */
+/** The transitions of plain checks in the form of all others; null for a transition that is not about a waiting alert. */
 export function pendingChangeOf(fact: Transition): PendingChanged | null {
   switch (fact.kind) {
     case 'breach':

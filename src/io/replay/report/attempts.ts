@@ -16,7 +16,7 @@ export interface Burst {
 /** Bursts of one list. Beyond this, neighbours are merged. */
 const BURSTS_MAX = 2_000;
 
-/** Spans of time in their order. When there are too many, those that begin close together become one. */
+/** Spans of time in their order. When there are too many, spans that begin close together become one. */
 class Bursts {
   all: Burst[] = [];
   /** Bursts that begin in the same slot of this width are one. */

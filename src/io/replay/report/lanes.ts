@@ -136,7 +136,7 @@ class Scale {
     return { from, to, tone, height, title, label: to - from < LABEL_MIN ? '' : label };
   }
 
-  /** A bar for each span. Of too many spans, those that begin at one position share a bar. */
+  /** A bar for each span. If there are too many, spans that begin at one position share a bar. */
   bars<Item extends Span>(spans: readonly Item[], barOf: (span: Item) => Bar): readonly Bar[] {
     if (spans.length <= STEPS) return spans.map((span) => barOf(span));
     const positions = new Map<number, { readonly first: Item; to: number; more: number }>();
