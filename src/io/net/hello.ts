@@ -25,6 +25,7 @@ import {
 import { decodeCanonical, encodeCanonical } from '../../log/codec.ts';
 import { INCARNATION_LIMIT } from '../../log/epoch.ts';
 import type { BootstrapRequest, JoinRequest } from '../ports/membership.ts';
+import { LABEL_LENGTH_MAX } from '../ports/peer-list.ts';
 import { blockOf, TAG_BYTES } from './blocks.ts';
 import { KEY_ID_BYTES, PROOF_BYTES } from './secret.ts';
 
@@ -40,8 +41,6 @@ export const HELLO_BYTES_MAX = 4_096;
 
 const MAGIC = 'TOCSIN';
 const MESSAGE_LENGTH_MAX = 1_000;
-/** As in Alertmanager. */
-export const LABEL_LENGTH_MAX = 255;
 
 const clusterId = text(64);
 const name = text(256);

@@ -10,12 +10,17 @@ import { lookUp } from '../lib/net/look-up.ts';
 import { isIP } from 'node:net';
 import { within } from '../lib/time/within.ts';
 import type { BootstrapRequest, BootstrapVote, JoinRequest } from '../ports/membership.ts';
-import type { Respondent, SurveyAnswer, SurveyResult } from '../ports/peer-list.ts';
+import {
+  LABEL_LENGTH_MAX,
+  type Respondent,
+  type SurveyAnswer,
+  type SurveyResult,
+} from '../ports/peer-list.ts';
 import type { Clock } from '../ports/system.ts';
 import { addressText, parseAddress } from './addresses.ts';
 import type { Named } from './certificates.ts';
 import type { Dialled } from './dial.ts';
-import { LABEL_LENGTH_MAX, type Hello } from './hello.ts';
+import type { Hello } from './hello.ts';
 import type { Visitor } from './listener.ts';
 
 type Ask = (hello: Hello) => Promise<Dialled>;

@@ -2,6 +2,9 @@
 
 import type { BootstrapRequest, BootstrapVote, JoinAnswer, JoinRequest } from './membership.ts';
 
+/** The longest `--cluster.label`, as in Alertmanager. */
+export const LABEL_LENGTH_MAX = 255;
+
 /** What a node says about itself in a survey. */
 export interface SurveyAnswer {
   /** Empty for a member whose release does not know the survey. */

@@ -116,9 +116,10 @@ export function addAlertmanagerFlags(command: Command): void {
         .argParser((text, before: readonly string[]) => [...before, text]),
     )
     .addOption(
-      new Option('--cluster.label <text>', 'clusters with different labels never merge').default(
-        '',
-      ),
+      new Option(
+        '--cluster.label <text>',
+        'nodes with different labels never join each other',
+      ).default(''),
     )
     .addOption(
       new Option(

@@ -7,11 +7,12 @@
  */
 
 import { hostname } from 'node:os';
-import { Command, Option } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import type { DaemonOptions, HostPort } from '../../daemon/options.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { problemOfPeerPort } from '../../daemon/cluster/peer-port.ts';
 import { LOG_LEVELS, type LogLevel } from '../../daemon/process/system-ports.ts';
+import { LABEL_LENGTH_MAX } from '../../ports/peer-list.ts';
 import { env, toggle } from '../shared/environment.ts';
 import {
   durationFlag,
@@ -37,6 +38,7 @@ interface Flags extends CommonFlags {
   readonly classicNames: boolean;
   readonly externalUrl?: string;
   readonly logLevel: LogLevel;
+  readonly 'cluster.label'?: string;
   readonly peers?: readonly string[];
   readonly join: readonly string[];
   readonly bootstrapExpect?: number;
@@ -100,6 +102,11 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
       env(
         new Option('--log-level <level>', 'minimum log level').choices(LOG_LEVELS).default('info'),
       ),
+    )
+    .addOption(
+      env(
+        new Option('--cluster.label <text>', 'nodes with different labels never join each other'),
+      ).argParser(parseLabel),
     )
     .addOption(
       env(
@@ -194,6 +201,11 @@ async function start(flags: Flags): Promise<ExitCode> {
   return runNode({ ...optionsOf(flags), peerTls });
 }
 
+function parseLabel(text: string): string {
+  if (text.length <= LABEL_LENGTH_MAX) return text;
+  throw new InvalidArgumentError(`it must have at most ${LABEL_LENGTH_MAX} characters.`);
+}
+
 function problemOfPeers({ bootstrapExpect, etcd, join, peers }: Flags): string | null {
   if (peers === undefined) return null;
   if (peers.length === 0) return '--peers is empty: list the peer addresses of all members';
@@ -239,6 +251,7 @@ function optionsOf(flags: Flags): Omit<DaemonOptions, 'peerTls' | 'programs'> {
     logLevel: flags.logLevel,
     join: flags.peers ?? flags.join,
     bootstrapExpect: flags.peers === undefined ? (flags.bootstrapExpect ?? null) : 'listed',
+    clusterLabel: flags['cluster.label'] ?? '',
     etcd: flags.etcd ?? null,
     etcdTls: { ca: flags.etcdCa, cert: flags.etcdCert, key: flags.etcdKey },
     peerInsecure: flags.peerInsecure,

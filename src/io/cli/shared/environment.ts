@@ -33,5 +33,6 @@ export function toggle(option: Option): Option {
 }
 
 function variableOf(option: Option): string {
-  return PREFIX + option.attributeName().replace(/[A-Z]/g, '_$&').toUpperCase();
+  const words = option.attributeName().replace(/[A-Z]/g, '_$&').replaceAll('.', '_');
+  return PREFIX + words.toUpperCase();
 }
