@@ -1,7 +1,7 @@
 /**
  * Installs the third-party programs from Debian that black-box tests and benchmarks use.
  *
- * Promise: nothing is installed and nothing is started. Packages are downloaded and unpacked into
+ * Promise: nothing is installed, nothing is started, and root is never asked for. Packages are downloaded and unpacked into
  * node_modules/.cache, so deleting that folder undoes it. Their programs precede those of the machine,
  * which may have other versions. Tests without their program are skipped, and the reason is given.
  */
@@ -11,6 +11,8 @@ import path from 'node:path';
 import { root, run } from './prepare.mjs';
 
 const cache = path.join(root, 'node_modules/.cache/debian-tools');
+/** Package lists of our own, for a machine whose lists are missing or outdated. */
+const ownLists = path.join(cache, 'apt');
 
 /** Folder that holds the unpacked programs; tests and benchmarks run with {@link PATH}. */
 const toolsPath = path.join(cache, 'usr/bin');
@@ -120,9 +122,11 @@ export const pythonPath = path.join(cache, 'usr/lib/python3/dist-packages');
 
 /** Fetches what is missing; resolves to one sentence for each thing that stays untested. */
 export async function ensureDebianTools() {
+  // The unstable suite changes from day to day, so `npm test` uses recorded answers of its programs.
+  const wantsLater = ['TOCSIN_TEST_LONG', 'TOCSIN_RECORD'].some((key) => process.env[key] === '1');
   return [
     ...(await ensure(tools)),
-    ...(await ensure(laterTools, fetchLater)),
+    ...(await ensure(wantsLater ? laterTools : [], fetchLater)),
     ...(await ensure(browsers, fetchBrowser)),
   ];
 }
@@ -199,9 +203,9 @@ exec "$cache/usr/lib/chromium/chromium" "$@"
 
 /** The packages that an installation would add; nothing is installed, and root is not needed. */
 async function resolved(packages) {
-  const simulate = ['apt-get', '-s', 'install', '--no-install-recommends', ...packages];
+  const simulate = ['-s', 'install', '--no-install-recommends', ...packages];
   const ask = async () => {
-    const { code, output } = await run(simulate).catch(() => ({ code: 1, output: '' }));
+    const { code, output } = await aptGet(simulate).catch(() => ({ code: 1, output: '' }));
     return code === 0 ? [...output.matchAll(/^Inst (\S+)/gm)].map(([, name]) => name) : [];
   };
   const found = await ask();
@@ -258,16 +262,22 @@ export async function mirrorOfThisMachine() {
 }
 
 async function download(packages) {
-  const { code } = await run(['apt-get', 'download', '-qq', ...packages], { cwd: cache });
+  const { code } = await aptGet(['download', '-qq', ...packages], { cwd: cache });
   return code === 0;
 }
 
-/**
- * A fresh machine has no package lists; only root may fetch them, so this does not ask for a
- * password.
- */
+/** Fetches the machine's package lists into {@link ownLists}, which needs no root and leaves the system as it is. */
 async function updateLists() {
-  const asRoot = process.getuid?.() === 0 ? [] : ['sudo', '-n'];
-  const { code } = await run([...asRoot, 'apt-get', 'update', '-qq']).catch(() => ({ code: 1 }));
+  for (const each of ['lists/partial', 'archives/partial']) {
+    mkdirSync(path.join(ownLists, each), { recursive: true });
+  }
+  const { code } = await aptGet(['update', '-qq']).catch(() => ({ code: 1 }));
   return code === 0;
+}
+
+/** Runs apt-get with our own package lists once they exist, and otherwise with the lists of the system. */
+function aptGet(args, options) {
+  const own = [`Dir::State::lists=${ownLists}/lists`, `Dir::Cache=${ownLists}`];
+  const settings = existsSync(ownLists) ? [...own, 'Acquire::Languages=none'] : [];
+  return run(['apt-get', ...settings.flatMap((setting) => ['-o', setting]), ...args], options);
 }
