@@ -9,7 +9,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { freePort } from '../support/ports.ts';
-import { hasTool } from '../support/tools.ts';
+import { AMTOOL, hasTool } from '../support/tools.ts';
 import { inProcess } from './in-process.ts';
 import { command, configFile, scratch, start, tocsin, type Daemon } from './program.ts';
 
@@ -90,9 +90,9 @@ it('silences are exported to another cluster and to amtool, and are imported onl
     /^[\da-f-]{36}\n$/,
   );
 
-  if (!hasTool('amtool-later')) return skip('amtool cannot be fetched here');
+  if (!hasTool(AMTOOL)) return skip('amtool cannot be fetched here');
   const url = `--alertmanager.url=${to.url('')}`;
-  const imported = await command('amtool-later', url, 'silence', 'import', '--force', file);
+  const imported = await command(AMTOOL, url, 'silence', 'import', '--force', file);
   expect(imported).toMatchObject({ code: 0 });
   expect((await said(to, 'silence', 'ls', '-q')).trim().split('\n')).toHaveLength(2);
 });
@@ -137,9 +137,9 @@ describe('tocsin check routes', () => {
     expect(wrong).toMatchObject({ code: 1 });
     expect(wrong.stderr).toContain('the alert is routed to team');
 
-    if (!hasTool('amtool-later')) return skip('amtool cannot be fetched here');
+    if (!hasTool(AMTOOL)) return skip('amtool cannot be fetched here');
     const test = ['config', 'routes', 'test', `--config.file=${file}`, ...labels];
-    expect((await command('amtool-later', ...test)).stdout.trim()).toBe(receivers.join(','));
+    expect((await command(AMTOOL, ...test)).stdout.trim()).toBe(receivers.join(','));
   });
 
   it('shows the tree, and counts the alerts of a list', async () => {

@@ -5,7 +5,7 @@ import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { templateCommand } from '../../src/io/cli/check/template.ts';
-import { hasLaterAmtool } from '../template/amtool.ts';
+import { recordedAnswers } from '../support/recorded.ts';
 import { SAMPLE } from '../template/sample.ts';
 import { Captured, temporaryFolder } from './recording.ts';
 
@@ -37,7 +37,14 @@ async function render(...args: readonly string[]) {
 const ALL = '--template.glob=FOLDER/*.tmpl';
 const DATA = '--template.data=FOLDER/data.json';
 
-describe.skipIf(!hasLaterAmtool)('template render prints what amtool prints', () => {
+/** What amtool prints; null if it fails. */
+function printedByAmtool(args: readonly string[]): string | null {
+  const given = args.map((arg) => arg.replace('FOLDER', folder));
+  const run = spawnSync('amtool-later', ['template', 'render', ...given], { encoding: 'utf8' });
+  return run.status === 0 ? run.stdout : null;
+}
+
+describe('template render prints what amtool prints', () => {
   test.each([
     ['for its example of a notification', ALL, '--template.text={{ template "mine" . }}'],
     [
@@ -64,13 +71,13 @@ describe.skipIf(!hasLaterAmtool)('template render prints what amtool prints', ()
     ],
     ['for several patterns', ALL, '--template.glob=FOLDER/b.tmpl', '--template.text=x\n'],
   ])('%s', async (_story, ...args) => {
-    const theirs = spawnSync(
-      'amtool-later',
-      ['template', 'render', ...args.map((arg) => arg.replace('FOLDER', folder))],
-      { encoding: 'utf8' },
-    );
-    expect(theirs.status).toBe(0);
-    expect(await render(...args)).toEqual({ code: 0, out: theirs.stdout, talk: '' });
+    const [out] = recordedAnswers([JSON.stringify(args)], {
+      program: 'amtool-later',
+      context: SAMPLE,
+      ask: () => [printedByAmtool(args)],
+      kept: (text) => text,
+    });
+    expect(await render(...args)).toEqual({ code: 0, out, talk: '' });
   });
 });
 

@@ -23,6 +23,7 @@ import { patientClock } from '../support/patient-clock.ts';
 import { CERTIFICATE } from './certificate.ts';
 import { alert, notification } from './notifications.ts';
 import { hasSmtpServer, startSmtpServer, type TakenMail } from './smtp-server.ts';
+import { hasTool } from '../support/tools.ts';
 
 const PASSWORD = 'auth_username: user, auth_password: password';
 const ANY_CERTIFICATE = 'tls_config: {insecure_skip_verify: true}';
@@ -295,7 +296,8 @@ describe.skipIf(!hasSmtpServer)('a mail', { timeout: 60_000 }, () => {
   });
 });
 
-describe.skipIf(!hasSmtpServer)(
+// The mail of the stable Alertmanager has another layout, so only the long run compares.
+describe.skipIf(!hasSmtpServer || !hasTool('alertmanager-later'))(
   'a mail compared with that of Alertmanager',
   { timeout: 60_000 },
   () => {
@@ -312,7 +314,6 @@ describe.skipIf(!hasSmtpServer)(
       const address = await startAlertmanager(configWith(theirs.port, item), 'alertmanager-later', [
         '--web.external-url=http://tocsin.example.com',
       ]);
-      if (address === null) return;
       const startsAt = new Date(Date.now() - 60_000).toISOString();
       const labels = { alertname: 'High <Cpu> ü', host: 'a&b' };
       const annotations = { summary: 'x "y" \'z\'\nline' };

@@ -9,10 +9,9 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect } from 'vitest';
 import { thorough } from './thorough.ts';
-import { hasTool } from './tools.ts';
+import { hasTool, isRecording } from './tools.ts';
 
 const TESTS = path.resolve(import.meta.dirname, '..');
-const isRecording = process.env['TOCSIN_RECORD'] === '1';
 
 /** By file: the answer as JSON for each digest of a query. */
 const recordings = new Map<string, Map<string, string>>();
@@ -38,7 +37,8 @@ export function recordedAnswers<Answer>(
   const digestOf = (query: string) => prefix.copy().update(query).digest('base64url').slice(0, 8);
   const open = queries.filter((query) => thorough(true, !recording.has(digestOf(query))));
   if (open.length > 0 && !hasTool(program)) {
-    throw new Error(`${program} is needed for ${open.length} cases; npm test fetches it on Debian`);
+    const fix = `On Debian, TOCSIN_RECORD=1 npm test -- test/${name}.test.ts records them`;
+    throw new Error(`${program} is needed for ${open.length} cases. ${fix}`);
   }
   const answers = open.length === 0 ? [] : ask(open);
   const asked = new Map(open.map((query, i) => [query, answers[i] as Answer]));

@@ -5,15 +5,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { recordedAnswers } from '../support/recorded.ts';
-import { hasTool } from '../support/tools.ts';
 
 /** The output, or why there is none. */
 export type Rendering =
   | { readonly ok: true; readonly text: string }
   | { readonly ok: false; readonly why: string };
-
-/** That of a newer Debian, with the default templates of its Alertmanager. */
-export const hasLaterAmtool = hasTool('amtool-later');
 
 export interface AmtoolOptions {
   /** `amtool` unless given. */

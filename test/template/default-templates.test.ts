@@ -4,13 +4,15 @@
  */
 
 import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { dataFromJson } from '../../src/io/template/data-json.ts';
 import { DEFAULT_TEMPLATES } from '../../src/io/template/default-texts.ts';
 import { Templates } from '../../src/io/template/templates.ts';
-import { amtoolRenderings, hasLaterAmtool } from './amtool.ts';
+import { recordedAnswers } from '../support/recorded.ts';
+import { amtoolRenderings } from './amtool.ts';
 import { CONTEXT, SAMPLE } from './sample.ts';
 
 const templates = Templates.parse(DEFAULT_TEMPLATES);
@@ -66,48 +68,62 @@ const OF_ALERTS = [
   'pagerduty.default.instances',
 ];
 
-describe.skipIf(!hasLaterAmtool)('default templates: as those of Alertmanager', () => {
-  const file = hasLaterAmtool ? packagedFile('default.tmpl') : '';
-  const names = hasLaterAmtool
-    ? [...readFileSync(file, 'utf8').matchAll(/define "([^"]+)"/g)].map(
-        ([, name]) => name as string,
-      )
-    : [];
+/** Stands for a text in the recording, which thus stays small. */
+const digestOf = (text: string) =>
+  createHash('sha256').update(text).digest('base64url').slice(0, 8);
+
+describe('default templates: as those of Alertmanager', () => {
+  const program = 'amtool-later';
 
   it.each(Object.entries(NOTIFICATIONS))('%s', (_, notification) => {
     const data = JSON.stringify(notification);
-    const calls = names.map(
-      (name) => `{{ template "${name}" ${OF_ALERTS.includes(name) ? '.Alerts' : '.'} }}`,
-    );
-    const theirs = amtoolRenderings(calls, { program: 'amtool-later', data, globs: [file] });
-    const ours = calls.map((text) => templates.text(text, dataFromJson(data), CONTEXT));
-    expect(calls.length).toBeGreaterThan(50);
-    expect(Object.fromEntries(calls.map((call, i) => [call, ours[i]]))).toEqual(
-      Object.fromEntries(
-        calls.map((call, i) => [call, theirs[i]?.ok === true ? theirs[i].text : theirs[i]]),
-      ),
-    );
+    const callOf = (name: string) =>
+      `{{ template "${name}" ${OF_ALERTS.includes(name) ? '.Alerts' : '.'} }}`;
+    const [names = []] = recordedAnswers<readonly string[]>(['the names of the templates'], {
+      program,
+      ask: () => [readFileSync(packagedFile('default.tmpl'), 'utf8').match(/(?<=define ")[^"]+/g)!],
+      kept: (all) => all,
+    });
+    const theirs = recordedAnswers(names, {
+      program,
+      context: data,
+      ask: (some) =>
+        amtoolRenderings(some.map(callOf), {
+          program,
+          data,
+          globs: [packagedFile('default.tmpl')],
+        }).map((rendering) => (rendering.ok ? digestOf(rendering.text) : rendering.why)),
+      kept: (digest) => digest,
+    });
+    const differing = names
+      .map((name) => ({ name, ours: templates.text(callOf(name), dataFromJson(data), CONTEXT) }))
+      .filter(({ ours }, i) => digestOf(ours) !== theirs[i]);
+    expect(names.length).toBeGreaterThan(50);
+    expect(differing).toEqual([]);
   });
 
   it('the mail has the same facts and links in a layout of its own', () => {
-    const mailFile = packagedFile('email.tmpl');
     const mail = '{{ template "email.default.html" . }}';
-    const files = [file, mailFile].map((name) => ({ name, text: readFileSync(name, 'utf8') }));
-    const theirTemplates = Templates.parse(files);
-    for (const notification of Object.values(NOTIFICATIONS)) {
-      const data = JSON.stringify(notification);
-      const [theirs] = amtoolRenderings([mail], {
-        program: 'amtool-later',
-        data,
-        type: 'html',
-        globs: [file, mailFile],
-      });
-      const text = theirs?.ok === true ? theirs.text : '';
-      expect(theirTemplates.html(mail, dataFromJson(data), CONTEXT)).toBe(text);
-      expect(factsOf(templates.html(mail, dataFromJson(data), CONTEXT))).toEqual(factsOf(text));
-    }
+    const all = Object.values(NOTIFICATIONS).map((notification) => JSON.stringify(notification));
+    const theirs = recordedAnswers(all, {
+      program,
+      ask: (some) => some.map((data) => factsOf(theirMail(mail, data))),
+      kept: (facts) => facts,
+    });
+    const ours = all.map((data) => factsOf(templates.html(mail, dataFromJson(data), CONTEXT)));
+    expect(ours).toEqual(theirs);
   });
 });
+
+/** The mail as amtool renders it from Alertmanager's files. Our engine must render the same from these files. */
+function theirMail(mail: string, data: string): string {
+  const globs = ['default.tmpl', 'email.tmpl'].map(packagedFile);
+  const [theirs] = amtoolRenderings([mail], { program: 'amtool-later', data, type: 'html', globs });
+  const text = theirs?.ok === true ? theirs.text : '';
+  const files = globs.map((name) => ({ name, text: readFileSync(name, 'utf8') }));
+  expect(Templates.parse(files).html(mail, dataFromJson(data), CONTEXT)).toBe(text);
+  return text;
+}
 
 /** What a mail says and where it leads, without its layout. */
 function factsOf(html: string) {

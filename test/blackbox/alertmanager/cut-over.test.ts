@@ -16,6 +16,7 @@ import {
   until,
   type Finished,
 } from '../program.ts';
+import { ALERTMANAGER } from '../../support/tools.ts';
 
 interface Sent {
   readonly status: string;
@@ -92,7 +93,7 @@ async function untilRecorded(address: string): Promise<void> {
 
 it('a node that starts with the flags of Alertmanager imports its storage', async ({ skip }) => {
   const { sent, url } = await webhook();
-  const before = await runAlertmanager(CONFIG(url), 'alertmanager-later');
+  const before = await runAlertmanager(CONFIG(url), ALERTMANAGER);
   if (before === null) return skip('Alertmanager cannot be fetched here');
   const theirs = await silence(before.address);
   await push(before.address, 'h1');
@@ -129,7 +130,7 @@ it('a node that starts with the flags of Alertmanager imports its storage', asyn
 
 it('a running cluster imports the storage of an Alertmanager, once', async ({ skip }) => {
   const { sent, url } = await webhook();
-  const before = await runAlertmanager(CONFIG(url), 'alertmanager-later');
+  const before = await runAlertmanager(CONFIG(url), ALERTMANAGER);
   if (before === null) return skip('Alertmanager cannot be fetched here');
   const theirs = await silence(before.address);
   await push(before.address, 'h1');

@@ -4,6 +4,7 @@ import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { thorough } from '../../support/thorough.ts';
 import { command, configFile, isReady, PROGRAM, scratch, start, until } from '../program.ts';
+import { NEEDS_LINUX } from '../../support/tools.ts';
 
 const CONFIG = 'route: {receiver: x}\nreceivers: [{name: x}]\n';
 const STORE = path.resolve(import.meta.dirname, '../../../snapshots/golden/v2/store');
@@ -53,19 +54,22 @@ async function tools(): Promise<readonly (readonly string[])[]> {
 const PATIENCE = { timeout: 120_000 };
 
 describe('the result of a tool', PATIENCE, () => {
-  it('that a full disk does not take ends the tool with 6 and one sentence', async () => {
-    for (const args of await tools()) {
-      const { code, stderr } = await inShell(args, '> /dev/full');
+  it.skipIf(NEEDS_LINUX)(
+    `that a full disk does not take ends the tool with 6 and one sentence${NEEDS_LINUX}`,
+    async () => {
+      for (const args of await tools()) {
+        const { code, stderr } = await inShell(args, '> /dev/full');
 
-      expect(stderr, `${args.join(' ')}`).toMatch(
-        /^error: the output could not be written: ENOSPC/m,
-      );
-      expect(stderr).not.toMatch(/^\s+at |node:internal/m);
-      expect(code, `${args.join(' ')}`).toBe(6);
-    }
-    // Where not even the sentence can be written, the exit code says it.
-    expect(await inShell(['--help'], '> /dev/full 2>&1')).toMatchObject({ code: 6 });
-  });
+        expect(stderr, `${args.join(' ')}`).toMatch(
+          /^error: the output could not be written: ENOSPC/m,
+        );
+        expect(stderr).not.toMatch(/^\s+at |node:internal/m);
+        expect(code, `${args.join(' ')}`).toBe(6);
+      }
+      // Where not even the sentence can be written, the exit code says it.
+      expect(await inShell(['--help'], '> /dev/full 2>&1')).toMatchObject({ code: 6 });
+    },
+  );
 
   it('whose reader leaves ends quietly', async () => {
     for (const args of await tools()) {
@@ -75,15 +79,19 @@ describe('the result of a tool', PATIENCE, () => {
   });
 });
 
-it('an error that cannot be written keeps its exit code', PATIENCE, async () => {
-  const none = `${await scratch()}/none`;
-  for (const args of [
-    ['start', '--config', none],
-    ['start', '--config', none, '--data-dir', none, '--tls-ca', none],
-    ['replay', '--nonsense'],
-  ]) {
-    const heard = await inShell(args, '');
-    expect(heard.code, `${args.join(' ')}`).toBeGreaterThan(0);
-    expect(await inShell(args, '2> /dev/full')).toMatchObject({ code: heard.code });
-  }
-});
+it.skipIf(NEEDS_LINUX)(
+  `an error that cannot be written keeps its exit code${NEEDS_LINUX}`,
+  PATIENCE,
+  async () => {
+    const none = `${await scratch()}/none`;
+    for (const args of [
+      ['start', '--config', none],
+      ['start', '--config', none, '--data-dir', none, '--tls-ca', none],
+      ['replay', '--nonsense'],
+    ]) {
+      const heard = await inShell(args, '');
+      expect(heard.code, `${args.join(' ')}`).toBeGreaterThan(0);
+      expect(await inShell(args, '2> /dev/full')).toMatchObject({ code: heard.code });
+    }
+  },
+);

@@ -20,6 +20,7 @@ import { hasOpenssl, webCertificate, type WebCertificate } from '../../support/w
 import { openDesk, type Desk } from '../harness.ts';
 import { socketEvents } from '../../support/socket-events.ts';
 import { thorough } from '../../support/thorough.ts';
+import { NEEDS_LINUX } from '../../support/tools.ts';
 
 const sessions = new Set<ClientHttp2Session>();
 
@@ -147,20 +148,23 @@ describe('room for connections', () => {
     await soon(() => slow.filter(({ isClosed }) => isClosed).length).toBeGreaterThan(0);
   });
 
-  it('one address has its own limit, and at it closes its own idle connections', async () => {
-    const desk = await limited({ connections: 100, connectionsPerAddress: 3 });
-    const other = await idle(desk, { localAddress: '127.0.0.2' });
-    const own: RawClient[] = [];
-    for (let i = 0; i < 5; i++) own.push(await idle(desk));
-    await soon(() => own.map(({ isClosed }) => isClosed)).toEqual([
-      true,
-      true,
-      false,
-      false,
-      false,
-    ]);
-    expect(other.isClosed).toBe(false);
-  });
+  it.skipIf(NEEDS_LINUX)(
+    `one address has its own limit, and at it closes its own idle connections${NEEDS_LINUX}`,
+    async () => {
+      const desk = await limited({ connections: 100, connectionsPerAddress: 3 });
+      const other = await idle(desk, { localAddress: '127.0.0.2' });
+      const own: RawClient[] = [];
+      for (let i = 0; i < 5; i++) own.push(await idle(desk));
+      await soon(() => own.map(({ isClosed }) => isClosed)).toEqual([
+        true,
+        true,
+        false,
+        false,
+        false,
+      ]);
+      expect(other.isClosed).toBe(false);
+    },
+  );
 
   it('a trusted proxy does not use up the limit of its IPv6 network', () => {
     const proxy = '2001:db8::1';
@@ -341,25 +345,32 @@ describe('clients that do not read', () => {
     expect((await Promise.all(asked)).map(({ status }) => status)).toEqual([200, 200, 200]);
   });
 
-  it('one address that reads slowly, with ever more requests, leaves places to others', async () => {
-    const desk = await openDesk();
-    await withManyAlerts(desk);
-    const greedy = { localAddress: '127.0.0.2' };
-    for (let i = 0; i < OF_ONE_CLIENT; i++) await reader(desk, greedy);
-    const waiting = await clients(desk, HTTP_LIMITS.connectionsPerAddress - OF_ONE_CLIENT, greedy);
-    for (const each of waiting) each.send('/api/v2/status');
-    await soon(() => waiting.at(-1)?.socket.bytesWritten).toBeGreaterThan(0);
-    // No time passes on the clock of the server, so nobody has lost a place.
-    for (let round = 0; round < 5; round++) {
-      // More than the free places, and too few to push a waiting read out of the queue.
-      const answers = await Promise.all(
-        Array.from({ length: 4 }, () => desk.get('/api/v2/alerts/groups?filter=alertname=None')),
+  it.skipIf(NEEDS_LINUX)(
+    `one address that reads slowly, with ever more requests, leaves places to others${NEEDS_LINUX}`,
+    async () => {
+      const desk = await openDesk();
+      await withManyAlerts(desk);
+      const greedy = { localAddress: '127.0.0.2' };
+      for (let i = 0; i < OF_ONE_CLIENT; i++) await reader(desk, greedy);
+      const waiting = await clients(
+        desk,
+        HTTP_LIMITS.connectionsPerAddress - OF_ONE_CLIENT,
+        greedy,
       );
-      expect(answers.map(({ status }) => status)).toEqual([200, 200, 200, 200]);
-    }
-    expect(waiting.every(({ statuses }) => statuses.length === 0)).toBe(true);
-    expect(await closed(desk, 'reader-for-room')).toBe(0);
-  });
+      for (const each of waiting) each.send('/api/v2/status');
+      await soon(() => waiting.at(-1)?.socket.bytesWritten).toBeGreaterThan(0);
+      // No time passes on the clock of the server, so nobody has lost a place.
+      for (let round = 0; round < 5; round++) {
+        // More than the free places, and too few to push a waiting read out of the queue.
+        const answers = await Promise.all(
+          Array.from({ length: 4 }, () => desk.get('/api/v2/alerts/groups?filter=alertname=None')),
+        );
+        expect(answers.map(({ status }) => status)).toEqual([200, 200, 200, 200]);
+      }
+      expect(waiting.every(({ statuses }) => statuses.length === 0)).toBe(true);
+      expect(await closed(desk, 'reader-for-room')).toBe(0);
+    },
+  );
 
   it('reads that wait too long, and too many reads, get a 503, as with Alertmanager', async () => {
     const desk = await openDesk();
