@@ -15,7 +15,7 @@ import { checksOf, watchingOf, type Checks, type Watching } from '../match/check
 import { hasRule } from '../rules.ts';
 import { listeningTime } from '../series/gaps.ts';
 import { forCandidates } from '../series/matching-series.ts';
-import { readTimeOf, staleAgeOf } from '../series/read-times.ts';
+import { readSince, readTimeOf, staleAgeOf } from '../series/read-times.ts';
 import { seriesTotal } from '../series/series-ids.ts';
 import type { AppliedConfig, State } from '../state.ts';
 import { idAt, pagesIn, rowAt, type Page } from '../store/pages.ts';
@@ -210,7 +210,7 @@ function* addPlain(tally: Tally, state: State, now: number): Steps<void> {
   const checks = checksOf(state.config, state.facts);
   if (checks.all.length === 0 || !hasRule(state, 'readTimes')) return;
   const staleAge = checks.all.reduce((ms, { check }) => Math.min(ms, staleAgeOf(check)), Infinity);
-  const recentFrom = Math.max(state.facts.editReadTime ?? 0, now - staleAge);
+  const isRecent = readSince(state, Math.max(state.facts.editReadTime ?? 0, now - staleAge));
   const byPage = matched.get(checks) ?? new WeakMap<Page<string>, (Watching | undefined)[]>();
   matched.set(checks, byPage);
   const groups = new Map<Watching, Map<number, Alike>>();
@@ -220,8 +220,8 @@ function* addPlain(tally: Tally, state: State, now: number): Steps<void> {
     let ofNames = byPage.get(page);
     for (let row = 0; row < page.rows.length; row++) {
       const id = idAt(position, page, row);
+      if (isRecent(id)) continue;
       const readTime = readTimeOf(state, id);
-      if (readTime >= recentFrom) continue;
       if (ofNames === undefined) byPage.set(page, (ofNames = page.rows.map(() => undefined)));
       const watching = (ofNames[row] ??= watchingOf(checks, page.rows[row] as string));
       if (rowAt(state.breaches, id) === undefined) {

@@ -59,6 +59,26 @@ export function readTimeOf({ readTimes }: Pick<State, 'readTimes'>, id: number):
   return NOT_READ;
 }
 
+/** Tests whether a series has a read time from `from` on. Consecutive ids share one look-up, so a walk in their order is cheap. */
+export function readSince(
+  { readTimes }: Pick<State, 'readTimes'>,
+  from: number,
+): (id: number) => boolean {
+  let block = -1;
+  let bits = 0;
+  return (id) => {
+    if (id >>> BLOCK_BITS !== block) {
+      block = id >>> BLOCK_BITS;
+      bits = 0;
+      const pairs = rowAt(readTimes, block) ?? NO_TIMES;
+      for (let i = 0; i < pairs.length; i += 2) {
+        if ((pairs[i] as number) >= from) bits |= pairs[i + 1] as number;
+      }
+    }
+    return (bits & (1 << id)) !== 0;
+  };
+}
+
 /** Records the readings of a command. `newIds` has the ids of its names, negative for a refused name. */
 export function noteReadings(tx: Transaction, command: Observe, newIds: readonly number[]): void {
   const readTime = presentReadTime(tx);
