@@ -8,10 +8,8 @@ import { below, file, gzip, writeTree } from './archive.mjs';
 import { notices } from './components.mjs';
 import { manual, shellSupport, source } from './forms.mjs';
 import { packagesOf } from './runtime.mjs';
-import { execute } from './tools.mjs';
+import { execute, ReleaseError } from './tools.mjs';
 
-/** Debian requires an address; the project has none, and this domain is reserved. */
-const MAINTAINER = 'The Tocsin authors <tocsin@example.org>';
 /** The oldest glibc on which Node.js 24 runs. */
 const GLIBC_MIN = '2.28';
 
@@ -61,6 +59,24 @@ export async function packDeb(payload, release) {
   }
 }
 
+/**
+ * Who builds the package, from the variables that Debian's own tools read. `DEBEMAIL` may also have the form `Name <address>`.
+ * Debian requires an address, so without one the package gets an address that cannot exist.
+ * @param {Record<string, string | undefined>} env
+ * @returns {string}
+ */
+export function maintainerOf({ DEBEMAIL, DEBFULLNAME }) {
+  const [, nameInEmail, address = DEBEMAIL || 'nobody@tocsin.invalid'] =
+    /^(.*?)\s*<(.*)>$/.exec(DEBEMAIL ?? '') ?? [];
+  const name = DEBFULLNAME || nameInEmail || 'The Tocsin authors';
+  if (!/^[^\s<>@]+@[^\s<>@]+$/.test(address) || /[\n\r<>]/.test(name)) {
+    throw new ReleaseError(
+      'DEBFULLNAME must be a name on one line, and DEBEMAIL an address such as ops@example.com.',
+    );
+  }
+  return `${name} <${address}>`;
+}
+
 function controlFiles(tree, { system }, { arch, version }) {
   const files = [...tree].filter(([, { data }]) => data).toSorted(([a], [b]) => (a < b ? -1 : 1));
   const isConfiguration = ([name]) => name.startsWith('etc/');
@@ -74,7 +90,7 @@ function controlFiles(tree, { system }, { arch, version }) {
   const control = `Package: tocsin
 Version: ${version}
 Architecture: ${arch}
-Maintainer: ${MAINTAINER}
+Maintainer: ${maintainerOf(process.env)}
 Installed-Size: ${files.reduce((kib, [, { data }]) => kib + Math.ceil(data.length / 1024), 0)}
 Depends: ${[...libraries, 'passwd'].join(', ')}
 Recommends: ca-certificates
@@ -102,6 +118,6 @@ function changelog({ epoch, version }) {
 
   * NEWS.gz in this folder lists the changes.
 
- -- ${MAINTAINER}  ${date}
+ -- ${maintainerOf(process.env)}  ${date}
 `;
 }

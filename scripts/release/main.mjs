@@ -8,7 +8,7 @@ import { git, root } from '../prepare.mjs';
 import { file, writeTree } from './archive.mjs';
 import { packChart } from './chart.mjs';
 import { billOfMaterials } from './components.mjs';
-import { packDeb } from './deb.mjs';
+import { maintainerOf, packDeb } from './deb.mjs';
 import { collectPayload, packTarball } from './forms.mjs';
 import { packImage, packRoot } from './image.mjs';
 import { collectSystem } from './runtime.mjs';
@@ -17,7 +17,9 @@ import { ReleaseError, requirePrograms } from './tools.mjs';
 const USAGE = `usage: npm run package -- [--node FOLDER] [FORM...]
 
   --node FOLDER  ship the Node.js 24 of this folder (default: conda-forge's, installed by micromamba)
-  FORM           tarball, deb, image, chart (default: these four), or rootfs, which the Dockerfile uses`;
+  FORM           tarball, deb, image, chart (default: these four), or rootfs, which the Dockerfile uses
+
+DEBFULLNAME and DEBEMAIL name the maintainer of the Debian package.`;
 
 const DEFAULT_FORMS = ['tarball', 'deb', 'image', 'chart'];
 const ARCHITECTURES = { x64: 'amd64', arm64: 'arm64' };
@@ -40,6 +42,7 @@ export async function writeRelease(args) {
       throw new ReleaseError('a release is built on Linux, on amd64 or arm64, for that processor.');
     }
     requirePrograms({ strip: 'binutils', ldd: 'libc-bin', 'dpkg-deb': 'dpkg' });
+    if (forms.includes('deb')) console.log(`Debian maintainer: ${maintainerOf(process.env)}`);
     const payload = collectPayload(node);
     const components = [...payload.components];
     if (forms.includes('tarball')) {

@@ -1,0 +1,63 @@
+# Runs the commands of CONTRIBUTING.md: the tests on each push, the long tests each night, and the packaging on a tag.
+name: ci
+
+on:
+  push:
+  pull_request:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    # The tests compare Tocsin with the programs of Debian 12, and some mount small file systems.
+    container:
+      image: node:20-bookworm
+      options: --init --privileged
+    timeout-minutes: 330
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          # The tests build the earlier releases from the history.
+          fetch-depth: 0
+          persist-credentials: false
+      - name: Trust the checkout, which belongs to another user
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - if: github.event_name == 'push' || github.event_name == 'pull_request'
+        run: npm test
+        timeout-minutes: 40
+      - if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+        name: Fetch the package lists, from which the long tests learn the mirror of Debian
+        run: apt-get update
+      - if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+        run: npm run test:long
+
+  package:
+    if: github.ref_type == 'tag'
+    needs: test
+    runs-on: ubuntu-24.04
+    container: node:24.16.0-bookworm
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - name: Trust the checkout, which belongs to another user
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      # It provides the Node.js that is shipped, and Helm.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: npm run package
+        env:
+          DEBFULLNAME: ${{ vars.DEBFULLNAME }}
+          DEBEMAIL: ${{ vars.DEBEMAIL }}
+      - uses: actions/upload-artifact@v4
+        with:
+          name: release
+          path: release/
+          if-no-files-found: error

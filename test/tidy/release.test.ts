@@ -1,0 +1,32 @@
+/** What others need to test and release the project on their own machines. */
+
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { expect, it } from 'vitest';
+import { maintainerOf } from '../../scripts/release/deb.mjs';
+
+const read = (name: string) => readFileSync(path.join(import.meta.dirname, '../..', name), 'utf8');
+const { scripts, version } = JSON.parse(read('package.json'));
+
+it.each([
+  [{ DEBFULLNAME: 'Ops', DEBEMAIL: 'ops@example.com' }, 'Ops <ops@example.com>'],
+  [{ DEBEMAIL: 'The ops team <ops@example.com>' }, 'The ops team <ops@example.com>'],
+  [{ DEBFULLNAME: 'Ops', DEBEMAIL: 'Other <ops@example.com>' }, 'Ops <ops@example.com>'],
+  [{ DEBFULLNAME: '', DEBEMAIL: '' }, 'The Tocsin authors <nobody@tocsin.invalid>'],
+])('the Debian maintainer for %o is %s', (env, maintainer) => {
+  expect(maintainerOf(env)).toBe(maintainer);
+});
+
+it.each([{ DEBEMAIL: 'ops' }, { DEBFULLNAME: 'Ops\nDepends: x' }])('%o is refused', (env) => {
+  expect(() => maintainerOf(env)).toThrow(/DEBFULLNAME must be .* DEBEMAIL/);
+});
+
+it('the workflow runs scripts that exist', () => {
+  const named = read('.github/workflows/ci.yml').match(/(?<=run: npm (run )?)(?!run)\S+/g);
+  expect(named).toEqual(['test', 'test:long', 'package']);
+  expect(Object.keys(scripts)).toEqual(expect.arrayContaining(named!));
+});
+
+it('the changelog begins with the version of the package', () => {
+  expect(/^## (\S+)/m.exec(read('CHANGELOG.md'))?.[1]).toBe(version);
+});
