@@ -28,9 +28,13 @@ function pusher(urls: readonly string[], more = '', clock: Clock = patientClock)
   const settings = config.command.config.receivers[0]?.integrations[0]?.settings ?? '';
   const notifiers = createNotifiers({ version: '0.1.0' }, { clock, zones: timeZones });
   onTestFinished(() => notifiers.close());
-  return (alerts: readonly ForwardedAlert[], clusterId = 'cluster-2') => {
+  return (
+    alerts: readonly ForwardedAlert[],
+    clusterId = 'cluster-2',
+    externalUrl = 'http://b.example',
+  ) => {
     const confirm = async () => ({ isFresh: () => true });
-    const forwarding = { alerts, sender: 'b', clusterId, externalUrl: 'http://b.example', confirm };
+    const forwarding = { alerts, sender: 'b', clusterId, externalUrl, confirm };
     const { signal } = new AbortController();
     return notifiers.byType.get('forward')?.forward?.(settings, forwarding, signal);
   };
@@ -52,8 +56,13 @@ function alert(severity: string, others: Partial<ForwardedAlert> = {}): Forwarde
   };
 }
 
-/** Answers with a status, or never. */
-async function server(status: number | null, onRequest = (): void => undefined) {
+type Reply = number | readonly [status: number, text: string];
+
+/** Answers with a status, with the reply for the body, or never. */
+async function server(
+  reply: Reply | ((body: string) => Reply) | null,
+  onRequest = (): void => undefined,
+) {
   const got: { readonly path: string; readonly body: string }[] = [];
   const listening = createServer((request, response) => {
     let body = '';
@@ -61,7 +70,11 @@ async function server(status: number | null, onRequest = (): void => undefined) 
     request.on('end', () => {
       got.push({ path: request.url ?? '', body });
       onRequest();
-      if (status !== null) response.writeHead(status).end(request.headers.authorization);
+      if (reply === null) return;
+      const chosen = typeof reply === 'function' ? reply(body) : reply;
+      const [status, text = request.headers.authorization] =
+        typeof chosen === 'number' ? [chosen] : chosen;
+      response.writeHead(status).end(text);
     });
   });
   await new Promise<void>((resolve) => listening.listen(0, '127.0.0.1', resolve));
@@ -70,6 +83,7 @@ async function server(status: number | null, onRequest = (): void => undefined) 
 }
 
 interface Listed {
+  readonly annotations: Readonly<Record<string, string>>;
   readonly generatorURL: string;
   readonly labels: Readonly<Record<string, string>>;
 }
@@ -132,10 +146,84 @@ test('the next URL follows a failure, and the one that works is remembered', asy
   expect(all.map(({ got }) => got.length)).toEqual([1, 1, 1, 2]);
 });
 
-test('400 is final at once, and 401 when all URLs answer it, without the password', async () => {
-  const [invalid, locked, good] = [await server(400), await server(401), await server(200)];
-  const refused = await pusher([invalid.url, good.url])([alert('warning')]);
-  expect([refused?.result, good.got]).toEqual(['rejected', []]);
+test.skipIf(!hasTool('prometheus-alertmanager'))(
+  'Alertmanager 0.25 gets every alert whose labels it allows',
+  async () => {
+    const config = 'route: {receiver: none}\nreceivers: [{name: none}]';
+    const url = `http://${await startAlertmanager(config)}`;
+    const spare = await server(200);
+    const push = pusher([url, spare.url]);
+    const annotations = ['1st', 'a', 'runbook-url', 'b', 'runbook_url', 'c', 'größe', 'd'];
+    const all = [
+      alert('names', { annotations }),
+      ...[
+        'http://${HOST}/graph',
+        'http://a`b/',
+        'grafana://host',
+        'grafana://h%41/',
+        'http://u^{}:p|@[::1]:9090/a b?c d#e f',
+        'http://bücher.example/ü',
+      ].map((generatorUrl) => alert(generatorUrl, { generatorUrl, value: null })),
+    ];
+    expect(await push(all, 'c', 'http://${SELF}')).toMatchObject({ result: 'delivered' });
+    const badLabel = alert('label', { labels: ['data-center', 'a'] });
+    expect(await push([badLabel, alert('beside', { annotations })])).toMatchObject({
+      result: 'rejected',
+      detail: expect.stringContaining('data-center') as string,
+    });
+    const listed = (await (await fetch(`${url}/api/v2/alerts`)).json()) as Listed[];
+    expect(listed.map(({ generatorURL }) => senderOf(generatorURL)).join('')).toBe('b'.repeat(8));
+    expect(listed.find(({ labels }) => labels['severity'] === 'beside')?.annotations).toEqual({
+      _1st: 'a',
+      runbook_url_2: 'b',
+      runbook_url: 'c',
+      gr__e: 'd',
+    });
+    expect(spare.got).toEqual([]);
+  },
+);
+
+test.each<[number, (body: string) => boolean, string | undefined]>([
+  [413, (body) => body.length > 2_000, 'DROP TABLE x'],
+  [403, (body) => body.includes('DROP TABLE'), undefined],
+  [422, (body) => body.includes('odd.example'), 'DROP TABLE x'],
+  [400, (body) => body.includes('odd.example'), 'DROP TABLE x'],
+])('after %i for one alert, all alerts arrive', async (status, isRefused, start) => {
+  const { got, url } = await server((body) => (isRefused(body) ? status : 200));
+  const annotations = ['text', `DROP TABLE ${'x'.repeat(5_000)}`];
+  const odd = alert('odd', { annotations, generatorUrl: 'http://odd.example', value: null });
+  const others = Array.from({ length: 9 }, (_, i) => alert(`s${i}`));
+  expect(await pusher([url])(others.toSpliced(4, 0, odd))).toMatchObject({ result: 'delivered' });
+  const taken = got.flatMap(({ body }) => (isRefused(body) ? [] : (JSON.parse(body) as Listed[])));
+  expect(taken).toHaveLength(10);
+  expect(taken.filter((each) => each.annotations['summary'] === '95 {{ 1 }}')).toHaveLength(9);
+  const arrived = taken.find(({ labels }) => labels['severity'] === 'odd');
+  expect(arrived?.annotations['text']?.slice(0, 12)).toBe(start);
+});
+
+test('an alert that is refused in every form is given up, and no other URL is asked', async () => {
+  const picky = await server((body) => (body.includes('"odd"') ? [422, 'no'] : 200));
+  const spare = await server(200);
+  const result = await pusher([picky.url, spare.url])([alert('odd'), alert('good')]);
+  expect(result).toMatchObject({ result: 'rejected', status: 422, refusedAlerts: 'all' });
+  expect(picky.got.filter(({ body }) => /^(?!.*"odd").*"good"/.test(body))).toHaveLength(1);
+  expect(spare.got).toEqual([]);
+});
+
+test.each<[number, string]>([
+  [400, 'Client sent an HTTP request to an HTTPS server.'],
+  [422, '{"message":"unknown tenant"}'],
+  [200, '<!doctype html><title>Sign in</title>'],
+])('%i %s is not about the alerts, so the next URL gets them', async (status, text) => {
+  const [wrong, good] = [await server([status, text]), await server(200)];
+  const alone = await pusher([wrong.url])([alert('warning')]);
+  expect([alone?.result === 'delivered', alone?.refusedAlerts]).toEqual([false, undefined]);
+  await pusher([wrong.url, good.url])([alert('warning')]);
+  expect(good.got).toMatchObject([{ body: expect.stringContaining('warning') as string }]);
+});
+
+test('401 is final when all URLs answer it, and is reported without the password', async () => {
+  const locked = await server(401);
   const url = locked.url.replace('//', '//user:S3CR3T@');
   const result = await pusher([url])([alert('warning')]);
   expect(result).toMatchObject({ result: 'rejected', status: 401 });

@@ -69,6 +69,11 @@ export interface DeliveryResult {
    * integration that updates one message returns its receipt each time.
    */
   readonly receipt?: Receipt | undefined;
+  /**
+   * With `rejected`, when forwarding: the alerts themselves are the cause, so another URL or a later try would not help.
+   * With `invalid` the target has kept the valid alerts of the request; with `all` it may have kept none.
+   */
+  readonly refusedAlerts?: 'invalid' | 'all';
 }
 
 export interface ForwardedAlert extends NotifiedAlert {

@@ -124,7 +124,7 @@ export class ForwardStream {
       logger.warn('failed to forward alerts', { integration, status, detail });
     }
     this.#isFailing = result !== 'delivered';
-    if (result === 'delivered' || status === 400 || status === 422) {
+    if (result === 'delivered' || sent.refusedAlerts !== undefined) {
       if (this.#failures > 0) {
         logger.info('forwarding alerts again', { integration });
         // The target may have restarted without its alerts.

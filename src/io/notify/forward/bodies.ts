@@ -17,50 +17,71 @@ const BODY_LENGTH_MAX = 300_000;
 /** A target would cut the marks off a much longer URL. */
 const URL_LENGTH_MAX = 32_768;
 
-export type Body = (now: number) => Uint8Array;
+export type Origin = Omit<Forwarding, 'confirm'>;
 
-type Origin = Omit<Forwarding, 'confirm'>;
-
-interface Prepared {
-  readonly alert: ForwardedAlert;
-  /** Its JSON without the times and the closing brace. */
-  readonly start: string;
+/** The parts of an alert that may be changed if a target refuses them. */
+export interface Details {
+  readonly annotations: Readonly<Record<string, string>>;
+  readonly generatorURL: string;
 }
 
-export function* bodiesOf(origin: Origin): Steps<readonly Body[]> {
-  const parts: Prepared[][] = [];
+export interface EncodedAlert {
+  readonly alert: ForwardedAlert;
+  readonly details: Details;
+  /** The JSON of the alert without its times and without the closing brace. */
+  readonly json: string;
+}
+
+/** The alerts of one request. */
+export type Batch = readonly EncodedAlert[];
+
+export function* batchesOf(origin: Origin): Steps<readonly Batch[]> {
+  const batches: EncodedAlert[][] = [];
   let length = Infinity;
   for (const alert of origin.alerts) {
-    const start = JSON.stringify({
-      labels: labelsObject(alert.labels),
+    const own = alert.value === null ? acceptedUrl(alert.generatorUrl) : null;
+    const encoded = encodeAlert(alert, {
       annotations: alertTexts(alert),
-      generatorURL: generatorUrlOf(alert, origin),
-    }).slice(0, -1);
-    length += start.length;
+      generatorURL: own === null ? linkToSender(alert, origin) : withMarks(own, alert, origin),
+    });
+    length += encoded.json.length;
     if (length > BODY_LENGTH_MAX) {
-      parts.push([]);
-      length = start.length;
+      batches.push([]);
+      length = encoded.json.length;
     }
-    parts.at(-1)?.push({ alert, start });
+    batches.at(-1)?.push(encoded);
     yield;
   }
-  return parts.map(
-    (part) => (now) => Buffer.from(`[${part.map((each) => jsonOf(each, now)).join(',')}]`),
-  );
+  return batches;
 }
 
-function jsonOf({ alert, start }: Prepared, now: number): string {
+export function encodeAlert(alert: ForwardedAlert, details: Details): EncodedAlert {
+  const json = JSON.stringify({ labels: labelsObject(alert.labels), ...details }).slice(0, -1);
+  return { alert, details, json };
+}
+
+export function bodyOf(batch: Batch, now: number): Uint8Array {
+  return Buffer.from(`[${batch.map((each) => jsonOf(each, now)).join(',')}]`);
+}
+
+function jsonOf({ alert, json }: EncodedAlert, now: number): string {
   // The times of a pushed alert are by its client's clock, and a target refuses an end before the start.
   const endsAt = alert.resolved ? Math.min(alert.endsAt, now) : now + alert.livesMs;
   const time = (at: number): string => new Date(at).toISOString();
-  return `${start},"startsAt":"${time(Math.min(alert.startsAt, endsAt))}","endsAt":"${time(endsAt)}"}`;
+  return `${json},"startsAt":"${time(Math.min(alert.startsAt, endsAt))}","endsAt":"${time(endsAt)}"}`;
 }
 
-function generatorUrlOf(alert: ForwardedAlert, { clusterId, externalUrl, sender }: Origin): string {
-  const own = alert.value === null ? acceptedUrl(alert.generatorUrl) : null;
+/** The generator URL that leads to the alert's page on this cluster. It is only a path if Go cannot parse the external URL. */
+export function linkToSender(alert: ForwardedAlert, origin: Origin): string {
+  const { fingerprint } = alert;
+  const link = acceptedUrl(alertLink(origin.externalUrl, fingerprint));
+  return withMarks(link ?? alertLink('', fingerprint), alert, origin);
+}
+
+function withMarks(link: string, alert: ForwardedAlert, { clusterId, sender }: Origin): string {
   let url = (alert.higher ?? []).reduce(
     (marked, severity) => withMark(marked, 'below', severity),
-    withVia(own ?? alertLink(externalUrl, alert.fingerprint), clusterId),
+    withVia(link, clusterId),
   );
   const { series = null, value = null } = alert.handOver ?? {};
   if (series !== null) url = withMark(url, 'series', series);
@@ -69,9 +90,15 @@ function generatorUrlOf(alert: ForwardedAlert, { clusterId, externalUrl, sender 
   return withSender(url, sender);
 }
 
-/** Alertmanager refuses a whole body for one URL that Go cannot parse. */
+/** The characters that Go allows in a host with its port. JavaScript also allows braces and backticks. */
+const GO_HOST = /^[\w.~!$&'"()*+,;=:[\]-]+$/;
+const BROKEN_ESCAPE = /%(?![0-9a-f]{2})/i;
+
+/** The URL in a form that Go can parse, or null. Alertmanager refuses a whole body for one URL that Go cannot parse. */
 function acceptedUrl(text: string): string | null {
   const url = text.length > URL_LENGTH_MAX ? null : URL.parse(text);
-  if (url === null || url.host === '' || /%(?![0-9a-f]{2})/i.test(url.href)) return null;
+  if (url === null || !GO_HOST.test(url.host) || BROKEN_ESCAPE.test(url.href)) return null;
+  // Without a path, Go would read the fragment with the marks as a part of the host.
+  if (url.pathname === '') url.pathname = '/';
   return url.href;
 }

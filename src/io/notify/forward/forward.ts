@@ -11,8 +11,9 @@ import type { Delivery, DeliveryResult, Forwarding } from '../../ports/notifier.
 import { canConnect } from '../http-integration.ts';
 import type { Integration, IntegrationContext } from '../integration.ts';
 import { alertsInWords, renderedMessage } from '../readable-message.ts';
-import { bodiesOf } from './bodies.ts';
-import { isInvalidBody, postToFirst, urlBelow } from './post.ts';
+import { batchesOf, bodyOf } from './bodies.ts';
+import { postToFirst, urlBelow } from './post.ts';
+import { replacementsOf } from './refused-batch.ts';
 import { forwardSchema, type ForwardSettings } from './schema.ts';
 
 const PATH = 'api/v2/alerts';
@@ -26,10 +27,10 @@ export const forward: Integration<ForwardSettings> = {
     push(settings, forwardingOf(delivery), context, signal),
   render: async (delivery, { urls }, { clock, texts }) => {
     const url = urlBelow(urls[0] as string, PATH);
-    const bodies = await inParts(bodiesOf(forwardingOf(delivery)));
+    const batches = await inParts(batchesOf(forwardingOf(delivery)));
     // The URL is not part of a body, and its path is no secret.
-    return bodies.map((body) =>
-      renderedMessage({ body: body(clock.now()), url }, [], () => alertsInWords(texts)),
+    return batches.map((batch) =>
+      renderedMessage({ body: bodyOf(batch, clock.now()), url }, [], () => alertsInWords(texts)),
     );
   },
   probe: async (settings, context, signal) => {
@@ -50,12 +51,20 @@ async function push(
   signal: Cancellation,
 ): Promise<DeliveryResult> {
   let result: DeliveryResult = { result: 'delivered', status: 0, detail: 'nothing to send' };
-  for (const body of await inParts(bodiesOf(forwarding))) {
-    const { confirm } = forwarding;
-    const posting = { path: PATH, body: () => body(context.clock.now()), confirm };
+  const { confirm } = forwarding;
+  const waiting = [...(await inParts(batchesOf(forwarding)))];
+  while (waiting.length > 0) {
+    const batch = waiting.shift() ?? [];
+    const posting = { path: PATH, body: () => bodyOf(batch, context.clock.now()), confirm };
     const posted = await postToFirst(settings, posting, context, signal);
-    if (posted.result !== 'delivered' && !isInvalidBody(posted)) return posted;
-    // An invalid alert does not hold back the others.
+    if (posted.result !== 'delivered') {
+      if (posted.refusedAlerts === undefined) return posted;
+      const replacements = await inParts(replacementsOf(batch, posted, forwarding));
+      // They go last, so that the search for a refused alert delays no other batch.
+      waiting.push(...replacements);
+      if (replacements.length > 0) continue;
+    }
+    // The first final refusal is the result, and does not hold back the other batches.
     if (result.result === 'delivered') result = posted;
   }
   return result;

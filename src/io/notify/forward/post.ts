@@ -2,18 +2,30 @@
  * Posts a body to the first URL of a target that takes it.
  *
  * Promise: never rejects. The URL that took the last body is tried first, and one that hangs leaves time for the others.
- * The result is `rejected` only if the body is invalid or every URL has refused it.
+ * The result is `rejected` only if a URL has refused the body because of its alerts, or if every URL has refused it.
  */
 
 import type { Cancellation } from '../../lib/cancellation.ts';
 import type { DeliveryResult, Posting } from '../../ports/notifier.ts';
-import { attemptOverHttp, judgeByStatus } from '../http-integration.ts';
+import {
+  attemptOverHttp,
+  judgeByStatus,
+  type Ask,
+  type HttpAnswer,
+  type Judgement,
+} from '../http-integration.ts';
 import type { IntegrationContext } from '../integration.ts';
 import type { ForwardSettings } from './schema.ts';
 
 const TIMEOUT_MS = 10_000;
 /** The time for a URL while another one is left to try. */
 const FAIL_OVER_MS = 3_000;
+
+/** The statuses with which a target, or a proxy or firewall in front of it, may refuse the content of a body. */
+const BODY_REFUSALS = [400, 403, 413, 422];
+/** How Alertmanager and Tocsin begin the answer when they have left out alerts with invalid names and kept the others. */
+const INVALID_NAMES = /^"?(?:invalid label set|invalid annotations|at least one label)/;
+const NO_ALERTS = Buffer.from('[]');
 
 /** The position of the URL to try first. Settings are one object while their text is the same. */
 const firstOf = new WeakMap<ForwardSettings, number>();
@@ -23,11 +35,6 @@ export function urlBelow(base: string, path: string): URL {
   const url = new URL(base);
   url.pathname = `${url.pathname.replace(/(?:\/api\/v2(?:\/alerts)?)?\/*$/, '')}/${path.replace(/^\//, '')}`;
   return url;
-}
-
-/** Both targets keep the valid alerts of such a body, and all members would answer the same. */
-export function isInvalidBody({ status }: DeliveryResult): boolean {
-  return status === 400 || status === 422;
 }
 
 export async function postToFirst(
@@ -53,7 +60,7 @@ export async function postToFirst(
       context,
       signal,
     );
-    if (result.result === 'delivered' || isInvalidBody(result)) {
+    if (result.result === 'delivered' || result.refusedAlerts !== undefined) {
       firstOf.set(settings, position);
       return result;
     }
@@ -73,30 +80,40 @@ export async function postToFirst(
   };
 }
 
-function postTo(
+async function postTo(
   url: URL,
   settings: ForwardSettings,
   { body, confirm, headers, onAnswer }: Posting,
   context: IntegrationContext,
   signal: Cancellation,
 ): Promise<DeliveryResult> {
-  return attemptOverHttp(
-    {
-      integration: url.host,
-      settings,
-      confirm,
-      url: () => Promise.resolve(url),
-      converse: async (ask) => {
-        const answer = await ask({
-          headers: { ...headers, 'content-type': 'application/json' },
-          body: body(),
-        });
-        const result = judgeByStatus(answer);
-        if (result === 'delivered') onAnswer?.(answer.body);
-        return { result };
-      },
-    },
+  let refusedAlerts: DeliveryResult['refusedAlerts'];
+  const converse = async (ask: Ask): Promise<Judgement> => {
+    const post = (bytes: Uint8Array): Promise<HttpAnswer> =>
+      ask({ headers: { ...headers, 'content-type': 'application/json' }, body: bytes });
+    const sent = body();
+    const answer = await post(sent);
+    const judgement = judge(answer);
+    if (judgement.result === 'delivered') onAnswer?.(answer.body);
+    if (!BODY_REFUSALS.includes(answer.status) || sent.length === NO_ALERTS.length)
+      return judgement;
+    if (answer.status === 400 && INVALID_NAMES.test(answer.body)) refusedAlerts = 'invalid';
+    // A proxy or a TLS port also answers 400. The alerts are the cause only if the URL takes an empty list.
+    else if (judge(await post(NO_ALERTS)).result === 'delivered') refusedAlerts = 'all';
+    return { ...judgement, status: answer.status, detail: answer.detail };
+  };
+  const attempt = { integration: url.host, settings, confirm, converse };
+  const result = await attemptOverHttp(
+    { ...attempt, url: () => Promise.resolve(url) },
     context,
     signal,
   );
+  return refusedAlerts === undefined ? result : { ...result, refusedAlerts };
+}
+
+/** API v2 confirms with an empty body or with JSON. A web page comes from another program, such as a login portal. */
+function judge(answer: HttpAnswer): Judgement {
+  const result = judgeByStatus(answer);
+  if (result !== 'delivered' || !/^\s*</.test(answer.body)) return { result };
+  return { result: 'retry', detail: 'a web page, which is no answer of API v2; check the URL' };
 }

@@ -1,0 +1,86 @@
+/**
+ * What to send in place of a batch that a target has refused because of its alerts.
+ *
+ * Promise: an alert is given up only if the target refuses its labels, or refuses it alone and without annotations.
+ * Each replacement is a smaller batch or a simpler alert, so the number of requests is linear in the number of alerts.
+ */
+
+import type { Steps } from '../../../projections/store/steps.ts';
+import { cutText } from '../../lib/text/cut-labels.ts';
+import type { DeliveryResult } from '../../ports/notifier.ts';
+import {
+  encodeAlert,
+  linkToSender,
+  type Batch,
+  type Details,
+  type EncodedAlert,
+  type Origin,
+} from './bodies.ts';
+
+/** Characters that are kept of each annotation of an alert that the target has refused. */
+const SHORT_ANNOTATION_LENGTH = 1_024;
+
+/** Alertmanager's statuses for an invalid name, and for a generator URL that it cannot parse. */
+const BAD_REQUEST = 400;
+const UNPROCESSABLE = 422;
+
+/** The batches to send next; none if nothing else can help. */
+export function* replacementsOf(
+  batch: Batch,
+  { refusedAlerts, status }: DeliveryResult,
+  origin: Origin,
+): Steps<readonly Batch[]> {
+  if (refusedAlerts === 'invalid') {
+    const renamed: EncodedAlert[] = [];
+    for (const each of batch) {
+      const annotations = withClassicNames(each.details.annotations);
+      renamed.push(encodeAlert(each.alert, { ...each.details, annotations }));
+      yield;
+    }
+    // The whole batch is sent again, so that the next answer tells whether any alert is still refused.
+    return renamed.some(({ json }, i) => json !== batch[i]?.json) ? [renamed] : [];
+  }
+  const [first] = batch;
+  if (first === undefined || batch.length > 1) {
+    const half = Math.ceil(batch.length / 2);
+    return [batch.slice(0, half), batch.slice(half)];
+  }
+  const simpler = simplerDetails(first, status, origin)
+    .map((details) => encodeAlert(first.alert, details))
+    .find(({ json }) => json !== first.json);
+  return simpler === undefined ? [] : [[simpler]];
+}
+
+/** The details to try for a single refused alert, with the smallest loss first. */
+function simplerDetails(
+  { alert, details }: EncodedAlert,
+  status: number,
+  origin: Origin,
+): readonly Details[] {
+  const link = linkToSender(alert, origin);
+  const shortened = Object.entries(details.annotations).map(
+    ([name, text]) => [name, cutText(text, SHORT_ANNOTATION_LENGTH)] as const,
+  );
+  return [
+    ...(status === UNPROCESSABLE ? [{ ...details, generatorURL: link }] : []),
+    ...(status === BAD_REQUEST
+      ? [{ ...details, annotations: withClassicNames(details.annotations) }]
+      : []),
+    { ...details, annotations: Object.fromEntries(shortened) },
+    { ...details, generatorURL: link },
+    { annotations: {}, generatorURL: link },
+  ];
+}
+
+/** Alertmanager before 0.27 takes only names of ASCII letters, digits and `_`: `runbook-url` becomes `runbook_url`. */
+function withClassicNames(annotations: Details['annotations']): Details['annotations'] {
+  const taken = new Set(Object.keys(annotations));
+  const renamed = Object.entries(annotations).map(([name, text], position) => {
+    let classic = name.replace(/\W/gu, '_').replace(/^(?=\d|$)/, '_');
+    if (classic === name) return [name, text] as const;
+    while (taken.has(classic)) classic += `_${position + 1}`;
+    taken.add(classic);
+    return [classic, text] as const;
+  });
+  return Object.fromEntries(renamed);
+}
