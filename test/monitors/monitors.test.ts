@@ -253,6 +253,18 @@ describe('a graphite monitor', () => {
       { 'not-a-number': 2 },
     ],
     [
+      'the texts of Go servers for infinities, and None',
+      '[{"target":"x.a","datapoints":[[+Inf,NOW],[-Inf,NOW],[inf,NOW],[-inf,NOW],[-nan,NOW],[None,NOW]]},{"target":"+Inf","datapoints":[[96,NOW]]}]',
+      [['+Inf', 96]],
+      { 'not-a-number': 5 },
+    ],
+    [
+      'names with the escapes of Go',
+      String.raw`[{"target":"a\x01\a\v","datapoints":[[1,NOW]]},{"target":"b\xff","datapoints":[[1,NOW]]},{"target":"c\U0001f525\\x41","datapoints":[[96,NOW]]}]`,
+      [['c🔥\\x41', 96]],
+      { 'bad-name': 2 },
+    ],
+    [
       'texts, booleans and lists in place of a value',
       '[{"target":"x.a","datapoints":[["1",NOW],[true,NOW],[[1],NOW],[{},NOW],[96,NOW]]}]',
       [['x.a', 96]],

@@ -63,28 +63,44 @@ function pointOf(point: unknown): RawPoint {
 }
 
 /**
- * Graphite before 1.1 and other Python servers write `NaN` and `Infinity`, which are not JSON: they
- * are read with their meaning, or as a value that is not a number.
+ * Reads JSON, and what servers write although it is not JSON. Graphite before 1.1 writes `Infinity` and `NaN`,
+ * carbonapi writes `inf`, and Metrictank and older versions of VictoriaMetrics write `+Inf`. carbonapi also quotes
+ * names as Go does.
  */
 function parsedJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
     try {
-      return JSON.parse(text.replace(STRING_OR_WORD, wordAsJson));
+      return JSON.parse(text.replace(STRING_OR_WORD, asJson));
     } catch {
       return null;
     }
   }
 }
 
-/** A string, so that words in strings are skipped, or one of the words. One without an end goes on to the end. */
-const STRING_OR_WORD = /"(?:[^"\\]|\\[^]?)*"?|-?\b(?:Infinity|NaN)\b/g;
+/** A string or one of the words. Strings are matched so that the words in them stay unchanged. */
+const STRING_OR_WORD = /"(?:[^"\\]|\\[^]?)*"?|[+-]?\b(?:inf(?:inity)?|nan|none)\b/gi;
 
-function wordAsJson(found: string): string {
-  if (found.startsWith('"')) return found;
-  if (found.endsWith('NaN')) return '"NaN"';
+function asJson(found: string): string {
+  if (found.startsWith('"'))
+    return found.includes('\\') ? found.replace(ESCAPE, jsonEscape) : found;
+  if (/nan/i.test(found)) return '"NaN"';
+  if (/none/i.test(found)) return 'null';
   return found.startsWith('-') ? '-1e9999' : '1e9999';
+}
+
+const ESCAPE = /\\(?:x[\da-f]{2}|U00(?:0[\da-f]|10)[\da-f]{4}|[^])/g;
+
+/** Translates the escapes that Go has and JSON lacks. */
+function jsonEscape(escape: string): string {
+  if (escape === '\\a') return '\\u0007';
+  if (escape === '\\v') return '\\u000b';
+  if (escape.length === 2) return escape;
+  const code = Number.parseInt(escape.slice(2), 16);
+  // `\x80` and above are bytes that are not UTF-8. A lone surrogate makes the name invalid, as those bytes do.
+  const isBadByte = escape[1] === 'x' && code >= 0x80;
+  return isBadByte ? '\\udc00' : JSON.stringify(String.fromCodePoint(code)).slice(1, -1);
 }
 
 /** A short description of a part of an answer, which may be too large or too deep to print. */
