@@ -85,6 +85,13 @@ describe('alerts', () => {
     }
   });
 
+  test('keep their other channels beside "Email me"', async () => {
+    const { create, get } = await openClient();
+    const hook = await create('notifications', HOOK);
+    const id = await create('alerts', { ...LOAD, notification_channels: ['Email me', 'hook'] });
+    expect(await get(`alerts/${id}`)).toMatchObject({ notification_channels: [hook] });
+  });
+
   test('are searched and paged', async () => {
     const { create, get } = await openClient();
     await create('notifications', HOOK);

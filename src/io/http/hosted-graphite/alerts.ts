@@ -207,7 +207,7 @@ function recipientsOf(state: State, form: Form, before: Alert | null): Recipient
     const names = given.flatMap((text) => {
       const item = items.in(state).get(text) ?? all.find(({ name }) => name === text);
       if (item !== undefined) return [item.name];
-      if (text === DEFAULT_CHANNEL && all === receivers && given.length === 1) return [];
+      if (text === DEFAULT_CHANNEL && all === receivers) return [];
       throw invalid(field, `${JSON.stringify(text)} is neither an id nor a name that exists`);
     });
     return [...new Set(names)];
