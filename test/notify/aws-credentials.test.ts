@@ -24,6 +24,8 @@ let home = '';
 /** Each test has its own, because the process keeps temporary credentials by region. */
 let region = '';
 let regions = 0;
+/** How far the clock of the notifiers is ahead. */
+let aheadMs = 0;
 /** Of each request: its action and the key that signed it. */
 let calls: string[] = [];
 let last = { authorization: '', headers: {} as http.IncomingHttpHeaders, body: '' };
@@ -72,6 +74,7 @@ const keysOf = (key: string): string => `aws_access_key_id = ${key}\naws_secret_
 beforeEach(async () => {
   home = mkdtempSync(path.join(tmpdir(), 'tocsin-aws-'));
   regions += 1;
+  aheadMs = 0;
   [region, calls, refusals] = [`eu-test-${regions}`, [], new Map()];
   for (const name of Object.keys(process.env)) {
     if (name.startsWith('AWS_') && name !== 'AWS_EC2_METADATA_DISABLED')
@@ -96,7 +99,7 @@ async function publish(sigv4 = '', httpConfig = ''): Promise<DeliveryResult> {
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
   const notifiers = createNotifiers(
     { version: '0.1.0' },
-    { clock: patientClock, zones: timeZones },
+    { clock: { ...patientClock, now: () => Date.now() + aheadMs }, zones: timeZones },
   );
   onTestFinished(() => notifiers.close());
   const delivery = {
@@ -190,6 +193,39 @@ test("the service of a container gets neither the receiver's proxy nor its heade
   expect(requests.map(({ headers }) => headers['authorization'])).toEqual([
     expect.stringMatching(/Credential=ISSUED\d\//),
   ]);
+});
+
+test.each([
+  ['', "the endpoint of the container's role failed: Server responded with status: 503"],
+  [`role_arn: '${ROLE}'`, "the endpoint of the container's role failed"],
+])('credentials outlive their failing endpoint until they expire: {%s}', async (sigv4, cause) => {
+  let isDown = false;
+  const endpoint = http.createServer((request, response) => {
+    if (isDown) response.writeHead(503).end();
+    else answerAws(request, response);
+  });
+  vi.stubEnv('AWS_CONTAINER_CREDENTIALS_FULL_URI', `http://127.0.0.1:${await listen(endpoint)}/`);
+  await publish(sigv4);
+  [isDown, aheadMs] = [true, 57 * 60_000];
+  refusals.set('AssumeRole', 'ServiceUnavailable');
+  expect(await publish(sigv4)).toMatchObject({ result: 'delivered' });
+  aheadMs = 61 * 60_000;
+  expect(await publish(sigv4)).toMatchObject({
+    result: 'retry',
+    detail: expect.stringContaining(cause),
+  });
+  [isDown, aheadMs] = [false, 0];
+  expect(await publish(sigv4)).toMatchObject({ result: 'delivered' });
+});
+
+test.each([
+  [503, 'the metadata service of the EC2 instance failed: it answers 503'],
+  [404, 'there are no credentials'],
+])('a metadata service that answers %i is reported as: %s', async (status, cause) => {
+  const service = http.createServer((_, response) => response.writeHead(status).end());
+  vi.stubEnv('AWS_EC2_METADATA_SERVICE_ENDPOINT', `http://127.0.0.1:${await listen(service)}`);
+  vi.stubEnv('AWS_EC2_METADATA_DISABLED', 'false');
+  expect((await publish()).detail).toContain(cause);
 });
 
 test('AWS_CA_BUNDLE names the authorities of STS and SNS', async () => {

@@ -2,8 +2,8 @@
  * The credentials for AWS: the keys of the settings, or what the providers of the AWS SDK find. A role
  * of the settings is assumed with them. The SDK is loaded when it is first needed.
  *
- * Promise: temporary credentials are fetched again shortly before they expire, others for each
- * attempt. The metadata services of the machine and the container get nothing of `http_config`.
+ * Promise: temporary credentials are renewed shortly before they expire, and used until they expire if the renewal
+ * fails. Other credentials are fetched for each attempt. The metadata services of the machine and the container get nothing of `http_config`.
  */
 
 import type * as providers from '@aws-sdk/credential-providers';
@@ -35,8 +35,14 @@ export interface AwsLogin {
 /** Before temporary credentials expire: a request takes a while, and clocks differ. */
 const RENEWED_MS_BEFORE = 5 * 60 * 1_000;
 
+/** How long an attempt waits for a renewal before it uses the credentials that are still valid. */
+const RENEWAL_WAIT_MS = 2_000;
+
 /** For one fetch, which may be a chain of roles or a process that never ends. */
 const FETCH_MS_MAX = 20_000;
+
+/** For one request to the endpoint of a container's role. */
+const CONTAINER_MS_MAX = 4_000;
 
 /** Without it the SDK writes to the console, and the log of a node is JSON. */
 const logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
@@ -53,25 +59,24 @@ export async function awsLogin(settings: SnsSettings, clock: Clock): Promise<Aws
   const { sigv4, http_config: http } = settings;
   const { access_key: accessKeyId = '', secret_key: secretAccessKey = '' } = sigv4 ?? {};
   const { profile = '', region = '', role_arn: role = '', external_id: id = '' } = sigv4 ?? {};
-  const keys: string[] = [];
+  const ownKey = JSON.stringify([region, profile, accessKeyId, secretAccessKey]);
+  const roleKey = JSON.stringify([ownKey, role, id]);
   const kept = (
-    about: readonly string[],
+    key: string,
     provide: (sdk: Sdk, client: ClientConfig) => Promise<Identity>,
-  ): Promise<Identity> => {
-    const key = JSON.stringify([region, ...about]);
-    keys.push(key);
-    return keptIdentity(key, clock, async (signal) => {
+  ): Promise<Identity> =>
+    keptIdentity(key, clock, async (signal) => {
       const requestHandler = await sdkRequests(http, clock, signal);
       return provide(await loadSdk(), { logger, maxAttempts: 1, requestHandler });
     });
-  };
-  const own: Identity =
+  const own = (): Promise<Identity> =>
     accessKeyId === ''
-      ? await kept([profile], (sdk, client) => ownIdentity(sdk, client, profile, region))
-      : { accessKeyId, secretAccessKey };
-  const assume = (sdk: Sdk, client: ClientConfig): Promise<Identity> =>
+      ? kept(ownKey, (sdk, client) => ownIdentity(sdk, client, profile, region))
+      : Promise.resolve({ accessKeyId, secretAccessKey });
+  // The credentials of a role stay valid when the credentials that assumed the role have expired.
+  const assume = async (sdk: Sdk, client: ClientConfig): Promise<Identity> =>
     sdk.fromTemporaryCredentials({
-      masterCredentials: own,
+      masterCredentials: await own(),
       params: { RoleArn: role, RoleSessionName: 'tocsin', ExternalId: id || undefined },
       clientConfig: {
         ...client,
@@ -80,15 +85,14 @@ export async function awsLogin(settings: SnsSettings, clock: Clock): Promise<Aws
       },
       logger,
     })();
-  const used =
-    role === '' ? own : await kept([own.accessKeyId, own.secretAccessKey, role, id], assume);
+  const used = await (role === '' ? own() : kept(roleKey, assume));
   return {
     credentials: {
       accessKey: used.accessKeyId,
       secretKey: used.secretAccessKey,
       sessionToken: used.sessionToken ?? '',
     },
-    forget: () => keys.forEach((key) => temporary.forget(key)),
+    forget: () => [ownKey, roleKey].forEach((key) => temporary.forget(key)),
   };
 }
 
@@ -119,9 +123,41 @@ async function ownIdentity(
   try {
     return await sdk.fromIni(ofProfile)();
   } catch (error) {
-    // The chain would hide the fault of a profile, and go on as the role of the machine.
+    // A faulty profile is reported, and is not replaced by the role of the machine.
     if (!(error as Error).message.startsWith('Could not resolve credentials')) throw error;
-    return sdk.fromNodeProviderChain(ofProfile)();
+    const hasWebIdentity = env['AWS_WEB_IDENTITY_TOKEN_FILE'] && env['AWS_ROLE_ARN'];
+    return hasWebIdentity ? sdk.fromTokenFile(ofProfile)() : machineIdentity(sdk);
+  }
+}
+
+const NO_CREDENTIALS =
+  'sigv4: there are no credentials; add access_key and secret_key, or give this host a role';
+
+/** The role of the container or of the EC2 instance. The SDK's chain would report every fault as "no credentials". */
+async function machineIdentity(sdk: Sdk): Promise<Identity> {
+  const { env } = process;
+  if (env['AWS_CONTAINER_CREDENTIALS_RELATIVE_URI'] || env['AWS_CONTAINER_CREDENTIALS_FULL_URI']) {
+    try {
+      // The delivery is retried as a whole, so the SDK need not retry.
+      return await sdk.fromHttp({ logger, maxRetries: 0, timeout: CONTAINER_MS_MAX })();
+    } catch (error) {
+      const endpoint = "the endpoint of the container's role";
+      throw new UnusableSetting(`sigv4: ${endpoint} failed: ${messageOf(error)}`);
+    }
+  }
+  const isDisabled = (env['AWS_EC2_METADATA_DISABLED'] || 'false') !== 'false';
+  if (isDisabled) throw new UnusableSetting(NO_CREDENTIALS);
+  try {
+    return await sdk.fromInstanceMetadata({ logger })();
+  } catch (error) {
+    const { statusCode } = error as { readonly statusCode?: number };
+    // The service answers 404 on an instance without a role.
+    if (statusCode === 404) throw new UnusableSetting(NO_CREDENTIALS);
+    const cause =
+      statusCode === undefined
+        ? `${messageOf(error)}; if this host is no EC2 instance, add access_key and secret_key`
+        : `it answers ${statusCode}`;
+    throw new UnusableSetting(`sigv4: the metadata service of the EC2 instance failed: ${cause}`);
   }
 }
 
@@ -130,8 +166,24 @@ async function keptIdentity(
   clock: Clock,
   fetch: (signal: Cancellation) => Promise<Identity>,
 ): Promise<Identity> {
-  const known = temporary.get(key, clock) ?? fetching.get(key);
-  if (known !== undefined) return known;
+  const known = temporary.get(key, clock);
+  const leftMs = (known?.expiration?.getTime() ?? 0) - clock.now();
+  if (known !== undefined && leftMs > RENEWED_MS_BEFORE) return known;
+  const fetched = fetching.get(key) ?? fetchIdentity(key, clock, fetch);
+  if (known === undefined) return fetched;
+  const waitEnds = new Canceller();
+  const cancel = clock.after(RENEWAL_WAIT_MS, () => waitEnds.abort());
+  const renewed = await unlessAborted(fetched, waitEnds).catch(() => undefined);
+  cancel();
+  // The known credentials may have expired during the wait.
+  return renewed ?? temporary.get(key, clock) ?? fetched;
+}
+
+async function fetchIdentity(
+  key: string,
+  clock: Clock,
+  fetch: (signal: Cancellation) => Promise<Identity>,
+): Promise<Identity> {
   const ends = new Canceller();
   const late = new HttpClientError(`no answer within ${FETCH_MS_MAX} ms`);
   const cancel = clock.after(FETCH_MS_MAX, () => ends.abort(late));
@@ -142,7 +194,7 @@ async function keptIdentity(
   try {
     const identity = await fetched;
     const until = identity.expiration?.getTime();
-    if (until !== undefined) temporary.keep(key, identity, until - RENEWED_MS_BEFORE);
+    if (until !== undefined) temporary.keep(key, identity, until);
     return identity;
   } finally {
     cancel();
@@ -155,13 +207,17 @@ const MESSAGE_MAX = 400;
 
 function problemText(error: unknown): string {
   const { message = '', name = '' } = error as Partial<Error>;
-  if (message.startsWith('Could not load credentials from any')) {
-    return 'sigv4: there are no credentials; add access_key and secret_key, or give this host a role';
-  }
   // The message has the command line and what it printed, which may hold secrets.
   if (message.startsWith('Command failed')) {
     return 'sigv4: the credential_process of the profile failed; run it to see why';
   }
   const code = name.endsWith('Error') ? '' : `${name}: `;
-  return `sigv4: no credentials from AWS: ${printable(code + message.slice(0, MESSAGE_MAX))}`;
+  return `sigv4: no credentials from AWS: ${printable(code)}${messageOf(error)}`;
+}
+
+function messageOf(error: unknown): string {
+  const { message = '', name } = error as Partial<Error>;
+  // The message of a JSON parser quotes the answer, which may hold credentials.
+  if (name === 'SyntaxError') return 'the answer is not JSON';
+  return printable(message.slice(0, MESSAGE_MAX));
 }
