@@ -23,7 +23,7 @@ import {
 import type { GlobalSettings } from '../schema/global.ts';
 import { httpConfig, type HttpConfig } from '../schema/http-config.ts';
 import { good, type Parsed } from '../lib/parsed.ts';
-import type { Ending, IntegrationSchema } from './integration.ts';
+import type { SettingsWarning, IntegrationSchema } from './integration.ts';
 
 /** A text that stays as it is: a secret, a name of a file, a word. All other texts are templates. */
 export const plainText = maybe(text(LIMITS.labelValue));
@@ -71,8 +71,8 @@ export interface SchemaDefinition<
     given: Given<S> & CommonKeys,
     global: GlobalSettings,
   ) => Parsed<Partial<Given<S> & Pick<HttpKeys, 'http_config'>>>;
-  /** See {@link IntegrationSchema.ending}. */
-  readonly ending?: (settings: SettingsOf<S, D, H>) => Ending | null;
+  /** See {@link IntegrationSchema.warning}. */
+  readonly warning?: (settings: SettingsOf<S, D, H>) => SettingsWarning | null;
 }
 
 interface CommonKeys {
@@ -103,7 +103,7 @@ export function integrationSchema<
       ...Object.keys(keys).filter((key) => keys[key] === plainText),
       ...(definition.plainKeys ?? []),
     ],
-    ending: (settings) => definition.ending?.(settings) ?? null,
+    warning: (settings) => definition.warning?.(settings) ?? null,
     item: file.transform((read) => {
       const given = read as Given<S> & CommonKeys & { readonly timeout?: number };
       return {

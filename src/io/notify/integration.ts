@@ -32,7 +32,7 @@ export interface ReadIntegration<Settings> {
   readonly settings: (global: GlobalSettings) => Parsed<Settings>;
 }
 
-export interface Ending {
+export interface SettingsWarning {
   readonly message: string;
   readonly hint: string;
 }
@@ -47,8 +47,8 @@ export interface IntegrationSchema<Settings> {
   readonly secretKeys: readonly string[];
   /** Keys whose texts are no templates, beside `http_config`. */
   readonly plainKeys: readonly string[];
-  /** Says that the service of these settings ends, and what replaces it; null if it does not. */
-  ending?(settings: Settings): Ending | null;
+  /** A warning about settings that are valid, for example because their service is being shut down; or null. */
+  warning?(settings: Settings): SettingsWarning | null;
   /** Reads one item of `<type>_configs`. */
   readonly item: z.ZodType<ReadIntegration<Settings>>;
   /** Reads what this build, or one before or after it, has stored. */

@@ -166,8 +166,8 @@ function readIntegration(
     reader.problem(path, settings.message, settings.hint);
     return undefined;
   }
-  const ending = schema.ending?.(settings.value) ?? null;
-  if (ending !== null) reader.warning(path, ending.message, ending.hint);
+  const warning = schema.warning?.(settings.value) ?? null;
+  if (warning !== null) reader.warning(path, warning.message, warning.hint);
   const located = withFilesIn(posix.dirname(reader.file), settings.value);
   return { sendResolved: read.sendResolved, settings: jsonOf(located) };
 }

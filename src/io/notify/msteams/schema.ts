@@ -18,7 +18,7 @@ export const msteamsSchema = integrationSchema({
     text: '{{ template "msteams.default.text" . }}',
   },
   check: checkWebhookUrl,
-  ending: () => ({
+  warning: () => ({
     message: 'Microsoft is retiring the Office 365 connectors of Teams',
     hint: 'create a workflow in Teams, and use its URL in msteamsv2_configs',
   }),

@@ -59,7 +59,7 @@ export const opsgenieSchema = integrationSchema({
   },
   check: (given, context) => exclusive(context, given, ['api_key', 'api_key_file']),
   // Jira Service Management has the same API, and stays.
-  ending: ({ api_url: api = '' }) =>
+  warning: ({ api_url: api = '' }) =>
     api.includes('/jsm/ops/')
       ? null
       : {
