@@ -168,6 +168,28 @@ describe('a message of ntfy', () => {
     expect(body['message']).toContain(` ${LINK}\n`);
     expect(body['message']).toContain('It is about 200 alerts');
   });
+
+  test.each([1_024, 512, 256, 100])('arrives at a server that takes %d bytes', async (max) => {
+    const { body } = await viaNtfy(NTFY, paged('full '.repeat(40), 200), ntfy(max));
+    expect(body).toMatchObject({ priority: 5, title: expect.stringContaining('FIRING') as string });
+    expect(body['message']).not.toBe('');
+    expect('actions' in body).toBe(max >= 256);
+  });
+
+  test.each<[string, Answer, string]>([
+    ['a login page', () => ({ status: 200, body: '<html>Sign in</html>' }), 'retry'],
+    ['another service', () => answer(200, { ok: true }), 'retry'],
+    [
+      'a topic',
+      ({ body }) => answer(200, { id: 'a', event: 'message', message: body }),
+      'rejected',
+    ],
+  ])('is not delivered by the 200 of %s', async (_, server, verdict) => {
+    const { result } = await sendThrough('ntfy', `{${NTFY}}`, server, paged('99 %'));
+    expect(result.result).toBe(verdict);
+    expect(result.detail).toContain('api_url');
+    expect(result.detail).not.toContain(LINK);
+  });
 });
 
 test.each([
@@ -231,6 +253,14 @@ describe('the configuration', () => {
     expect(alertmanagerConfig(source)).not.toContain(type);
     const read = readConfig(source, { file: 'c.yml' });
     expect(read.ok && RULES.phoneChannels.usedBy({ kind: 'config', ...read.command })).toBe(true);
+  });
+
+  test('of ntfy warns of a path in api_url', () => {
+    const warns = (url: string): boolean =>
+      JSON.stringify(
+        readConfig(sourceOf('ntfy', `topic: a, api_url: '${url}'`), { file: 'c.yml' }),
+      ).includes('has a path');
+    expect(['http://n/a', 'http://n/', 'http://n'].map(warns)).toEqual([true, false, false]);
   });
 
   test('keeps a word that is also a topic wherever else it stands', () => {

@@ -26,17 +26,23 @@ type NtfySettings = ReturnType<typeof ntfySchema.stored.parse>;
  * Bytes of a request, and what is tried on a server with a lower `message-size-limit`. From 4,096 bytes on a message
  * becomes an attachment, and older servers read no more of the JSON.
  */
-const SIZES = [4_000, 2_000] as const;
+const SIZES = [4_000, 2_000, 1_000, 500, 250, 125] as const;
 
 const LIMITS = { title: inJsonBytes(250), tags: inJsonBytes(250), click: inJsonBytes(512) };
+
+/** Bytes that the message gets even if the topic alone fills the request. */
+const MESSAGE_BYTES_MIN = 24;
 
 const DEFAULT_PRIORITY = 3;
 
 /** The code of the daily quota. Other limits pass within seconds. */
 const QUOTA_USED_UP = 42_908;
 
-/** The message was taken for an attachment, which the server does not allow. */
-const NO_ATTACHMENTS = 40_014;
+/**
+ * The codes for a request that is too long. 40014: the message was taken for an attachment, which the server does not
+ * allow. 40017 and 40024: the server has read only the start of the JSON.
+ */
+const TOO_LONG: readonly unknown[] = [40_014, 40_017, 40_024];
 
 export const ntfy = httpIntegration({
   schema: ntfySchema,
@@ -51,12 +57,13 @@ export const ntfy = httpIntegration({
     const line = onOneLine(texts, 'title', markedText(notification, texts.text(settings.title)));
     const title = cutTitle(texts, 'title', line.trim(), LIMITS.title);
     const whole = unlessBlank(texts, 'message', texts.text(settings.message)).trim();
-    const head = { topic, title: unlessEmpty(title), ...extrasOf(settings, texts) };
-    const headBytes = Buffer.byteLength(goJson({ ...head, message: '' }));
+    const extras = extrasOf(settings, texts);
     return smallerIfRefused(
       SIZES,
       (max) => {
-        const message = cutMessage(texts, 'message', whole, inJsonBytes(max - headBytes));
+        const head = fittedHead({ topic, title: unlessEmpty(title), ...extras }, max, texts);
+        const messageBytes = Math.max(MESSAGE_BYTES_MIN, max - bytesOf(head));
+        const message = cutMessage(texts, 'message', whole, inJsonBytes(messageBytes));
         return {
           headers: {
             'content-type': 'application/json',
@@ -64,16 +71,42 @@ export const ntfy = httpIntegration({
           },
           body: Buffer.from(goJson({ ...head, message })),
           secrets: [token, topic],
-          readable: { title, text: message },
+          readable: { title: head.title ?? '', text: message },
         };
       },
-      (answer) => codeOf(answer) === NO_ATTACHMENTS,
+      (answer) => TOO_LONG.includes(codeOf(answer)),
     );
   },
   judge: judgeNtfy,
 });
 
-function extrasOf(settings: NtfySettings, texts: NotificationTexts): object {
+/** The fields of a request other than its message. */
+interface Head {
+  readonly topic: string;
+  readonly title: string | undefined;
+  readonly priority: number;
+  readonly tags?: readonly string[] | undefined;
+  readonly click?: string | undefined;
+  readonly actions?: readonly object[] | undefined;
+}
+
+function bytesOf(head: Head): number {
+  return Buffer.byteLength(goJson({ ...head, message: '' }));
+}
+
+/** Leaves a quarter of a request of `max` bytes to the message. The button is the last field to be left out. */
+function fittedHead(head: Head, max: number, texts: NotificationTexts): Head {
+  const leavesRoom = (each: Head): boolean => bytesOf(each) <= 0.75 * max;
+  if (leavesRoom(head)) return head;
+  const { actions, priority, topic } = head;
+  const title = unlessEmpty(cutText(texts, 'title', head.title ?? '', inJsonBytes(max / 5)));
+  texts.adjustments.add('tags and click left out (too long)');
+  if (leavesRoom({ topic, title, priority, actions })) return { topic, title, priority, actions };
+  if (actions !== undefined) texts.adjustments.add('button left out (too long)');
+  return { topic, title, priority };
+}
+
+function extrasOf(settings: NtfySettings, texts: NotificationTexts): Omit<Head, 'title' | 'topic'> {
   const { adjustments, data, text } = texts;
   const wanted = text(settings.priority, '');
   const priority = priorityOf(wanted);
@@ -98,11 +131,30 @@ function codeOf({ body }: HttpAnswer): unknown {
   return jsonObject(body)?.['code'];
 }
 
-/** An accepted message is echoed with its link, which the outcome must not have. */
 function judgeNtfy(answer: HttpAnswer): Judgement {
   if (codeOf(answer) === QUOTA_USED_UP) {
     return { result: 'rejected', detail: `the quota of this day is used up: ${answer.detail}` };
   }
   const result = judgeByStatus(answer);
-  return result === 'delivered' ? { result, detail: 'published' } : { result };
+  return result === 'delivered' ? judgeEcho(answer) : { result };
+}
+
+/** ntfy confirms a message by echoing it. The echo has the link that acknowledges, so no detail quotes it. */
+function judgeEcho({ body, isWhole }: HttpAnswer): Judgement {
+  if (!isWhole) return { result: 'unknown', detail: 'the confirmation is incomplete' };
+  const { attachment, event = 'message', id, message, topic } = jsonObject(body) ?? {};
+  if (event !== 'message' || typeof (id ?? topic) !== 'string') {
+    return { result: 'retry', detail: 'the answer is no confirmation of ntfy; check api_url' };
+  }
+  // At the URL of a topic, ntfy publishes the whole request as the text of a message.
+  if (typeof message === 'string' && message.startsWith('{"topic":')) {
+    const detail =
+      'published as raw JSON, without priority and button; remove the topic from api_url';
+    return { result: 'rejected', detail };
+  }
+  const detail =
+    attachment === undefined
+      ? 'published'
+      : "published with the text as an attachment, because of the server's message-size-limit";
+  return { result: 'delivered', detail };
 }

@@ -42,6 +42,13 @@ export const ntfySchema = integrationSchema({
     tags: '{{ template "ntfy.default.tags" . }}',
     click: '{{ template "ntfy.default.click" . }}',
   },
+  warning: ({ api_url: api }) =>
+    /^\/*$/.test(URL.parse(api)?.pathname ?? '')
+      ? null
+      : {
+          message: 'api_url has a path, but ntfy reads JSON only at its root URL',
+          hint: 'the topic belongs in topic; keep the path only if a proxy removes it',
+        },
   check: (given, context) => {
     const { http_config: http, priority = '', topic = '' } = given;
     const isFixed = (text: string): boolean => text !== '' && !text.includes('{{');
