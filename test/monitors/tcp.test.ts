@@ -1,23 +1,29 @@
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import https from 'node:https';
 import net, { type AddressInfo } from 'node:net';
 import os from 'node:os';
-import tls from 'node:tls';
+import type tls from 'node:tls';
 import { promisify } from 'node:util';
 import { asyncScheduler, firstValueFrom } from 'rxjs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { httpMonitor } from '../../src/io/monitors/http/http-monitor.ts';
 import { tcpMonitor } from '../../src/io/monitors/tcp/tcp-monitor.ts';
 import { BASE, configOf, problemsOf } from '../config/reading.ts';
 import { freePort } from '../support/ports.ts';
 import { hasOpenssl, webCertificate } from '../support/web-certificates.ts';
 import { patientClock } from '../support/patient-clock.ts';
+import { hasTool } from '../support/tools.ts';
 import { unconfiguredNode } from './world.ts';
 
-/** One poll without retries, by the settings as they are written in the file. */
+/** One poll without retries, by the settings as they are written in the file. With a `url` the monitor is `http`. */
 async function poll(settings: object, timeoutMs = 20_000) {
-  const { monitors } = configOf(`${BASE}monitors: [{name: db, tcp: ${JSON.stringify(settings)}}]`);
-  const results = tcpMonitor.run(
+  const [type, monitor] = 'url' in settings ? ['http', httpMonitor] : ['tcp', tcpMonitor];
+  const { monitors } = configOf(
+    `${BASE}monitors: [{name: db, ${type}: ${JSON.stringify(settings)}}]`,
+  );
+  const results = monitor.run(
     { ...monitors[0]!, intervalMs: 1, timeoutMs },
     {
       clock: patientClock,
@@ -85,49 +91,77 @@ describe('a tcp monitor', () => {
   });
 });
 
-describe.runIf(hasOpenssl)('a tcp monitor with TLS', () => {
+describe.runIf(hasOpenssl)('a monitor with TLS', () => {
   let folder = '';
   const openssl = (line: string) =>
     promisify(execFile)('openssl', line.split(' '), { cwd: folder });
   const read = (file: string) => readFile(`${folder}/${file}`, 'utf8');
 
-  async function sign(name: string, by: string, days: number, extension: string): Promise<void> {
+  /** Signs the request of `subject`, so that one key and name can have several certificates. */
+  async function certify(name: string, subject: string, by: string, days: number, more = '') {
+    const line = `x509 -req -in ${subject}.csr -CA ${by}.crt -CAkey ${by}.key -extfile ${subject}.ext -out ${name}.crt${more}`;
+    await openssl(`${line} -days ${days}`).catch(() =>
+      // Newer versions of OpenSSL refuse negative days.
+      openssl(`${line} -not_before 20200101000000Z -not_after 20200102000000Z`),
+    );
+  }
+
+  const EC = 'ec -pkeyopt ec_paramgen_curve:P-256';
+
+  async function sign(name: string, by: string, days: number, extension: string, key = EC) {
     await writeFile(`${folder}/${name}.ext`, extension);
     await openssl(
-      `req -new -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -subj /CN=${name} -keyout ${name}.key -out ${name}.csr`,
+      `req -new -nodes -newkey ${key} -subj /CN=${name} -keyout ${name}.key -out ${name}.csr`,
     );
-    await openssl(
-      `x509 -req -in ${name}.csr -CA ${by}.crt -CAkey ${by}.key -set_serial 1 -days ${days} -extfile ${name}.ext -out ${name}.crt`,
-    );
+    await certify(name, name, by, days);
   }
 
   beforeAll(async () => {
     folder = await mkdtemp(`${os.tmpdir()}/tocsin-tcp-`);
+    const [authority, names] = ['basicConstraints=CA:TRUE', 'subjectAltName=DNS:localhost'];
     await webCertificate(folder, 'root');
-    await sign('middle', 'root', 10, 'basicConstraints=CA:TRUE');
-    await sign('leaf', 'middle', 30, 'subjectAltName=DNS:localhost');
-    await sign('expired', 'root', -1, 'subjectAltName=DNS:localhost').catch(() =>
-      // Newer versions of OpenSSL refuse negative days.
-      openssl(
-        'x509 -req -in expired.csr -CA root.crt -CAkey root.key -not_before 20200101000000Z -not_after 20200102000000Z -extfile expired.ext -out expired.crt',
-      ),
-    );
+    await webCertificate(folder, 'old');
+    await sign('middle', 'root', 10, authority);
+    await sign('leaf', 'middle', 30, `${names},DNS:*.internal,IP:::1`);
+    await sign('expired', 'root', -1, names);
+    await sign('small', 'root', 10, names, 'rsa:1024');
+    await certify('sha1', 'small', 'root', 10, ' -sha1');
+    await certify('middle-expired', 'middle', 'root', -1);
+    await writeFile(`${folder}/root.ext`, authority);
+    await openssl('req -new -key root.key -subj /CN=root -out root.csr');
+    await certify('root-expired', 'root', 'old', -1);
+    await certify('root-soon', 'root', 'old', 2);
   });
   afterAll(() => rm(folder, { recursive: true, force: true }));
 
-  async function serve(...chain: readonly string[]) {
+  const serve = (...chain: readonly string[]) => serveWith({}, ...chain);
+
+  async function serveWith(options: tls.TlsOptions, ...chain: readonly string[]) {
     const cert = (await Promise.all(chain.map((name) => read(`${name}.crt`)))).join('');
     const names: string[] = [];
-    const server = tls.createServer({
-      cert,
-      key: await read(`${chain[0]}.key`),
-      SNICallback: (name, done) => {
-        names.push(name);
-        done(null);
-      },
-    });
+    const SNICallback: tls.TlsOptions['SNICallback'] = (name, done) => {
+      names.push(name);
+      done(null);
+    };
+    const key = options.key ?? (await read(`${chain[0]}.key`));
+    const ciphers = 'DEFAULT:@SECLEVEL=0';
+    const server = https.createServer(
+      { cert, key, ciphers, SNICallback, ...options },
+      (_, response) => response.end(),
+    );
     return { names, port: await portOf(server) };
   }
+
+  /** The results of a `tcp` and an `http` monitor of one server. */
+  function pollBoth(port: number, config: object = {}) {
+    const { tls_config } = trusting({ server_name: 'localhost', ...config });
+    return Promise.all([
+      poll({ address: `127.0.0.1:${port}`, tls: true, tls_config }),
+      poll({ url: `https://127.0.0.1:${port}/`, http_config: { tls_config } }),
+    ]);
+  }
+
+  const both = (result: object): object[] => [result, result];
 
   const TEN_DAYS = { ...LATENCY, 'db.cert_days': expect.closeTo(10, 1) as number };
   const trusting = (others = {}) => ({
@@ -167,6 +201,85 @@ describe.runIf(hasOpenssl)('a tcp monitor with TLS', () => {
       'db.up': 0,
       'db.cert_days': expect.toSatisfy((days: number) => days < -0.9) as number,
     });
+  });
+
+  it.for([
+    ['leaf middle root-expired', 'root', 1, 10],
+    ['leaf root-expired middle-expired middle', 'root', 1, 10],
+    ['leaf middle root-soon', 'old', 1, 2],
+    ['leaf middle root-soon', 'old root', 1, 10],
+    ['leaf middle', 'leaf', 1, 30],
+    ['leaf middle root-expired', 'old', 0, -1],
+    ['expired root-soon', 'root', 0, -1],
+  ] as const)(
+    'counts only the needed part of %s, trusting %s',
+    async ([sent, trusted, up, days]) => {
+      const { port } = await serve(...sent.split(' '));
+      const ca = (await Promise.all(trusted.split(' ').map((name) => read(`${name}.crt`)))).join(
+        '',
+      );
+      for (const result of await pollBoth(port, { ca, ca_file: undefined })) {
+        // An expired certificate ended yesterday or long ago, depending on the version of OpenSSL.
+        const isRight = (got: number): boolean => Math.max(-1, Math.round(got)) === days;
+        expect(result).toMatchObject({
+          'db.up': up,
+          'db.cert_days': expect.toSatisfy(isRight) as number,
+        });
+      }
+    },
+  );
+
+  it.for([
+    ['localhost.', 1, ['localhost', 'localhost']],
+    ['db.internal', 1, ['db.internal', 'db.internal']],
+    ['a.db.internal', 0, ['a.db.internal', 'a.db.internal']],
+    ['::1', 1, []],
+    ['::2', 0, []],
+  ] as const)('sends and checks the name %s as Go does', async ([server_name, up, sent]) => {
+    const { names, port } = await serve('leaf', 'middle');
+    expect(await pollBoth(port, { server_name })).toMatchObject(both({ 'db.up': up }));
+    expect(names).toEqual(sent);
+  });
+
+  it.for([
+    ['TLSv1', 'TLS10', 1],
+    ['TLSv1', 'TLS11', 0],
+    ['TLSv1.1', 'TLS11', 1],
+    ['TLSv1.1', undefined, 0],
+    ['TLSv1.2', undefined, 1],
+    ['TLSv1.2', 'TLS13', 0],
+    ['TLSv1.3', 'TLS10', 1],
+  ] as const)(
+    'with a small key, %s and min_version %s has up %i',
+    async ([version, min_version, up]) => {
+      const { port } = await serveWith({ minVersion: version, maxVersion: version }, 'small');
+      expect(await pollBoth(port, { min_version })).toMatchObject(both({ 'db.up': up }));
+    },
+  );
+
+  it('refuses a certificate that is signed with SHA-1, whatever min_version is', async () => {
+    const { port } = await serveWith({ key: await read('small.key') }, 'sha1');
+    expect(await pollBoth(port)).toMatchObject(both({ 'db.up': 0 }));
+    expect(await pollBoth(port, { min_version: 'TLS10' })).toMatchObject(
+      both({ 'db.up': 0, problem: expect.stringContaining('SHA-1') as string }),
+    );
+    expect(await pollBoth(port, { insecure_skip_verify: true })).toMatchObject(
+      both({ 'db.up': 1 }),
+    );
+  });
+
+  it.runIf(hasTool('gnutls-serv'))('reaches a server without secure renegotiation', async () => {
+    const port = await freePort();
+    const priority = 'NORMAL:-VERS-TLS1.3:%DISABLE_SAFE_RENEGOTIATION';
+    const line = `--http -a -p ${port} --priority ${priority} --x509certfile small.crt --x509keyfile small.key`;
+    const server = spawn('gnutls-serv', line.split(' '), {
+      cwd: folder,
+      stdio: ['ignore', 'ignore', 'pipe'],
+    });
+    onTestFinished(() => void server.kill('SIGKILL'));
+    let printed = '';
+    while (!/listening.*done/.test(printed)) printed += String(await once(server.stderr, 'data'));
+    expect(await pollBoth(port)).toMatchObject(both({ 'db.up': 1, ...TEN_DAYS }));
   });
 
   it('trusts the authorities of the machine', async () => {

@@ -5,9 +5,11 @@
  * abort no socket remains open.
  */
 
+import type { X509Certificate } from 'node:crypto';
 import net from 'node:net';
 import tls from 'node:tls';
 import type { Cancellation } from '../lib/cancellation.ts';
+import { linkedCertificates } from '../lib/net/certificate-chains.ts';
 import { lookUp } from '../lib/net/look-up.ts';
 import { AdaptiveTimeout } from '../lib/net/adaptive-timeout.ts';
 import { proxyFor, type ProxyRules } from '../lib/net/proxy.ts';
@@ -26,6 +28,16 @@ export interface Route {
   readonly proxy: (ProxyRules & { readonly headers: Headers }) | null;
   /** For names, TCP, the proxy and TLS together, unless the host was slower than that lately. */
   readonly connectMsMax: number;
+  /** Called after each handshake with the host, also if its certificate is then refused. */
+  readonly onCertificates?: ((server: ServerCertificates) => void) | undefined;
+}
+
+/** What a server has shown in a handshake. */
+export interface ServerCertificates {
+  /** Its own certificate is the first. */
+  readonly sent: readonly X509Certificate[];
+  /** The settings with which they were verified. */
+  readonly settings: TlsSettings;
 }
 
 export interface Connection {
@@ -52,7 +64,7 @@ const ADDRESS_MS_MAX = { usual: 1_000, slow: 3_000 };
 /** The steps of one connection. */
 interface Steps {
   tcp(host: string, port: number): Promise<net.Socket>;
-  secured(socket: net.Socket, options: tls.ConnectionOptions): Promise<net.Socket>;
+  secured(socket: net.Socket, options: tls.ConnectionOptions, route?: Route): Promise<net.Socket>;
 }
 
 /** Connects. Rejects with an error that `problemOf` can name. */
@@ -84,7 +96,7 @@ export async function connect(
         return { socket, targetPrefix: url.origin, proxyHeaders: Object.fromEntries(own) };
       } else await tunnel(socket, `${url.hostname}:${portOf(url)}`, headers);
     }
-    if (options.host !== null) socket = await steps.secured(socket, options.host);
+    if (options.host !== null) socket = await steps.secured(socket, options.host, route);
     return { socket, targetPrefix: '', proxyHeaders: {} };
   });
 }
@@ -122,8 +134,8 @@ async function inTime<T>(
   try {
     const opening = open({
       tcp: (host, port) => connected(keep(tcpSocket(host, port, addressMs))),
-      secured: (socket, options) =>
-        secured(keep(tls.connect({ ALPNProtocols: ['http/1.1'], ...options, socket }))),
+      secured: (socket, options, route) =>
+        handshake(keep, { ALPNProtocols: ['http/1.1'], ...options, socket }, route),
     });
     return await unlessAborted(Promise.race([opening, isLate]), signal);
   } catch (error) {
@@ -156,11 +168,30 @@ function connected(socket: net.Socket): Promise<net.Socket> {
   });
 }
 
-function secured(socket: tls.TLSSocket): Promise<net.Socket> {
+/** Starts TLS on the socket of `options`. `keep` gets the new socket at once, so that the caller can close it. */
+export function handshake(
+  keep: (socket: tls.TLSSocket) => void,
+  options: tls.ConnectionOptions,
+  { onCertificates, tls: settings = {} }: Partial<Route> = {},
+): Promise<net.Socket> {
+  // With `rejectUnauthorized`, Node.js closes the socket before a refused certificate can be read. It verifies either way.
+  const socket = tls.connect(
+    onCertificates === undefined ? options : { ...options, rejectUnauthorized: false },
+  );
+  keep(socket);
   return new Promise((resolve, reject) => {
     socket.once('error', reject);
     socket.once('close', () => reject(new HttpClientError('closed before TLS was agreed on')));
-    socket.once('secureConnect', () => resolve(socket));
+    socket.once('secureConnect', () =>
+      onCertificates?.({ sent: linkedCertificates(socket.getPeerX509Certificate()), settings }),
+    );
+    // This event comes again after a renegotiation.
+    socket.on('secureConnect', () => {
+      // Despite its declared type, it is the code as text.
+      const code = String(socket.authorizationError);
+      if (socket.authorized || options.rejectUnauthorized === false) resolve(socket);
+      else socket.destroy(Object.assign(new Error(code), { code }));
+    });
   });
 }
 

@@ -9,12 +9,17 @@ export class HttpClientError extends Error {}
 const MEANINGS: Readonly<Record<string, string>> = {
   CERT_HAS_EXPIRED: 'its certificate has expired',
   CERT_NOT_YET_VALID: 'its certificate is not valid yet; or the clock of this machine is wrong',
+  CERT_TOO_WEAK: 'its certificate relies on MD5, SHA-1 or an RSA key below 1,024 bits',
   DEPTH_ZERO_SELF_SIGNED_CERT: 'no known authority has signed its certificate',
   SELF_SIGNED_CERT_IN_CHAIN: 'no known authority has signed its certificate',
   UNABLE_TO_GET_ISSUER_CERT_LOCALLY: 'no known authority has signed its certificate',
   UNABLE_TO_VERIFY_LEAF_SIGNATURE:
     'it does not send the certificates between its own and an authority',
   ERR_TLS_CERT_ALTNAME_INVALID: 'its certificate is for another host name',
+  ERR_SSL_UNSUPPORTED_PROTOCOL:
+    'it only has an older version of TLS; see min_version of tls_config',
+  ERR_SSL_TLSV1_ALERT_PROTOCOL_VERSION:
+    'it refuses our versions of TLS; see min_version and max_version of tls_config',
   ERR_SSL_WRONG_VERSION_NUMBER: 'it does not answer with TLS; is it http?',
 };
 

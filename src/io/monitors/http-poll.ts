@@ -6,7 +6,7 @@
  */
 
 import type { HttpConfig } from '../schema/http-config.ts';
-import { basicAuthorization, credentialsOf } from '../http-client/connection.ts';
+import { basicAuthorization, credentialsOf, type Route } from '../http-client/connection.ts';
 import { logIn } from '../http-client/oauth2.ts';
 import { exchangeFollowing } from '../http-client/redirects.ts';
 import type { Clock } from '../ports/system.ts';
@@ -24,6 +24,7 @@ export interface HttpPoll {
    * otherwise ignored.
    */
   readonly bodyBytesMax: number;
+  readonly onCertificates?: Route['onCertificates'];
 }
 
 export interface HttpAnswer {
@@ -43,7 +44,7 @@ export async function sendPoll(
 ): Promise<HttpAnswer> {
   const url = new URL(poll.url);
   const pair = credentialsOf(url);
-  const { bodyBytesMax, form, method } = poll;
+  const { bodyBytesMax, form, method, onCertificates } = poll;
   const http = await logIn(poll.http, modules, signal);
   const headers = {
     'user-agent': poll.userAgent,
@@ -52,7 +53,8 @@ export async function sendPoll(
     ...(form === undefined ? {} : { 'content-type': FORM }),
   };
   const body = form === undefined ? null : Buffer.from(form.toString());
-  const options = { route: http.route, bodyBytesMax, restMsMax: Infinity };
+  const route = onCertificates === undefined ? http.route : { ...http.route, onCertificates };
+  const options = { route, bodyBytesMax, restMsMax: Infinity };
   const rules = {
     follows: poll.followsRedirects,
     holdsSecret: pair !== null || Object.keys(http.headers).length > 0,

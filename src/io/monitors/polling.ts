@@ -166,3 +166,13 @@ const RETRIES_MAX = 2;
 
 /** The first wait is one to two of these, the second two to four. */
 const BACKOFF_MS = 250;
+
+/** A failed try that has readings nevertheless, such as the status of an unhealthy answer. */
+export class FailedPoll extends Error {
+  readonly readings: readonly Reading[];
+
+  constructor(message: string, readings: readonly Reading[]) {
+    super(message);
+    this.readings = readings;
+  }
+}

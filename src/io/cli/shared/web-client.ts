@@ -13,7 +13,7 @@ import { httpConfig, withFilesIn, type HttpConfig } from '../../schema/http-conf
 import { problemText } from '../../config/problems.ts';
 import { Reader } from '../../config/reader.ts';
 import { decodeText, textProblemLine } from '../../lib/text/text.ts';
-import { secureContextOf, type TlsSettings } from '../../lib/net/trusted-roots.ts';
+import { tlsOptionsFor, type TlsSettings } from '../../lib/net/trusted-roots.ts';
 
 export interface WebClient {
   /** The value of the header `Authorization`, or null. */
@@ -68,8 +68,8 @@ export async function connectOptions(
   if (!/^https:/i.test(url)) return {};
   const tls = web?.tls ?? {};
   // With a key that cannot be used, the request fails and says why.
-  return secureContextOf(tls).then(
-    (secureContext) => ({ ...tls, secureContext }),
+  return tlsOptionsFor(URL.parse(url)?.hostname ?? '', tls).then(
+    ({ host: _host, ...options }) => options as buildConnector.BuildOptions,
     () => tls,
   );
 }

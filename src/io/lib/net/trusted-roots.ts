@@ -1,16 +1,21 @@
 /**
  * The certificate authorities of this machine, found as Go's crypto/x509 finds them. Node.js has a
  * built-in list and ignores that of the system, which is where a company puts its own authority.
+ * Also the options with which a handshake succeeds where Go's handshake does.
  *
  * Promise: the files are read once, and the certificates are parsed once for each client identity.
  */
 
+import { constants } from 'node:crypto';
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import path from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import tls from 'node:tls';
+import { inParts } from '../long-work.ts';
 import { decodeText } from '../text/text.ts';
+import { parseAuthorities, type Authorities } from './certificate-chains.ts';
+import { nameError, weakChainError } from './server-identity.ts';
 
 /** The first of them that can be read counts. */
 const BUNDLES = [
@@ -53,6 +58,7 @@ export function trustedRoots(): Promise<TrustedRoots> {
   if (known?.key !== key) {
     known = { key, roots: readRoots(SSL_CERT_FILE, SSL_CERT_DIR, NODE_EXTRA_CA_CERTS) };
     contexts.clear();
+    authorities.clear();
   }
   return known.roots;
 }
@@ -127,14 +133,44 @@ export async function tlsOptionsFor(
   host: string,
   settings: TlsSettings,
 ): Promise<tls.ConnectionOptions> {
-  const { servername: name = host, rejectUnauthorized = true } = settings;
+  const { servername = host, rejectUnauthorized = true } = settings;
+  // RFC 6066 forbids the last dot in the name that is sent, and servers refuse it.
+  const name = servername.replace(/^\[(.*)\]$|\.$/, '$1');
+  const checksStrength = rejectUnauthorized && securityLevelOf(settings) === 0;
+  const trusted = checksStrength ? await authoritiesOf(settings) : null;
   return {
     secureContext: await secureContextOf(settings),
     rejectUnauthorized,
+    checkServerIdentity: (_, certificate) =>
+      nameError(name, certificate) ??
+      (trusted === null ? undefined : weakChainError(certificate, trusted)),
     // The certificate must have this name; only a name that is no address may be sent.
     host: name,
     ...(isIP(name) === 0 ? { servername: name } : {}),
   };
+}
+
+/**
+ * OpenSSL's security level. Level 1 allows RSA keys of 1,024 bits, as Go does; the default depends on the release of
+ * Node.js. Only level 0 allows TLS 1.0 and 1.1, whose handshakes are signed with MD5 and SHA-1.
+ */
+function securityLevelOf({ minVersion, rejectUnauthorized }: TlsSettings): 0 | 1 {
+  return minVersion === 'TLSv1' || minVersion === 'TLSv1.1' || rejectUnauthorized === false ? 0 : 1;
+}
+
+/** By the text of `ca`; the authorities of the machine have the empty text. */
+const authorities = new Map<string, Promise<Authorities>>();
+
+/** The certificates that these settings trust. Never rejects. */
+export async function authoritiesOf({ ca = '' }: TlsSettings): Promise<Authorities> {
+  const roots = ca === '' ? (await trustedRoots()).certificates : null;
+  const kept = authorities.get(ca);
+  if (kept !== undefined) return kept;
+  const parsed = inParts(parseAuthorities(roots ?? certificatesIn(ca)));
+  const [oldest] = authorities.keys();
+  if (authorities.size >= CONTEXTS_MAX && oldest !== undefined) authorities.delete(oldest);
+  authorities.set(ca, parsed);
+  return parsed;
 }
 
 const contexts = new Map<string, Promise<tls.SecureContext>>();
@@ -145,7 +181,7 @@ export async function secureContextOf(settings: TlsSettings): Promise<tls.Secure
   const { servername: _name, ca, rejectUnauthorized = true, ...identity } = settings;
   const needsRoots = ca === undefined && rejectUnauthorized;
   const roots = needsRoots ? (await trustedRoots()).certificates : null;
-  const key = JSON.stringify([ca, needsRoots, identity]);
+  const key = JSON.stringify([ca, rejectUnauthorized, identity]);
   const kept = contexts.get(key);
   if (kept !== undefined) return kept;
   const context = lastParsed.then(async () => {
@@ -155,6 +191,10 @@ export async function secureContextOf(settings: TlsSettings): Promise<tls.Secure
       ca: roots === null ? certificatesIn(ca ?? '') : [...roots],
       // As in Go, a listed certificate is trusted although it is not self-signed.
       allowPartialTrustChain: true,
+      // Go has no DHE ciphers. They come last, because old servers use them with keys that OpenSSL refuses.
+      ciphers: `${tls.DEFAULT_CIPHERS}:+kDHE:@SECLEVEL=${securityLevelOf(settings)}`,
+      // As in Go, a server need not have the extension for secure renegotiation (RFC 5746).
+      secureOptions: constants.SSL_OP_LEGACY_SERVER_CONNECT,
     });
   });
   lastParsed = context.catch(() => undefined);

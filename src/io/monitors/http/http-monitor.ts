@@ -1,15 +1,18 @@
 /**
  * Watches a URL: `<name>.up` is 1 or 0, `<name>.status` the HTTP status or 0 without an answer,
- * `<name>.latency_ms` the time to the answer, if any.
+ * `<name>.latency_ms` the time to the answer, if any. With `https`, `<name>.cert_days` is the time until a
+ * certificate makes the request fail.
  *
  * Promise: every behaviour of the target is an observation, never a failure of the monitor.
  */
 
-import { defer, map, type Observable } from 'rxjs';
+import type { Observable } from 'rxjs';
 import type { Monitor } from '../../../commands/config.ts';
-import { sendPoll } from '../http-poll.ts';
+import type { ServerCertificates } from '../../http-client/connection.ts';
+import { certDaysReadings } from '../cert-days.ts';
+import { sendPoll, type HttpAnswer } from '../http-poll.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
-import { abortable, polling, type PollResult } from '../polling.ts';
+import { abortable, FailedPoll, polling, type PollResult, type Reading } from '../polling.ts';
 import { httpSchema, storedSettings } from './schema.ts';
 
 export const httpMonitor: MonitorType = { schema: httpSchema, run };
@@ -25,46 +28,50 @@ function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> 
   // A redirect to a login page or an error page must not count as healthy unasked.
   const followsRedirects = http.follow_redirects ?? false;
   const poll = { url, method, userAgent, http, followsRedirects, bodyBytesMax: BODY_BYTES_MAX };
-  const request = defer(() => {
+  const request = async (signal: AbortSignal): Promise<PollResult> => {
+    const servers: ServerCertificates[] = [];
+    const onCertificates = (server: ServerCertificates): void => void servers.push(server);
     const startMs = clock.monotonicMs();
-    return abortable((signal) => sendPoll(poll, context, signal)).pipe(
-      map(({ status, isBroken, refusal }) => ({
-        status,
-        isBroken,
-        refusal,
-        latencyMs: clock.monotonicMs() - startMs,
-      })),
-    );
-  });
-  const attempt = (): Observable<PollResult> =>
-    request.pipe(
-      map((answer) => {
-        if (answer.isBroken || !isHealthy(answer.status, expected)) throw new Unhealthy(answer);
-        return { readings: readingsOf(monitor.name, 1, answer), problem: null };
-      }),
-    );
-  return polling(monitor, context, attempt, (error) => ({
-    readings: readingsOf(monitor.name, 0, error instanceof Unhealthy ? error.answer : null),
-    problem: error instanceof Error ? error.message : 'failed',
-  }));
+    let answer: Answer | null = null;
+    let problem: string | null;
+    try {
+      const sent = await sendPoll({ ...poll, onCertificates }, context, signal);
+      answer = { status: sent.status, latencyMs: clock.monotonicMs() - startMs };
+      problem = answerProblem(sent, expected);
+    } catch (error) {
+      problem = error instanceof Error ? error.message : 'failed';
+    }
+    const readings = [
+      ...readingsOf(monitor.name, problem === null ? 1 : 0, answer),
+      ...(await certDaysReadings(monitor.name, servers, clock)),
+    ];
+    if (problem !== null) throw new FailedPoll(problem, readings);
+    return { readings, problem };
+  };
+  return polling(
+    monitor,
+    context,
+    () => abortable(request),
+    (error) => ({
+      readings: error instanceof FailedPoll ? error.readings : readingsOf(monitor.name, 0, null),
+      problem: error instanceof Error ? error.message : 'failed',
+    }),
+  );
 }
 
 interface Answer {
   readonly status: number;
-  readonly isBroken: boolean;
-  readonly refusal: string | null;
   readonly latencyMs: number;
 }
 
-/** An answer with an unhealthy status. */
-class Unhealthy extends Error {
-  readonly answer: Answer;
-
-  constructor(answer: Answer) {
-    const why = answer.refusal === null ? '' : `: ${answer.refusal}`;
-    super(`answered ${answer.status}${answer.isBroken ? ' with an incomplete body' : why}`);
-    this.answer = answer;
-  }
+/** Why an answer is not healthy, or null. */
+function answerProblem(
+  { isBroken, refusal, status }: HttpAnswer,
+  expected: readonly number[],
+): string | null {
+  if (isBroken) return `answered ${status} with an incomplete body`;
+  if (isHealthy(status, expected)) return null;
+  return refusal === null ? `answered ${status}` : `answered ${status}: ${refusal}`;
 }
 
 /** The body is ignored, but a server that does not complete it is unhealthy. */
@@ -74,7 +81,7 @@ function isHealthy(status: number, expected: readonly number[]): boolean {
   return expected.length > 0 ? expected.includes(status) : status >= 200 && status < 300;
 }
 
-function readingsOf(name: string, up: number, answer: Answer | null): PollResult['readings'] {
+function readingsOf(name: string, up: number, answer: Answer | null): readonly Reading[] {
   const state = [
     [`${name}.up`, up],
     [`${name}.status`, answer?.status ?? 0],

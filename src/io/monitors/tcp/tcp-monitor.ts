@@ -1,24 +1,23 @@
 /**
  * Watches a TCP port: `<name>.up` is 1 or 0, and `<name>.latency_ms` the time to a connection, if any. With TLS that
- * includes the handshake, and `<name>.cert_days` is the time to the earliest end in the chain of certificates.
+ * includes the handshake, and `<name>.cert_days` is the time until a certificate makes the handshake fail.
  *
  * Promise: a certificate that fails verification makes `up` 0 and still gives `cert_days`, which is negative after the
  * end. No data is sent, and no socket outlasts its poll.
  */
 
 import type { Socket } from 'node:net';
-import tls from 'node:tls';
 import type { Observable } from 'rxjs';
 import type { z } from 'zod';
 import type { Monitor } from '../../../commands/config.ts';
-import { connectTcp } from '../../http-client/connection.ts';
-import { HttpClientError, problemOf, unlessAborted } from '../../http-client/errors.ts';
+import { connectTcp, handshake, type ServerCertificates } from '../../http-client/connection.ts';
+import { problemOf, unlessAborted } from '../../http-client/errors.ts';
 import { readTls } from '../../http-client/settings.ts';
 import { tlsOptionsFor } from '../../lib/net/trusted-roots.ts';
-import { DAY_MS } from '../../lib/time/durations.ts';
 import type { Clock } from '../../ports/system.ts';
+import { certDaysReadings } from '../cert-days.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
-import { abortable, polling, type PollResult, type Reading } from '../polling.ts';
+import { abortable, FailedPoll, polling, type PollResult, type Reading } from '../polling.ts';
 import { endpointOf, storedSettings, tcpSchema } from './schema.ts';
 
 export const tcpMonitor: MonitorType = { schema: tcpSchema, run };
@@ -28,23 +27,13 @@ interface Target extends z.infer<typeof storedSettings> {
   readonly port: number;
 }
 
-/** A connection that was made. */
 interface Probed {
-  readonly latencyMs: number;
-  /** Null without a certificate. */
-  readonly certDays: number | null;
-  /** Why the certificate is not valid, or null. */
-  readonly refusal: string | null;
-}
-
-/** A connection with a certificate that fails verification. */
-class Unverified extends Error {
-  readonly probed: Probed;
-
-  constructor(message: string, probed: Probed) {
-    super(message);
-    this.probed = probed;
-  }
+  /** Null without a connection. A handshake that ends with a refused certificate counts as a connection. */
+  readonly latencyMs: number | null;
+  /** Empty without a handshake. */
+  readonly servers: readonly ServerCertificates[];
+  /** Safe for logs; null if the target is up. */
+  readonly problem: string | null;
 }
 
 function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> {
@@ -52,86 +41,48 @@ function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> 
   const endpoint = endpointOf(settings.address);
   if (endpoint === null) throw new Error('the address has no host and port');
   const target = { ...settings, ...endpoint };
+  const { name } = monitor;
   const attempt = (): Observable<PollResult> =>
     abortable(async (signal) => {
-      const probed = await probe(target, context.clock, signal);
-      if (probed.refusal !== null) {
-        throw new Unverified(`${target.address}: ${probed.refusal}`, probed);
-      }
-      return { readings: readingsOf(monitor.name, 1, probed), problem: null };
+      const { latencyMs, problem, servers } = await probe(target, context.clock, signal);
+      const readings: Reading[] = [[`${name}.up`, problem === null ? 1 : 0]];
+      if (latencyMs !== null) readings.push([`${name}.latency_ms`, latencyMs]);
+      readings.push(...(await certDaysReadings(name, servers, context.clock)));
+      if (problem !== null) throw new FailedPoll(problem, readings);
+      return { readings, problem };
     });
   return polling(monitor, context, attempt, (error) => ({
-    readings: readingsOf(monitor.name, 0, error instanceof Unverified ? error.probed : null),
+    readings: error instanceof FailedPoll ? error.readings : [[`${name}.up`, 0]],
     problem: error instanceof Error ? error.message : 'failed',
   }));
 }
 
-/** Rejects with an error whose message is safe for logs. */
+/** Rejects only if a file of the settings cannot be used. */
 async function probe(target: Target, clock: Clock, signal: AbortSignal): Promise<Probed> {
   // Files are read for each poll, so that a renewed certificate needs no reload.
   const settings = target.tls ? await readTls(target.tls_config) : null;
+  const servers: ServerCertificates[] = [];
+  let latencyMs: number | null = null;
   let socket: Socket | undefined;
   try {
     const options = settings === null ? null : await tlsOptionsFor(target.host, settings);
     signal.throwIfAborted();
     const startMs = clock.monotonicMs();
     socket = await connectTcp(target, clock, signal);
-    if (options === null) {
-      return { latencyMs: clock.monotonicMs() - startMs, certDays: null, refusal: null };
+    if (settings === null) {
+      return { latencyMs: clock.monotonicMs() - startMs, servers, problem: null };
     }
-    // Node.js decodes the chain only if it is trusted; a second time would add a tenth to the cost of a poll.
-    let leaf: tls.PeerCertificate | undefined;
-    const checkServerIdentity: typeof tls.checkServerIdentity = (host, certificate) => {
-      leaf = certificate;
-      return tls.checkServerIdentity(host, certificate);
+    const keep = (secured: Socket): void => void (socket = secured.on('error', () => undefined));
+    const onCertificates = (server: ServerCertificates): void => {
+      latencyMs = clock.monotonicMs() - startMs;
+      servers.push(server);
     };
-    // Node.js still verifies, but does not close the socket before the certificates can be read.
-    const secured = tls.connect({
-      ...options,
-      socket,
-      checkServerIdentity,
-      rejectUnauthorized: false,
-    });
-    socket = secured;
-    await unlessAborted(handshake(secured), signal);
-    const latencyMs = clock.monotonicMs() - startMs;
-    const endsAt = earliestEnd(leaf ?? secured.getPeerCertificate(true));
-    const isAccepted = secured.authorized || options.rejectUnauthorized === false;
-    // Despite its declared type, it is the code as text.
-    const code = String(secured.authorizationError);
-    return {
-      latencyMs,
-      certDays: endsAt === Infinity ? null : (endsAt - clock.now()) / DAY_MS,
-      refusal: isAccepted ? null : problemOf(Object.assign(new Error(code), { code })),
-    };
+    const route = { tls: settings, onCertificates };
+    await unlessAborted(handshake(keep, { ...options, socket }, route), signal);
+    return { latencyMs, servers, problem: null };
   } catch (error) {
-    throw new Error(`${target.address}: ${problemOf(error)}`, { cause: error });
+    return { latencyMs, servers, problem: `${target.address}: ${problemOf(error)}` };
   } finally {
     socket?.destroy();
   }
-}
-
-function handshake(socket: tls.TLSSocket): Promise<void> {
-  return new Promise((resolve, reject) => {
-    socket.on('error', reject).once('secureConnect', resolve);
-    socket.once('close', () => reject(new HttpClientError('closed before TLS was agreed on')));
-  });
-}
-
-/** In epoch milliseconds; Infinity without a certificate. A root is its own issuer. */
-function earliestEnd(leaf: tls.PeerCertificate): number {
-  const chain = new Set<Partial<tls.DetailedPeerCertificate>>([leaf]);
-  for (const { issuerCertificate } of chain) {
-    if (issuerCertificate !== undefined) chain.add(issuerCertificate);
-  }
-  const ends = [...chain].map(({ valid_to: end = '' }) => Date.parse(end));
-  return Math.min(...ends.filter(Number.isFinite));
-}
-
-function readingsOf(name: string, up: number, probed: Probed | null): readonly Reading[] {
-  const readings: Reading[] = [[`${name}.up`, up]];
-  if (probed === null) return readings;
-  readings.push([`${name}.latency_ms`, probed.latencyMs]);
-  if (probed.certDays !== null) readings.push([`${name}.cert_days`, probed.certDays]);
-  return readings;
 }

@@ -9,6 +9,7 @@
 
 import SMTPConnection from 'nodemailer/lib/smtp-connection';
 import { Readable } from 'node:stream';
+import type { ConnectionOptions } from 'node:tls';
 import { Canceller, type Cancellation } from '../../lib/cancellation.ts';
 import { connectTcp } from '../../http-client/connection.ts';
 import { HttpClientError, problemOf } from '../../http-client/errors.ts';
@@ -76,13 +77,14 @@ export async function openSession(
   signal: Cancellation,
 ): Promise<SMTPConnection> {
   const usesTls = isImplicitTls || requireTls;
-  const options = usesTls ? await tlsOptionsFor(host, tls) : {};
+  const options: ConnectionOptions = usesTls ? await tlsOptionsFor(host, tls) : {};
   // Nodemailer itself would ask DNS before the hosts file.
   const socket = await connectTcp({ host, port }, clock, signal).catch((error: unknown) => {
     throw signal.aborted ? error : new Error(`cannot reach ${host}:${port}: ${problemOf(error)}`);
   });
   const connection = new SMTPConnection({
-    host,
+    // Nodemailer sends this name in the handshake unless it is an address.
+    host: options.host ?? host,
     port,
     connection: socket,
     secure: isImplicitTls,
