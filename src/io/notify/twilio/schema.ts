@@ -3,16 +3,17 @@
 import { exclusive, leaf, maybe, refuse, templated, url } from '../../schema/fields.ts';
 import { bad, good } from '../../lib/parsed.ts';
 import { integrationSchema, isGiven, plainText } from '../integration-schema.ts';
+import { phoneNumber } from './phone-number.ts';
 
-const E_164 = /^\+[1-9]\d{1,14}$/;
-
-/** The number in E.164, without the signs that people write between its digits; null for no number. */
-export function phoneNumber(text: string): string | null {
-  const number = text.replace(/[\s().-]/g, '');
-  return E_164.test(number) ? number : null;
+function numberHint(text: string): string {
+  if (/\d.*[,;+].*\d{6}/.test(text.replace(/[ ().-]/g, ''))) {
+    return 'write one number here, and add an item to twilio_configs for each further number';
+  }
+  if (/^\s*00[1-9]/.test(text)) return 'write + in place of 00';
+  if (/^\s*\(?\+/.test(text))
+    return 'write + and at most 15 digits, without an extension or a note';
+  return "write it with + and its country code, such as '+4915112345678'";
 }
-
-const NUMBER_HINT = "write it with its country code, such as '+4915112345678'";
 
 function matching(pattern: RegExp, message: string, hint: string) {
   return maybe(leaf((value) => (pattern.test(value) ? good(value) : bad(message, hint))));
@@ -64,7 +65,7 @@ export const twilioSchema = integrationSchema({
     }
     if (to === '') missing('to', "to: '+4915112345678'");
     else if (!to.includes('{{') && phoneNumber(to) === null) {
-      refuse(context, ['to'], 'is not a phone number', NUMBER_HINT);
+      refuse(context, ['to'], 'is not a phone number', numberHint(to));
     }
     if (from === '' && (isCall || given.messaging_service_sid === undefined)) {
       missing(
@@ -74,7 +75,7 @@ export const twilioSchema = integrationSchema({
     }
     // An SMS can also come from a short code or a name.
     if (from !== '' && phoneNumber(from) === null && (isCall || !/^[\w &+-]{1,11}$/.test(from))) {
-      refuse(context, ['from'], 'is not a phone number', NUMBER_HINT);
+      refuse(context, ['from'], 'is not a phone number', numberHint(from));
     }
     for (const key of isCall
       ? (['messaging_service_sid'] as const)
