@@ -32,7 +32,7 @@ const stories: readonly (readonly [title: string, source: string, ...problems: s
   ],
   [
     'two documents',
-    `${BASE}---\nroute: {receiver: other}\n`,
+    `${BASE}---\nchecks: []\n`,
     '5:1: a second document starts here (hint: a configuration is one document: remove the line --- and merge the parts)',
   ],
   [
@@ -74,7 +74,7 @@ const stories: readonly (readonly [title: string, source: string, ...problems: s
   [
     'an alias without its anchor',
     'route: *defaults\n',
-    '1:8: *defaults refers to an anchor that is not above it (hint: add &defaults)',
+    '1:8: *defaults refers to an anchor that is not above it (hint: add &defaults, or put the whole value in single quotes)',
   ],
   [
     'an alias that holds itself',

@@ -100,7 +100,10 @@ describe('amtool check-config and this reader agree', PATIENCE, () => {
       differences(cases, 7, [
         [/ (Null|NULL)$/, 'Go knows four spellings of null for some fields and two for others'],
         [/^matchkey null$/, 'a label called null is a label, as one called yes is'],
-        [/!!binary/, 'nobody has it in a configuration; refused with a sentence'],
+        [
+          /^(match|matchre|matchkey|groupby|equal) ! x$|^(match|matchre) #x$/,
+          'YAML would drop a part of it',
+        ],
         [/!!null x$/, 'a tag that contradicts its text is read as text'],
         [/"\\\/"$/, 'YAML 1.2 has this escape'],
         [/^max (1\.5|\d{16,})$/, 'Go cuts fractions off; a number of alerts has none'],
@@ -113,14 +116,9 @@ describe('amtool check-config and this reader agree', PATIENCE, () => {
     const cases = FORMS.map(([at, source]): Case => ({ at, source: () => source }));
     expect(
       differences(cases, 1, [
-        [/^two documents/, 'Go reads the first one alone, and the second would be lost in silence'],
         [/^directive of YAML 1.2$/, 'nothing in a configuration depends on the version'],
         [/^merge over an own label$/, 'the own key wins, as YAML says, in every map'],
-        [/^merge twice$/, 'a repeated key'],
-        [/^tab in flow$/, 'refused with the place'],
         [/^tab on an empty line$/, 'YAML 1.2 has no fault here'],
-        [/^flow closed too far left$/, 'refused with the place'],
-        [/^comment without space$/, 'refused with the place'],
         [/^question mark in flow$/, 'YAML 1.2 has no fault here'],
       ]),
     ).toEqual([]);

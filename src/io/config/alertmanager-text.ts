@@ -28,7 +28,7 @@ function isOwnKey([section, ...keys]: readonly string[]): boolean {
 
 /** Empty when the source is not a configuration. */
 export function alertmanagerConfig(source: string): string {
-  const { root } = parseYaml(source);
+  const { root } = parseYaml(source, { ignoresLater: () => true });
   if (!isFields(root)) return '';
   const secrets: string[] = [];
   collect(root, [], false, secrets);

@@ -28,8 +28,8 @@ export function parseEdit(text: string): Parsed<Edit> {
     .replace(/\[(\d+)\]/g, '.$1')
     .split('.');
   if (path.some((step) => step === '')) return bad(`"${text}" names no value`, HINT);
-  const { faults, root } = parseYaml(text.slice(equals + 1));
-  const [fault] = faults;
+  const { faults, misreadings, root } = parseYaml(text.slice(equals + 1), { keys: path });
+  const [fault] = [...faults, ...misreadings];
   if (fault !== undefined) return bad(`"${text}" has no YAML value: ${fault.message}`, fault.hint);
   return good({ text, path, value: root });
 }

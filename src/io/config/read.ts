@@ -35,7 +35,7 @@ import { withSecretsOf, type Environment } from './secrets-of-environment.ts';
 import { readReceiverTexts, type ReceiverText } from './sections/templates.ts';
 import { readReceivers } from './sections/receivers.ts';
 import { countRoutes, placedLabels, readRoute } from './sections/routes.ts';
-import { IGNORED_SECTIONS, SECTIONS } from './sections.ts';
+import { ALERTMANAGER_SECTIONS, IGNORED_SECTIONS, SECTIONS } from './sections.ts';
 import { readShard, warnOfRepeatedSources } from './sections/shard.ts';
 import { readStateLimits } from './sections/state-limits.ts';
 import type { TextPosition } from './files/yaml.ts';
@@ -55,6 +55,8 @@ export interface ReadConfigOptions {
   readonly needsKeys?: boolean;
   /** With the present time, `readConfigFile` warns of schedules in which nobody is on call soon. */
   readonly now?: number;
+  /** The text is in the log already, so a part that YAML drops from an expression is only a warning. */
+  readonly isRecorded?: boolean;
   /** Changes the sections of the file before they are read. */
   readonly prepare?: (sections: Fields) => Fields;
 }
@@ -93,6 +95,8 @@ export function readConfig(source: string, options: ReadConfigOptions): ReadConf
   const reader = new Reader(source, {
     file,
     classicNames,
+    ignoresLater: hasNoOwnSection,
+    isRecorded: options.isRecorded,
     prepare: (sections, found) => {
       const prepared = options.prepare?.(sections) ?? sections;
       return withSecretsOf(options.environment ?? null, prepared, found);
@@ -132,6 +136,13 @@ export function readConfig(source: string, options: ReadConfigOptions): ReadConf
     schedulePlaces: placesOfSchedules(reader),
     texts,
   };
+}
+
+/** Alertmanager ignores documents after the first. Checks or people in such a document are surely meant to count. */
+function hasNoOwnSection(later: string): boolean {
+  return [...later.matchAll(/^(\w+):/gm)].every(
+    ([, key = '']) => !Object.hasOwn(SECTIONS, key) || Object.hasOwn(ALERTMANAGER_SECTIONS, key),
+  );
 }
 
 function readSections(
@@ -251,6 +262,8 @@ export function globalIn(source: string, environment: Environment): GlobalConfig
   const reader = new Reader(source, {
     file: '',
     classicNames: false,
+    ignoresLater: () => true,
+    isRecorded: true,
     prepare: ({ global = null }, found) => withSecretsOf(environment, { global }, found),
   });
   const { settings } = readGlobal(reader);

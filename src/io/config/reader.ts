@@ -32,23 +32,28 @@ export class Reader {
       file: string;
       classicNames: boolean;
       emptyHint?: string;
-      /** As Prometheus reads one: it may be empty, and documents after the first are ignored. */
-      isRuleFile?: boolean;
+      /** A rule file may be empty. */
+      mayBeEmpty?: boolean;
+      /** Whether documents after the first, given as text, are ignored with a warning. */
+      ignoresLater?: (later: string) => boolean;
+      /** The text is in the log already, perhaps from an earlier release. Its misreadings are then only warnings. */
+      isRecorded?: boolean | undefined;
       /** Changes the sections before they are read. */
       prepare?: (sections: Fields, reader: Reader) => Fields;
     },
   ) {
     this.file = options.file;
     this.labels = labelFields(options.classicNames);
-    this.#yaml =
-      typeof source === 'string' ? parseYaml(source, options.isRuleFile) : unplaced(source);
+    this.#yaml = typeof source === 'string' ? parseYaml(source, options) : unplaced(source);
     for (const fault of this.#yaml.faults) this.#problems.push(this.#ofFault(fault));
+    const misreadings = options.isRecorded === true ? this.#warnings : this.#problems;
+    for (const each of this.#yaml.misreadings) misreadings.push(this.#ofFault(each));
     for (const oddity of this.#yaml.oddities) this.#warnings.push(this.#ofFault(oddity));
     const { root } = this.#yaml;
     const sections = isFields(root) ? root : {};
     this.sections = options.prepare?.(sections, this) ?? sections;
     const empty = root === null;
-    if (root !== sections && this.#problems.length === 0 && !(empty && options.isRuleFile)) {
+    if (root !== sections && this.#problems.length === 0 && !(empty && options.mayBeEmpty)) {
       this.problem(
         [],
         empty ? 'the file is empty' : 'the file must be a map of sections',
@@ -150,7 +155,7 @@ export class Reader {
 function unplaced(root: Fields): ParsedYaml {
   const place = (): TextPosition => ({ line: 1, column: 1 });
   const places = { placeOf: place, locate: place, locateWithin: place, locateKey: place };
-  return { root, faults: [], oddities: [], strays: [], ...places };
+  return { root, faults: [], misreadings: [], oddities: [], strays: [], ...places };
 }
 
 /** The smallest configuration that notifies somebody. */

@@ -7,6 +7,7 @@ import { isAlias, isMap, isSeq, parseDocument } from 'yaml';
 import type { ApplyConfig } from '../../commands/config.ts';
 import { isInFile } from '../../projections/definitions/lists.ts';
 import { sectionsOf, type Put } from '../replay/recording/definitions.ts';
+import { standardYaml } from '../config/compose.ts';
 import { redactSecrets, SECRET } from '../config/redact.ts';
 import { shareableRules } from './shareable-rules.ts';
 
@@ -57,7 +58,8 @@ export function shareableConfig(
   definitions: readonly Put[] = [],
 ): readonly SharedFile[] {
   const { config, templates = [] } = command;
-  const text = withoutKeys(redactSecrets(withDefinitions(command, definitions)))
+  const source = standardYaml(command.source);
+  const text = withoutKeys(redactSecrets(withDefinitions({ ...command, source }, definitions)))
     .replace(SECRET_URL, `$1http://${STAND_IN}.example/`)
     .replaceAll(SECRET, STAND_IN);
   const document = parseDocument(text);

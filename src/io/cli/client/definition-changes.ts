@@ -48,6 +48,7 @@ export async function applyDefinitions(
   if (!read.ok) return refuseFile(read.problems, io);
   const problems = [...read.otherSections, ...problemsOfNames(read.items)];
   if (problems.length > 0) return refuseFile(problems, io);
+  await new Output(io.stderr).lines(read.warnings);
   const stored = await askStored(read.items, flags);
   if (!stored.ok) return refusal(stored, io);
   const ofFile = read.items

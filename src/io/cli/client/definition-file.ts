@@ -7,7 +7,7 @@
 
 import { DEFINITION_KINDS, type DefinitionKind } from '../../api/definitions.ts';
 import { formsOf, typedValue } from '../../config/definitions/tree.ts';
-import { parseYaml } from '../../config/files/yaml.ts';
+import { parseYaml, type Fault } from '../../config/files/yaml.ts';
 import { didYouMean } from '../../config/nearest.ts';
 import { byPlace, pathText, problemText, type Problem } from '../../config/problems.ts';
 import { SECTIONS } from '../../config/sections.ts';
@@ -30,6 +30,8 @@ export type DefinitionFile =
       readonly items: readonly FileItem[];
       /** A line for each section of the configuration that has no definitions, such as `route`. */
       readonly otherSections: readonly string[];
+      /** A line for each odd place of the YAML, such as a tag that is ignored. */
+      readonly warnings: readonly string[];
     }
   | { readonly ok: false; readonly problems: readonly string[] };
 
@@ -47,9 +49,10 @@ function definitionsIn(source: string, file: string): DefinitionFile {
   const at = (path: Path, message: string, hint = ''): Problem => {
     return { file, ...yaml.locateKey(path), path: pathText(path), message, hint };
   };
-  const problems: Problem[] = yaml.faults.map(({ at: offset, hint, message }) => {
+  const placed = ({ at: offset, hint, message }: Fault): Problem => {
     return { file, ...yaml.placeOf(offset), path: '', message, hint };
-  });
+  };
+  const problems = [...yaml.faults, ...yaml.misreadings].map(placed);
   if (yaml.root !== null && !isFields(yaml.root)) {
     problems.push(at([], 'the file must be a map of sections', `begin with one of ${KINDS}`));
   }
@@ -83,7 +86,11 @@ function definitionsIn(source: string, file: string): DefinitionFile {
     }
   }
   if (problems.length > 0) return { ok: false, problems: problems.sort(byPlace).map(problemText) };
-  return { ok: true, items, otherSections: others.map(problemText) };
+  const warnings = [...yaml.strays, ...yaml.oddities]
+    .map(placed)
+    .sort(byPlace)
+    .map((each) => problemText({ ...each, message: `warning: ${each.message}` }));
+  return { ok: true, items, otherSections: others.map(problemText), warnings };
 }
 
 /** The key with which a problem of the node begins, or its nearest parent that the item has. */

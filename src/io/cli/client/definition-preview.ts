@@ -42,6 +42,7 @@ export async function previewDefinitions(
   const stderr = new Output(io.stderr);
   const read = await readDefinitionFile(file);
   if (!read.ok) return stderr.lines(read.problems).then(() => EXIT.refused);
+  await stderr.lines(read.warnings);
   const itemsOf = (wanted: string) => read.items.filter(({ kind }) => kind === wanted);
   if (itemsOf('checks').length === 0) {
     const message = `${file} has no checks: only those can be previewed`;

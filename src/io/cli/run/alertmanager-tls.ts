@@ -3,6 +3,7 @@
 import path from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
+import { standardYaml } from '../../config/compose.ts';
 import { readConfigText } from '../../config/files/file.ts';
 import { problemText } from '../../config/problems.ts';
 import type { DaemonOptions } from '../../daemon/options.ts';
@@ -41,7 +42,7 @@ export async function readClusterTls(file: string): Promise<DaemonOptions['peerT
   if (!text.ok) return problemText(text.problem);
   let content: unknown;
   try {
-    content = parse(text.value);
+    content = parse(standardYaml(text.value));
   } catch (error) {
     return `${flag} cannot be read: ${(error as Error).message}`;
   }

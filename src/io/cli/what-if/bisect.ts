@@ -205,7 +205,7 @@ async function read(file: string): Promise<ReadFile> {
 }
 
 function sectionsOf(source: string): Fields {
-  const { root } = parseYaml(source);
+  const { root } = parseYaml(source, { ignoresLater: () => true });
   return isFields(root) ? root : {};
 }
 
@@ -214,7 +214,11 @@ function withSome(
   { command, file, sections, source }: ReadFile,
   some: readonly Difference[],
 ): ApplyConfig | null {
-  const edited = readConfig(source, { file, prepare: () => withDifferences(sections, some) });
+  const edited = readConfig(source, {
+    file,
+    isRecorded: true,
+    prepare: () => withDifferences(sections, some),
+  });
   if (!edited.ok) return null;
   const { templates } = command;
   const config = withRuleGroupsOf(edited.command.config, command.config);

@@ -38,7 +38,10 @@ export function withEditsInDefinition(
       use.startsWith(`${section}/`) ? use.slice(section.length + 1) : [],
     );
   const coming = { receivers: named('receivers'), time_intervals: named('time_intervals') };
-  const file = kind === 'receivers' ? readConfig(applied.source, { file: applied.origin }) : null;
+  const file =
+    kind === 'receivers'
+      ? readConfig(applied.source, { file: applied.origin, isRecorded: true })
+      : null;
   const context = {
     applied,
     classicNames: false,

@@ -53,6 +53,7 @@ function withEdits(command: ApplyConfig, edits: readonly Edit[], applied: Set<Ed
   const read = readConfig(source, {
     file: origin,
     externalUrl,
+    isRecorded: true,
     prepare: (given) =>
       edits.reduce((sections, edit) => {
         const edited = withEdit(sections, edit);

@@ -18,7 +18,7 @@ import { isSecret, SECRET, withoutUrlSecrets } from '../redact.ts';
 
 /** `source` has been accepted by the reader. */
 export function writtenDefinitions(source: string): WrittenDefinitions {
-  const { root } = parseYaml(source);
+  const { root } = parseYaml(source, { ignoresLater: () => true });
   const sections: Fields = isFields(root) ? root : {};
   const hidden = new HiddenTexts(secretsIn(sections, [], false));
   const of = (section: string): readonly WrittenDefinition[] => {

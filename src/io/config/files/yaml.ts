@@ -21,7 +21,8 @@ import {
   type YAMLMap,
 } from 'yaml';
 import { composeYaml, DEPTH_MAX } from '../compose.ts';
-import { Scalar, type Fields, type Path, type Value } from '../../schema/tree.ts';
+import { leadingSignProblem, QUOTES_HINT, yamlLosses } from '../../lib/text/yaml-losses.ts';
+import { isFields, Scalar, type Fields, type Path, type Value } from '../../schema/tree.ts';
 import { strayCharacters } from './stray-characters.ts';
 
 /** A problem of the text itself. `at` is an offset into it. */
@@ -40,7 +41,9 @@ export interface ParsedYaml {
   /** Null for an empty file, or when there are faults. */
   readonly root: Value;
   readonly faults: readonly Fault[];
-  /** Warnings without an effect on the values, such as an unknown tag. */
+  /** Expressions, patterns and matchers of which YAML has taken a part away. `root` has the rest of each. */
+  readonly misreadings: readonly Fault[];
+  /** Warnings, such as of an unknown tag. */
   readonly oddities: readonly Fault[];
   /** Characters that are probably not meant: warnings, or the cause of other problems. */
   readonly strays: readonly Fault[];
@@ -59,22 +62,30 @@ export interface ParsedYaml {
 /** Values that aliases may add: enough for shared blocks, and too few for an alias bomb. */
 const ALIASED_VALUES_MAX = 100_000;
 
-/** With `ignoresLater`, a second document is an oddity and not a fault. */
-export function parseYaml(source: string, ignoresLater = false): ParsedYaml {
+export interface YamlOptions {
+  /** Whether documents after the first, given as text, are ignored with an oddity. By default they are a fault. */
+  readonly ignoresLater?: ((later: string) => boolean) | undefined;
+  /** The keys that lead to the text, if it is one value of a configuration. */
+  readonly keys?: readonly string[];
+}
+
+export function parseYaml(source: string, { ignoresLater, keys }: YamlOptions = {}): ParsedYaml {
   // YAML 1.2, 5.4: a carriage return alone ends a line, too. The library does not know that.
   const text = source.includes('\n') ? source : source.replaceAll('\r', '\n');
   const lines = new LineCounter();
   const composed = composeYaml(text, lines);
   const documents = composed.ok ? composed.documents : [];
-  const read = ignoresLater ? documents.slice(0, 1) : documents;
+  const later = text.slice(documents[1]?.range?.[0] ?? text.length);
+  const read = ignoresLater?.(later) === true ? documents.slice(0, 1) : documents;
   const faults = [
     ...controlCharacter(text),
-    ...(composed.ok ? syntaxFaults(read, lines) : [tooDeep(composed.tooDeepAt)]),
+    ...(composed.ok ? syntaxFaults(text, read, lines) : [tooDeep(composed.tooDeepAt)]),
   ];
   const [first] = documents;
   const builder = new Builder();
   const document = faults.length === 0 ? first : undefined;
   const root = document === undefined ? null : builder.build(document);
+  const losses = yamlLosses(text, document?.contents, keys);
   const placeOf = (offset: number): TextPosition => {
     const { line, col } = lines.linePos(offset);
     return { line: Math.max(1, line), column: Math.max(1, col) };
@@ -82,8 +93,10 @@ export function parseYaml(source: string, ignoresLater = false): ParsedYaml {
   return {
     root,
     faults: [...faults, ...builder.faults],
+    misreadings: losses.filter(({ isError }) => isError),
     oddities: [
-      ...(document?.warnings.map(oddity) ?? []),
+      ...losses.filter(({ isError }) => !isError),
+      ...builder.oddities,
       ...documents.slice(read.length).map(ignoredDocument),
     ],
     strays: first === undefined ? [] : strayCharacters(text, first),
@@ -124,12 +137,18 @@ export function scalarText(node: YamlScalar): string {
 /** Words of YAML 1.1 for null, as Go reads them without quotes. */
 const NULL_WORDS = new Set(['', '~', 'null', 'Null', 'NULL']);
 
+const ALERTMANAGER_SECTION = /^(?:global|route|receivers|inhibit_rules|(?:mute_)?time_intervals)$/;
+
+const MERGE_TAG = 'tag:yaml.org,2002:merge';
 const BINARY_TAG = 'tag:yaml.org,2002:binary';
 /** Tags that make a quoted scalar mean what it would mean without quotes. */
 const PLAIN_TAGS = /^tag:yaml\.org,2002:(?:bool|int|float|null)$/;
 
 class Builder {
   readonly faults: Fault[] = [];
+  readonly oddities: Fault[] = [];
+  /** The key at the top whose value is being built. */
+  #section = '';
   readonly #anchors = new Map<string, YamlNode>();
   /** Offset of each value that has an identity. */
   readonly #valueAt = new WeakMap<object, number>();
@@ -181,7 +200,8 @@ class Builder {
   #aliased(name: string, node: YamlNode, depth: number): Value {
     const target = this.#anchors.get(name);
     if (target === undefined) {
-      return this.#fault(node, `*${name} refers to an anchor that is not above it`, `add &${name}`);
+      const hint = /^[\w-]+$/.test(name) ? `add &${name}, or ${QUOTES_HINT}` : QUOTES_HINT;
+      return this.#fault(node, `*${name} refers to an anchor that is not above it`, hint);
     }
     const outer = this.#outerAlias;
     this.#outerAlias = outer ?? node;
@@ -212,7 +232,15 @@ class Builder {
     const text = scalarText(node);
     const { tag } = node;
     if (tag === BINARY_TAG) {
-      return this.#fault(node, 'the tag !!binary is not read here', 'write the text itself');
+      const digits = text.replace(/[\r\n]/g, '');
+      const bytes = Buffer.from(digits, 'base64');
+      if (bytes.toString('base64') === digits)
+        return this.#placed(node, new Scalar(bytes.toString(), false));
+      return this.#fault(
+        node,
+        'the text after !!binary is not base64',
+        'remove the tag, and write the text itself',
+      );
     }
     const isPlainText = (node.type ?? YamlScalar.PLAIN) === YamlScalar.PLAIN;
     const plain = tag === undefined ? isPlainText : PLAIN_TAGS.test(tag);
@@ -227,14 +255,31 @@ class Builder {
     for (const pair of node.items) {
       const key = this.#key(pair, keysAt);
       if (key === null) continue;
+      if (depth === 0) this.#section = key;
       const value = this.#value(pair.value, depth + 1);
-      if (key === '<<' && isPlain(pair.key))
-        merged.push(...(Array.isArray(value) ? (value as Value[]) : [value]));
-      else own[key] = value;
+      if (isMergeKey(pair.key)) {
+        const maps = Array.isArray(value) ? (value as Value[]) : [value];
+        this.#warnOfOverride(pair.key, maps, own);
+        // In Go the last `<<` of a map wins, and the first map of its list.
+        merged.unshift(...maps);
+      } else own[key] = value;
     }
     for (const other of merged) this.#merge(node, other, own, keysAt);
     this.#keysAt.set(own, keysAt);
     return this.#placed(node, own);
+  }
+
+  /** Alertmanager, against the specification, lets a `<<` replace the keys that are written above it. */
+  #warnOfOverride(mergeKey: unknown, maps: readonly Value[], above: Fields): void {
+    if (this.#outerAlias !== null || !ALERTMANAGER_SECTION.test(this.#section)) return;
+    const keys = maps.filter(isFields).flatMap((map) => Object.keys(map));
+    const key = keys.find((each) => each in above);
+    if (key === undefined) return;
+    this.oddities.push({
+      at: offsetOfNode(mergeKey),
+      message: `"${key}" is set above this "<<" and in the merged map: Tocsin keeps the value above, but Alertmanager takes the merged value`,
+      hint: `move "<<" above "${key}" to keep the value, or remove "${key}" to take the merged value`,
+    });
   }
 
   /** The text of a key, or null with a fault when it is not text or is a duplicate. */
@@ -246,8 +291,9 @@ class Builder {
       return null;
     }
     if (key.anchor !== undefined) this.#anchors.set(key.anchor, key);
-    const name = scalarText(key);
-    if (keysAt.has(name)) {
+    const name =
+      key.tag === BINARY_TAG ? Buffer.from(scalarText(key), 'base64').toString() : scalarText(key);
+    if (keysAt.has(name) && !isMergeKey(key)) {
       this.#fault(key, `the key "${name}" is repeated in one map`, 'keep one of them');
       return null;
     }
@@ -285,8 +331,9 @@ class Builder {
   }
 }
 
-function isPlain(key: unknown): boolean {
-  return isScalar(key) && (key.type ?? YamlScalar.PLAIN) === YamlScalar.PLAIN;
+function isMergeKey(key: unknown): boolean {
+  if (!isScalar(key) || key.value !== '<<') return false;
+  return key.tag === MERGE_TAG || (key.type ?? YamlScalar.PLAIN) === YamlScalar.PLAIN;
 }
 
 function offsetOfNode(node: unknown): number {
@@ -315,13 +362,17 @@ function indentedTooFar(
 }
 
 /** One fault for each line: further ones on the same line are nearly always consequences. */
-function syntaxFaults(documents: readonly Document[], lines: LineCounter): Fault[] {
+function syntaxFaults(text: string, documents: readonly Document[], lines: LineCounter): Fault[] {
   const [first, second] = documents;
   const seen = new Set<number>();
   const faults = (first?.errors ?? []).flatMap((error) => {
     const { line } = lines.linePos(error.pos[0]);
     if (seen.has(line)) return [];
     seen.add(line);
+    const message = leadingSignProblem(
+      text.slice(lines.lineStarts[line - 1], lines.lineStarts[line]),
+    );
+    if (message !== null) return [{ at: error.pos[0], message, hint: QUOTES_HINT }];
     return [indentedTooFar(error, first?.errors ?? [], lines) ?? syntaxFault(error)];
   });
   if (second === undefined) return faults;
@@ -349,13 +400,13 @@ function tooDeep(at: number): Fault {
   return { at, message: `values are nested over ${DEPTH_MAX} deep`, hint: '' };
 }
 
-function oddity(warning: YAMLError): Fault {
-  return { at: warning.pos[0], message: `${warning.message}: the tag is ignored`, hint: '' };
-}
-
 function ignoredDocument({ range }: Document): Fault {
   const message = 'only the first document of a file is read';
-  return { at: range?.[0] ?? 0, message, hint: 'move this one into a file of its own' };
+  return {
+    at: range?.[0] ?? 0,
+    message,
+    hint: 'remove the line --- and merge the parts, or move this document into another file',
+  };
 }
 
 const CHECK_LINES = 'check the indentation and the quotes of this line and the one before';

@@ -72,7 +72,13 @@ interface Reading {
 
 export function readRuleFile(source: string, file: string, classicNames: boolean): RuleFile {
   const emptyHint = 'write groups: [{name: NAME, rules: [{alert: NAME, expr: QUERY}]}]';
-  const reader = new Reader(source, { file, classicNames, emptyHint, isRuleFile: true });
+  const reader = new Reader(source, {
+    file,
+    classicNames,
+    emptyHint,
+    mayBeEmpty: true,
+    ignoresLater: () => true,
+  });
   const schemas = schemasOf(reader.labels);
   const reading: Reading = { reader, schemas, pathByName: new Map(), records: [] };
   for (const key of Object.keys(withoutOtherKeys(reader, 'file', reader.sections, []) ?? {})) {

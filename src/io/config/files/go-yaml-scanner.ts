@@ -1,0 +1,281 @@
+/**
+ * The tokens of YAML as Go's reader scans them: white space, comments, and the four styles of scalars.
+ *
+ * Promise: a scalar has the text that Prometheus and Alertmanager get for it. The work is linear in the size of the text.
+ */
+
+import { Scalar } from 'yaml';
+
+/** Thrown for text that this reader does not take. The `yaml` library then reads it, or explains the mistake. */
+export class NotGoYaml extends Error {}
+
+/** In YAML 1.1, NEL and Unicode's separators of lines and paragraphs also end a line. */
+const BREAKS = '\r\n\u0085\u2028\u2029';
+const BLANK = `[ \\t${BREAKS}]`;
+const LINE_BREAK = new RegExp(`\\r\\n|[${BREAKS}]`, 'g');
+const NOT_BLANK = new RegExp(`[^ \\t${BREAKS}]`, 'g');
+const END_OF_WORD = new RegExp(BLANK, 'g');
+const END_OF_FLOW_WORD = new RegExp(`${BLANK}|[,[\\]{}]`, 'g');
+
+/** What ends a line of a plain scalar, by the position of the scalar. */
+const PLAIN_ENDS = {
+  block: new RegExp(`:(?:${BLANK}|$)|[ \\t]#|[${BREAKS}]`, 'g'),
+  flow: new RegExp(`:(?:${BLANK}|[[{]|$)|[ \\t]#|[${BREAKS},[\\]{}]`, 'g'),
+  // Go reads the key of `{a:, b: c}` as "a:". No file means that, so the specification decides here.
+  flowKey: new RegExp(`:(?:${BLANK}|[,[\\]{}]|$)|[ \\t]#|[${BREAKS},[\\]{}]`, 'g'),
+};
+
+export type Context = keyof typeof PLAIN_ENDS;
+
+const SINGLE_QUOTED_STOP = new RegExp(`'|${BLANK}`, 'g');
+const DOUBLE_QUOTED_STOP = new RegExp(`["\\\\]|${BLANK}`, 'g');
+const BLOCK_HEADER = new RegExp(`[|>](?:[-+][1-9]?|[1-9][-+]?)?(?=[ \\t]*(?:[#${BREAKS}]|$))`, 'y');
+
+const ESCAPES: Readonly<Record<string, string>> = {
+  '0': '\0',
+  a: '\u0007',
+  b: '\b',
+  t: '\t',
+  n: '\n',
+  v: '\v',
+  f: '\f',
+  r: '\r',
+  e: '\u001b',
+  N: '\u0085',
+  _: '\u00a0',
+  L: '\u2028',
+  P: '\u2029',
+};
+const HEX_DIGITS: Readonly<Record<string, number>> = { x: 2, u: 4, U: 8 };
+
+export class Scanner {
+  readonly text: string;
+  /** The offset of the next character. */
+  at: number;
+  #lineStart: number;
+  /** The offset of the first token of the current line. */
+  #firstToken = -1;
+
+  constructor(text: string) {
+    this.text = text;
+    this.at = this.#lineStart = text.startsWith('\ufeff') ? 1 : 0;
+  }
+
+  /** The next character; empty at the end of the text. */
+  get char(): string {
+    return this.text.charAt(this.at);
+  }
+
+  /** From 0. */
+  get column(): number {
+    return this.at - this.#lineStart;
+  }
+
+  get isFirstInLine(): boolean {
+    return this.at === this.#firstToken;
+  }
+
+  /** At the end of the text, or at a line `---` or `...`. */
+  get isAtDocumentEnd(): boolean {
+    return this.char === '' || (this.column === 0 && (this.sees('---') || this.sees('...')));
+  }
+
+  /** Whether the text continues with this indicator and then white space. */
+  sees(indicator: string): boolean {
+    const after = this.text.charAt(this.at + indicator.length);
+    return this.text.startsWith(indicator, this.at) && ` \t${BREAKS}`.includes(after);
+  }
+
+  /** Moves over white space and comments. Unlike the specification, Go needs no space before `#`. */
+  skipToToken(context: Context): void {
+    const from = this.at;
+    for (this.#skipBlanks(); this.char === '#'; this.#skipBlanks()) this.skipRestOfLine();
+    if (from > this.#lineStart) return;
+    this.#firstToken = this.at;
+    const isIndentedByTab = this.text.slice(this.#lineStart, this.at).includes('\t');
+    if (context === 'block' && isIndentedByTab && this.char !== '') throw new NotGoYaml();
+  }
+
+  skipRestOfLine(): string {
+    return this.#takeUntil(LINE_BREAK);
+  }
+
+  /** A tag, an anchor or an alias, with its indicator. */
+  word(context: Context): string {
+    return this.#takeUntil(context === 'block' ? END_OF_WORD : END_OF_FLOW_WORD);
+  }
+
+  /** Whether a key and its colon follow on this line. It does not move. */
+  seesBlockKey(): boolean {
+    const [at, lineStart] = [this.at, this.#lineStart];
+    while (this.char === '!' || this.char === '&') {
+      this.word('block');
+      this.#skipSpaces();
+    }
+    if (this.char === '"' || this.char === "'") this.quoted();
+    else if (!'[{|>#'.includes(this.char)) this.#takeUntil(PLAIN_ENDS.block);
+    this.#skipSpaces();
+    const isKey = this.#lineStart === lineStart && this.sees(':');
+    [this.at, this.#lineStart] = [at, lineStart];
+    return isKey;
+  }
+
+  /** Outside of brackets, further lines belong to the scalar if they are indented more than `parentIndent`. */
+  plain(context: Context, parentIndent: number): Scalar<string> {
+    if (/[,[\]{}#&*!|>%@`]/.test(this.char) || ['-', '?', ':'].some((each) => this.sees(each))) {
+      throw new NotGoYaml();
+    }
+    const start = this.at;
+    let value = this.#plainLine(context);
+    for (;;) {
+      const [end, lineStart] = [this.at, this.#lineStart];
+      const gap = this.#skipBlanks();
+      const indent = gap.slice(this.#lineStart - end).search(/[^ ]|$/);
+      const mayContinue =
+        this.#lineStart > lineStart &&
+        (context !== 'block' || indent > parentIndent) &&
+        this.char !== '#' &&
+        !this.isAtDocumentEnd;
+      const line = mayContinue ? this.#plainLine(context) : '';
+      if (line === '') {
+        [this.at, this.#lineStart] = [end, lineStart];
+        return scalarOf(value, Scalar.PLAIN, start, end);
+      }
+      value += folded(gap) + line;
+    }
+  }
+
+  /** Unlike the specification, Go takes the further lines with any indentation. */
+  quoted(): Scalar<string> {
+    const start = this.at;
+    const quote = this.text[this.at++];
+    let value = '';
+    for (;;) {
+      value += this.#takeUntil(quote === "'" ? SINGLE_QUOTED_STOP : DOUBLE_QUOTED_STOP);
+      if (this.char === quote) {
+        this.at++;
+        if (quote === '"' || this.char !== quote) break;
+        value += this.text.charAt(this.at++);
+      } else value += this.char === '\\' ? this.#escape() : folded(this.#skipBlanks());
+      if (this.isAtDocumentEnd) throw new NotGoYaml();
+    }
+    const type = quote === "'" ? Scalar.QUOTE_SINGLE : Scalar.QUOTE_DOUBLE;
+    return scalarOf(value, type, start, this.at);
+  }
+
+  /** A scalar after `|` or `>`. It ends with a line break only if the file has one there. */
+  block(parentIndent: number): Scalar<string> {
+    const start = this.at;
+    BLOCK_HEADER.lastIndex = start;
+    const header = BLOCK_HEADER.exec(this.text)?.[0];
+    if (header === undefined) throw new NotGoYaml();
+    this.skipRestOfLine();
+    this.#takeBreak();
+    const digit = /\d/.exec(header)?.[0];
+    const written = digit === undefined ? null : Math.max(0, parentIndent) + Number(digit);
+    const first = this.#emptyLines(written ?? Infinity);
+    const indent = written ?? Math.max(first.widest, parentIndent + 1, 1);
+    const isFolded = header.startsWith('>');
+    let [value, lastBreak, emptyLines, wasIndented] = ['', '', first.breaks, false];
+    while (this.column === indent && this.char !== '') {
+      const isIndented = this.char === ' ' || this.char === '\t';
+      const folds = isFolded && lastBreak === '\n' && !wasIndented && !isIndented;
+      value += (folds ? emptyLines || ' ' : lastBreak + emptyLines) + this.skipRestOfLine();
+      lastBreak = this.#takeBreak();
+      emptyLines = this.#emptyLines(indent).breaks;
+      wasIndented = isIndented;
+    }
+    if (!header.includes('-')) value += lastBreak;
+    if (header.includes('+')) value += emptyLines;
+    if (this.char !== '') this.at = this.#lineStart;
+    return scalarOf(value, isFolded ? Scalar.BLOCK_FOLDED : Scalar.BLOCK_LITERAL, start, this.at);
+  }
+
+  /** Moves over empty lines, and over at most `indent` spaces of the next line. */
+  #emptyLines(indent: number): { readonly breaks: string; readonly widest: number } {
+    let [breaks, widest] = ['', 0];
+    for (;;) {
+      while (this.column < indent && this.char === ' ') this.at++;
+      widest = Math.max(widest, this.column);
+      if (this.column < indent && this.char === '\t') throw new NotGoYaml();
+      const next = this.#takeBreak();
+      if (next === '') return { breaks, widest };
+      breaks += next;
+    }
+  }
+
+  #plainLine(context: Context): string {
+    const start = this.at;
+    this.#takeUntil(PLAIN_ENDS[context]);
+    while (this.at > start && ' \t'.includes(this.text.charAt(this.at - 1))) this.at--;
+    return this.text.slice(start, this.at);
+  }
+
+  #escape(): string {
+    this.at++;
+    if (this.#takeBreak() !== '') return breaksIn(this.#skipBlanks()).join('');
+    const letter = this.text.charAt(this.at++);
+    // The specification has no \'.
+    if (/[ \t"'/\\]/.test(letter)) return letter;
+    const known = ESCAPES[letter];
+    if (known !== undefined) return known;
+    const digits = this.text.slice(this.at, (this.at += HEX_DIGITS[letter] ?? 0));
+    if (!/^[\da-f]+$/i.test(digits) || parseInt(digits, 16) > 0x10_ffff) throw new NotGoYaml();
+    return String.fromCodePoint(parseInt(digits, 16));
+  }
+
+  /** The line break at the position, or nothing. */
+  #takeBreak(): string {
+    if (this.char === '' || !BREAKS.includes(this.char)) return '';
+    const taken = normalBreak(this.char);
+    this.#lineStart = this.at += this.text.startsWith('\r\n', this.at) ? 2 : 1;
+    return taken;
+  }
+
+  #skipSpaces(): void {
+    while (this.char === ' ' || this.char === '\t') this.at++;
+  }
+
+  /** Moves over spaces, tabs and line breaks, and returns them. */
+  #skipBlanks(): string {
+    const gap = this.#takeUntil(NOT_BLANK);
+    let indent = 0;
+    while (indent < gap.length && ' \t'.includes(gap.charAt(gap.length - 1 - indent))) indent++;
+    if (indent < gap.length) this.#lineStart = this.at - indent;
+    return gap;
+  }
+
+  #takeUntil(stop: RegExp): string {
+    const start = (stop.lastIndex = this.at);
+    this.at = stop.exec(this.text)?.index ?? this.text.length;
+    return this.text.slice(start, this.at);
+  }
+}
+
+export function scalarOf(
+  value: string,
+  type: Scalar.Type,
+  start: number,
+  end: number,
+): Scalar<string> {
+  const scalar = new Scalar(value);
+  scalar.type = type;
+  scalar.range = [start, end, end];
+  return scalar;
+}
+
+/** White space inside a scalar: one line break becomes a space, and each empty line a line break. */
+function folded(gap: string): string {
+  if (gap === ' ') return gap;
+  const [first, ...rest] = breaksIn(gap);
+  if (first === undefined) return gap;
+  return first === '\n' ? rest.join('') || ' ' : first + rest.join('');
+}
+
+function breaksIn(gap: string): readonly string[] {
+  return (gap.match(LINE_BREAK) ?? []).map(normalBreak);
+}
+
+function normalBreak(lineBreak: string): string {
+  return lineBreak === '\u2028' || lineBreak === '\u2029' ? lineBreak : '\n';
+}
