@@ -93,7 +93,7 @@ Architecture: ${arch}
 Maintainer: ${maintainerOf(process.env)}
 Installed-Size: ${files.reduce((kib, [, { data }]) => kib + Math.ceil(data.length / 1024), 0)}
 Depends: ${[...libraries, 'passwd'].join(', ')}
-Recommends: ca-certificates
+Recommends: ca-certificates, tzdata
 Section: net
 Priority: optional
 Description: event-sourced, fault-tolerant alerter

@@ -28,6 +28,7 @@ export function collectPayload(nodeFolder) {
     tree: new Map([...program.tree, ...below('node', runtime.tree)]),
     components: [...program.components, ...runtime.components],
     system: runtime.system,
+    tz: runtime.tz,
   };
 }
 

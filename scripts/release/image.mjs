@@ -23,7 +23,7 @@ const SETTINGS = {
 /**
  * The image's file system, as a tar archive.
  * @param {import('./runtime.mjs').Runtime} payload
- * @param {Omit<import('./runtime.mjs').Runtime, 'system'>} system
+ * @param {Pick<import('./runtime.mjs').Runtime, 'components' | 'tree'>} system
  * @param {import('./forms.mjs').Release} release
  * @returns {Uint8Array}
  */

@@ -51,7 +51,7 @@ export async function writeRelease(args) {
     if (forms.includes('deb'))
       await add(`tocsin_${version}_${arch}.deb`, () => packDeb(payload, release));
     if (forms.includes('image') || forms.includes('rootfs')) {
-      const system = collectSystem(payload.system);
+      const system = collectSystem(payload);
       const layer = packRoot(payload, system, release);
       components.push(...system.components);
       if (forms.includes('image'))

@@ -10,11 +10,12 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { file, readTree } from './archive.mjs';
+import { below, file, readTree } from './archive.mjs';
 import { commonLicense } from './components.mjs';
 import { condaEnvironment, execute, ReleaseError } from './tools.mjs';
 
 const MAJOR = 24;
+const ZONES = '/usr/share/zoneinfo';
 /** Node.js and each library that it loads, so that a later build of this commit gets the same files. */
 const PINNED = [
   'nodejs=24.16.0',
@@ -42,8 +43,8 @@ const NO_LIBRARY = new Set(['node', 'modules', 'napi', 'unicode', 'cldr', 'tz'])
 const SHARED = { ares: 'libcares', icu: 'libicuuc', openssl: 'libssl', zlib: 'libz.' };
 
 /**
- * `system` has the paths of the libraries that Node.js takes from the system.
- * @typedef {{ tree: import('./archive.mjs').Tree, components: import('./components.mjs').Component[], system: string[] }} Runtime
+ * `system` has the paths of the libraries that Node.js takes from the system. `tz` is the version of its zone rules.
+ * @typedef {{ tree: import('./archive.mjs').Tree, components: import('./components.mjs').Component[], system: string[], tz: string }} Runtime
  */
 
 /**
@@ -84,20 +85,22 @@ export function collectRuntime(given) {
     ...(isConda ? condaComponents(prefix, names) : [officialComponent(prefix, versions.node)]),
     ...compiledIn(versions, names),
   ];
-  return { tree, components, system: libraries.filter((each) => !isOwn(each)) };
+  return { tree, components, system: libraries.filter((each) => !isOwn(each)), tz: versions.tz };
 }
 
 /**
- * The libraries of this machine that the image needs, and the Debian packages that they come from.
- * @param {string[]} linked
- * @returns {Omit<Runtime, 'system'>}
+ * The libraries and zone files of this machine that the image needs, and the Debian packages that they come from.
+ * @param {Pick<Runtime, 'system' | 'tz'>} runtime
+ * @returns {Pick<Runtime, 'components' | 'tree'>}
  */
-export function collectSystem(linked) {
+export function collectSystem({ system: linked, tz }) {
   const folder = path.dirname(linked.find((each) => each.endsWith('/libc.so.6')));
   const libraries = [...linked, ...RESOLVER.map((name) => path.join(folder, name))];
   const tree = new Map(libraries.map((each) => [each.slice(1), file(readFileSync(each), 0o755)]));
   const distribution = /^ID="?(\w+)/m.exec(readFileSync('/etc/os-release', 'utf8'))?.[1];
-  const components = packagesOf(libraries).map((name) => {
+  const zones = newerZoneFiles(tz);
+  const names = [...packagesOf(libraries), ...(zones.size > 0 ? ['tzdata'] : [])];
+  const components = names.map((name) => {
     const format = '${Version} ${source:Package}\n';
     const [version, source] = execute('dpkg-query', ['-W', '-f', format, name]).split(/\s/);
     const copyright = readFileSync(`/usr/share/doc/${name}/copyright`, 'utf8');
@@ -110,11 +113,25 @@ export function collectSystem(linked) {
       place: 'image only',
       texts: [
         `${copyright}\nThe source is ${distribution}'s package ${source} ${version}.`,
-        commonLicense(isGlibc ? 'LGPL-2.1' : 'GPL-3'),
+        ...(name === 'tzdata' ? [] : [commonLicense(isGlibc ? 'LGPL-2.1' : 'GPL-3')]),
       ],
     };
   });
-  return { tree, components };
+  return { tree: new Map([...tree, ...below(ZONES.slice(1), zones)]), components };
+}
+
+/**
+ * The zone files of this machine, if they are newer than the rules inside Node.js. Tocsin prefers files, so older files
+ * would make the image worse.
+ * @param {string} nodeVersion such as `2026b`
+ * @returns {import('./archive.mjs').Tree}
+ */
+function newerZoneFiles(nodeVersion) {
+  const list = path.join(ZONES, 'tzdata.zi');
+  const version = existsSync(list) ? /^# version (\w+)/.exec(readFileSync(list, 'utf8'))?.[1] : undefined;
+  if (version === undefined || version <= nodeVersion) return new Map();
+  // The names of zones begin with a capital letter.
+  return readTree(ZONES, (name) => /^[A-Z]/.test(name));
 }
 
 /**

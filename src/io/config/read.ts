@@ -20,6 +20,7 @@ import { readHeartbeats } from './sections/heartbeats.ts';
 import { readHostedGraphite, readPrefixFile } from './sections/hosted-graphite.ts';
 import { readInhibitRules } from './sections/inhibition.ts';
 import { readIntervals } from './sections/intervals.ts';
+import { warnOfLocation } from './sections/location.ts';
 import { readMonitors } from './sections/monitors.ts';
 import { Names } from './sections/names.ts';
 import { placesOfSchedules, readOnCall } from './sections/on-call.ts';
@@ -195,6 +196,10 @@ export function warnOfOddValues(reader: Reader, value: Value, path: Path, canFil
     if (typeof path.at(-1) !== 'number') return;
     reader.warning(path, 'an item without a value', 'remove it, or write the value');
   } else if (value instanceof Scalar) {
+    // A label can be called location, too.
+    const isZone =
+      path.at(-1) === 'location' && (path.length === 3 || path.at(-3) === 'time_intervals');
+    if (isZone) warnOfLocation(reader, value.text, path);
     if (!/\$\{\w*\}/.test(value.text)) return;
     const keys = path.filter((step) => typeof step === 'string');
     const fillable = canFill && isSecret(keys);

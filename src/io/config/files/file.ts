@@ -9,6 +9,7 @@ import { dirname } from 'node:path';
 import type { TemplateFile } from '../../../commands/config.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { decodeText } from '../../lib/text/text.ts';
+import { forgetZones } from '../../lib/time/zone-database.ts';
 import { withKeyFiles } from './key-files.ts';
 import { warnOfUnreadable } from './named-files.ts';
 import type { Problem } from '../problems.ts';
@@ -34,6 +35,7 @@ export async function readConfigFile(
 ): Promise<ReadConfig> {
   const text = await readConfigText(options.file, flag);
   if (!text.ok) return { ok: false, problems: [text.problem] };
+  forgetZones();
   const read = readConfig(text.value, options);
   if (!read.ok) return read;
   const { file, now } = options;

@@ -25,7 +25,8 @@ import { faultOfText } from '../../template/alert-texts.ts';
 import type { LabelFields, Pairs } from '../label-fields.ts';
 import type { Reader } from '../reader.ts';
 import { SECRET } from '../redact.ts';
-import { zoneField } from './intervals.ts';
+import { warnOfCron } from '../slips/cron-lines.ts';
+import { zoneField } from './location.ts';
 import type { AlertSource } from './own-routes.ts';
 import { childRoutes } from './routes.ts';
 

@@ -7,15 +7,14 @@
 
 import { LIMITS } from '../../../commands/limits.ts';
 import type { IntervalPart, TimeInterval } from '../../../commands/config.ts';
-import { machineZoneName } from '../../lib/time/machine-zone.ts';
 import { fields, leaf, list, maybe, name, refuse } from '../../schema/fields.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import type { Path } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
+import { zoneField } from './location.ts';
 
 type IntervalRange = IntervalPart['times'][number];
 
-const ZONE_HINT = 'write an IANA name, for example Europe/Berlin';
 const MINUTES_OF_DAY = 1_440;
 const WEEKDAYS = ['sunday', 'monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday'];
 const MONTHS = [
@@ -44,7 +43,10 @@ const timeOfDay = leaf((text) => {
 const times = fields({ start_time: timeOfDay, end_time: timeOfDay })
   .superRefine(({ start_time: start, end_time: end }, context) => {
     if (start < end) return;
-    const hint = 'split a range over midnight: one to 24:00 and one from 00:00';
+    const hint =
+      end === 0
+        ? 'write 24:00 for the end of the day'
+        : 'split a range over midnight: one to 24:00 and one from 00:00';
     refuse(context, ['end_time'], 'is not after start_time', hint);
   })
   .transform((range) => ({ from: range.start_time, to: range.end_time }));
@@ -78,18 +80,6 @@ const daysOfMonth = rangeOf(
     return (from ?? 0) <= (to ?? 0);
   },
 );
-
-/** `location`. */
-export function zoneField(localZone: string | undefined) {
-  let local: string | null | undefined = localZone;
-  return leaf((text) => {
-    if (text === '') return good('UTC');
-    if (text !== 'Local') return checkZone(text);
-    if (local === undefined) local = machineZoneName(Date.now());
-    if (local !== null) return good(local);
-    return bad('no known time zone matches the local time of this machine', ZONE_HINT);
-  });
-}
 
 function partFields(localZone: string | undefined) {
   return fields({
@@ -167,16 +157,4 @@ function rangeOf(
 function numberIn(word: string, min: number, max: number): number | null {
   const value = /^[-+]?\d+$/.test(word) ? Number(word) : NaN;
   return value >= min && value <= max ? value : null;
-}
-
-function checkZone(text: string): Parsed<string> {
-  try {
-    if (/^[A-Za-z]/.test(text)) {
-      new Intl.DateTimeFormat('en', { timeZone: text });
-      return good(text);
-    }
-  } catch {
-    // Intl throws for an unknown zone; the problem is reported below.
-  }
-  return bad(`"${text}" is not a time zone`, ZONE_HINT);
 }

@@ -8,7 +8,7 @@ import { SECOND_MS } from '../../lib/time/durations.ts';
 import { duration, fields, leaf, list, maybe, name, refuse, whole } from '../../schema/fields.ts';
 import { matching, TEXT } from '../../schema/json-schema.ts';
 import type { LabelFields } from '../label-fields.ts';
-import { zoneField } from './intervals.ts';
+import { zoneField } from './location.ts';
 
 const NAMES_PER_ROTATION_MAX = 4_096;
 const DIGEST_LIMIT_MAX = 1_000_000;

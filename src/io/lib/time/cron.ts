@@ -9,19 +9,23 @@ import { Cron as Calendar } from 'croner';
 import type { Cron } from '../../../commands/heartbeats.ts';
 import { bad, good, type Parsed } from '../parsed.ts';
 import { DAY_MS, SECOND_MS, YEAR_MS } from './durations.ts';
-import { instantsOf, offsetAt, zoneNamed } from './zone.ts';
+import { findZone, type Zone } from './zone-database.ts';
+import { instantsOf, offsetAt } from './zone.ts';
 
 const HINT = "write minute, hour, day of the month, month and day of the week, such as '0 3 * * *'";
 
 /** Expressions whose calendar is kept, and schedules whose last result is. */
 const CACHED_MAX = 4_096;
 const calendars = new Map<string, Calendar>();
-const lastResults = new Map<string, { readonly after: number; readonly dueAt: number }>();
+const lastResults = new Map<
+  string,
+  { readonly zone: Zone | null; readonly after: number; readonly dueAt: number }
+>();
 
 /** An expression of five fields that occurs, with single spaces. */
 export function parseCron(text: string): Parsed<string> {
   const fields = text.trim().split(/\s+/);
-  if (fields.length !== 5) return bad(`"${text}" does not have five fields`, HINT);
+  if (fields.length !== 5) return bad(`"${text}" does not have five fields`, hintForFields(fields));
   const expression = fields.join(' ');
   if (/[^\w *,/#?-]/.test(expression)) return bad(`"${text}" is not a cron expression`, HINT);
   try {
@@ -35,22 +39,28 @@ export function parseCron(text: string): Parsed<string> {
   }
 }
 
+function hintForFields(fields: readonly string[]): string {
+  const [, zone] = /^(?:CRON_)?TZ=(.+)$/.exec(fields[0] ?? '') ?? [];
+  if (zone !== undefined) return `remove ${fields[0]}, and write location: ${zone} beside cron`;
+  if (fields.length < 6) return HINT;
+  // Quartz and Spring begin with the second; a crontab goes on with a user or a command.
+  const sixth = fields[5] ?? '';
+  if (!/^(?:[\d*?,/#L-]|sun|mon|tue|wed|thu|fri|sat)+$/i.test(sixth)) {
+    return `leave the user and the command out: write '${fields.slice(0, 5).join(' ')}'`;
+  }
+  return 'leave out the field of seconds at the start, or of years at the end; Sunday is 0 or 7';
+}
+
 /** The first time of a schedule after an instant, in epoch milliseconds. */
 export function nextCronTime(cron: Cron, after: number): number {
   const key = `${cron.expression} ${cron.zone}`;
   const last = lastResults.get(key);
-  if (last !== undefined && last.after <= after && after < last.dueAt) return last.dueAt;
-  // A member with older zone rules than the one that read the file must still set a deadline.
-  const zone = isZone(cron.zone) ? cron.zone : 'UTC';
-  const dueAt = firstAfter(cron.expression, zone, after);
-  cache(lastResults, key, { after, dueAt });
+  // After an update of the zone files, the last result may be wrong.
+  const zone = cron.zone === 'UTC' ? null : findZone(cron.zone);
+  if (last?.zone === zone && last.after <= after && after < last.dueAt) return last.dueAt;
+  const dueAt = firstAfter(cron.expression, cron.zone, after);
+  cache(lastResults, key, { zone, after, dueAt });
   return dueAt;
-}
-
-const zones = new Map<string, boolean>();
-
-function isZone(zone: string): boolean {
-  return zones.get(zone) ?? cache(zones, zone, zoneNamed(zone) !== null);
 }
 
 function firstAfter(expression: string, zone: string, after: number): number {

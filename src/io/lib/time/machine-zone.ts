@@ -4,8 +4,9 @@
  * Node.js goes by the name of that link, which is wrong when a container has a file mounted over it.
  */
 
-import { readFileSync, statSync } from 'node:fs';
-import { readZoneFile, type ZoneRules } from './zone-file.ts';
+import { findZone, isZoneName, nodeZoneName, rulesInFile } from './zone-database.ts';
+import type { ZoneRules } from './zone-file.ts';
+import { offsetAt } from './zone.ts';
 
 export interface MachineZone {
   /** As Go prints the location. */
@@ -16,15 +17,12 @@ export interface MachineZone {
 
 const LOCALTIME = '/etc/localtime';
 const UTC: MachineZone = { name: 'UTC', rules: null };
-/** Real zone files have at most some kilobytes. */
-const FILE_BYTES_MAX = 1024 * 1024;
 
 export function machineZone(tz: string | undefined = process.env['TZ']): MachineZone {
   const name = tz?.replace(/^:/, '') ?? LOCALTIME;
-  const rules = rulesIn(name.startsWith('/') ? name : `/usr/share/zoneinfo/${name}`);
-  if (rules !== null) return { name: name === LOCALTIME ? 'Local' : name, rules };
-  // An image without zone files still has the zones of Node.js.
-  return /^[A-Za-z]/.test(name) && formatIn(name) !== null ? { name, rules: null } : UTC;
+  if (isZoneName(name)) return { name, rules: findZone(name)?.rules ?? null };
+  const rules = name.startsWith('/') ? rulesInFile(name) : null;
+  return rules === null ? UTC : { name: name === LOCALTIME ? 'Local' : name, rules };
 }
 
 /**
@@ -32,16 +30,15 @@ export function machineZone(tz: string | undefined = process.env['TZ']): Machine
  * so that other members can read them; null if there is none.
  */
 export function machineZoneName(nowMs: number, { name, rules } = machineZone()): string | null {
-  const named = formatIn(name)?.resolvedOptions().timeZone;
-  if (named !== undefined || rules === null) return named ?? name;
+  const named = nodeZoneName(name);
+  // The name that Node.js prefers may be an old one, for which the machine has no file.
+  if (named !== null && (rules === null || findZone(named)?.rules !== null)) return named;
+  if (named !== null || rules === null) return name;
   const instants = testInstants(rules, new Date(nowMs).getUTCFullYear());
-  const isSame = (zone: string): boolean => {
-    const format = formatIn(zone);
-    const clock = (seconds: number): string =>
-      new Date((seconds + rules(seconds).offsetSeconds) * 1_000).toISOString().slice(0, 19);
-    return instants.every((at) => format?.format(at * 1_000).replace(' ', 'T') === clock(at));
-  };
-  const likely = [new Intl.DateTimeFormat().resolvedOptions().timeZone ?? 'UTC', 'UTC'];
+  const isSame = (zone: string): boolean =>
+    instants.every((at) => offsetAt(at * 1_000, zone) === rules(at).offsetSeconds * 1_000) &&
+    isZoneName(zone);
+  const likely = [nodeZoneName(undefined) ?? 'UTC', 'UTC'];
   const fixed = Array.from({ length: 27 }, (_, i) => `Etc/GMT${i < 14 ? '' : '+'}${i - 14}`);
   return [...likely, ...fixed, ...Intl.supportedValuesOf('timeZone')].find(isSame) ?? null;
 }
@@ -53,23 +50,4 @@ function testInstants(rules: ZoneRules, year: number): readonly number[] {
   const changing = weeks.filter((at) => rules(at).offsetSeconds !== rules(at + week).offsetSeconds);
   const hours = changing.flatMap((at) => Array.from({ length: 168 }, (_, i) => at + i * 3_600));
   return [...weeks, ...hours];
-}
-
-function rulesIn(file: string): ZoneRules | null {
-  try {
-    const stats = statSync(file);
-    return stats.isFile() && stats.size <= FILE_BYTES_MAX ? readZoneFile(readFileSync(file)) : null;
-  } catch {
-    // Go also ignores a file that it cannot read.
-    return null;
-  }
-}
-
-/** Prints `2026-01-31 12:00:00`; null for an unknown zone. */
-function formatIn(timeZone: string): Intl.DateTimeFormat | null {
-  try {
-    return new Intl.DateTimeFormat('sv-SE', { timeZone, dateStyle: 'short', timeStyle: 'medium' });
-  } catch {
-    return null;
-  }
 }

@@ -1,12 +1,13 @@
 /**
- * Offsets and abbreviations of time zones for templates, through the zone rules inside Node.js, so that
- * all members with one Node.js render the same. The local zone is that of the machine.
+ * Offsets and abbreviations of time zones for templates, from the zone files of this machine, as in Go.
+ * A zone without a file has the rules inside Node.js.
  *
  * Promise: each zone has the abbreviation that the tz database has, which is what Go prints; one without
  * a name has its offset, such as `+04`.
  */
 
 import { machineZone, type MachineZone } from './machine-zone.ts';
+import { findZone, isZoneName } from './zone-database.ts';
 import type { ZoneOffset, Zones } from '../../template/values.ts';
 
 /** The zones, with `local` as the one called Local. */
@@ -15,7 +16,11 @@ export function zonesWith(local: MachineZone): Zones {
     localName: local.name,
     at: (zone, epochSeconds) => {
       if (zone === 'Local' && local.rules !== null) return local.rules(epochSeconds);
-      const formats = formatsOf(zone === 'Local' ? local.name : zone);
+      const name = zone === 'Local' ? local.name : zone;
+      if (!isZoneName(name)) return undefined;
+      const rules = findZone(name)?.rules ?? null;
+      if (rules !== null) return rules(epochSeconds);
+      const formats = formatsOf(name);
       return formats === undefined ? undefined : offsetNear(formats, epochSeconds);
     },
   };

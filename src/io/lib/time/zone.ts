@@ -1,31 +1,32 @@
 /**
- * Local times in an IANA time zone, by the zone rules inside Node.js.
+ * Local times in an IANA time zone, by the zone files of this machine or else the rules inside Node.js.
  *
  * Promise: a local time that the clocks skipped has no result, and one that they showed twice has
- * both, so that callers do not guess. Two builds may have different rules, so only the leader reads
+ * both, so that callers do not guess. Two members may have different rules, so only the leader reads
  * local times, when it decides, and never the fold.
  */
 
 import type { LocalTime, LocalTimeIn } from '../../../projections/suppressors/muting.ts';
 import { DAY_MS } from './durations.ts';
+import { findZone, isZoneName, nodeZoneName, type Zone } from './zone-database.ts';
 
 /** The name of a zone, with `local` for that of this machine; null where no such zone is known. */
 export function zoneNamed(name: string): string | null {
-  try {
-    const timeZone = name === 'local' ? undefined : name;
-    return new Intl.DateTimeFormat('en-US', { timeZone }).resolvedOptions().timeZone;
-  } catch {
-    return null;
-  }
+  if (name === 'local') return nodeZoneName(undefined);
+  return isZoneName(name) ? (findZone(name)?.name ?? null) : null;
 }
 
-/** By how many milliseconds the clocks of a zone are ahead of UTC at an instant. */
-export function offsetAt(epochMs: number, zone: string): number {
-  if (zone === 'UTC') return 0;
+/**
+ * By how many milliseconds the clocks of a zone are ahead of UTC at an instant. An unknown zone counts as UTC: a leader
+ * with older rules than the member that read the configuration must still decide.
+ */
+export function offsetAt(epochMs: number, name: string): number {
+  const zone = name === 'UTC' ? null : findZone(name);
+  if (zone === null) return 0;
   const day = Math.floor(epochMs / DAY_MS);
-  const key = `${day} ${zone}`;
+  const key = `${day} ${name}`;
   let offsets = days.get(key);
-  if (offsets === undefined) {
+  if (offsets?.zone !== zone) {
     if (days.size >= DAYS_KNOWN_MAX) days.clear();
     days.set(key, (offsets = offsetsOfDay(day * DAY_MS, zone)));
   }
@@ -34,28 +35,35 @@ export function offsetAt(epochMs: number, zone: string): number {
 
 /** Clocks change at most once in a day. */
 interface DayOffsets {
+  /** The reading of the zone's file from which the offsets come. */
+  readonly zone: Zone;
   readonly before: number;
   readonly changesAt: number;
   readonly after: number;
 }
 
-/** Asking `Intl` takes a hundred times as long, and each escalating group asks for its schedules. */
+/** Asking the rules takes up to a hundred times as long, and each escalating group asks for its schedules. */
 const days = new Map<string, DayOffsets>();
 const DAYS_KNOWN_MAX = 16_384;
 
-function offsetsOfDay(start: number, zone: string): DayOffsets {
+function offsetsOfDay(start: number, zone: Zone): DayOffsets {
   let [low, high] = [start, Math.min(start + DAY_MS, DATE_MAX)];
-  const [before, after] = [formattedOffset(low, zone), formattedOffset(high, zone)];
-  if (before === after) return { before, changesAt: high, after };
+  const [before, after] = [offsetByRules(low, zone), offsetByRules(high, zone)];
+  if (before === after) return { zone, before, changesAt: high, after };
   while (high - low > 1) {
     const middle = Math.floor((low + high) / 2);
-    if (formattedOffset(middle, zone) === before) low = middle;
+    if (offsetByRules(middle, zone) === before) low = middle;
     else high = middle;
   }
-  return { before, changesAt: high, after };
+  return { zone, before, changesAt: high, after };
 }
 
 const DATE_MAX = 8.64e15;
+
+function offsetByRules(epochMs: number, { name, rules }: Zone): number {
+  if (rules === null) return formattedOffset(epochMs, name);
+  return rules(Math.floor(epochMs / 1_000)).offsetSeconds * 1_000;
+}
 
 function formattedOffset(epochMs: number, zone: string): number {
   const fields = new Map(
