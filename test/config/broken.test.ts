@@ -171,7 +171,7 @@ receivers: [{name: team}]
   [
     'a root route without a receiver',
     'route: {group_wait: 5 m}\n',
-    '1:21: route.group_wait: "5 m" is not a duration (hint: write for example 30s, 5m, 1h30m or 1d, the largest unit first)',
+    '1:21: route.group_wait: "5 m" is not a duration (hint: write 5m)',
   ],
   [
     'a root route with an empty receiver',
@@ -308,7 +308,7 @@ mute_time_intervals:
   [
     'a for without a unit',
     check('above: 1, for: 5'),
-    '6:43: checks[0].for: "5" is not a duration (hint: give it a unit, for example 5s)',
+    '6:43: checks[0].for: "5" is not a duration (hint: give it a unit, for example 5s, 5m, 5h or 5d)',
   ],
   [
     'a for with a fraction',
@@ -318,7 +318,7 @@ mute_time_intervals:
   [
     'a threshold with a unit',
     check('above: 90%'),
-    '6:35: checks[0].above: "90%" is not a number (hint: write 90, in the unit of the series)',
+    '6:35: checks[0].above: "90%" is not a number (hint: write 90 if the series is in percent, or 0.9 if it is a ratio)',
   ],
   [
     'a threshold in quotes',

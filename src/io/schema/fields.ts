@@ -11,6 +11,7 @@ import { LIMITS } from '../../commands/limits.ts';
 import { DURATION, GO_DURATION, parseDuration, parseGoDuration } from '../lib/time/durations.ts';
 import { jsonSchemaOf, matching, orNull, TEXT, writtenAs, type JsonSchema } from './json-schema.ts';
 import { bad, good, type Parsed } from '../lib/parsed.ts';
+import { numberHint } from './number-hint.ts';
 import { parseHttpUrl, parseProxyUrl } from './urls.ts';
 import { isFields, Scalar, type Fields, type Value } from './tree.ts';
 
@@ -213,12 +214,11 @@ export const flag: z.ZodType<boolean> = leaf(
 
 export const number: z.ZodType<number> = leaf(
   (value, scalar) => {
-    if (!scalar.plain) return bad(`"${value}" is text, not a number`, 'write it without quotes');
     if (!/^[-+]?(\d+(?:\.\d*)?|\.\d+)([eE][-+]?\d+)?$/.test(value)) {
-      const bare = /^[-+]?\d+(\.\d+)?/.exec(value)?.[0];
-      const hint = bare === undefined ? '' : `write ${bare}, in the unit of the series`;
-      return bad(`"${value}" is not a number`, hint);
+      const quotes = scalar.plain ? '' : ', without quotes';
+      return bad(`"${value}" is not a number`, numberHint(value) + quotes);
     }
+    if (!scalar.plain) return bad(`"${value}" is text, not a number`, 'write it without quotes');
     const parsed = Number(value);
     return Number.isFinite(parsed) ? good(parsed) : bad(`"${value}" is too large`);
   },
@@ -232,7 +232,12 @@ export function whole(min: number, max: number): z.ZodType<number> {
     (value, scalar) => {
       const parsed = scalar.plain ? goInteger(value) : NaN;
       if (parsed >= min && parsed <= max) return good(parsed);
-      return bad(`"${value}" is not a whole number from ${min} to ${max}`);
+      const message = `"${value}" is not a whole number from ${min} to ${max}`;
+      if (!scalar.plain && goInteger(value) >= min) return bad(message, 'write it without quotes');
+      return bad(
+        message,
+        /^\d.*[^\d.]/.test(value) && Number.isNaN(parsed) ? numberHint(value, true) : '',
+      );
     },
     z.number(),
     { ...INTEGER, minimum: min, maximum: max },

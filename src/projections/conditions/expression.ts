@@ -82,13 +82,28 @@ const UNITS_MS = [365 * DAY_MS, 7 * DAY_MS, DAY_MS, 3_600_000, 60_000, 1_000, 1]
 const HABITS: Readonly<Record<string, string>> = {
   and: 'write &&',
   or: 'write ||',
+  AND: 'write &&',
+  OR: 'write ||',
+  unless: 'write && !(…)',
   '&': 'write &&',
   '|': 'write ||',
   '=': 'write ==',
-  '%': 'write a ratio as a number, such as 0.05',
+  '%': 'for 5%, write 5 if the series is in percent, or 0.05 if the value is a ratio',
   '[': 'a window is the second argument of its function, as in avg(NAME, 5m)',
   '.': 'patterns stand under series; an expression uses their names',
 };
+
+/** Habits of several characters, by the text before the mistake and the text from it on. They come before {@link HABITS}. */
+const LONG_HABITS: readonly (readonly [before: RegExp, from: RegExp, hint: string])[] = [
+  [/$/, /^=>/, 'write >='],
+  [/$/, /^=</, 'write <='],
+  [/$/, /^[=!]~/, 'an expression compares numbers; choose series by their pattern under series'],
+  [/<$/, /^>/, 'write != in place of <>'],
+  [/[=!]=$/, /^=/, 'remove the last ='],
+  [/[<>!=] $/, /^=/, 'remove the space before ='],
+  [/\d$/, /^,\d/, 'write a decimal point, and no separator of thousands'],
+  [/\bnot $/i, /^/, 'write ! in place of not, and put the whole expression in quotes'],
+];
 
 /** Throws a {@link Mistake}. */
 export function parseExpression(text: string): Expression {
@@ -152,7 +167,9 @@ class Parser {
   #number(digits: string, position: number): number {
     const suffix = this.#match(WORD);
     if (suffix !== null) {
-      const hint = 'a duration can only be the last argument of a function over time';
+      const hint = DURATION.test(digits + suffix)
+        ? 'write a bare number in the unit of the series; a duration can only be the last argument of a function over time'
+        : 'write the number in full, without a unit or a separator: 10k is 10000';
       throw new Mistake(`${digits}${suffix} is not a number`, position, hint);
     }
     if (!Number.isFinite(Number(digits))) throw new Mistake(`${digits} is too large`, position);
@@ -162,7 +179,9 @@ class Parser {
   #call(name: string, position: number): Expression {
     const window = WINDOW_FUNCTIONS.find((each) => each === name);
     if (window === undefined && !['missing', 'held', 'default'].includes(name)) {
-      const hint = `the functions are ${WINDOW_FUNCTIONS.join(', ')}, missing, held and default`;
+      const hint = /^not$/i.test(name)
+        ? 'write ! in place of not, and put the whole expression in quotes'
+        : `the functions are ${WINDOW_FUNCTIONS.join(', ')}, missing, held and default`;
       throw new Mistake(`${name} is not a function`, position, hint);
     }
     const of = this.#binary(0);
@@ -196,7 +215,10 @@ class Parser {
     if (word === null) throw this.#unexpected('a duration such as 5m');
     const counts = DURATION.exec(word)?.slice(1);
     if (counts === undefined) {
-      throw new Mistake(`${word} is not a duration`, position, 'write for example 30s or 1h30m');
+      const hint = /^\d/.test(word)
+        ? 'write for example 30s or 1h30m'
+        : 'the second argument is a time such as 5m; to test two inputs, write a > 5 || b > 5';
+      throw new Mistake(`${word} is not a duration`, position, hint);
     }
     const ms = UNITS_MS.reduce((sum, unit, i) => sum + unit * Number(counts[i] ?? 0), 0);
     if (ms >= 1_000 && ms <= msMax) return ms;
@@ -211,7 +233,9 @@ class Parser {
     const position = this.#skip();
     const found = this.#match(NAME) ?? this.#match(NUMBER) ?? this.#match(/./suy);
     if (found === null) return new Mistake(`expected ${expected} at the end`, position, hint);
-    const habit = Object.hasOwn(HABITS, found) ? HABITS[found] : hint;
+    const [before, from] = [this.#text.slice(0, position), this.#text.slice(position)];
+    const long = LONG_HABITS.find((each) => each[0].test(before) && each[1].test(from));
+    const habit = long?.[2] ?? (Object.hasOwn(HABITS, found) ? HABITS[found] : hint);
     return new Mistake(`expected ${expected}, found "${found}"`, position, habit);
   }
 

@@ -12,6 +12,7 @@ import { compileFormula, type Formula } from '../../../projections/conditions/fo
 import { SECOND_MS } from '../../lib/time/durations.ts';
 import type { Path } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
+import { warnOfConditions } from '../slips/conditions.ts';
 import type { GivenCheck } from './fields.ts';
 
 /** Undefined after its problems have been noted. `captures` are the names of the labels that its instances add. */
@@ -64,6 +65,7 @@ export function readExpressionCheck(
     return undefined;
   }
   reviewFormula(reader, check, compiled.formula, path);
+  warnOfConditions(reader, check, compiled.formula, path);
   return { check, captures: isNamed ? compiled.formula.captures : ['series'] };
 }
 

@@ -25,6 +25,7 @@ import {
 } from '../read.ts';
 import { readRuleFiles } from '../rule-files/rule-files.ts';
 import { warnOfGaps } from '../schedule-gaps.ts';
+import { warnOfRotations } from '../slips/rotations.ts';
 import { withPrefixFile } from '../sections/hosted-graphite.ts';
 import { checkTemplateFiles } from '../sections/templates.ts';
 
@@ -64,6 +65,7 @@ export async function readConfigFile(
     ...checked.warnings.map(located),
     ...rules.warnings,
     ...(now === undefined ? [] : await warnOfGaps(command.config, read.schedulePlaces, now)),
+    ...(now === undefined ? [] : await warnOfRotations(command.config, read.schedulePlaces, now)),
   ];
   return { ...read, command, warnings, summary: summaryOf(command.config) };
 }

@@ -141,6 +141,7 @@ function severityLabel(severity: string | null): Pairs {
 
 function checkSchedule(reader: Reader, given: Given, path: Path): void {
   if (given.cron !== undefined) {
+    warnOfCron(reader, given.cron, [...path, 'cron']);
     if (given.interval === undefined) return;
     reader.problem([...path, 'cron'], 'cannot be used with interval', 'keep one of them');
   } else if (given.interval === undefined) {

@@ -27,7 +27,8 @@ export const period: z.ZodType<number> = duration.superRefine((ms, context) => {
 const localTime = leaf(
   (text): Parsed<number> => {
     const [, date, time, seconds = ':00'] = LOCAL_TIME.exec(text) ?? [];
-    if (date === undefined) return bad(`"${text}" is not a local date and time`, LOCAL_TIME_HINT);
+    if (date === undefined)
+      return bad(`"${text}" is not a local date and time`, localTimeHint(text));
     const written = `${date}T${time ?? ''}${seconds}.000Z`;
     const at = Date.parse(written);
     // The parser moves 30 February into March.
@@ -39,6 +40,12 @@ const localTime = leaf(
   undefined,
   { type: ['string'], ...matching([LOCAL_TIME], 'Write a local time such as 2026-01-05T09:00.') },
 );
+
+function localTimeHint(text: string): string {
+  if (/^\d{4}-\d\d-\d\d$/.test(text)) return `add the time of day, such as ${text}T09:00`;
+  if (!/:\d\d(?:\.\d+)? ?(?:Z|UTC|[-+]\d\d:?\d\d)$/.test(text)) return LOCAL_TIME_HINT;
+  return 'write the time without a zone, as the clocks of location show it';
+}
 
 function atMost<T>(max: number, item: z.ZodType<T>) {
   return list(item).superRefine(({ length }, context) => {

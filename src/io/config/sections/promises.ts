@@ -87,3 +87,18 @@ export function refuseFallbackCycles(reader: Reader, placed: ReadonlyMap<Receive
     reader.problem(path, `the fallbacks form a cycle: ${cycle.join(' to ')}`, 'remove one of them');
   }
 }
+
+export function warnOfEmptyFallbacks(reader: Reader, placed: ReadonlyMap<Receiver, Path>): void {
+  const empty = new Set(
+    [...placed.keys()].filter((each) => each.integrations.length === 0).map(({ name }) => name),
+  );
+  for (const [{ fallback }, path] of placed) {
+    if (fallback === undefined || !empty.has(fallback.receiver)) continue;
+    const message = `"${fallback.receiver}" has no integration, so the fallback notifies nobody`;
+    reader.warning(
+      [...path, 'fallback'],
+      message,
+      'name another receiver, or add an integration to it',
+    );
+  }
+}

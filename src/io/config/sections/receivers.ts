@@ -18,9 +18,15 @@ import { withFilesIn } from '../../schema/http-config.ts';
 import { jsonOf } from '../files/json.ts';
 import { labelFields, type LabelFields } from '../label-fields.ts';
 import type { Reader } from '../reader.ts';
+import { warnOfIntegration } from '../slips/integrations.ts';
 import { NOTIFIED, type Names } from './names.ts';
 import { period, promiseFields } from './on-call-fields.ts';
-import { refuseFallbackCycles, withPromises, type PromiseContext } from './promises.ts';
+import {
+  refuseFallbackCycles,
+  warnOfEmptyFallbacks,
+  withPromises,
+  type PromiseContext,
+} from './promises.ts';
 
 const SUFFIX = '_configs';
 
@@ -86,6 +92,7 @@ export function readReceivers(
   }
   names.requireUnique(NOTIFIED);
   refuseFallbackCycles(reader, placed);
+  warnOfEmptyFallbacks(reader, placed);
   return [...placed.keys()];
 }
 
@@ -168,6 +175,7 @@ function readIntegration(
   }
   const warning = schema.warning?.(settings.value) ?? null;
   if (warning !== null) reader.warning(path, warning.message, warning.hint);
+  warnOfIntegration(reader, schema.type, value, path);
   const located = withFilesIn(posix.dirname(reader.file), settings.value);
   return { sendResolved: read.sendResolved, settings: jsonOf(located) };
 }

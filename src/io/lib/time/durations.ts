@@ -81,7 +81,40 @@ function notADuration(text: string): Parsed<number> {
 
 function durationHint(text: string): string {
   if (text.startsWith('-')) return 'a duration cannot be negative';
-  if (/^\d+$/.test(text)) return `give it a unit, for example ${text}s`;
-  if (/^\d*\.\d+/.test(text)) return 'durations have no fractions: write 1h30m for 1.5h';
-  return 'write for example 30s, 5m, 1h30m or 1d, the largest unit first';
+  if (/^\d+$/.test(text))
+    return `give it a unit, for example ${text}s, ${text}m, ${text}h or ${text}d`;
+  if (/^\d+ ?M$/.test(text))
+    return `write ${parseInt(text)}m for minutes; for months, count days, such as 30d`;
+  if (/^\d+ ?mo/i.test(text))
+    return 'there is no unit for months: count days or weeks, such as 30d or 4w';
+  const meantMs = meantDuration(text);
+  if (meantMs === null) return 'write for example 30s, 5m, 1h30m or 1d, the largest unit first';
+  if (/[.,]\d/.test(text))
+    return `durations have no fractions: write ${durationText(meantMs)} for ${text}`;
+  return `write ${durationText(meantMs)}`;
+}
+
+/** In the order of {@link UNITS_MS}. */
+const UNIT_WORDS = [
+  /^(?:y|yrs?|years?)$/,
+  /^(?:w|wks?|weeks?|weekly)$/,
+  /^(?:d|days?|daily)$/,
+  /^(?:h|hrs?|hours?|hourly)$/,
+  /^(?:m|mins?|minutes?)$/,
+  /^(?:s|secs?|seconds?)$/,
+  /^(?:ms|msecs?|milliseconds?)$/,
+];
+
+/** The milliseconds that a person means by `5 min`, `1,5h`, `30s1m` or `weekly`; null if that is unclear. */
+function meantDuration(text: string): number | null {
+  // `1,500ms` can have a decimal comma or a separator of thousands.
+  if (text.length > 40 || /,\d{3}/.test(text)) return null;
+  const words = text.toLowerCase().replace(/^(?=[a-z]+ly$)/, '1');
+  const parts = [...words.matchAll(/(\d*[.,]?\d+) ?([a-z]+) ?/gy)];
+  const sum = parts.reduce((ms, [, count = '', unit = '']) => {
+    const unitMs = UNITS_MS[UNIT_WORDS.findIndex((each) => each.test(unit))] ?? NaN;
+    return ms + Number(count.replace(',', '.')) * unitMs;
+  }, 0);
+  const isWhole = parts.map(([part]) => part).join('') === words;
+  return isWhole && sum >= 1 && sum <= DURATION_MAX_MS ? Math.round(sum) : null;
 }

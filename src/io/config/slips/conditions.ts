@@ -1,0 +1,196 @@
+/**
+ * Warnings of checks that are legal and cannot mean what their author meant, such as `when: 10 < load < 20`.
+ *
+ * Promise: a condition that depends on its inputs, with operators in their usual roles, gets no warning.
+ */
+
+import type { ExpressionCheck } from '../../../commands/expression-checks.ts';
+import type { Operator } from '../../../projections/conditions/expression.ts';
+import type { Formula, Term } from '../../../projections/conditions/formula.ts';
+import type { Path } from '../../schema/tree.ts';
+import type { Reader } from '../reader.ts';
+
+type Slip = readonly [message: string, hint: string];
+type Binary = Extract<Term, { kind: 'binary' }>;
+
+const COMPARISONS: Partial<Record<Operator, (left: number, right: number) => boolean>> = {
+  '<': (left, right) => left < right,
+  '<=': (left, right) => left <= right,
+  '>': (left, right) => left > right,
+  '>=': (left, right) => left >= right,
+  '==': (left, right) => left === right,
+  '!=': (left, right) => left !== right,
+};
+
+/** Common names of levels, from the mildest to the worst. */
+const SEVERITIES = [/^(?:info|low|minor)$/i, /^warn(?:ing)?$/i, /^(?:crit(?:ical)?|page|fatal)$/i];
+
+/** Longer chains of `&&` or `||` are written by programs, and the search is quadratic. */
+const COMPARED_MAX = 32;
+
+export function warnOfConditions(
+  reader: Reader,
+  check: ExpressionCheck,
+  formula: Formula,
+  path: Path,
+): void {
+  const warn = (key: string, slip: Slip | undefined): void => {
+    if (slip !== undefined) reader.warning([...path, key], ...slip);
+  };
+  const { aggregates, value, when } = formula;
+  if (when !== null) warn('when', isConstant(when) ? CONSTANT : firstSlip(when, aggregates));
+  if (check.value !== null)
+    warn('value', firstSlip(value, aggregates) ?? slipOfThreshold(check, value));
+  warn(check.levels[0]?.threshold?.kind ?? 'when', slipOfLevels(check));
+}
+
+const CONSTANT: Slip = ['uses no input, so it never changes', 'name an input, as in load > 5'];
+
+/** `levels` are sorted by their thresholds, with the highest level last. */
+function slipOfLevels({ levels }: ExpressionCheck): Slip | undefined {
+  const ranked = levels
+    .map(({ severity }) => ({
+      severity,
+      rank: SEVERITIES.findIndex((each) => each.test(severity ?? '')),
+    }))
+    .filter(({ rank }) => rank >= 0);
+  const at = ranked.findIndex(({ rank }, i) => rank > (ranked[i + 1]?.rank ?? Infinity));
+  const [worse, milder] = [ranked[at]?.severity, ranked[at + 1]?.severity];
+  if (at < 0) return undefined;
+  return [
+    `${worse} is reached before ${milder}, so the worst values are only ${milder}`,
+    'swap the two thresholds',
+  ];
+}
+
+/** `value: errors > 10` with `above: 10`. */
+function slipOfThreshold({ levels }: ExpressionCheck, value: Term): Slip | undefined {
+  const isUnreachable = levels.some(({ threshold }) => {
+    if (threshold === null) return false;
+    const { high, kind, low } = threshold;
+    return (kind === 'below' || high >= 1) && (kind === 'above' || low <= 0);
+  });
+  if (!isTruthValue(value) || !isUnreachable) return undefined;
+  return [
+    'is true (1) or false (0), so it never crosses the threshold',
+    'write the number to judge as value, or write this condition as when and remove the threshold',
+  ];
+}
+
+function firstSlip(root: Term, aggregates: Formula['aggregates']): Slip | undefined {
+  const open = [root];
+  for (let term = open.pop(); term !== undefined; term = open.pop()) {
+    if (term.kind !== 'binary') {
+      const inner = term.kind === 'aggregate' ? aggregates[term.slot] : term;
+      if (inner !== undefined && 'of' in inner) open.push(inner.of);
+      continue;
+    }
+    const isLogical = term.operator === '&&' || term.operator === '||';
+    const operands = isLogical ? operandsOf(term) : [term.left, term.right];
+    const slip = isLogical ? slipOfChain(term.operator, operands) : slipOfOperation(term);
+    if (slip !== undefined) return slip;
+    open.push(...operands);
+  }
+  return undefined;
+}
+
+function slipOfOperation({ left, operator, right }: Binary): Slip | undefined {
+  if (operator === '/' && numberOf(right) === 0)
+    return ['divides by 0, which gives no value', 'correct the divisor'];
+  const compare = COMPARISONS[operator];
+  if (compare === undefined) return undefined;
+  if (isOrder(operator) && left.kind === 'binary' && isOrder(left.operator)) {
+    return [
+      'has a chain of comparisons: the second one compares the result of the first, which is 1 or 0',
+      'for A < B < C, write A < B && B < C',
+    ];
+  }
+  const bound = numberOf(right);
+  if (bound !== null && isTruthValue(left) && compare(0, bound) === compare(1, bound)) {
+    const message = `compares true (1) or false (0) with ${bound}, which is always ${compare(0, bound)}`;
+    const hint = `"!" binds more tightly than "${operator}": write !(A ${operator} ${bound})`;
+    return [
+      message,
+      left.kind === 'not'
+        ? hint
+        : 'remove this comparison; a time belongs inside held() or missing()',
+    ];
+  }
+  if (left.kind === 'binary' || JSON.stringify(left) !== JSON.stringify(right)) return undefined;
+  return [`compares a value with itself, which is always ${compare(0, 0)}`, 'correct one side'];
+}
+
+/** Tries the comparisons of each value with numbers at those numbers, between them and beyond them. */
+function slipOfChain(operator: Operator, operands: readonly Term[]): Slip | undefined {
+  if (operands.some((each) => numberOf(each) !== null) && operands.some(isTruthValue)) {
+    return [
+      `has a bare number beside ${operator}`,
+      'repeat the comparison, as in code == 500 || code == 503',
+    ];
+  }
+  const tests = operands.slice(0, COMPARED_MAX).flatMap((each) => comparisonOf(each) ?? []);
+  for (const subject of new Set(tests.map((test) => test.subject))) {
+    const own = tests.filter((test) => test.subject === subject);
+    const bounds = own.map(({ bound }) => bound);
+    const samples = [
+      -Infinity,
+      Infinity,
+      ...bounds.flatMap((a) => bounds.map((b) => a / 2 + b / 2)),
+    ];
+    if (operator === '&&' && !samples.some((x) => own.every(({ holds }) => holds(x)))) {
+      return [
+        'has comparisons that are never true together',
+        'join them with ||, or correct their signs',
+      ];
+    }
+    if (operator === '||' && samples.every((x) => own.some(({ holds }) => holds(x)))) {
+      return [
+        'has comparisons of which one is always true',
+        'join them with &&, or correct their signs',
+      ];
+    }
+  }
+  return undefined;
+}
+
+/** A comparison of some value, the `subject`, with a number. */
+function comparisonOf(term: Term) {
+  const compare = term.kind === 'binary' ? COMPARISONS[term.operator] : undefined;
+  if (term.kind !== 'binary' || compare === undefined) return null;
+  const [left, right] = [numberOf(term.left), numberOf(term.right)];
+  const bound = right ?? left;
+  if (bound === null) return null;
+  return {
+    subject: JSON.stringify(right === null ? term.right : term.left),
+    bound,
+    holds: (value: number) => (right === null ? compare(bound, value) : compare(value, bound)),
+  };
+}
+
+/** The operands of `a && b && c`. */
+function operandsOf(chain: Binary): readonly Term[] {
+  const operands: Term[] = [];
+  let term: Term = chain;
+  for (; term.kind === 'binary' && term.operator === chain.operator; term = term.left)
+    operands.push(term.right);
+  return [...operands, term];
+}
+
+function isOrder(operator: Operator): boolean {
+  return /^[<>]/.test(operator);
+}
+
+function isTruthValue(term: Term): boolean {
+  if (term.kind === 'binary') return !['+', '-', '*', '/'].includes(term.operator);
+  return term.kind === 'not' || term.kind === 'missing' || term.kind === 'held';
+}
+
+function isConstant(term: Term): boolean {
+  if (term.kind === 'binary') return isConstant(term.right) && isConstant(term.left);
+  return term.kind === 'number' || ('of' in term && isConstant(term.of));
+}
+
+function numberOf(term: Term): number | null {
+  if (term.kind === 'negate' && term.of.kind === 'number') return -term.of.value;
+  return term.kind === 'number' ? term.value : null;
+}

@@ -1,0 +1,49 @@
+/** Warnings of cron expressions that are legal and are known to mean something other than they seem to. */
+
+import type { Path } from '../../schema/tree.ts';
+import type { Reader } from '../reader.ts';
+
+/** `expression` has five fields with single spaces. */
+export function warnOfCron(reader: Reader, expression: string, path: Path): void {
+  const [minute = '', hour = '', day = '', month = '', weekday = ''] = expression.split(' ');
+  const warn = (message: string, hint: string): void => reader.warning(path, message, hint);
+  const isOpen = (field: string): boolean => /^[*?]/.test(field);
+  // `* 9-17 * * 1-5` is a usual way to say "each minute in office hours".
+  if (minute === '*' && /^(?:\d+(?:,\d+)*|\*\/\d+)$/.test(hour)) {
+    const once = ['0', hour, day, month, weekday].join(' ');
+    warn(
+      'expects a ping in every minute of these hours',
+      `for one ping in each of them, write '${once}'`,
+    );
+  } else if (
+    minute === '*' &&
+    hour === '*' &&
+    [day, weekday].some((field) => /^\w+$/.test(field))
+  ) {
+    const once = ['0', '0', day, month, weekday].join(' ');
+    warn('expects a ping in every minute of that day', `for one ping at midnight, write '${once}'`);
+  }
+  for (const [field, unit, size, whole] of [
+    [minute, 'm', 60, 'hour'],
+    [hour, 'h', 24, 'day'],
+  ] as const) {
+    const step = Number(/^\*\/(\d+)$/.exec(field)?.[1]);
+    if (!(step > size / 2 && step < size)) continue;
+    warn(
+      `${field} starts again with each ${whole}, so the pings are ${step}${unit} and ${size - step}${unit} apart in turn`,
+      `for a job that runs every ${step}${unit}, write interval: ${step}${unit} in place of cron`,
+    );
+  }
+  if (!isOpen(day) && !isOpen(weekday) && !day.includes(',')) {
+    warn(
+      'expects a ping on these days of the month and also on these days of the week: cron joins the two with "or"',
+      'write * for one of the two; for the first Monday of a month, write * and 1#1',
+    );
+  }
+  if (day === '31' && month === '*') {
+    warn(
+      'expects no ping in months with fewer than 31 days',
+      'for the last day of each month, write L in place of 31',
+    );
+  }
+}

@@ -1,0 +1,64 @@
+/** Warnings of settings of Tocsin's own integrations that are legal and would reach nobody. No warning quotes a setting. */
+
+import { phoneNumber } from '../../notify/twilio/phone-number.ts';
+import { isFields, Scalar, type Path, type Value } from '../../schema/tree.ts';
+import type { Reader } from '../reader.ts';
+
+/** `item` is an accepted item of `<type>_configs`. */
+export function warnOfIntegration(reader: Reader, type: string, item: Value, path: Path): void {
+  if (!isFields(item)) return;
+  const warn = (key: string, message: string, hint: string): void =>
+    reader.warning([...path, key], message, hint);
+  const apiUrl = URL.parse(textOf(item['api_url']));
+  const apiPath = apiUrl?.pathname.replace(/\/+$/, '') ?? '';
+  if (type === 'twilio') {
+    const [from, to] = [textOf(item['from']), phoneNumber(textOf(item['to']))];
+    if (/^[\d -]{9,}$/.test(from)) {
+      warn(
+        'from',
+        'is too long for a short code, and has no country code',
+        'write it with + and its country code',
+      );
+    }
+    if (to !== null && to === phoneNumber(from)) {
+      warn(
+        'to',
+        'is the same number as from, which Twilio refuses',
+        'write your number at Twilio as from, and the phone to notify as to',
+      );
+    }
+    if (apiPath.includes('/2010-04-01')) {
+      warn(
+        'api_url',
+        "has the path of Twilio's API, which Tocsin appends again",
+        'remove /2010-04-01 and what follows it',
+      );
+    }
+  } else if (type === 'ntfy') {
+    if (
+      apiPath !== '' &&
+      (apiUrl?.host === 'ntfy.sh' || apiPath.endsWith(`/${textOf(item['topic'])}`))
+    ) {
+      warn(
+        'api_url',
+        'ends with a topic, so ntfy would show the JSON of each request as its text',
+        'write the URL of the server alone',
+      );
+    }
+  } else if (type === 'forward' && Array.isArray(item['urls'])) {
+    const urls = (item['urls'] as readonly Value[]).map((url) => textOf(url).replace(/\/+$/, ''));
+    if (new Set(urls).size < urls.length)
+      warn('urls', 'has the same URL twice', 'list each member once');
+    if (urls.some((url) => /\/api\/v1(?:\/alerts)?$|\/#/.test(url))) {
+      warn(
+        'urls',
+        'has a URL that is not the base URL of an Alertmanager',
+        'remove /api/v1 or /# and what follows it',
+      );
+    }
+  }
+}
+
+function textOf(value: Value | undefined): string {
+  return value instanceof Scalar ? value.text : '';
+}

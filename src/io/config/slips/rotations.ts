@@ -1,0 +1,189 @@
+/**
+ * Warnings of rotations that are legal and cannot mean what their author meant, such as a person who never has a shift.
+ *
+ * Promise: the work for a file is bounded. A rotation that needs more work is left without a warning.
+ */
+
+import { setImmediate } from 'node:timers/promises';
+import type { Config } from '../../../commands/config.ts';
+import type { OnCallSchedule, Rotation } from '../../../commands/on-call.ts';
+import { partsOf } from '../../../projections/on-call/shifts.ts';
+import { durationText, HOUR_MS, YEAR_MS } from '../../lib/time/durations.ts';
+import { localTimeIn, offsetAt } from '../../lib/time/zone.ts';
+import type { Problem } from '../problems.ts';
+import type { SchedulePlace } from '../schedule-gaps.ts';
+
+/** A step is one rotation or one part of a time interval, examined at one instant. */
+const STEPS_MAX = 1_000_000;
+const STEPS_PER_TURN = 1_000;
+/** Stretches of time with one person. A year of office hours has about 1,100. */
+const STRETCHES_MAX = 10_000;
+const NAMED_PEOPLE_MAX = 10;
+
+type Slip = Pick<Problem, 'hint' | 'message'>;
+
+/** `places` are in the order of the schedules. */
+export async function warnOfRotations(
+  config: Config,
+  places: readonly SchedulePlace[],
+  now: number,
+): Promise<readonly Problem[]> {
+  const review = new Review(config, now);
+  const warnings: Problem[] = [];
+  for (const [i, schedule] of (config.schedules ?? []).entries()) {
+    const place = places[i];
+    if (place === undefined) continue;
+    for (const [position, rotation] of schedule.rotations.entries()) {
+      const path = `${place.path}.rotations[${position}]`;
+      const slips = await review.slipsOf(schedule, rotation);
+      warnings.push(...slips.map((slip) => ({ ...place, path, ...slip })));
+    }
+  }
+  return warnings;
+}
+
+class Review {
+  readonly #config: Config;
+  readonly #intervals: ReadonlyMap<string, Config['timeIntervals'][number]>;
+  readonly #now: number;
+  #steps = 0;
+  #nextTurnAt = STEPS_PER_TURN;
+
+  constructor(config: Config, now: number) {
+    this.#config = config;
+    this.#intervals = new Map(config.timeIntervals.map((each) => [each.name, each]));
+    this.#now = now;
+  }
+
+  async slipsOf(schedule: OnCallSchedule, rotation: Rotation): Promise<readonly Slip[]> {
+    if (this.#steps > STEPS_MAX || (rotation.end ?? Infinity) <= this.#now) return [];
+    const slips = [
+      shortShift(rotation),
+      this.#otherZone(schedule, rotation),
+      await this.#idle(schedule, rotation),
+    ];
+    return slips.filter((slip) => slip !== null);
+  }
+
+  /** A time interval without `location` is in UTC, whatever the zone of the schedule is. */
+  #otherZone({ zone }: OnCallSchedule, rotation: Rotation): Slip | null {
+    const seasons = [this.#now, this.#now + YEAR_MS / 2];
+    if (seasons.every((at) => offsetAt(at, zone) === 0)) return null;
+    const inUtc = this.#intervalsOf([rotation]).find(({ parts }) =>
+      parts.some(
+        ({ zone: own, ...ranges }) => own === 'UTC' && Object.values(ranges).flat().length > 0,
+      ),
+    );
+    if (inUtc === undefined) return null;
+    return {
+      message: `the time interval "${inUtc.name}" is in UTC, but the schedule is in ${zone}`,
+      hint: `write location: ${zone} in the time interval, or location: Etc/UTC if UTC is meant`,
+    };
+  }
+
+  /** The rotation, or some of its people, if they have no shift within a year. */
+  async #idle(schedule: OnCallSchedule, rotation: Rotation): Promise<Slip | null> {
+    const { end, people, shiftMs, start } = rotation;
+    const instant = (local: number): number => local - offsetAt(local, schedule.zone);
+    const last = end === null ? Infinity : instant(end);
+    const from = Math.max(instant(start), Math.min(this.#now, last - YEAR_MS));
+    const range = [from, Math.min(last, from + YEAR_MS)] as const;
+    // The other rotations get a person without a name, so that their shifts are not counted for this rotation.
+    const marked = schedule.rotations.map((each) =>
+      each === rotation ? each : { ...each, people: [''] },
+    );
+    const idle = await this.#withoutShift({ ...schedule, rotations: marked }, people, range);
+    if (idle.length === 0) return null;
+    const elsewhere = await this.#withoutShift(schedule, idle, range);
+    if (idle.length === new Set(people).size) {
+      // A last rotation for all times may be meant to fill gaps that do not exist today.
+      const isLimited = (each: Rotation): boolean =>
+        each.end !== null || intervalNames(each).length > 0;
+      const above = schedule.rotations.slice(0, schedule.rotations.indexOf(rotation));
+      if (!isLimited(rotation) && above.every(isLimited) && elsewhere.length === 0) return null;
+      const alone = await this.#withoutShift({ ...schedule, rotations: [rotation] }, people, range);
+      const message = `this rotation of ${listed(idle)} has no shift in 365 days`;
+      return alone.length === idle.length
+        ? {
+            message: `${message}, because its time intervals leave it no time`,
+            hint: 'correct its time intervals',
+          }
+        : {
+            message: `${message}, because the rotations above it always have somebody`,
+            hint: 'the first rotation that has somebody decides: move this rotation up, or limit the rotations above it',
+          };
+    }
+    // A rotation for holidays, or with a turn that takes over a year, reaches its other people later.
+    const isRare = rotation.activeIntervals.some((name) =>
+      this.#intervals
+        .get(name)
+        ?.parts.some((part) => part.months.length + part.daysOfMonth.length > 0),
+    );
+    if (elsewhere.length === 0 || isRare || (end === null && people.length * shiftMs > YEAR_MS))
+      return null;
+    const who = `${listed(elsewhere)} ${elsewhere.length === 1 ? 'has' : 'have'} no shift`;
+    if (people.length * shiftMs > range[1] - range[0]) {
+      return {
+        message: `${who} before the rotation ends`,
+        hint: 'write a later end or a shorter shift',
+      };
+    }
+    return {
+      message: `${who} in 365 days: each of their turns falls in a time in which the rotation does not apply`,
+      hint: 'hidden shifts keep counting: change the length of the shift, for example to 1w, or the number of people',
+    };
+  }
+
+  /** The `people` who are never on call in the range. Empty if the search reaches a limit. */
+  async #withoutShift(
+    schedule: OnCallSchedule,
+    people: readonly string[],
+    [from, to]: readonly [number, number],
+  ): Promise<readonly string[]> {
+    const timeIntervals = this.#intervalsOf(schedule.rotations);
+    const config = { ...this.#config, timeIntervals };
+    const names = schedule.rotations.flatMap(intervalNames);
+    const cost = names.reduce(
+      (sum, name) => sum + (this.#intervals.get(name)?.parts.length ?? 0),
+      schedule.rotations.length,
+    );
+    const waiting = new Set(people);
+    let stretches = 0;
+    for (const { person } of partsOf({ config, schedule, overrides: [], localTimeIn }, from, to)) {
+      waiting.delete(person ?? '');
+      this.#steps += cost;
+      if (this.#steps >= this.#nextTurnAt) {
+        this.#nextTurnAt = this.#steps + STEPS_PER_TURN;
+        await setImmediate();
+      }
+      if (waiting.size === 0 || ++stretches > STRETCHES_MAX || this.#steps > STEPS_MAX) return [];
+    }
+    return [...waiting];
+  }
+
+  #intervalsOf(rotations: readonly Rotation[]): Config['timeIntervals'] {
+    return [...new Set(rotations.flatMap(intervalNames))].flatMap(
+      (name) => this.#intervals.get(name) ?? [],
+    );
+  }
+}
+
+/** `shift: 1m` is a minute, not a month. */
+function shortShift({ people, shiftMs }: Rotation): Slip | null {
+  const isMinutes = shiftMs < HOUR_MS / 4 && shiftMs % 60_000 === 0;
+  if (!isMinutes || new Set(people).size < 2) return null;
+  return {
+    message: `a shift of ${durationText(shiftMs)} lasts only minutes`,
+    hint: 'm means minutes; for about a month, write 4w or 30d',
+  };
+}
+
+function intervalNames({ activeIntervals, muteIntervals }: Rotation): readonly string[] {
+  return [...activeIntervals, ...muteIntervals];
+}
+
+function listed(people: readonly string[]): string {
+  const named = people.slice(0, NAMED_PEOPLE_MAX).map((name) => `"${name}"`);
+  if (people.length > named.length) named.push(`${people.length - named.length} more`);
+  return [named.slice(0, -1).join(', '), named.at(-1)].filter(Boolean).join(' and ');
+}
