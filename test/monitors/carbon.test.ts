@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import dgram from 'node:dgram';
 import { once } from 'node:events';
 import net, { type Socket } from 'node:net';
@@ -10,6 +11,7 @@ import {
 } from '../../src/io/monitors/carbon/carbon.ts';
 import { IngestCounters } from '../../src/io/monitors/ingest-counters.ts';
 import { freePort } from '../support/ports.ts';
+import { frameOf, item } from './pickles.ts';
 import { KeepingIngest, KeepingLogger, realClock, StandingClock } from './world.ts';
 
 const open: CarbonListener[] = [];
@@ -20,13 +22,17 @@ afterEach(async () => {
   await Promise.all(open.splice(0).map((listener) => listener.stop()));
 });
 
-async function listener(options: Partial<CarbonOptions> = {}, clock = realClock) {
+async function listener(
+  options: Partial<CarbonOptions> = {},
+  clock = realClock,
+  canEvaluate = () => true,
+) {
   const ingest = new KeepingIngest();
   const logger = new KeepingLogger();
   const ingestCounters = new IngestCounters({ clock: realClock, logger });
   const started = await listenCarbon(
     { host: '127.0.0.1', port: 0, ...options },
-    { clock, ingest, ingestCounters, logger },
+    { canEvaluate, clock, ingest, ingestCounters, logger },
   );
   if (!started.ok) throw new Error(started.message);
   open.push(started.listener);
@@ -234,5 +240,87 @@ describe('the carbon listener', () => {
     );
     squatter.close();
     expect(started).toHaveProperty('message', expect.stringContaining(`${port} (UDP)`));
+  });
+});
+
+describe('the carbon ports of a node that starts', () => {
+  it('hold lines, datagrams and frames until it can evaluate them, and the wait makes none late', async () => {
+    const clock = new StandingClock();
+    let isReady = false;
+    const { carbon, ingest, port } = await listener({ lateAfterMs: 60_000 }, clock, () => isReady);
+    const pickle = await carbon.listenPickle({ host: '127.0.0.1', port: 0 });
+    if (!pickle.ok) throw new Error(pickle.message);
+    await sendDatagram(port, 'datagram 1');
+    await once((await connect(port)).end(`line 1 ${clock.now() / 1000}\n`), 'close');
+    const pickler = await connect(Number(pickle.address.split(':').at(-1)));
+    await once(pickler.end(frameOf(item('frame'))), 'close');
+
+    clock.pass(120_000);
+    expect(ingest.offered).toEqual([]);
+    isReady = true;
+    clock.pass(1_000);
+    const names = ingest.readings().map(([name]) => name);
+    expect(names.toSorted()).toEqual(['datagram', 'frame', 'line']);
+  });
+
+  it('wait for it at a stop', async () => {
+    let readyAtLook = Infinity;
+    let looks = 0;
+    const { carbon, ingest, port } = await listener({}, realClock, () => ++looks >= readyAtLook);
+    await once((await connect(port)).end('a 1\n'), 'close');
+    readyAtLook = looks + 5;
+    await carbon.stop();
+    open.pop();
+    expect([looks, ingest.readings()]).toEqual([readyAtLook, [['a', 1]]]);
+  });
+});
+
+describe('the carbon ports at a stop', () => {
+  it('read the connections and datagrams that are still in the kernel', async () => {
+    const { carbon, ingest, port } = await listener();
+    // The event loop stands still while another process sends.
+    const script = `
+      const udp = dgram.createSocket('udp4');
+      const send = (left) => (left === 0 ? udp.close() : udp.send('u 1', ${port}, () => send(left - 1)));
+      send(100);
+      for (let i = 0; i < 20; i++) {
+        const socket = net.connect(${port}, '127.0.0.1').end('t 1\\n'.repeat(100), () => socket.destroy());
+      }`;
+    execFileSync(process.execPath, ['-e', script]);
+    open.pop();
+    await carbon.stop();
+    expect(ingest.readings()).toHaveLength(2_100);
+  });
+
+  it('make the next write fail for a sender that ignores the end of the connection', async () => {
+    const { carbon, ingest, port } = await listener();
+    const sender = net.connect({ port, host: '127.0.0.1', allowHalfOpen: true }).resume();
+    sockets.push(sender.on('error', () => undefined));
+    sender.write('a 1\n');
+    await ingest.until(1);
+    open.pop();
+    await carbon.stop();
+    expect(await new Promise((resolve) => sender.write('b 1\n', resolve))).toBeInstanceOf(Error);
+  });
+
+  it('count an unfinished line, because its number may be cut', async () => {
+    const { carbon, ingest, ingestCounters, port } = await listener();
+    (await connect(port)).resume().write('a 1\nb 12');
+    await ingest.until(1);
+    open.pop();
+    await carbon.stop();
+    expect([ingest.readings(), ingestCounters.dropped['cut-off']]).toEqual([[['a', 1]], 1]);
+  });
+
+  it('log the drops that no log line has counted yet', () => {
+    const logger = new KeepingLogger();
+    const ingestCounters = new IngestCounters({ clock: new StandingClock(), logger });
+    for (const count of [1, 20, 300])
+      ingestCounters.drop('not-committed', 'carbon', count, () => 'x');
+    ingestCounters.logRemaining();
+    expect(logger.lines.map(({ fields }) => fields)).toMatchObject([
+      { reason: 'not-committed', count: 1 },
+      { reason: 'not-committed', count: 320, total: 321 },
+    ]);
   });
 });

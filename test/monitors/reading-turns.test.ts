@@ -13,7 +13,10 @@ const CHUNK_BYTES = 65_536;
 
 function world() {
   const tasks: (() => void)[] = [];
-  const turns = new ReadingTurns({ after: (_, task) => (tasks.push(task), () => undefined) });
+  const turns = new ReadingTurns({
+    monotonicMs: () => 0,
+    after: (_, task) => (tasks.push(task), () => undefined),
+  });
   /** The sender of each piece that was read. */
   const order: string[] = [];
   const connect = (name: string, { hasNewNames = true, host = name } = {}) => {

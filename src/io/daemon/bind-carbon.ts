@@ -1,11 +1,11 @@
 /** Binds the carbon ports, and closes them with the daemon. */
 
-import type { MetricPrefix } from '../../commands/config.ts';
 import { shardOf } from '../../projections/shards/ownership.ts';
 import { listenCarbon } from '../monitors/carbon/carbon.ts';
 import type { IngestCounters } from '../monitors/ingest-counters.ts';
 import type { NodeHandle } from '../ports/node.ts';
 import type { Logger } from '../ports/system.ts';
+import type { ConfigFile } from './config/config-file.ts';
 import type { Cleanups } from './process/cleanups.ts';
 import { addressTaken } from './process/failure.ts';
 import type { DaemonOptions } from './options.ts';
@@ -20,7 +20,7 @@ export interface CarbonModules {
   readonly ingestCounters: IngestCounters;
   readonly logger: Logger;
   readonly cleanups: Cleanups;
-  readonly prefixOfFile: () => MetricPrefix | undefined;
+  readonly config: Pick<ConfigFile, 'isSettledIn' | 'metricPrefix'>;
 }
 
 /** Returns the addresses that are bound. Rejects with a StartupError when one is taken. */
@@ -29,7 +29,7 @@ export async function bindCarbon(
     DaemonOptions,
     'carbon' | 'lateAfterMs' | 'memoryLimitBytes' | 'moreHttp' | 'pickle'
   >,
-  { cleanups, ingestCounters, logger, node, prefixOfFile }: CarbonModules,
+  { cleanups, config, ingestCounters, logger, node }: CarbonModules,
 ): Promise<{ readonly carbon: string; readonly pickle?: string }> {
   const modules = { clock: senderClock(node, realClock), ingest: node, ingestCounters, logger };
   const { carbon, lateAfterMs, pickle } = options;
@@ -39,12 +39,15 @@ export async function bindCarbon(
     { ...carbon, lateAfterMs, connectionsMax, waitingBytesMax },
     {
       ...modules,
+      // Otherwise readings would be folded before the checks that are to evaluate them.
+      canEvaluate: () =>
+        node.ready() && config.isSettledIn(node.view().state, node.status().nodeId),
       // Until then the state may have an earlier `shard`; the fold refuses what passes here.
       shard: () => (node.ready() ? shardOf(node.view().state) : undefined),
-      // Readings arrive before the node has folded its log or applied its file.
+      // Input that cannot be held any longer is read before the node has applied its file.
       metricPrefix: () =>
         node.view().state.config?.command.config.hostedGraphite?.prefix ??
-        (node.ready() ? undefined : prefixOfFile()),
+        (node.ready() ? undefined : config.metricPrefix),
     },
   );
   if (!started.ok) throw new StartupError(addressTaken('--carbon', carbon, started.message));

@@ -382,7 +382,7 @@ class Daemon {
       instruments: this.#instruments,
       logger: this.#logger,
       node,
-      prefixOfFile: () => config.metricPrefix,
+      config,
     });
   }
 

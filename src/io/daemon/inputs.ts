@@ -14,7 +14,7 @@ import type { Cleanups } from './process/cleanups.ts';
 import { realClock } from './process/system-ports.ts';
 import { VERSION } from './version.ts';
 
-export interface InputModules extends Pick<CarbonModules, 'prefixOfFile'> {
+export interface InputModules extends Pick<CarbonModules, 'config'> {
   readonly addresses: NodeAddresses;
   readonly cleanups: Cleanups;
   readonly instruments: Instruments;
@@ -25,10 +25,10 @@ export interface InputModules extends Pick<CarbonModules, 'prefixOfFile'> {
 /** Returns a function that gives the status of the running monitors. */
 export async function startInputs(
   options: DaemonOptions,
-  { addresses, cleanups, instruments, logger, node, prefixOfFile }: InputModules,
+  { addresses, cleanups, config, instruments, logger, node }: InputModules,
 ): Promise<() => readonly MonitorReport[]> {
   const { ingestCounters, metrics } = instruments;
-  const bound = await bindCarbon(options, { node, ingestCounters, logger, cleanups, prefixOfFile });
+  const bound = await bindCarbon(options, { node, ingestCounters, logger, cleanups, config });
   Object.assign(addresses.bound, bound);
   metrics.watch(node);
   metrics.watchDrops(() => ingestCounters.dropped);

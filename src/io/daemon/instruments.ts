@@ -49,6 +49,7 @@ export class Instruments {
       limits: REFUSING_LIMITS,
       connectionReasons: { refused: REFUSAL_REASONS, closed: CLOSING_REASONS },
     });
+    cleanups.add('dropped readings', () => this.ingestCounters.logRemaining());
     cleanups.add('warnings of limits', () => this.#limitWarnings.stop());
     cleanups.add('descriptors', () => this.descriptors.stop());
     cleanups.add('heap', () => this.heap.stop());

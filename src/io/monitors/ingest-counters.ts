@@ -88,25 +88,27 @@ export class IngestCounters implements IngestCounterTotals {
   ): void {
     if (count === 0) return;
     this.dropped[reason] += count;
-    const { clock, logger } = this.#modules;
-    const nowMs = clock.monotonicMs();
+    const nowMs = this.#modules.clock.monotonicMs();
     const sender = host === undefined ? undefined : this.#senderOf(host, nowMs);
-    const shown = this.#shownOf(`${reason} ${source} ${sender ?? ''}`);
+    const shown = this.#shownOf(reason, source, sender);
     shown.count += count;
     shown.total += count;
     const sinceMs = nowMs - shown.atMs;
     if (sinceMs < shown.waitMs) return;
     const goesOn = sinceMs < 2 * shown.waitMs;
     shown.waitMs = goesOn ? Math.min(2 * shown.waitMs, SHOW_EVERY_MS_MAX) : SHOW_EVERY_MS;
-    logger.warn('readings dropped', {
-      reason,
-      source,
-      ...(sender === undefined ? {} : { sender }),
-      count: shown.count,
-      total: shown.total,
-      sample: sample().slice(0, SAMPLE_LENGTH_MAX).toWellFormed(),
-    });
     shown.atMs = nowMs;
+    this.#log(shown, { sample: sample().slice(0, SAMPLE_LENGTH_MAX).toWellFormed() });
+  }
+
+  /** Logs the drops that no log line has counted yet. Call it at a stop, after which the metrics are gone. */
+  logRemaining(): void {
+    for (const shown of this.#shown.values()) if (shown.count > 0) this.#log(shown, {});
+  }
+
+  #log(shown: Shown, sample: { readonly sample?: string }): void {
+    const { about, count, total } = shown;
+    this.#modules.logger.warn('readings dropped', { ...about, count, total, ...sample });
     shown.count = 0;
   }
 
@@ -125,19 +127,26 @@ export class IngestCounters implements IngestCounterTotals {
     return this.#senders.has(host) ? host : 'others';
   }
 
-  #shownOf(key: string): Shown {
+  #shownOf(reason: DropReason, source: string, sender: string | undefined): Shown {
+    const key = `${reason} ${source} ${sender ?? ''}`;
     const known = this.#shown.get(key);
     if (known !== undefined) return known;
     // Reloads add and remove monitors: the first loss of a monitor that was added again is logged
     // at once.
     if (this.#shown.size >= SOURCES_SHOWN_MAX) this.#shown.clear();
-    const shown = { atMs: -Infinity, waitMs: SHOW_EVERY_MS, count: 0, total: 0 };
+    const about = { reason, source, ...(sender === undefined ? {} : { sender }) };
+    const shown = { about, atMs: -Infinity, waitMs: SHOW_EVERY_MS, count: 0, total: 0 };
     this.#shown.set(key, shown);
     return shown;
   }
 }
 
 interface Shown {
+  readonly about: {
+    readonly reason: DropReason;
+    readonly source: string;
+    readonly sender?: string;
+  };
   /** When a line was last written, in monotonic milliseconds. */
   atMs: number;
   /** How long the next line waits; this increases while readings are lost. */

@@ -12,6 +12,7 @@ import { replacementWarnings } from '../../../projections/definitions/replacemen
 import { REPLACED_NAMED_MAX } from '../../../projections/definitions/take-over.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
+import { get } from '../../../projections/store/table.ts';
 import { jsonOf } from '../../config/files/json.ts';
 import { missingRuleWarnings, ruleFilePaths } from '../../config/rule-files/rule-files.ts';
 import type { FailedReload, Reloaded } from '../../http/modules.ts';
@@ -155,6 +156,12 @@ export class ConfigFile implements NodeConfiguration {
 
   commandFor(state: State, announced: string | null): ApplyConfig | null {
     return commandFor(this.#command, state, announced);
+  }
+
+  /** Whether the file of the start changes nothing more: the cluster has recorded it for this node, or it was refused. */
+  isSettledIn(state: State, nodeId: string): boolean {
+    const isRecorded = get(state.members, nodeId)?.configHash === this.hash(state);
+    return isRecorded || !this.#isStartOpen || this.#failedReload !== null;
   }
 
   onRefused(message: string): void {

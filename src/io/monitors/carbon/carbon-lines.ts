@@ -26,7 +26,7 @@ export interface CarbonLinesModules {
   readonly table: SeriesTable;
   readonly batch: ReadingBatch;
   readonly ingestCounters: IngestCounters;
-  readonly clock: Clock;
+  readonly clock: Pick<Clock, 'now'>;
   readonly prefix?: PrefixCutter;
   readonly shard?: () => Shard | undefined;
 }
@@ -40,7 +40,7 @@ export interface CarbonLinesOptions {
 
 export class CarbonLines {
   readonly #lateAfterMs: number;
-  readonly #clock: Clock;
+  readonly #clock: Pick<Clock, 'now'>;
   readonly #table: SeriesTable;
   readonly #batch: ReadingBatch;
   readonly #ingestCounters: IngestCounters;

@@ -2,8 +2,8 @@
  * Listens for carbon's plaintext protocol, over TCP and UDP on one address, and for its pickle protocol on another.
  *
  * Promise: a sender cannot use more than a few megabytes or keep others out with an unused connection, and
- * gets no answer: readings that the node cannot accept are dropped and counted. {@link CarbonLines}
- * parses the lines.
+ * gets no answer: readings that the node cannot accept are dropped and counted. Input waits while the node starts, and a
+ * stop first reads what has arrived. {@link CarbonLines} parses the lines.
  */
 
 import dgram, { type Socket as UdpSocket } from 'node:dgram';
@@ -25,6 +25,7 @@ import { PrefixCutter } from './metric-prefix.ts';
 import { PickleFrames, PickleWork } from './pickle-frames.ts';
 import { CarbonStream, piecesOf, ReadingTurns, type ReadLines } from './reading-turns.ts';
 import { SeriesTable } from './series-table.ts';
+import { closeWhenRead, until, untilNothingArrives } from './stopping.ts';
 
 export interface CarbonOptions {
   readonly host: string;
@@ -51,6 +52,8 @@ export interface CarbonModules {
   /** The prefix that is cut from names now. */
   readonly metricPrefix?: () => MetricPrefix | undefined;
   readonly shard?: () => Shard | undefined;
+  /** Input waits unread until this is true for the first time. */
+  readonly canEvaluate?: () => boolean;
 }
 
 export interface CarbonListener {
@@ -58,7 +61,7 @@ export interface CarbonListener {
   readonly address: string;
   /** Also listens for the pickle protocol, with the same limits. Call it once at most. */
   listenPickle(at: Pick<CarbonOptions, 'host' | 'port'>): Promise<PickleStarted>;
-  /** Closes all sockets and every connection, and hands over the readings so far. */
+  /** Reads what has arrived, closes all sockets, and hands over the readings. */
   stop(): Promise<void>;
 }
 
@@ -77,12 +80,15 @@ export async function listenCarbon(
   options: CarbonOptions,
   modules: CarbonModules,
 ): Promise<CarbonStarted> {
+  const { canEvaluate, clock } = modules;
+  const turns = new ReadingTurns(clock, options.waitingBytesMax, canEvaluate);
   const readers: Readers = {
-    turns: new ReadingTurns(modules.clock, options.waitingBytesMax),
+    turns,
     table: new SeriesTable(),
     batch: new ReadingBatch({ source: CARBON }, modules),
     ingestCounters: modules.ingestCounters,
-    clock: modules.clock,
+    // A line that arrived in time does not become late by waiting for the node.
+    clock: { now: () => clock.now() - turns.heldMs },
     ...(modules.shard && { shard: modules.shard }),
     ...(modules.metricPrefix && { prefix: new PrefixCutter(modules.metricPrefix) }),
   };
@@ -91,6 +97,9 @@ export async function listenCarbon(
   const { server, udp } = bound;
   const { accept, connections } = senders(options, readers, modules);
   const servers = [server];
+  let arrivals = 0;
+  server.on('connection', () => arrivals++);
+  udp.on('message', () => arrivals++);
   accept(server, (socket) => linesOf(socket, options, readers));
   const listenPickle: CarbonListener['listenPickle'] = async ({ host, port }) => {
     const pickle = net.createServer(SERVER_OPTIONS);
@@ -100,21 +109,30 @@ export async function listenCarbon(
       return refusalOf(host, port, 'pickle', error);
     }
     const work = new PickleWork();
-    servers.push(pickle);
+    servers.push(pickle.on('connection', () => arrivals++));
     accept(pickle, (socket) => framesOf(socket, options, readers, work));
     return { ok: true, address: addressText(pickle) };
   };
   readDatagrams(udp, options, readers, modules);
   const stop = async (): Promise<void> => {
+    await untilNothingArrives(() => arrivals, AbortSignal.timeout(STOP_MS_MAX.accepting));
     const closed = Promise.all([...servers, udp].map((each) => once(each, 'close')));
     for (const each of [...servers, udp]) each.close();
-    for (const socket of connections) socket.destroy();
+    const timeout = AbortSignal.timeout(STOP_MS_MAX.reading);
+    await closeWhenRead(connections, timeout);
     await closed;
-    readers.turns.finish();
+    await until(() => !turns.isHolding, timeout);
+    turns.finish();
     readers.batch.flush();
   };
   return { ok: true, listener: { address: addressText(server), listenPickle, stop } };
 }
+
+/**
+ * How long a stop goes on accepting the connections and datagrams that wait in the kernel, and how long it then reads the
+ * connections and waits for a node that is still starting.
+ */
+const STOP_MS_MAX = { accepting: 500, reading: 3_000 } as const;
 
 const SERVER_OPTIONS = { keepAlive: true, noDelay: true } as const;
 
@@ -265,6 +283,7 @@ function senders(
       turns.add(stream, piecesOf(decode(chunk)), read);
     });
     // A reset that arrives together with data is reported as an end; an empty write fails after it.
+    // A sender that closes because this node stops may be in the middle of a line: the write fails then too.
     socket.on('end', () => socket.write(''));
     // Many senders end with a reset; `close` follows in any case.
     socket.on('error', ({ message }) => logger.debug('carbon connection broke', { message }));

@@ -7,6 +7,7 @@
  * Promise: the bytes of a stream are read in order, and all of them before its end. Other events run after some
  * milliseconds, however many streams there are. One that sends little does not wait for those that send much, except that a
  * new connection comes after all that has arrived from its host: it may have later readings of the same series.
+ * Until the node can evaluate readings, all bytes are held, under the same limits.
  */
 
 import type { Clock } from '../../ports/system.ts';
@@ -46,12 +47,16 @@ const WAITING_BYTES = { each: 2 * 1024 * 1024, all: 16 * 1024 * 1024 } as const;
 /** Ended streams that wait. For each further one, as much is read at once as a paused stream may bring. */
 const ENDED_MAX = 4_096;
 const PIECES_OF_PAUSED = 16;
+/** How often the node is asked whether it can evaluate the bytes that are held. */
+const HELD_LOOK_MS = 10;
 
 interface Piece {
   readonly stream: CarbonStream;
   readonly bytes: Buffer;
   readonly size: number;
   readonly read: ReadLines;
+  /** When it arrived, in monotonic milliseconds; null unless it was held. */
+  readonly heldSinceMs: number | null;
 }
 
 /** What is not read yet of one stream, or of several of one host. It is never empty. */
@@ -68,7 +73,10 @@ interface Queue {
 }
 
 export class ReadingTurns {
-  readonly #clock: Pick<Clock, 'after'>;
+  readonly #clock: Pick<Clock, 'after' | 'monotonicMs'>;
+  /** Null once it has been true. */
+  #canEvaluate: (() => boolean) | null;
+  #heldMs = 0;
   /** Backlogs that have never had more than one piece, and the others. */
   readonly #short: Queue = { backlogs: new Set(), cost: 0 };
   readonly #long: Queue = { backlogs: new Set(), cost: 0 };
@@ -78,9 +86,24 @@ export class ReadingTurns {
   #endedCount = 0;
   #isTurnScheduled = false;
 
-  constructor(clock: Pick<Clock, 'after'>, bytesMax = Infinity) {
+  constructor(
+    clock: Pick<Clock, 'after' | 'monotonicMs'>,
+    bytesMax = Infinity,
+    canEvaluate: (() => boolean) | null = null,
+  ) {
     this.#bytesMax = Math.min(WAITING_BYTES.all, bytesMax);
     this.#clock = clock;
+    this.#canEvaluate = canEvaluate;
+  }
+
+  /** Whether bytes wait because the node cannot evaluate readings yet. */
+  get isHolding(): boolean {
+    return this.#bytes > 0 && this.#mustHold();
+  }
+
+  /** For how long the piece that is being read was held. */
+  get heldMs(): number {
+    return this.#heldMs;
   }
 
   /** Reads the pieces, each in one step. */
@@ -89,9 +112,10 @@ export class ReadingTurns {
     if (stream.isNew) stream.backlog = this.#joined(stream.host);
     stream.isNew = false;
     const backlog = (stream.backlog ??= this.#newBacklog(stream.host));
+    const heldSinceMs = this.#mustHold() ? this.#clock.monotonicMs() : null;
     for (const bytes of pieces) {
       const size = Math.max(PIECE_BYTES_MIN, bytes.length);
-      backlog.pieces.push({ stream, bytes, size, read });
+      backlog.pieces.push({ stream, bytes, size, read, heldSinceMs });
       stream.bytes += size;
       this.#bytes += size;
     }
@@ -149,12 +173,20 @@ export class ReadingTurns {
     if (ofHost?.size === 0) this.#byHost.delete(backlog.host);
   }
 
+  #mustHold(): boolean {
+    if (this.#canEvaluate?.() === true) this.#canEvaluate = null;
+    return this.#canEvaluate !== null;
+  }
+
   #work(): void {
-    this.#serve(this.#short);
-    this.#serve(this.#long);
+    const mustHold = this.#mustHold();
+    if (!mustHold) {
+      this.#serve(this.#short);
+      this.#serve(this.#long);
+    }
     if (this.#isTurnScheduled || this.#bytes === 0) return;
     this.#isTurnScheduled = true;
-    this.#clock.after(0, () => {
+    this.#clock.after(mustHold ? HELD_LOOK_MS : 0, () => {
       this.#isTurnScheduled = false;
       this.#short.cost = this.#long.cost = 0;
       this.#work();
@@ -171,7 +203,8 @@ export class ReadingTurns {
 
   /** Reads the first piece, and returns its cost. */
   #read(backlog: Backlog): number {
-    const { bytes, read, size, stream } = backlog.pieces[0] as Piece;
+    const { bytes, heldSinceMs, read, size, stream } = backlog.pieces[0] as Piece;
+    this.#heldMs = heldSinceMs === null ? 0 : this.#clock.monotonicMs() - heldSinceMs;
     const slow = read(bytes);
     if (stream.reader.isUnfinished) return PIECE_BYTES_MIN + SLOW_LINE_COST * slow;
     backlog.pieces.shift();
@@ -179,6 +212,7 @@ export class ReadingTurns {
     stream.bytes -= size;
     if (backlog.pieces.length === 0) this.#remove(backlog);
     if (stream.bytes === 0) this.#caughtUp(stream);
+    this.#heldMs = 0;
     return size + SLOW_LINE_COST * slow;
   }
 
