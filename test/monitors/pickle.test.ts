@@ -109,6 +109,11 @@ describe('a pickle frame', () => {
     ['bad-line', item('a', 'I1\n', 'I-5\n')],
     ['bad-name', item('a 1\\u000ab')],
     ['bad-name', item('')],
+    ['bad-name', item('  ')],
+    ['bad-name', item('a\tb')],
+    ['bad-line', item('a b', 'Vhigh\n')],
+    ['not-a-number', item('a b', 'Fnan\n')],
+    ['late', item('a b', 'I1\n', 'I1600000000\n')],
     ['bad-name', item('\\ud800')],
     ['bad-name', '(C\x01\xff(I-1\nI1\ntt'],
     ['too-long', item('a'.repeat(9_000))],
@@ -118,6 +123,12 @@ describe('a pickle frame', () => {
     ['late', item('a', 'I1\n', 'I1600000000\n')],
   ] as const)('loses only an item that is %s: case %#', ([reason, bad]) => {
     expect(read(frameOf(bad, item('good')))).toEqual({ readings, [reason]: 1 });
+  });
+
+  it('may have spaces in a name, as in carbon, and keeps the order of its items', () => {
+    const names = ['a', 'disk.Local Disk.free', 'a 2', 'b;mount=My Files', 'a'];
+    const items = names.map((name) => item(name));
+    expect(read(frameOf(...items))).toEqual({ readings: names.map((name) => [name, 1]) });
   });
 
   it('may nest deeply, and double a value again and again', () => {

@@ -75,10 +75,7 @@ export class CarbonLines {
    * without an id, and lines that are no reading.
    */
   read(chunk: Buffer): number {
-    this.#slow = 0;
-    this.#lateBefore = lateBeforeSeconds(this.#clock.now(), this.#lateAfterMs);
-    this.#table.renew(this.#batch.renew());
-    if (this.#prefix?.renew() === true) this.#table.clear();
+    this.#begin();
     const first = this.#pendingLength > 0 || this.#skipping ? this.#finishLine(chunk) : 0;
     const afterLast = chunk.lastIndexOf(NEWLINE) + 1;
     if (first < afterLast) this.#readLines(bytesOf(chunk), first, afterLast);
@@ -90,6 +87,24 @@ export class CarbonLines {
   readDatagram(datagram: Buffer, host?: string): number {
     this.#host = host;
     return this.read(datagram) + this.read(LINE_END);
+  }
+
+  /** As {@link read}, for one whole line whose name has spaces and ends at `nameEnd`. Only a pickle frame can carry such a name. */
+  readSpacedName(line: Buffer, nameEnd: number): number {
+    this.#begin();
+    const cursor = this.#cursor;
+    cursor.at = nameEnd + 1;
+    const value = readDecimal(line, cursor);
+    const seconds = readTime(line, cursor);
+    if (!(seconds >= 0) || line[cursor.at] !== NEWLINE || !Number.isFinite(value)) {
+      const hasNoSize = NOT_FINITE.test(`name${line.toString('latin1', nameEnd)}`);
+      this.#drop(hasNoSize ? 'not-a-number' : 'bad-line', line, 0, line.length - 1);
+      return 1;
+    }
+    const isLate = seconds < this.#lateBefore;
+    if (isLate) this.#drop('late', line, 0, cursor.at);
+    this.#takeUnknown(line, 0, nameEnd, isLate ? null : value);
+    return 1;
   }
 
   /** Counts the lines of a datagram that cannot wait to be read. */
@@ -123,6 +138,13 @@ export class CarbonLines {
   /** Dropped input as the log may show it. */
   shown(sample: string): string {
     return this.#prefix?.hidden(sample) ?? sample;
+  }
+
+  #begin(): void {
+    this.#slow = 0;
+    this.#lateBefore = lateBeforeSeconds(this.#clock.now(), this.#lateAfterMs);
+    this.#table.renew(this.#batch.renew());
+    if (this.#prefix?.renew() === true) this.#table.clear();
   }
 
   /** Completes the pending line from a chunk; returns the offset after it. */
@@ -206,7 +228,8 @@ export class CarbonLines {
       return;
     }
     const id = value === null ? this.#batch.mention(name) : this.#batch.addNamed(name, value);
-    if (id >= 0) this.#table.add(spelling, id);
+    // In the table, the name `a 1` would match the beginning of the line `a 1 -1`.
+    if (id >= 0 && !spelling.includes(SPACE)) this.#table.add(spelling, id);
   }
 
   #dropForeign(shard: Shard, name: string): void {

@@ -35,7 +35,7 @@ export class PickleWork {
 
 export interface PickleFramesModules {
   readonly work: PickleWork;
-  readonly lines: Pick<CarbonLines, 'read' | 'shown'>;
+  readonly lines: Pick<CarbonLines, 'read' | 'readSpacedName' | 'shown'>;
   readonly ingestCounters: IngestCounters;
   /** The address of the sender, without its port. */
   readonly host: string | undefined;
@@ -157,30 +157,45 @@ export class PickleFrames {
     if ('problem' in parsed.value) return this.#drop('bad-pickle', parsed.value.problem);
     const items = parsed.value.value;
     if (!Array.isArray(items)) return this.#drop('bad-pickle', 'the frame is not a list');
-    if (items.reduce<number>((sum, item) => sum + bytesOf(item), 0) > FRAME_LINES_BYTES_MAX) {
+    if (
+      items.reduce<number>((sum, item) => sum + lineBytesOf(readingOf(item)), 0) >
+      FRAME_LINES_BYTES_MAX
+    ) {
       return this.#drop('bad-pickle', `its items have over ${FRAME_LINES_BYTES_MAX} bytes`);
     }
-    let [text, bytes] = ['', 0];
+    const { lines } = this.#modules;
+    let [text, bytes, slow] = ['', 0, 0];
+    const readText = (): void => {
+      if (text !== '') slow += lines.read(Buffer.from(text, 'latin1'));
+      text = '';
+    };
     for (const item of items) {
-      text += this.#lineOf(item);
-      bytes += bytesOf(item);
+      const reading = readingOf(item);
+      const line = this.#lineOf(reading);
+      if (line !== '' && reading?.name.includes(' ') === true) {
+        readText();
+        slow += lines.readSpacedName(Buffer.from(line, 'latin1'), reading.name.length);
+      } else {
+        text += line;
+      }
+      bytes += lineBytesOf(reading);
       if (bytes < STEP_BYTES) continue;
-      yield this.#modules.lines.read(Buffer.from(text, 'latin1'));
-      [text, bytes] = ['', 0];
+      readText();
+      yield slow;
+      [bytes, slow] = [0, 0];
     }
-    const slow = this.#modules.lines.read(Buffer.from(text, 'latin1'));
+    readText();
     // A short frame may hold many long lines, too.
     return slow + Math.floor((STEP_COST * bytes) / STEP_BYTES);
   }
 
   /** Empty for an item that is dropped here, because its line would mean something else. */
-  #lineOf(item: Pickled): string {
-    const reading = readingOf(item);
+  #lineOf(reading: Reading | null): string {
     if (reading === null) {
       this.#drop('bad-point', 'an item of a frame is not (name, (time, value))');
-    } else if (bytesOf(item) > LINE_BYTES_MAX + ITEM_BYTES) {
+    } else if (lineBytesOf(reading) > LINE_BYTES_MAX + ITEM_BYTES) {
       this.#drop('too-long', reading.name);
-    } else if (!FIELD.test(reading.name)) {
+    } else if (!NAME.test(reading.name)) {
       this.#drop('bad-name', reading.name);
     } else {
       const [time, value] = [fieldOf(reading.time), fieldOf(reading.value)];
@@ -213,8 +228,7 @@ function readingOf(item: Pickled): Reading | null {
 }
 
 /** About the length of its line. */
-function bytesOf(item: Pickled): number {
-  const reading = readingOf(item);
+function lineBytesOf(reading: Reading | null): number {
   if (reading === null) return ITEM_BYTES;
   return ITEM_BYTES + reading.name.length + lengthOf(reading.time) + lengthOf(reading.value);
 }
@@ -222,6 +236,9 @@ function bytesOf(item: Pickled): number {
 function lengthOf(value: Pickled | undefined): number {
   return typeof value === 'string' ? value.length : 0;
 }
+
+/** Bytes without a control character, and not only spaces. Carbon stores a pickled name with its spaces. */
+const NAME = /^ *[!-\xff][ -\xff]*$/;
 
 /** Bytes without a blank or a newline. */
 const FIELD = /^[!-\xff]+$/;
