@@ -5,6 +5,12 @@
  * Node.js 12 must be able to parse this file, so it has no static import and no newer syntax.
  */
 
+// Without a listener, a reload would end the process while the program loads. These commands read their configuration
+// afterwards, so such a reload needs no action.
+if (['start', 'alertmanager', 'demo'].includes(String(process.argv[2]))) {
+  for (const signal of ['SIGHUP', 'SIGUSR2']) process.on(signal, () => undefined);
+}
+
 const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
 // 21 and 22.0 lack `URL.parse`.
 if (major > 22 || (major === 22 && minor >= 1) || (major === 20 && minor >= 19)) {

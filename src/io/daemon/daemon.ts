@@ -30,6 +30,7 @@ import { filesStamp, fileStamp, startAutoReload } from './config/auto-reload.ts'
 import { ConfigFile } from './config/config-file.ts';
 import { ConfigThread } from './config/config-thread.ts';
 import { startDefinitions } from './config/follow-global.ts';
+import { SignalReloads } from './config/signal-reloads.ts';
 import { WebAccess } from './config/web-access.ts';
 import { createNode } from './create-node.ts';
 import { forceNewCluster, lastRecovery, recordRecovery, recoverByList } from './data/standalone.ts';
@@ -136,6 +137,7 @@ class Daemon {
         resolve(exitOf(error));
       };
     });
+    const reloads = new SignalReloads(reload, { clock: realClock, logger: this.#logger, ...untilEnd });
     const stamp = await fileStamp(this.#options.configFile);
     // First, so that a typing error has no effect on data.
     const config = await this.#openConfigFile();
@@ -183,12 +185,13 @@ class Daemon {
       await this.#node?.stop();
     });
     await this.#startInputs(slot, config);
-    const on = (event: 'reload' | 'clock', act: () => unknown): void =>
-      reload.addEventListener(event, () => void act(), untilEnd);
-    on('reload', () => this.#reload(slot, config, actorOf('signal', 'SIGHUP')));
+    reloads.start({
+      reloadOwnFiles: () => Promise.all([this.#web?.reload(), this.#secretFile?.look()]),
+      isReady: () => slot.ready(),
+      reloadConfiguration: () => config.reload(slot, actorOf('signal', 'SIGHUP')),
+    });
     if (this.#options.autoReloads) this.#autoReload(slot, config, stamp + rulesStamp);
-    on('clock', () => slot.acceptClock(actorOf('signal', 'SIGUSR2')));
-    on('reload', () => this.#secretFile?.look());
+    reload.addEventListener('clock', () => slot.acceptClock(actorOf('signal', 'SIGUSR2')), untilEnd);
     const startNode = async (clusterId: string): Promise<Node> => {
       const node = await this.#startNode(clusterId, config, storage, { peerList, transport });
       slot.fill(node);

@@ -13,6 +13,7 @@ import type { Server } from 'node:http';
 import { constants } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
+import { isatty } from 'node:tty';
 import { fileURLToPath } from 'node:url';
 import { Command } from 'commander';
 import { EXIT } from '../../daemon/process/exit.ts';
@@ -48,6 +49,7 @@ export function demoCommand(io: Terminals, finish: (code: number) => void): Comm
 }
 
 async function demo(flags: readonly string[], io: Terminals): Promise<number> {
+  if (hasTerminalClosed()) return EXIT.ok;
   const log = openLog(io);
   if (log === null) return EXIT.refused;
   const inbox = await openInbox(io);
@@ -58,8 +60,9 @@ async function demo(flags: readonly string[], io: Terminals): Promise<number> {
     stdio: ['ignore', 'inherit', 'pipe'],
     detached: true,
   });
-  forwardSignals(node);
-  createInterface({ input: node.stderr }).on('line', (line) => {
+  const lines = createInterface({ input: node.stderr });
+  forwardSignals(node, once(node.stderr, 'data'));
+  lines.on('line', (line) => {
     log.write(`${line}\n`);
     const entry = parsed(line);
     if (entry?.msg === 'listening') io.stdout.write(welcome(entry));
@@ -98,14 +101,24 @@ async function openInbox({ stdout }: Terminals): Promise<Server | null> {
   }
 }
 
-function forwardSignals(node: ChildProcess): void {
+/** `hasLogged` resolves with the first output of the node; before that, SIGHUP might end it. */
+function forwardSignals(node: ChildProcess, hasLogged: Promise<unknown>): void {
   let forwardedAtMs = -Infinity;
-  // SIGHUP means that the terminal has closed; to the node it would mean a reload.
-  replaceSignalHandlers(['SIGINT', 'SIGTERM', 'SIGHUP'], () => {
+  const stop = (): void => {
     if (performance.now() - forwardedAtMs < ECHO_MS) return;
     forwardedAtMs = performance.now();
     node.kill('SIGTERM');
+  };
+  replaceSignalHandlers(['SIGINT', 'SIGTERM'], stop);
+  replaceSignalHandlers(['SIGHUP'], () => {
+    if (hasTerminalClosed()) stop();
+    else void hasLogged.then(() => node.kill('SIGHUP'));
   });
+}
+
+/** A terminal that closes sends SIGHUP too. `isTTY` is the state at the start, and `isatty` the present one. */
+function hasTerminalClosed(): boolean {
+  return [process.stdout, process.stderr].some(({ fd, isTTY }) => isTTY && !isatty(fd));
 }
 
 function parsed(line: string): LogLine | null {

@@ -1,0 +1,66 @@
+/**
+ * Reloads that SIGHUP asks for. Nobody waits for their answer, so nobody would repeat one that is refused as too early.
+ *
+ * Promise: a signal that comes while the daemon starts, or while the node has no leader, takes effect as soon as it can.
+ * Signals that wait together cause one reload.
+ */
+
+import { pause } from '../../lib/time/within.ts';
+import type { Clock, Logger } from '../../ports/system.ts';
+
+const READY_LOOK_MS = 50;
+
+export interface ReloadTargets {
+  /** Reloads the files that only this node uses. They need no leader, and finding a leader may need them. */
+  readonly reloadOwnFiles: () => unknown;
+  readonly isReady: () => boolean;
+  readonly reloadConfiguration: () => unknown;
+}
+
+export interface SignalReloadsModules {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Aborted when the daemon ends. */
+  readonly signal: AbortSignal;
+}
+
+export class SignalReloads {
+  readonly #modules: SignalReloadsModules;
+  #targets: ReloadTargets | null = null;
+  #cameBeforeStart = false;
+  #isWaiting = false;
+
+  /** Create it before the first file is read, because a signal after that may be about a newer content. */
+  constructor(signals: EventTarget, modules: SignalReloadsModules) {
+    this.#modules = modules;
+    signals.addEventListener('reload', () => this.#reload(), { signal: modules.signal });
+  }
+
+  start(targets: ReloadTargets): void {
+    this.#targets = targets;
+    if (this.#cameBeforeStart) this.#reload();
+  }
+
+  #reload(): void {
+    const targets = this.#targets;
+    if (targets === null) {
+      this.#cameBeforeStart = true;
+      return;
+    }
+    targets.reloadOwnFiles();
+    if (this.#isWaiting) return;
+    if (targets.isReady()) targets.reloadConfiguration();
+    else void this.#reloadWhenReady(targets);
+  }
+
+  async #reloadWhenReady({ isReady, reloadConfiguration }: ReloadTargets): Promise<void> {
+    const { clock, logger, signal } = this.#modules;
+    logger.info('the configuration will be reloaded as soon as this node is ready');
+    this.#isWaiting = true;
+    while (!isReady() && !signal.aborted) {
+      await pause(READY_LOOK_MS, signal, clock).catch(() => undefined);
+    }
+    this.#isWaiting = false;
+    if (!signal.aborted) reloadConfiguration();
+  }
+}
