@@ -58,6 +58,11 @@ const KEEP_TICKS = 50;
 /** Chunks asked for at once, and the bytes after which an answer is cut short. */
 const CHUNKS_PER_ASK = 512;
 const ANSWER_BYTES = 1024 * 1024;
+/**
+ * Chunks that are read at once: at first, while their size is unknown, and at most. Each round of reads takes a turn of the
+ * event loop, and on a busy machine a turn takes tens of milliseconds.
+ */
+const READS_AT_ONCE = { first: 4, max: 32 } as const;
 /** The request is repeated after this time without an answer. */
 const ASK_AGAIN_TICKS = 5;
 /** A heap that is less full can hold any state that members with the same heap accept. */
@@ -70,6 +75,8 @@ export class CatchUp {
   #tick = 0;
   /** By the member that gets it. */
   readonly #sending = new Map<string, LargeChunk & { readonly askedAtTick: number }>();
+  /** The members for which chunks are being read. */
+  readonly #readingFor = new Set<string>();
   /** The large chunk that arrives, up to `offset`. It outlasts a repeated offer. */
   #partial: (LargeChunk & { offset: number }) | null = null;
 
@@ -192,14 +199,25 @@ export class CatchUp {
   }
 
   async #onWant(to: string, want: Extract<Frame, { kind: 'want' }>): Promise<void> {
-    const { send, step } = this.#modules;
     const { index, missing, total } = want;
-    step({ type: 'snapshotProgress', to, index, done: Math.max(0, total - missing), total });
+    const done = Math.max(0, total - missing);
+    this.#modules.step({ type: 'snapshotProgress', to, index, done, total });
+    // A member repeats its request while the answer takes long. Reading the same chunks again would delay the answer further.
+    if (this.#readingFor.has(to)) return;
+    this.#readingFor.add(to);
+    try {
+      await this.#answer(to, index, want.hashes);
+    } finally {
+      this.#readingFor.delete(to);
+    }
+  }
+
+  async #answer(to: string, index: number, hashes: readonly string[]): Promise<void> {
+    const { send } = this.#modules;
     const chunks: { readonly hash: string; readonly bytes: Uint8Array }[] = [];
     let size = 0;
     let isGone = false;
-    for (const hash of want.hashes) {
-      const bytes = await this.#chunk(to, hash);
+    for await (const { hash, bytes } of this.#readAhead(to, hashes)) {
       if (bytes === null) {
         // The other chunks are read as well, because the store writes again the chunks that it has
         // found unreadable.
@@ -221,6 +239,26 @@ export class CatchUp {
       return;
     }
     send(to, { kind: 'chunks', index, chunks });
+  }
+
+  /** The chunks in their order. Reads as many at once as are likely to fit into the answer. */
+  async *#readAhead(
+    to: string,
+    hashes: readonly string[],
+  ): AsyncGenerator<{ readonly hash: string; readonly bytes: Uint8Array | null }> {
+    let [from, size] = [0, 0];
+    let count: number = READS_AT_ONCE.first;
+    while (from < hashes.length) {
+      const some = hashes.slice(from, from + count);
+      const read = await Promise.all(
+        some.map(async (hash) => ({ hash, bytes: await this.#chunk(to, hash) })),
+      );
+      yield* read;
+      from += some.length;
+      for (const { bytes } of read) size += bytes?.length ?? 0;
+      const fitting = Math.ceil(((ANSWER_BYTES - size) * from) / Math.max(1, size));
+      count = Math.min(READS_AT_ONCE.max, Math.max(1, fitting));
+    }
   }
 
   #chunk(to: string, hash: string): Promise<Uint8Array | null> {
@@ -276,13 +314,16 @@ export class CatchUp {
     if (arriving === null || arriving.isBusy) return;
     const { incoming } = arriving;
     if (incoming.manifest.index !== frame.index) return;
+    const missingBefore = incoming.missing().length;
     arriving.isBusy = true;
     await incoming.put(frame.chunks.map(({ hash, bytes }) => [hash, bytes] as const));
     arriving.isBusy = false;
     if (this.#arriving !== arriving) return;
     arriving.from = from;
-    if (incoming.missing().length > 0) this.#ask(arriving);
-    else await this.#finish(arriving);
+    const missing = incoming.missing().length;
+    if (missing === 0) await this.#finish(arriving);
+    // The second answer to a repeated request brings nothing new. Asking after it would double all further requests.
+    else if (missing < missingBefore) this.#ask(arriving);
   }
 
   async #finish(arriving: Arriving): Promise<void> {
