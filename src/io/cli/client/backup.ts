@@ -2,13 +2,14 @@
  * `tocsin backup`: one consistent file from a running member.
  *
  * Promise: exit 0 means that the file is complete, read back, checked and synced under its name; an
- * existing file is never changed; a failure leaves no file.
+ * existing file is never changed; a failure leaves no file. With `-`, exit 0 means that a complete and checked backup
+ * was written to stdout, and no file is used.
  */
 
 import { createReadStream } from 'node:fs';
 import { access, link, open, readFile, rename } from 'node:fs/promises';
 import path from 'node:path';
-import type { Readable } from 'node:stream';
+import type { Readable, Writable } from 'node:stream';
 import { Command } from 'commander';
 import { Agent, request } from 'undici';
 import {
@@ -19,7 +20,7 @@ import {
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { BackupDamaged, readBackup, type BackupHead } from '../../disk/backup-format.ts';
 import { nodeOptions } from '../shared/client.ts';
-import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import type { CommandIo, Terminal, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { withoutRemains } from '../shared/unfinished.ts';
 import { connectOptions, type WebClient } from '../shared/web-client.ts';
@@ -34,7 +35,7 @@ export function backupCommand(io: CommandIo): Command {
   const [url, timeout, web] = nodeOptions();
   return new Command('backup')
     .description('write the state of a running node to one file')
-    .argument('<file>', 'output file; must not exist')
+    .argument('<file>', 'output file, which must not exist; - for stdout')
     .addOption(url)
     .addOption(timeout)
     .addOption(web)
@@ -47,8 +48,9 @@ The file contains the secrets of the configuration. Run this on the machine of t
 --timeout limits the time without progress. tocsin restore creates a data directory from the file.
 Exit codes: 0 done, 1 rejected, 2 wrong usage, 4 no response or an interrupted one, 6 the file cannot be written.
 
-Example:
-  tocsin backup --url http://127.0.0.1:9093 /var/backups/tocsin-monday`;
+Examples:
+  tocsin backup --url http://127.0.0.1:9093 /var/backups/tocsin-monday
+  kubectl exec tocsin-0 -- tocsin backup - > tocsin-monday`;
 
 /** An error that ends a backup, with its exit code. */
 class Failed extends Error {
@@ -60,20 +62,23 @@ class Failed extends Error {
   }
 }
 
-async function backup(file: string, flags: Flags, { stderr }: Terminals): Promise<ExitCode> {
+interface Written extends BackupHead {
+  readonly bytes: number;
+}
+
+async function backup(
+  file: string,
+  flags: Flags,
+  { stderr, stdout }: Terminals,
+): Promise<ExitCode> {
   const output = new Output(stderr);
-  const unfinished = `${file}.unfinished-${process.pid}`;
   try {
-    const { at, bytes, clusterId, index } = await withoutRemains([unfinished], async () => {
-      await refuseExisting(file);
-      const written = await fetchTo(unfinished, flags);
-      const head = await checked(unfinished);
-      await publish(unfinished, file);
-      return { ...head, bytes: written };
-    });
+    const [name, writing] =
+      file === '-' ? ['stdout', toStdout(stdout, flags)] : [file, toFile(file, flags)];
+    const { at, bytes, clusterId, index } = await writing;
     const time = new Date(at).toISOString();
     await output.lines([
-      `${file}: cluster ${clusterId} up to entry ${index} (${time}), ${bytes} bytes`,
+      `${name}: cluster ${clusterId} up to entry ${index} (${time}), ${bytes} bytes`,
     ]);
     return EXIT.ok;
   } catch (error) {
@@ -81,6 +86,41 @@ async function backup(file: string, flags: Flags, { stderr }: Terminals): Promis
     await output.lines([`error: ${error.message}`]);
     return error.exit;
   }
+}
+
+function toFile(file: string, flags: Flags): Promise<Written> {
+  const unfinished = `${file}.unfinished-${process.pid}`;
+  return withoutRemains([unfinished], async () => {
+    await refuseExisting(file);
+    const bytes = await fetchBackup(flags, (chunks) => write(unfinished, chunks));
+    const head = await checked(createReadStream(unfinished));
+    await publish(unfinished, file);
+    return { ...head, bytes };
+  });
+}
+
+/** The bytes are checked while they pass, because a container may have no place for a file. */
+async function toStdout(stdout: Terminal, flags: Flags): Promise<Written> {
+  if (stdout.isTTY === true) {
+    const hint = 'redirect it to a file, and run kubectl exec or docker exec without -t';
+    throw new Failed(`a backup is binary, and stdout is a terminal: ${hint}`, EXIT.usage);
+  }
+  let bytes = 0;
+  async function* passedOn(chunks: Chunks): Chunks {
+    for await (const chunk of chunks) {
+      await writeChunk(stdout, chunk).catch(cannotWrite('stdout'));
+      bytes += chunk.length;
+      yield chunk;
+    }
+  }
+  const head = await fetchBackup(flags, (chunks) => checked(passedOn(chunks)));
+  return { ...head, bytes };
+}
+
+function writeChunk(stream: Writable, chunk: Uint8Array): Promise<void> {
+  return new Promise((resolve, reject) => {
+    stream.write(chunk, (error) => (error ? reject(error) : resolve()));
+  });
 }
 
 async function refuseExisting(file: string): Promise<void> {
@@ -92,10 +132,13 @@ async function refuseExisting(file: string): Promise<void> {
     throw new Failed(`${file} exists: give another name, or remove it first`, EXIT.refused);
 }
 
-async function fetchTo(
-  file: string,
+type Chunks = AsyncIterable<Uint8Array>;
+
+/** Asks the node for a backup, and gives its bytes to `take`. */
+async function fetchBackup<Result>(
   { timeout, url, webClientConfig: web }: Flags,
-): Promise<number> {
+  take: (chunks: Chunks) => Promise<Result>,
+): Promise<Result> {
   const place = `${url}/tocsin/v1/backup`;
   const dispatcher = new Agent({
     headersTimeout: timeout,
@@ -120,27 +163,35 @@ async function fetchTo(
       const code = answer.statusCode < 500 ? EXIT.refused : EXIT.unavailable;
       throw new Failed(`${place} answered ${answer.statusCode}: ${text}`, code);
     }
-    return await write(file, answer.body, place);
+    return await take(chunksOf(answer.body, place));
   } finally {
     await dispatcher.destroy();
   }
 }
 
-async function write(file: string, body: Readable, place: string): Promise<number> {
+async function* chunksOf(body: Readable, place: string): Chunks {
+  let bytes = 0;
+  try {
+    for await (const chunk of body as Chunks) {
+      bytes += chunk.length;
+      yield chunk;
+    }
+  } catch (error) {
+    const { message } = error as Error;
+    throw new Failed(
+      `${place} closed the connection after ${bytes} bytes: ${message}`,
+      EXIT.unavailable,
+    );
+  }
+}
+
+async function write(file: string, chunks: Chunks): Promise<number> {
   const handle = await open(file, 'wx', 0o600).catch(cannotWrite(file));
   let bytes = 0;
   try {
-    const chunks = body[Symbol.asyncIterator]() as AsyncIterator<Uint8Array>;
-    for (;;) {
-      const next = await chunks.next().catch((error: Error) => {
-        throw new Failed(
-          `${place} closed the connection after ${bytes} bytes: ${error.message}`,
-          EXIT.unavailable,
-        );
-      });
-      if (next.done === true) break;
-      await handle.writeFile(next.value).catch(cannotWrite(file));
-      bytes += next.value.length;
+    for await (const chunk of chunks) {
+      await handle.writeFile(chunk).catch(cannotWrite(file));
+      bytes += chunk.length;
     }
     await handle.sync().catch(cannotWrite(file));
   } finally {
@@ -171,11 +222,11 @@ function isLoopback(host: string): boolean {
   return host === 'localhost' || host === '[::1]' || /^127\.[\d.]+$/.test(host);
 }
 
-/** The file is read back, because a truncated answer ends like a complete one. */
-async function checked(file: string): Promise<BackupHead> {
+/** Reads the backup to its end, because a truncated answer ends like a complete one. */
+async function checked(chunks: Chunks): Promise<BackupHead> {
   try {
     let found: BackupHead | null = null;
-    for await (const part of readBackup(createReadStream(file))) {
+    for await (const part of readBackup(chunks)) {
       if (part.kind === 'head') found = part.head;
     }
     if (found !== null) return found;

@@ -18,7 +18,7 @@ import { Output } from '../shared/render-output.ts';
 export function restoreCommand(io: CommandIo): Command {
   return new Command('restore')
     .description('create a new cluster from a backup')
-    .argument('<file>', 'file written by tocsin backup')
+    .argument('<file>', 'file written by tocsin backup; - for stdin')
     .argument('<data-dir>', 'the new data directory; it must be empty or missing')
     .addHelpText('after', HELP)
     .action(async (file: string, directory: string) => {
@@ -31,11 +31,18 @@ The cluster starts a new epoch of the backed-up cluster: its other members join 
 What was delivered before the backup is not sent again. What happened after it is not known.
 Exit codes: 0 done, 1 rejected, 2 wrong usage, 5 the file is damaged or truncated, 6 the disk failed.
 
-Example:
-  tocsin restore /var/backups/tocsin-monday /var/lib/tocsin && tocsin start --data-dir /var/lib/tocsin …`;
+Examples:
+  tocsin restore /var/backups/tocsin-monday /var/lib/tocsin && tocsin start --data-dir /var/lib/tocsin …
+  gunzip < tocsin-monday.gz | tocsin restore - /var/lib/tocsin`;
 
 async function restore(file: string, directory: string, { stderr }: Terminals): Promise<ExitCode> {
   const output = new Output(stderr);
+  if (file === '-' && process.stdin.isTTY) {
+    const hint =
+      'redirect the backup into it, and run kubectl exec or docker run with -i and without -t';
+    await output.lines([`error: stdin is a terminal: ${hint}`]);
+    return EXIT.usage;
+  }
   try {
     const listed = await readdir(directory).catch((error: NodeJS.ErrnoException) => {
       if (error.code === 'ENOENT') return [];
@@ -47,7 +54,7 @@ async function restore(file: string, directory: string, { stderr }: Terminals): 
       ]);
       return EXIT.refused;
     }
-    const { head, pages } = await read(file);
+    const { head, pages } = await read(file === '-' ? process.stdin : createReadStream(file));
     const { clusterId, index } = await createRestoredCluster(directory, head, pages);
     const time = new Date(head.at).toISOString();
     await output.lines([
@@ -57,7 +64,7 @@ async function restore(file: string, directory: string, { stderr }: Terminals): 
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (error instanceof BackupDamaged) {
-      await output.lines([`error: ${file}: ${message}`]);
+      await output.lines([`error: ${file === '-' ? 'stdin' : file}: ${message}`]);
       return EXIT.corrupt;
     }
     if (code === undefined) throw error;
@@ -67,11 +74,11 @@ async function restore(file: string, directory: string, { stderr }: Terminals): 
 }
 
 async function read(
-  file: string,
+  chunks: AsyncIterable<Uint8Array>,
 ): Promise<{ readonly head: BackupHead; readonly pages: readonly StatePage[] }> {
   let head: BackupHead | null = null;
   const pages: StatePage[] = [];
-  for await (const part of readBackup(createReadStream(file))) {
+  for await (const part of readBackup(chunks)) {
     if (part.kind === 'head') ({ head } = part);
     else pages.push(part.page);
   }
