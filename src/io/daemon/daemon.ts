@@ -33,6 +33,7 @@ import { startDefinitions } from './config/follow-global.ts';
 import { SignalReloads } from './config/signal-reloads.ts';
 import { WebAccess } from './config/web-access.ts';
 import { createNode } from './create-node.ts';
+import { optionsToHeal } from './data/healing.ts';
 import { forceNewCluster, lastRecovery, recordRecovery, recoverByList } from './data/standalone.ts';
 import { openStorage, type Storage } from './data/storage.ts';
 import { hasToTakeOver, takeOver } from './data/take-over.ts';
@@ -72,6 +73,8 @@ async function runOnce(
   try {
     return await new Daemon(options, logger, cleanups).run(signals);
   } catch (error) {
+    const next = optionsToHeal(error, options, logger);
+    if (next !== null) return { next };
     const refusal = diskStartupError(error, options.dataDirectory);
     if (refusal === null) throw error;
     process.stderr.write(`error: ${withFlagNames(refusal.message, options.flagNames)}\n`);
@@ -133,6 +136,10 @@ class Daemon {
       this.#restart = () => resolve({ next: optionsAfterRestart(this.#options, this.#addresses) });
       if (stop.aborted) resolve(EXIT.ok);
       this.#fail = (error) => {
+        const { healing, standalone } = this.#options;
+        const again = { ...optionsAfterRestart(this.#options, this.#addresses), healing, standalone };
+        const next = optionsToHeal(error, again, this.#logger);
+        if (next !== null) return resolve({ next });
         logFailure(error, this.#logger);
         resolve(exitOf(error));
       };
@@ -296,8 +303,9 @@ class Daemon {
   }
 
   async #openStorage(): Promise<Storage> {
-    const { dataDirectory } = this.#options;
-    const opened = await openStorage(dataDirectory, { ...SYSTEM_PORTS, logger: this.#logger });
+    const { dataDirectory, healing } = this.#options;
+    const modules = { ...SYSTEM_PORTS, logger: this.#logger };
+    const opened = await openStorage(dataDirectory, modules, healing?.remedy);
     if (!opened.ok) throw storageError(opened);
     const { storage } = opened;
     this.#cleanups.add('storage', () => storage.close());

@@ -12,6 +12,9 @@ export interface HostPort {
   readonly port: number;
 }
 
+/** What a start does about damage that the daemon before it has met. Every start checks the log. */
+export type Remedy = 'check-log' | 'rebuild-snapshots' | 'rejoin';
+
 export interface DaemonOptions {
   /** Names of the flags in error texts; empty for those of `tocsin start`. */
   readonly flagNames: FlagNames;
@@ -21,6 +24,8 @@ export interface DaemonOptions {
   /** Whether a change of the configuration file causes a reload. */
   readonly autoReloads: boolean;
   readonly dataDirectory: string;
+  /** Set for a start that heals damage; `starts` counts such starts of this process. */
+  readonly healing?: { readonly remedy: Remedy; readonly starts: number } | undefined;
   /** Whether a new cluster imports the storage of Alertmanager in the data directory. */
   readonly takesOver: boolean;
   readonly name: string;

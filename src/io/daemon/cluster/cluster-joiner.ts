@@ -62,7 +62,8 @@ export class ClusterJoiner {
 
   /** A node without any address creates its own cluster. */
   get isAlone(): boolean {
-    return this.#options.join.length === 0 && this.#modules.discovery === null;
+    const { join, remembered } = this.#options;
+    return join.length + remembered.length === 0 && this.#modules.discovery === null;
   }
 
   /** For a node without data. Rejects with the reason of the signal. */

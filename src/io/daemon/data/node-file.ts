@@ -11,6 +11,7 @@
 import { open, readFile, rename } from 'node:fs/promises';
 import path from 'node:path';
 import { z } from 'zod';
+import type { LogIdentity } from '../../../log/entry.ts';
 import { isEarlierStart } from '../../node/storage/latest-start.ts';
 import type { PeerAddress } from '../../ports/transport.ts';
 
@@ -69,6 +70,10 @@ interface ReadNodeFile {
   readonly problem: string | null;
 }
 
+const BLANK = { clusterId: null, founds: false, others: [], isStandalone: false };
+
+class InvalidNodeFile extends Error {}
+
 export class NodeFile {
   readonly #places: NodeFilePaths;
   /** The problem of the file when only the copy was valid; null if there was none. */
@@ -82,16 +87,30 @@ export class NodeFile {
     this.problem = problem;
   }
 
-  /** Reads the file, or creates it from `fresh`; counts this start. Rejects with a sentence. */
+  /**
+   * Reads the file, or creates it from `fresh`; counts this start. `owner` is what the log says, if there is a log. Rejects
+   * with a sentence.
+   */
   static async open(
     places: NodeFilePaths,
     fresh: Pick<NodeFacts, 'nodeId' | 'starts'>,
+    owner: LogIdentity | null = null,
   ): Promise<NodeFile> {
-    const known = await readBoth(places);
-    const blank = { clusterId: null, founds: false, others: [], isStandalone: false };
-    const file = new NodeFile(places, known ?? { facts: { ...fresh, ...blank }, problem: null });
+    let problem: string | null = null;
+    const known = await readBoth(places, owner).catch((error: Error) => {
+      if (owner === null || !(error instanceof InvalidNodeFile)) throw error;
+      problem = error.message;
+      return null;
+    });
+    const file = new NodeFile(places, known ?? { facts: { ...fresh, ...BLANK }, problem });
     await file.change({ starts: known === null ? fresh.starts : known.facts.starts + 1 });
     return file;
+  }
+
+  /** Replaces the file with that of a new node, which joins the same other members. */
+  static async replace(places: NodeFilePaths, nodeId: string): Promise<void> {
+    const { others = [], starts = 1 } = (await readBoth(places, null))?.facts ?? {};
+    await write(places.directory, { ...BLANK, nodeId, others, starts });
   }
 
   get facts(): NodeFacts {
@@ -117,7 +136,10 @@ export class NodeFile {
 }
 
 /** Null if both are missing. Rejects with a sentence when neither can be read. */
-async function readBoth({ directory, copies }: NodeFilePaths): Promise<ReadNodeFile | null> {
+async function readBoth(
+  { directory, copies }: NodeFilePaths,
+  owner: LogIdentity | null,
+): Promise<ReadNodeFile | null> {
   const [own, copy] = await Promise.allSettled([read(directory), read(copies)]);
   // A damaged copy is ignored.
   const copied = copy.status === 'fulfilled' ? copy.value : null;
@@ -128,6 +150,12 @@ async function readBoth({ directory, copies }: NodeFilePaths): Promise<ReadNodeF
   const file = path.join(directory, FILE);
   if (own.value === null) {
     return copied === null ? null : { facts: copied, problem: `${file} was missing` };
+  }
+  const fitsLog = ({ clusterId, nodeId }: NodeFacts): boolean =>
+    clusterId === owner?.clusterId && nodeId === owner.nodeId;
+  // A changed character may leave the file valid.
+  if (copied?.starts === own.value.starts && fitsLog(copied) && !fitsLog(own.value)) {
+    return { facts: copied, problem: `${file} had other ids than its copy and the log` };
   }
   if (copied === null || !isEarlierStart(own.value, copied))
     return { facts: own.value, problem: null };
@@ -147,9 +175,8 @@ async function read(directory: string): Promise<NodeFacts | null> {
   const parsed = schema.safeParse(jsonOf(text));
   if (parsed.success) return parsed.data;
   const [issue] = parsed.error.issues;
-  throw new Error(
-    `${file} is invalid (${issue?.path.join('.') ?? ''}: ${issue?.message ?? ''}). ` +
-      'If the log directory next to it is intact, remove this file: it is recreated from the log.',
+  throw new InvalidNodeFile(
+    `${file} is invalid (${issue?.path.join('.') ?? ''}: ${issue?.message ?? ''}).`,
   );
 }
 

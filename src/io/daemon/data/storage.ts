@@ -3,11 +3,11 @@
  * identity of the node, the snapshots, the log.
  *
  * Promise: a directory with data never creates a new cluster; inconsistent data is refused with a
- * sentence that names the location and the fix. Only a snapshot store that cannot be opened is
- * quarantined automatically, because a new one can be made from the log.
+ * sentence that names the location and the fix. A damaged snapshot store is replaced with its intact
+ * part. If the node cannot start with that, the damaged store is put back as it was.
  */
 
-import { rename } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { nextEpoch } from '../../../log/epoch.ts';
 import type { LogModules } from '../../../log/disk.ts';
@@ -21,6 +21,7 @@ import { makePrivate } from '../../disk/private-files.ts';
 import { createRealDisk } from '../../disk/real-disk.ts';
 import { SyncTimes, timedDisk } from '../../node/cluster/sync-times.ts';
 import type { LevelRefusalCode } from '../../snapshots/leveldb/open.ts';
+import { damageIn, rebuild, undoRebuild } from '../../snapshots/leveldb/rebuild.ts';
 import { openSnapshotStore } from '../../snapshots/open.ts';
 import type { OpenedSnapshotStore } from '../../snapshots/store.ts';
 import { forkAsSingleNode, type ForkedCluster } from '../../node/storage/epoch.ts';
@@ -35,7 +36,9 @@ import {
   type Merge,
   type MergeOrder,
 } from '../merge/merged-data.ts';
+import type { Remedy } from '../options.ts';
 import { EXIT, type ExitCode } from '../process/exit.ts';
+import { setAsideToRejoin } from './healing.ts';
 import { NodeFile } from './node-file.ts';
 
 /** Copies of data that must not be lost, outside of the folders that operators restore. */
@@ -51,6 +54,8 @@ export interface StorageRefusal {
   readonly ok: false;
   readonly exit: ExitCode;
   readonly message: string;
+  /** Whether the remedy `rejoin` would help. */
+  readonly mustRejoin?: boolean;
 }
 
 export type StorageResult = { readonly ok: true; readonly storage: Storage } | StorageRefusal;
@@ -59,6 +64,7 @@ export type StorageResult = { readonly ok: true; readonly storage: Storage } | S
 export async function openStorage(
   directory: string,
   modules: StorageModules,
+  remedy?: Remedy,
 ): Promise<StorageResult> {
   const locked = await lockDataDirectory(directory);
   if (!locked.ok) {
@@ -66,7 +72,7 @@ export async function openStorage(
     return { ok: false, exit, message: locked.message };
   }
   const closers = [() => locked.lock.release()];
-  const result = await openParts(directory, modules, closers);
+  const result = await openParts(directory, modules, closers, remedy);
   if (!result.ok) await closeAll(closers);
   return result;
 }
@@ -75,10 +81,17 @@ async function openParts(
   directory: string,
   { clock, logger, random }: StorageModules,
   closers: (() => Promise<void>)[],
+  remedy: Remedy | undefined,
 ): Promise<StorageResult> {
   await closeToOthers(directory, logger);
   const merges = await setAside(directory);
   const witness = path.join(directory, WITNESS_FOLDER);
+  const places = { directory, copies: witness };
+  if (remedy === 'rejoin') {
+    const aside = path.join(directory, `damaged-${clock.now()}`);
+    await setAsideToRejoin(places, aside, random.uuid());
+    logger.warn('damaged data moved aside; this node joins its cluster as a new node', { aside });
+  }
   const syncTimes = new SyncTimes(clock);
   const log: LogModules = {
     disk: timedDisk(await createRealDisk({ directory: path.join(directory, 'log') }), syncTimes),
@@ -88,7 +101,14 @@ async function openParts(
     // Checking a long log must not block other work of the process.
     yieldToEventLoop: () => new Promise((resolve) => setImmediate(resolve)),
   };
-  const opened = await openSnapshots(path.join(directory, 'snapshots'), logger);
+  const folder = path.join(directory, 'snapshots');
+  const { aside, opened } = await openSnapshots(folder, remedy === 'rebuild-snapshots', logger);
+  let isDataOpen = false;
+  closers.push(async () => {
+    if (aside === null || isDataOpen) return;
+    await undoRebuild(folder, aside);
+    logger.warn('damaged snapshot store put back, because the node did not start', { folder });
+  });
   if (!opened.ok) return corrupt(opened.message);
   const snapshots = opened.store;
   closers.push(() => snapshots.close());
@@ -96,12 +116,11 @@ async function openParts(
   // If the file is missing, earlier starts are unknown: a number from the clock is higher than any
   // that was counted.
   const fresh = { nodeId: identity?.nodeId ?? random.uuid(), starts: clock.now() };
-  const places = { directory, copies: witness };
-  const file = await NodeFile.open(places, fresh).catch((error: Error) => error);
-  if (file instanceof Error) return corrupt(file.message);
+  const file = await NodeFile.open(places, fresh, identity).catch((error: Error) => error);
+  if (file instanceof Error) return corrupt(`${file.message} ${START_ANEW}`);
   if (file.problem !== null) logger.warn('node.json recreated', { problem: file.problem });
   const problem = ownerProblem(directory, file, identity);
-  if (problem !== null) return corrupt(problem);
+  if (problem !== null) return corrupt(problem, identity === null && file.facts.others.length > 0);
   // The log is ahead by one epoch: a process ended during a recovery with --standalone.
   const known = file.facts.clusterId;
   const isRecovering =
@@ -118,6 +137,7 @@ async function openParts(
       closers,
       isRecovering,
       merges,
+      onDataOpen: () => (isDataOpen = true),
     }),
   };
 }
@@ -132,6 +152,7 @@ interface Parts {
   readonly closers: (() => Promise<void>)[];
   readonly isRecovering: boolean;
   readonly merges: readonly Merge[];
+  readonly onDataOpen: () => void;
 }
 
 export class Storage {
@@ -191,7 +212,7 @@ export class Storage {
     clusterId: string,
   ): Promise<{ readonly ok: true; readonly recovered: ForkedCluster } | StorageRefusal> {
     const opened = await this.#open(clusterId);
-    if (!opened.ok) return opened;
+    if (!opened.ok) return { ...opened, mustRejoin: false };
     const { log } = opened.data;
     const recovered = await forkAsSingleNode(log, clusterId);
     await log.close();
@@ -226,7 +247,9 @@ export class Storage {
       },
       { log, logger, snapshots },
     );
-    return opened.ok ? opened : corrupt(`${this.#directory}: ${opened.message}`);
+    if (!opened.ok) return corrupt(`${this.#directory}: ${opened.message}`, opened.mustRejoin);
+    this.#parts.onDataOpen();
+    return opened;
   }
 
   close(): Promise<void> {
@@ -238,8 +261,8 @@ async function closeAll(closers: (() => Promise<void>)[]): Promise<void> {
   for (const closer of closers.splice(0).toReversed()) await closer();
 }
 
-function corrupt(message: string): StorageRefusal {
-  return { ok: false, exit: EXIT.corrupt, message };
+function corrupt(message: string, mustRejoin = false): StorageRefusal {
+  return { ok: false, exit: EXIT.corrupt, message, mustRejoin };
 }
 
 /** A sentence when the parts of the directory do not belong together. */
@@ -298,18 +321,27 @@ async function closeToOthers(directory: string, logger: Logger): Promise<void> {
   });
 }
 
-/** Opens the snapshot store; one that LevelDB cannot open is quarantined and replaced. */
+/** Opens the snapshot store. A damaged store is rebuilt first, and `aside` is then the folder with its files. */
 async function openSnapshots(
   folder: string,
+  hasFailed: boolean,
   logger: Logger,
-): Promise<OpenedSnapshotStore<LevelRefusalCode>> {
-  const opened = await openSnapshotStore({ folder });
-  if (opened.ok || opened.code !== 'damaged') return opened;
+): Promise<{
+  readonly opened: OpenedSnapshotStore<LevelRefusalCode>;
+  readonly aside: string | null;
+}> {
+  let problem = await damageIn(folder);
+  if (hasFailed && existsSync(folder)) problem ??= 'LevelDB met damage while the node ran';
+  if (problem === null) {
+    const opened = await openSnapshotStore({ folder });
+    if (opened.ok || opened.code !== 'damaged') return { opened, aside: null };
+    problem = opened.message;
+  }
   const aside = `${folder}.damaged-${Date.now()}`;
-  await rename(folder, aside);
-  logger.warn('snapshot store cannot be opened; moved aside and rebuilt from the log', {
+  await rebuild(folder, aside);
+  logger.warn('snapshot store damaged; moved aside and rebuilt from its intact part', {
     aside,
-    problem: opened.message,
+    problem,
   });
-  return openSnapshotStore({ folder });
+  return { opened: await openSnapshotStore({ folder }), aside };
 }

@@ -49,5 +49,6 @@ export function optionsAfterRestart(
     pickle: options.pickle && same(options.pickle, bound.pickle ?? ''),
     // It has taken effect, and an empty directory would refuse it.
     standalone: false,
+    healing: undefined,
   };
 }

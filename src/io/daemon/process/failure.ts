@@ -9,7 +9,7 @@ import { StateDiffers } from '../../node/storage/roots.ts';
 import type { Logger } from '../../ports/system.ts';
 import { EXIT, type ExitCode } from './exit.ts';
 import type { HostPort } from '../options.ts';
-import { StartupError } from './startup-error.ts';
+import { MustRejoin, StartupError } from './startup-error.ts';
 
 const CONFLICT_HINT =
   'the cluster has lost acknowledged entries: keep the data directories of all members, and follow ' +
@@ -42,9 +42,11 @@ const DISK_TEXT =
 export function storageError(refusal: {
   readonly message: string;
   readonly exit: ExitCode;
+  readonly mustRejoin?: boolean;
 }): StartupError {
-  const { exit, message } = refusal;
-  return new StartupError(message, DISK_TEXT.test(message) ? EXIT.disk : exit);
+  const { exit, message, mustRejoin = false } = refusal;
+  if (DISK_TEXT.test(message)) return new StartupError(message, EXIT.disk);
+  return mustRejoin ? new MustRejoin(message, exit) : new StartupError(message, exit);
 }
 
 /** The refusal for an error of the start; null for what no file is the reason of. */

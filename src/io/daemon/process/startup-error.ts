@@ -10,3 +10,6 @@ export class StartupError extends Error {
     this.exit = exit;
   }
 }
+
+/** The data cannot be used, but other members have it: this node can join them as a new node. */
+export class MustRejoin extends StartupError {}

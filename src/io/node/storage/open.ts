@@ -46,7 +46,13 @@ export interface OpenedData {
 
 export type OpenDataResult =
   | { readonly ok: true; readonly data: OpenedData }
-  | { readonly ok: false; readonly code: 'empty' | 'corrupt'; readonly message: string };
+  | {
+      readonly ok: false;
+      readonly code: 'empty' | 'corrupt';
+      readonly message: string;
+      /** Other members have the data, but this node has lost its vote: it can only join them as a new node. */
+      readonly mustRejoin?: boolean;
+    };
 
 export async function openData(
   options: OpenOptions,
@@ -92,7 +98,9 @@ async function salvaged(
     logModules,
   );
   if (!opened.ok) {
-    return { ok: false, code: 'corrupt', message: `${problem} ${opened.refusal.message}` };
+    const { code, message } = opened.refusal;
+    const mustRejoin = code === 'vote-unknown';
+    return { ok: false, code: 'corrupt', message: `${problem} ${message}`, mustRejoin };
   }
   const { log } = opened;
   const restored = await restore(loaded, log, options.build);

@@ -11,10 +11,10 @@
  * Promise: at most one holder, no lock left behind by `kill -9`, and a refusal that names the holder.
  */
 
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import path from 'node:path';
-import { openLevel } from './open.ts';
+import { openLevel, type OpenedLevel } from './open.ts';
 
 export interface DirectoryLock {
   release(): Promise<void>;
@@ -36,7 +36,7 @@ export async function lockDataDirectory(dataDirectory: string): Promise<LockResu
     return { ok: false, code: 'unusable', message };
   }
   const holder = path.join(folder, 'holder');
-  const opened = await openLevel(folder);
+  const opened = await openLock(folder);
   if (opened.ok) {
     await writeFile(holder, `process ${process.pid} on ${hostname()}\n`, { mode: 0o600 });
     return { ok: true, lock: { release: () => opened.db.close() } };
@@ -48,6 +48,17 @@ export async function lockDataDirectory(dataDirectory: string): Promise<LockResu
     `${dataDirectory} cannot be locked: ${opened.message}. The directory ${folder} contains nothing ` +
     'but the lock: if no daemon is running here, remove it and start again.';
   return { ok: false, code: 'unusable', message };
+}
+
+/** LevelDB takes the lock before it reads any other file, so a database that it finds damaged has no holder. */
+async function openLock(folder: string): Promise<OpenedLevel> {
+  const opened = await openLevel(folder);
+  if (opened.ok || opened.code !== 'damaged') return opened;
+  // LOCK stays, because another process may have taken it meanwhile.
+  for (const name of await readdir(folder)) {
+    if (name !== 'LOCK') await rm(path.join(folder, name), { recursive: true, force: true });
+  }
+  return openLevel(folder);
 }
 
 async function inUse(dataDirectory: string, holder: string): Promise<string> {

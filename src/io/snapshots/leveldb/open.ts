@@ -29,7 +29,7 @@ export async function openLevel(folder: string): Promise<OpenedLevel> {
     // A volume may belong to an earlier user, and be shared through its group.
     if (error.code !== 'EPERM') throw error;
   });
-  return open(folder, holdsNothing((await filesIn(folder)) ?? []));
+  return open(folder, await holdsNothing(folder));
 }
 
 /** Opens a folder that must be a database already. */
@@ -75,7 +75,8 @@ async function filesIn(folder: string): Promise<readonly string[] | null> {
  * LevelDB takes a folder without CURRENT for a new one and deletes the tables in it, so only a
  * folder without tables and logs may be "created".
  */
-function holdsNothing(files: readonly string[]): boolean {
+export async function holdsNothing(folder: string): Promise<boolean> {
+  const files = (await filesIn(folder)) ?? [];
   return !files.some((name) => name === 'CURRENT' || /\.(ldb|sst|log)$/.test(name));
 }
 

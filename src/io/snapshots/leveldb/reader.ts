@@ -124,6 +124,50 @@ export async function readLevel(folder: string): Promise<LevelReader | null> {
   }
 }
 
+/**
+ * A sentence about the first damage in a database that no process has open; null if none is found. It checks the list of
+ * files, the logs and the index of every table, and every block of as many tables as fit into `bytesMax`.
+ */
+export async function findDamage(folder: string, bytesMax: number): Promise<string | null> {
+  const listed = await listedFiles(folder);
+  if (typeof listed === 'string') return listed;
+  const files = await openListed(folder, listed.version);
+  try {
+    // A manifest that is cut short also shows here: it names files that LevelDB has deleted since.
+    if (files.missing.length > 0) return `${files.missing[0]} is missing`;
+    let bytes = 0;
+    for (const { table } of files.tables) {
+      bytes += table.size;
+      await table.check(bytes <= bytesMax ? 'everything' : 'index');
+    }
+    return (await recentEntries(files.logs)).problems[0] ?? null;
+  } catch (error) {
+    if (error instanceof LevelDamage) return error.message;
+    throw error;
+  } finally {
+    await closeAll(files);
+  }
+}
+
+/** All intact entries of all tables and logs, also of files that the manifest does not name. A key may come several times. */
+export async function* intactEntries(folder: string): AsyncGenerator<Entry> {
+  const files = await openAll(folder, 'manifest is not used');
+  try {
+    yield* (await recentEntries(files.logs)).entries.values();
+    for (const { table } of files.tables) {
+      try {
+        for await (const entry of table.scan({ gt: EVERY_KEY.smallest, lt: EVERY_KEY.largest })) {
+          if (!(entry instanceof LevelDamage)) yield entry;
+        }
+      } catch (error) {
+        if (!(error instanceof LevelDamage)) throw error;
+      }
+    }
+  } finally {
+    await closeAll(files);
+  }
+}
+
 interface RangedTable {
   readonly table: Table;
   readonly smallest: string;

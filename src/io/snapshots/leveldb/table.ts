@@ -114,16 +114,35 @@ export class Table {
     }
   }
 
+  /** Bytes of the file. */
+  get size(): number {
+    return this.#size;
+  }
+
+  /** Throws {@link LevelDamage} unless the index and the filter are intact. With `everything` it checks all blocks. */
+  async check(depth: 'index' | 'everything'): Promise<void> {
+    const blocks = await this.#blocks();
+    // Only LevelDB reads the filter. With a damaged filter it would deny keys that are there.
+    for (const { at, size } of await this.#readIndex('filters')) await this.#block(at, size);
+    if (depth === 'index') return;
+    const bytes = await this.#read(0, this.#size);
+    for (const { at, size } of blocks) {
+      const end = at + size + BLOCK_TRAILER_BYTES;
+      if (end > bytes.length) throw new LevelDamage(this.file, 'block lies outside the file', at);
+      this.#requireChecksum(bytes.subarray(at, end), at);
+    }
+  }
+
   close(): Promise<void> {
     return this.#handle.close();
   }
 
   /** The index is read once; whether it could be read is remembered, too. */
   #blocks(): Promise<readonly BlockHandle[]> {
-    return (this.#index ??= this.#readIndex());
+    return (this.#index ??= this.#readIndex('data'));
   }
 
-  async #readIndex(): Promise<readonly BlockHandle[]> {
+  async #readIndex(of: 'data' | 'filters'): Promise<readonly BlockHandle[]> {
     if (this.#size < FOOTER_BYTES) throw new LevelDamage(this.file, 'missing footer');
     const at = this.#size - FOOTER_BYTES;
     const footer = await this.#read(at, FOOTER_BYTES);
@@ -132,9 +151,8 @@ export class Table {
     }
     const index = this.#parsed(at, () => {
       const cursor = new Cursor(footer);
-      cursor.varint();
-      cursor.varint();
-      return { at: cursor.varint(), size: cursor.varint() };
+      const filters = { at: cursor.varint(), size: cursor.varint() };
+      return of === 'filters' ? filters : { at: cursor.varint(), size: cursor.varint() };
     });
     const block = await this.#block(index.at, index.size);
     return this.#parsed(index.at, () =>
@@ -162,14 +180,18 @@ export class Table {
       throw new LevelDamage(this.file, 'block lies outside the file', at);
     }
     const bytes = await this.#read(at, size + BLOCK_TRAILER_BYTES);
-    if (!hasChecksum(bytes.subarray(0, size + 1), bytes.readUInt32LE(size + 1))) {
-      throw new LevelDamage(this.file, 'block checksum mismatch', at);
-    }
+    this.#requireChecksum(bytes, at);
     const packed = bytes.subarray(0, size);
     const type = bytes[size];
     if (type === 0) return packed;
     if (type !== 1) throw new LevelDamage(this.file, `unknown block compression type ${type}`, at);
     return this.#parsed(at, () => unpackSnappy(packed, BLOCK_BYTES_MAX));
+  }
+
+  /** `bytes` are a block with its trailer. */
+  #requireChecksum(bytes: Buffer, at: number): void {
+    if (hasChecksum(bytes.subarray(0, -4), bytes.readUInt32LE(bytes.length - 4))) return;
+    throw new LevelDamage(this.file, 'block checksum mismatch', at);
   }
 
   async #read(at: number, length: number): Promise<Buffer> {

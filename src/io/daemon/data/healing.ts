@@ -1,0 +1,75 @@
+/**
+ * Damage that a daemon heals by starting again in the same process: damage that shows while the node runs, and the loss of
+ * its vote.
+ *
+ * Promise: damaged data is moved aside and never deleted. A node without other members never gives up its data.
+ */
+
+import { mkdir, rename } from 'node:fs/promises';
+import path from 'node:path';
+import { LogDamaged } from '../../../log/damage.ts';
+import type { Logger } from '../../ports/system.ts';
+import { SnapshotWriteFailed } from '../../snapshots/store.ts';
+import type { DaemonOptions, Remedy } from '../options.ts';
+import { MustRejoin } from '../process/startup-error.ts';
+import { NodeFile, type NodeFilePaths } from './node-file.ts';
+
+/** A disk that damages data again and again needs a person. */
+const HEALING_STARTS_MAX = 3;
+
+/** How LevelDB reports a file that is overwritten, cut short or missing. A full or failing disk has other words. */
+const LEVEL_DAMAGE = /Corruption: |\.ldb: (?:No such file|Invalid argument)/;
+
+/** The options of a start that heals this error; null if the process has to end. */
+export function optionsToHeal(
+  error: unknown,
+  options: DaemonOptions,
+  logger: Logger,
+): DaemonOptions | null {
+  const remedy = error instanceof Error ? remedyFor(error, options) : null;
+  const starts = (options.healing?.starts ?? 0) + 1;
+  if (remedy === null || starts > HEALING_STARTS_MAX) return null;
+  logger.error('data damaged: this node starts again to heal it', {
+    problem: (error as Error).message,
+    remedy,
+  });
+  return { ...options, healing: { remedy, starts } };
+}
+
+function remedyFor(error: Error, options: DaemonOptions): Remedy | null {
+  if (error instanceof MustRejoin) return isMeantToBeAlone(options) ? null : 'rejoin';
+  if (error instanceof LogDamaged) return 'check-log';
+  const isFolderGone = error instanceof SnapshotWriteFailed && /no such file/i.test(error.message);
+  return isFolderGone || LEVEL_DAMAGE.test(error.message) ? 'rebuild-snapshots' : null;
+}
+
+/** Such a node would create an empty cluster, or wait for members that are gone. */
+function isMeantToBeAlone({
+  bootstrapExpect,
+  join,
+  listsOnlySelf,
+  standalone,
+}: DaemonOptions): boolean {
+  return standalone || listsOnlySelf === true || (bootstrapExpect === 'listed' && join.length < 2);
+}
+
+/**
+ * Moves the data of a member into the folder `aside`, and makes the data directory that of a new node which joins the other
+ * members. `node.json` changes last, so the next start repeats an interrupted move.
+ */
+export async function setAsideToRejoin(
+  places: NodeFilePaths,
+  aside: string,
+  nodeId: string,
+): Promise<void> {
+  const { copies, directory } = places;
+  await mkdir(aside, { mode: 0o700 });
+  for (const name of ['log', 'snapshots', 'readings', path.basename(copies)]) {
+    await rename(path.join(directory, name), path.join(aside, name)).catch(unlessMissing);
+  }
+  await NodeFile.replace(places, nodeId);
+}
+
+function unlessMissing(error: NodeJS.ErrnoException): void {
+  if (error.code !== 'ENOENT') throw error;
+}

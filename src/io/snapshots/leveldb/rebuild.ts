@@ -1,0 +1,84 @@
+/**
+ * Replaces a damaged LevelDB folder with a new one that has all its intact values.
+ *
+ * LevelDB opens most damaged folders without an error. It then deletes what it cannot read, and refuses every write once a
+ * compaction has met the damage. So a folder is checked before LevelDB opens it.
+ *
+ * Promise: no file of the damaged folder is changed or deleted, and a crash at any point leaves one of the two folders in
+ * use. The new folder may lack values or have older ones, so its reader verifies them, as it does in any folder.
+ */
+
+import { existsSync } from 'node:fs';
+import { open, rename, rm } from 'node:fs/promises';
+import path from 'node:path';
+import type { KeyValueWrite } from '../key-value.ts';
+import { LevelKeyValues, readNoteIn } from './key-values.ts';
+import { holdsNothing, openLevel } from './open.ts';
+import { findDamage, intactEntries } from './reader.ts';
+
+/** Checking every block of so many bytes takes about a fifth of a second. Damage in the rest shows when it is used. */
+const CHECKED_BYTES_MAX = 32 * 1024 * 1024;
+const BATCH_BYTES = 1024 * 1024;
+
+/** A sentence about damage in a folder that no process has open, or null. First completes an interrupted {@link rebuild}. */
+export async function damageIn(folder: string): Promise<string | null> {
+  if (!existsSync(folder) && existsSync(copyOf(folder))) await move(copyOf(folder), folder);
+  return (await holdsNothing(folder)) ? null : findDamage(folder, CHECKED_BYTES_MAX);
+}
+
+/** Moves the damaged folder to `aside`, and the new one into its place. */
+export async function rebuild(folder: string, aside: string): Promise<void> {
+  const copy = copyOf(folder);
+  await rm(copy, { recursive: true, force: true });
+  const opened = await openLevel(copy);
+  if (!opened.ok) throw new Error(opened.message);
+  const db = new LevelKeyValues(opened.db, copy);
+  try {
+    await copyValues(folder, db);
+  } finally {
+    await db.close();
+  }
+  await move(folder, aside);
+  await move(copy, folder);
+}
+
+/** Takes a {@link rebuild} back. The new folder must be closed. */
+export async function undoRebuild(folder: string, aside: string): Promise<void> {
+  await move(folder, copyOf(folder));
+  await move(aside, folder);
+  await rm(copyOf(folder), { recursive: true });
+}
+
+/** Reads the files twice, so that only the keys have to be in memory. */
+async function copyValues(folder: string, db: LevelKeyValues): Promise<void> {
+  const newest = new Map<string, number>();
+  for await (const { key, sequence } of intactEntries(folder)) {
+    newest.set(key, Math.max(sequence, newest.get(key) ?? 0));
+  }
+  const writes: KeyValueWrite[] = [];
+  let bytes = 0;
+  for await (const { key, sequence, value } of intactEntries(folder)) {
+    if (value === null || sequence !== newest.get(key)) continue;
+    writes.push({ type: 'put', key, value });
+    bytes += key.length + value.length;
+    if (bytes < BATCH_BYTES) continue;
+    await db.batch(writes.splice(0));
+    bytes = 0;
+  }
+  await db.batch(writes, (await readNoteIn(folder)) ?? undefined);
+  await db.syncDirectory();
+}
+
+function copyOf(folder: string): string {
+  return `${folder}.new`;
+}
+
+async function move(from: string, to: string): Promise<void> {
+  await rename(from, to);
+  const parent = await open(path.dirname(to), 'r');
+  try {
+    await parent.sync();
+  } finally {
+    await parent.close();
+  }
+}
