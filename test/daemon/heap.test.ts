@@ -3,6 +3,7 @@
 import { getHeapStatistics } from 'node:v8';
 import { expect, it, onTestFinished } from 'vitest';
 import { Heap, oldGenerationLimit } from '../../src/io/daemon/process/heap.ts';
+import { followMemoryLimit } from '../../src/io/daemon/process/memory-limit.ts';
 import { HandClock } from '../support/hand-clock.ts';
 
 const MIB = 1024 * 1024;
@@ -46,4 +47,19 @@ it.each([
 ])('%s in NODE_OPTIONS yields to %s on the command line', (NODE_OPTIONS, flag, old) => {
   const started = { env: { NODE_OPTIONS }, execArgv: [flag], versions: { v8: '13.6' } };
   expect(oldGenerationLimit(started, 4_192 * MIB)).toBe(old * MIB);
+});
+
+it('the limit follows the memory limit of a container that is resized, up to the limit of V8', () => {
+  const clock = new HandClock(0);
+  const heap = new Heap(clock, { oldGenerationBytes: 1_032 * MIB, processBytes: 200 * MIB });
+  onTestFinished(() => heap.stop());
+  let processMib = 200;
+  const modules = { clock, limitNow: () => processMib * MIB };
+  onTestFinished(followMemoryLimit(200 * MIB, modules, (bytes) => heap.setProcessLimit(bytes)));
+  const heapMibs = [200, 400, 100, 8_000].map((resized) => {
+    processMib = resized;
+    clock.advance(10_000);
+    return Math.round(heap.limitBytes / MIB);
+  });
+  expect(heapMibs).toEqual([88, 174, 45, 1_000]);
 });

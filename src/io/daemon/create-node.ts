@@ -107,7 +107,9 @@ export async function createNode(
         syncMs: () => storage.syncTimes.recentMs(),
         descriptorsFree: () => descriptors.free(),
         heapPercent: () => heap.usedPercent(),
-        isHeapLimitSoft: heap.isShare,
+        get isHeapLimitSoft() {
+          return heap.isShare;
+        },
         isMeasuringHeap: () => heap.isMeasuring(),
         measureHeap: (when) => heap.measure(when),
       },

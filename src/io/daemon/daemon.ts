@@ -120,7 +120,7 @@ class Daemon {
     );
     this.#instruments = new Instruments(
       [...this.#notifiers.byType.keys()],
-      memoryLimitBytes,
+      options,
       logger,
       cleanups,
     );
@@ -137,14 +137,22 @@ class Daemon {
       if (stop.aborted) resolve(EXIT.ok);
       this.#fail = (error) => {
         const { healing, standalone } = this.#options;
-        const again = { ...optionsAfterRestart(this.#options, this.#addresses), healing, standalone };
+        const again = {
+          ...optionsAfterRestart(this.#options, this.#addresses),
+          healing,
+          standalone,
+        };
         const next = optionsToHeal(error, again, this.#logger);
         if (next !== null) return resolve({ next });
         logFailure(error, this.#logger);
         resolve(exitOf(error));
       };
     });
-    const reloads = new SignalReloads(reload, { clock: realClock, logger: this.#logger, ...untilEnd });
+    const reloads = new SignalReloads(reload, {
+      clock: realClock,
+      logger: this.#logger,
+      ...untilEnd,
+    });
     const stamp = await fileStamp(this.#options.configFile);
     // First, so that a typing error has no effect on data.
     const config = await this.#openConfigFile();
@@ -198,7 +206,11 @@ class Daemon {
       reloadConfiguration: () => config.reload(slot, actorOf('signal', 'SIGHUP')),
     });
     if (this.#options.autoReloads) this.#autoReload(slot, config, stamp + rulesStamp);
-    reload.addEventListener('clock', () => slot.acceptClock(actorOf('signal', 'SIGUSR2')), untilEnd);
+    reload.addEventListener(
+      'clock',
+      () => slot.acceptClock(actorOf('signal', 'SIGUSR2')),
+      untilEnd,
+    );
     const startNode = async (clusterId: string): Promise<Node> => {
       const node = await this.#startNode(clusterId, config, storage, { peerList, transport });
       slot.fill(node);

@@ -1,16 +1,18 @@
 /** What the daemon measures and counts: its metrics, its process, and what limits have rejected. */
 
 import { CLOSING_REASONS, REFUSAL_REASONS, REFUSING_LIMITS } from '../http/limits.ts';
+import type { ProcessMemory } from '../metrics/memory-gauges.ts';
 import { createMetrics, type Metrics } from '../metrics/metrics.ts';
 import type { OmittingLimit } from '../metrics/state-limits.ts';
 import { IngestCounters } from '../monitors/ingest-counters.ts';
 import type { StateLimitName } from '../ports/node.ts';
 import type { Logger } from '../ports/system.ts';
 import { LimitWarnings } from './limit-warnings.ts';
+import type { DaemonOptions } from './options.ts';
 import type { Cleanups } from './process/cleanups.ts';
 import { Descriptors } from './process/descriptors.ts';
 import { Heap } from './process/heap.ts';
-import { anonymousBytes } from './process/memory-limit.ts';
+import { anonymousBytes, cgroupMemoryLimitOr, followMemoryLimit } from './process/memory-limit.ts';
 import { MEMORY_LIMIT_MIN } from './process/memory-shares.ts';
 import { realClock } from './process/system-ports.ts';
 import { REVISION, VERSION } from './version.ts';
@@ -25,18 +27,25 @@ export class Instruments {
   /** `integrations` are the types of the notifiers. */
   constructor(
     integrations: readonly string[],
-    memoryLimitBytes: number | null,
+    { followsCgroup = false, memoryLimitBytes = null }: DaemonOptions,
     logger: Logger,
     cleanups: Cleanups,
   ) {
     this.heap = new Heap(realClock, { processBytes: memoryLimitBytes });
-    const heapLimitBytes = this.heap.limitBytes;
-    if (memoryLimitBytes !== null)
-      logger.info('memory limit', { memoryLimitBytes, heapLimitBytes });
-    if ((memoryLimitBytes ?? Infinity) < MEMORY_LIMIT_MIN) {
-      logger.warn('memory limit is too low: the kernel may end this process', {
-        hint: 'raise it to at least 100 MiB',
+    const memory = {
+      limitBytes: memoryLimitBytes,
+      heapLimitBytes: this.heap.limitBytes,
+      usedBytes: anonymousBytes,
+    };
+    if (memoryLimitBytes !== null) logMemoryLimit(memory, logger);
+    if (followsCgroup) {
+      const modules = { clock: realClock, limitNow: cgroupMemoryLimitOr };
+      const stop = followMemoryLimit(memoryLimitBytes, modules, (limitBytes) => {
+        this.heap.setProcessLimit(limitBytes);
+        Object.assign(memory, { limitBytes, heapLimitBytes: this.heap.limitBytes });
+        logMemoryLimit(memory, logger);
       });
+      cleanups.add('memory limit', stop);
     }
     this.#limitWarnings = new LimitWarnings(realClock, logger);
     this.ingestCounters = new IngestCounters({ clock: realClock, logger });
@@ -44,7 +53,7 @@ export class Instruments {
       version: VERSION,
       revision: REVISION,
       integrations,
-      memory: { limitBytes: memoryLimitBytes, heapLimitBytes, usedBytes: anonymousBytes },
+      memory,
       dropReasons: [...Object.keys(this.ingestCounters.dropped), 'refused'],
       limits: REFUSING_LIMITS,
       connectionReasons: { refused: REFUSAL_REASONS, closed: CLOSING_REASONS },
@@ -66,4 +75,12 @@ export class Instruments {
     this.metrics.omitted(limit, count);
     this.#limitWarnings.note(limit, count);
   }
+}
+
+function logMemoryLimit({ heapLimitBytes, limitBytes }: ProcessMemory, logger: Logger): void {
+  logger.info('memory limit', { memoryLimitBytes: limitBytes, heapLimitBytes });
+  if ((limitBytes ?? Infinity) >= MEMORY_LIMIT_MIN) return;
+  logger.warn('memory limit is too low: the kernel may end this process', {
+    hint: 'raise it to at least 100 MiB',
+  });
 }

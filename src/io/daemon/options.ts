@@ -63,6 +63,8 @@ export interface DaemonOptions {
   readonly retentionBytes: number;
   /** The memory that the process may take; null or absent without a limit. */
   readonly memoryLimitBytes?: number | null;
+  /** Whether that limit is the limit of the cgroup, which may change while the process runs. */
+  readonly followsCgroup?: boolean;
   readonly logLevel: LogLevel;
   /** The programs of the threads that read configurations and the history. */
   readonly programs: { readonly config: URL; readonly history: URL };

@@ -24,5 +24,9 @@ export async function runNode(options: Omit<DaemonOptions, 'programs'>): Promise
   tuneHeapFor(memoryLimitBytes);
   const { runDaemon } = await import('../../daemon/daemon.ts');
   const programs = { config: CONFIG_THREAD, history: HISTORY_THREAD };
-  return runDaemon({ ...options, memoryLimitBytes, programs }, { stop: stop.signal, reload });
+  const followsCgroup = (options.memoryLimitBytes ?? null) === null;
+  return runDaemon(
+    { ...options, followsCgroup, memoryLimitBytes, programs },
+    { stop: stop.signal, reload },
+  );
 }

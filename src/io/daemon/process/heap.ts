@@ -68,9 +68,10 @@ interface GcEntry {
 
 export class Heap {
   readonly #clock: Clock;
-  readonly #limit: number;
+  readonly #oldGenerationBytes: number;
+  #limit = 0;
   /** Null unless it decides the limit of the heap. */
-  readonly #processLimit: number | null;
+  #processLimit: number | null = null;
   /** Bytes of the process after the last full collection. */
   #processBytes = 0;
   readonly #observer: PerformanceObserver;
@@ -87,12 +88,8 @@ export class Heap {
     { oldGenerationBytes = oldGenerationLimit(), processBytes = null }: HeapLimits = {},
   ) {
     this.#clock = clock;
-    const { heapBytes } = memoryShares(processBytes);
-    this.#processLimit = heapBytes <= SHARE_OF_V8_MAX * oldGenerationBytes ? processBytes : null;
-    this.#limit =
-      this.#processLimit === null
-        ? oldGenerationBytes - Math.min(RESERVE_BYTES, oldGenerationBytes / 4)
-        : heapBytes;
+    this.#oldGenerationBytes = oldGenerationBytes;
+    this.setProcessLimit(processBytes);
     // Otherwise V8 ends a busy process from 80 % on, where a node only begins to refuse input.
     setFlagsFromString('--no-detect-ineffective-gcs-near-heap-limit');
     // One decoder makes lasting rows and short-lived frames. After many rows V8 would put all its objects into the old
@@ -113,8 +110,19 @@ export class Heap {
       this.#isRequested = false;
     });
     this.#observer.observe({ entryTypes: ['gc'] });
-    this.#setGrowing();
     this.#look();
+  }
+
+  /** Derives the limit of the heap from the memory limit of the process. V8's own limit cannot change. */
+  setProcessLimit(processBytes: number | null): void {
+    const oldGenerationBytes = this.#oldGenerationBytes;
+    const { heapBytes } = memoryShares(processBytes);
+    this.#processLimit = heapBytes <= SHARE_OF_V8_MAX * oldGenerationBytes ? processBytes : null;
+    this.#limit =
+      this.#processLimit === null
+        ? oldGenerationBytes - Math.min(RESERVE_BYTES, oldGenerationBytes / 4)
+        : heapBytes;
+    this.#setGrowing();
   }
 
   /** The bytes of which {@link usedPercent} is a part. */

@@ -8,6 +8,7 @@
 import { readFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import path from 'node:path';
+import type { Clock } from '../../ports/system.ts';
 
 /** Returns an empty text for a file that cannot be read. */
 type ReadText = (file: string) => string;
@@ -29,6 +30,29 @@ export function cgroupMemoryLimit(
   ]);
   const lowest = Math.min(...limits.filter((bytes) => bytes > 0));
   return lowest < machineBytes ? lowest : null;
+}
+
+/** A pod can be resized in place, and `systemctl set-property` changes the limit of a running service. */
+const LOOK_EVERY_MS = 10_000;
+
+/** Calls `onChange` whenever `limitNow` gives another limit than before. Returns a function that ends this. */
+export function followMemoryLimit(
+  limitBytes: number | null,
+  {
+    clock,
+    limitNow,
+  }: { readonly clock: Clock; readonly limitNow: (known: number | null) => number | null },
+  onChange: (limitBytes: number | null) => void,
+): () => void {
+  let known = limitBytes;
+  const look = (): void => {
+    const present = limitNow(known);
+    if (present !== known) onChange(present);
+    known = present;
+    cancel = clock.after(LOOK_EVERY_MS, look);
+  };
+  let cancel = clock.after(LOOK_EVERY_MS, look);
+  return () => cancel();
 }
 
 /** The folders of the process's group and its ancestors, in each mounted hierarchy with memory limits. */
@@ -63,6 +87,11 @@ function unescaped(text: string): string {
 export function anonymousBytes(): number {
   const kibibytes = /^RssAnon:\s*(\d+)/m.exec(readText('/proc/self/status'))?.[1];
   return kibibytes === undefined ? process.memoryUsage.rss() : Number(kibibytes) * 1024;
+}
+
+/** As {@link cgroupMemoryLimit}, but a process that has run out of file descriptors keeps the limit that it knows. */
+export function cgroupMemoryLimitOr(known: number | null): number | null {
+  return readText('/proc/self/cgroup') === '' ? known : cgroupMemoryLimit();
 }
 
 function readText(file: string): string {

@@ -69,6 +69,9 @@ export interface Shortfall {
   readonly isForBreaches?: boolean;
 }
 
+/** How often the limit of the heap is read: it follows the memory limit of a container, which may change. */
+const LIMIT_TICKS = 50;
+
 export class MemoryBudget {
   readonly #modules: MemoryBudgetModules;
   #ticks = 0;
@@ -92,7 +95,7 @@ export class MemoryBudget {
 
   tick(): void {
     const { breaches } = this.#modules;
-    if (this.#ticks === 0) void this.#measureLimit();
+    if (this.#ticks % LIMIT_TICKS === 0) void this.#measureLimit();
     this.#updatePressure();
     this.#readReport();
     if (!breaches.hasCurrentBreaches || !breaches.hasCurrentSeries) this.#recount();
