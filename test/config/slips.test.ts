@@ -48,6 +48,12 @@ test.each([
   [when('not x'), 'write ! in place of not'],
   [when('x > 1 AND x < 5'), 'write &&'],
   [cron('0 3 * * * root /bin/backup'), "write '0 3 * * *'"],
+  [cron('0 9, 17 * * *'), "write '0 9,17 * * *'"],
+  [cron('0 24 * * *'), 'midnight is the hour 0'],
+  [cron('3 30 * * *'), "write '30 3 * * *'"],
+  [cron('*/90 * * * *'), 'interval: 90m'],
+  [cron('0 22-6 * * *'), 'split'],
+  [cron('0 3 * * monday'), 'three letters'],
   [cron('0 0 3 * * ?'), 'field of seconds'],
   [cron('CRON_TZ=Asia/Tokyo 0 3 * * *'), 'location: Asia/Tokyo'],
   [twilio("from: A, to: '0044 7700 900124'"), 'write + in place of 00'],
@@ -83,10 +89,6 @@ test.each([
     'appends again',
   ],
   [
-    `${BASE}    ntfy_configs: [{topic: pager, api_url: 'http://127.0.0.1:1/pager'}]`,
-    'ends with a topic',
-  ],
-  [
     `${BASE}    forward_configs: [{urls: ['http://127.0.0.1:1', 'http://127.0.0.1:1/']}]`,
     'same URL twice',
   ],
@@ -109,7 +111,6 @@ test.each([
     cron,
   ),
   twilio("from: '894546', to: '+447700900124'"),
-  `${BASE}    ntfy_configs: [{topic: pager, api_url: 'http://127.0.0.1:1/ntfy'}]`,
 ])('says nothing of %j', (source) => {
   expect(warningsOf(source)).toEqual([]);
 });

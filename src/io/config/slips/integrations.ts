@@ -9,8 +9,6 @@ export function warnOfIntegration(reader: Reader, type: string, item: Value, pat
   if (!isFields(item)) return;
   const warn = (key: string, message: string, hint: string): void =>
     reader.warning([...path, key], message, hint);
-  const apiUrl = URL.parse(textOf(item['api_url']));
-  const apiPath = apiUrl?.pathname.replace(/\/+$/, '') ?? '';
   if (type === 'twilio') {
     const [from, to] = [textOf(item['from']), phoneNumber(textOf(item['to']))];
     if (/^[\d -]{9,}$/.test(from)) {
@@ -27,22 +25,11 @@ export function warnOfIntegration(reader: Reader, type: string, item: Value, pat
         'write your number at Twilio as from, and the phone to notify as to',
       );
     }
-    if (apiPath.includes('/2010-04-01')) {
+    if (textOf(item['api_url']).includes('/2010-04-01')) {
       warn(
         'api_url',
         "has the path of Twilio's API, which Tocsin appends again",
         'remove /2010-04-01 and what follows it',
-      );
-    }
-  } else if (type === 'ntfy') {
-    if (
-      apiPath !== '' &&
-      (apiUrl?.host === 'ntfy.sh' || apiPath.endsWith(`/${textOf(item['topic'])}`))
-    ) {
-      warn(
-        'api_url',
-        'ends with a topic, so ntfy would show the JSON of each request as its text',
-        'write the URL of the server alone',
       );
     }
   } else if (type === 'forward' && Array.isArray(item['urls'])) {

@@ -35,14 +35,32 @@ export function parseCron(text: string): Parsed<string> {
   } catch (error) {
     calendars.delete(expression);
     const why = (error as Error).message.replace(/^CronPattern: /, '');
-    return bad(`"${text}" is not a cron expression: ${why}`, HINT);
+    return bad(`"${text}" is not a cron expression: ${why}`, hintForValues(fields));
   }
+}
+
+function hintForValues([minute = '', hour = '', ...days]: readonly string[]): string {
+  const step = Number(/^\*\/(\d+)$/.exec(minute)?.[1]);
+  if (step > 60) return `a step cannot span hours: write interval: ${step}m in place of cron`;
+  if (/\b24\b/.test(hour)) return 'hours go from 0 to 23, and midnight is the hour 0';
+  if (Number(minute) < 24 && Number(hour) > 24 && Number(hour) < 60) {
+    return `the minute comes first: write '${[hour, minute, ...days].join(' ')}'`;
+  }
+  const ranges = [...[minute, hour, ...days].join(' ').matchAll(/(\d+)-(\d+)/g)];
+  if (ranges.some(([, from, to]) => Number(from) > Number(to))) {
+    return 'a range cannot wrap around: split it, as in 22-23,0-6';
+  }
+  return /[a-z]{4}/i.test(days.join(' '))
+    ? 'write three letters for a day or a month, such as mon or jan'
+    : HINT;
 }
 
 function hintForFields(fields: readonly string[]): string {
   const [, zone] = /^(?:CRON_)?TZ=(.+)$/.exec(fields[0] ?? '') ?? [];
   if (zone !== undefined) return `remove ${fields[0]}, and write location: ${zone} beside cron`;
   if (fields.length < 6) return HINT;
+  const joined = fields.join(' ').replace(/ ?([,/-]) ?/g, '$1');
+  if (joined.split(' ').length === 5) return `a space ends a field: write '${joined}'`;
   // Quartz and Spring begin with the second; a crontab goes on with a user or a command.
   const sixth = fields[5] ?? '';
   if (!/^(?:[\d*?,/#L-]|sun|mon|tue|wed|thu|fri|sat)+$/i.test(sixth)) {
