@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { readConfig } from '../../../src/io/config/read.ts';
-import type { ForwardedAlert, Notifier } from '../../../src/io/ports/notifier.ts';
+import type { DeliveryResult, ForwardedAlert, Notifier } from '../../../src/io/ports/notifier.ts';
 import { World } from '../world.ts';
 
 const CPU = "{name: Cpu, series: 'servers.*.cpu', above: 90}";
@@ -16,7 +16,11 @@ ${more}`,
     { file: 'c.yml' },
   );
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
-  const target = { isUp: true, got: [] as (ForwardedAlert & { readonly atMs: number })[] };
+  const target = {
+    isUp: true,
+    refusal: null as DeliveryResult | null,
+    got: [] as (ForwardedAlert & { readonly atMs: number })[],
+  };
   const notifier: Notifier = {
     type: 'forward',
     send: () => Promise.reject(new Error('attempts go through the forwarder')),
@@ -24,6 +28,7 @@ ${more}`,
     forward: async (_settings, { alerts, confirm }) => {
       if (!(await confirm()).isFresh() || !target.isUp)
         return { result: 'retry', status: 503, detail: '' };
+      if (target.refusal !== null) return target.refusal;
       target.got.push(...alerts.map((alert) => ({ ...alert, atMs: world.time.nowMs })));
       return { result: 'delivered', status: 200, detail: '' };
     },
@@ -89,6 +94,21 @@ test.each([false, true])(
     expect(got).toHaveLength(1);
   },
 );
+
+test.each([
+  [{}, 1],
+  [{ refusedAlerts: 'all' }, 0],
+] as const)('after a 400 with %j an end is repeated %i times', async (cause, count) => {
+  const { got, target, world } = await shard();
+  await world.reading('servers.a.cpu', 95);
+  await world.wait('1s');
+  target.refusal = { result: 'rejected', status: 400, detail: '', ...cause };
+  await world.reading('servers.a.cpu', 5);
+  await world.wait('1s');
+  target.refusal = null;
+  await world.wait('6s');
+  expect(got.filter(({ resolved }) => resolved)).toHaveLength(count);
+});
 
 test("a shard's alert lives until another shard could raise it", async () => {
   const { got, world } = await shard({
