@@ -67,6 +67,11 @@ const tools = [
     shows: 'a shard owns the series that the relay sends to it',
   },
   {
+    program: 'gnutls-serv',
+    packages: ['gnutls-bin'],
+    shows: 'a TLS server without secure renegotiation is reached',
+  },
+  {
     program: 'aiosmtpd',
     packages: ['python3-aiosmtpd', 'python3-attr', 'python3-public', 'python3-typing-extensions'],
     shows: 'a mail server takes the mails',

@@ -11,6 +11,7 @@ const MEANINGS: Readonly<Record<string, string>> = {
   CERT_NOT_YET_VALID: 'its certificate is not valid yet; or the clock of this machine is wrong',
   CERT_TOO_WEAK: 'its certificate relies on MD5, SHA-1 or an RSA key below 1,024 bits',
   DEPTH_ZERO_SELF_SIGNED_CERT: 'no known authority has signed its certificate',
+  INVALID_PURPOSE: 'the key usage of its certificate does not allow a TLS server',
   SELF_SIGNED_CERT_IN_CHAIN: 'no known authority has signed its certificate',
   UNABLE_TO_GET_ISSUER_CERT_LOCALLY: 'no known authority has signed its certificate',
   UNABLE_TO_VERIFY_LEAF_SIGNATURE:
