@@ -15,13 +15,15 @@ beforeAll(() => freezeStates(false));
 afterAll(() => freezeStates(true));
 afterEach(() => void vi.restoreAllMocks());
 
-/** These differ from another sequence only in the number of pods. */
+/** These differ from another sequence only in the number of pods, or in their labels. */
 const VARIATIONS: readonly string[] = [
   'rolling on emptyDir, 3',
   'rolling with volumes, 2',
   '3 to 5',
   '5 to 3',
   '5 to 3 on emptyDir',
+  'crossed names, no label',
+  'a label is added on emptyDir',
 ];
 
 test.for(SEQUENCE_NAMES.filter((name) => thorough(true, !VARIATIONS.includes(name))))(
@@ -171,6 +173,16 @@ describe('a planted bug is caught', () => {
     vi.spyOn(PeerList.prototype, 'view').mockReturnValue(null);
 
     expect((await rollout('1 to 3', 1).run()).problem).toMatch(/two ready clusters/);
+  });
+
+  test('a node joins whatever answers at a listed name', async () => {
+    const answer = Reflect.get(PeerList.prototype, 'answer');
+    vi.spyOn(PeerList.prototype, 'answer').mockImplementation(function (this: PeerList, asker) {
+      return { ...answer.call(this, asker), label: '', list: null };
+    });
+
+    const { problem } = await rollout('crossed names, two labels', 1).run();
+    expect(problem).toMatch(/never share a cluster/);
   });
 
   test('a merge is not reported', async () => {

@@ -138,6 +138,14 @@ export const nodeStatusSchema = z.object({
   name: z.string(),
   nodeId: z.string(),
   clusterId: z.string(),
+  clusterLabel: z.string().optional().describe('`--cluster.label` of this node; absent without one.'),
+  refusedPeers: z
+    .array(z.object({ address: z.string(), problem: z.string() }))
+    .readonly()
+    .optional()
+    .describe(
+      'Peers that this node has refused to join or to admit in the last 15 seconds, or that have refused to admit it; absent without any.',
+    ),
   shadow: z.boolean().describe('Whether the cluster decides everything and notifies nobody.'),
   role: roleSchema,
   term: z.number(),

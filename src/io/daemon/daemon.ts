@@ -193,6 +193,8 @@ class Daemon {
       startedAt: realClock.now(),
       now: () => realClock.now(),
       addresses: () => this.#addresses.advertised(),
+      clusterLabel: this.#options.clusterLabel ?? '',
+      refusedPeers: () => peerList.guard.refusals(),
     });
     this.#cleanups.add('notifiers', () => this.#notifiers.close());
     this.#cleanups.add('node', async () => {

@@ -15,7 +15,7 @@ import { REDUCERS_MAX } from '../../projections/reducers.ts';
 import type { OnReadingsLost, Proposed } from '../ports/ingest.ts';
 import type { MembershipAnswer, MembershipChange } from '../ports/membership.ts';
 import type { AppliedListener, LogTime, NodeHandle, View } from '../ports/node.ts';
-import type { NodeStatus } from '../ports/status.ts';
+import type { NodeStatus, RefusedPeer } from '../ports/status.ts';
 
 /** The data of a node that belongs to no cluster yet. */
 export interface PendingNode {
@@ -26,6 +26,9 @@ export interface PendingNode {
   /** The wall clock. */
   readonly now: () => number;
   readonly addresses: () => { readonly http: string; readonly peer: string };
+  /** Empty for none. */
+  readonly clusterLabel: string;
+  readonly refusedPeers: () => readonly RefusedPeer[];
 }
 
 export class NodeProxy implements NodeHandle {
@@ -83,7 +86,12 @@ export class NodeProxy implements NodeHandle {
   }
 
   status(): NodeStatus {
-    return this.#node?.status() ?? pendingStatus(this.#pending);
+    const [{ clusterLabel }, refusedPeers] = [this.#pending, this.#pending.refusedPeers()];
+    return {
+      ...(this.#node?.status() ?? pendingStatus(this.#pending)),
+      ...(clusterLabel === '' ? {} : { clusterLabel }),
+      ...(refusedPeers.length === 0 ? {} : { refusedPeers }),
+    };
   }
 
   ready(): boolean {
@@ -91,7 +99,11 @@ export class NodeProxy implements NodeHandle {
   }
 
   unreadiness(): string | null {
-    if (this.#node === null) return `no leader is known: this ${OUTSIDE}`;
+    if (this.#node === null) {
+      const [refused] = this.#pending.refusedPeers();
+      const reason = refused === undefined ? '' : `; ${refused.address}: ${refused.problem}`;
+      return `no leader is known: this ${OUTSIDE}${reason}`;
+    }
     return this.#held === null ? this.#node.unreadiness() : 'earlier state is still being imported';
   }
 

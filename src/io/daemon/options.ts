@@ -77,7 +77,7 @@ export interface DaemonOptions {
   readonly bootstrapExpect: number | 'listed' | null;
   /** The peer port is disabled and one peer is listed: a member must continue alone. */
   readonly listsOnlySelf?: boolean;
-  /** Clusters with different labels never merge. */
+  /** Nodes with different labels never join each other. */
   readonly clusterLabel?: string;
   /** `URL[,URL]` of etcd, or null. */
   readonly etcd: string | null;

@@ -25,7 +25,7 @@ import {
 import { decodeCanonical, encodeCanonical } from '../../log/codec.ts';
 import { INCARNATION_LIMIT } from '../../log/epoch.ts';
 import type { BootstrapRequest, JoinRequest } from '../ports/membership.ts';
-import { LABEL_LENGTH_MAX } from '../ports/peer-list.ts';
+import { LABEL_LENGTH_MAX, LIST_NAMES_MAX } from '../ports/peer-list.ts';
 import { blockOf, TAG_BYTES } from './blocks.ts';
 import { KEY_ID_BYTES, PROOF_BYTES } from './secret.ts';
 
@@ -159,6 +159,17 @@ function helloFrom([kind, body]: readonly [unknown, unknown]): Hello {
 const REFUSAL_CODES = ['retry', 'refused', 'superseded', 'outdated'] as const;
 export type RefusalCode = (typeof REFUSAL_CODES)[number];
 
+const surveyFields = {
+  nodeId: mintedId,
+  name,
+  hasData: flag,
+  clusterId,
+  hasLeader: flag,
+  hasRemovedAsker: flag,
+  votes: flag,
+  label: text(LABEL_LENGTH_MAX),
+};
+
 const ANSWERS = {
   refused: [1, record({ code: oneOf(REFUSAL_CODES), message: text(MESSAGE_LENGTH_MAX) })],
   welcome: [2, record({ nodeId: mintedId, name })],
@@ -175,18 +186,11 @@ const ANSWERS = {
       creator: optionalId,
     }),
   ],
-  surveyed: [
-    8,
-    record({
-      nodeId: mintedId,
-      name,
-      hasData: flag,
-      clusterId,
-      hasLeader: flag,
-      hasRemovedAsker: flag,
-      votes: flag,
-      label: text(LABEL_LENGTH_MAX),
-    }),
+  surveyed: [8, record(surveyFields)],
+  // Only for an asker that has asked for the list: an earlier release does not read it.
+  surveyedWithList: [
+    9,
+    record({ ...surveyFields, names: list(text(16), LIST_NAMES_MAX), namesSelf: flag }),
   ],
 } as const satisfies Readonly<Record<string, readonly [number, Schema<unknown>]>>;
 

@@ -10,12 +10,7 @@ import { lookUp } from '../lib/net/look-up.ts';
 import { isIP } from 'node:net';
 import { within } from '../lib/time/within.ts';
 import type { BootstrapRequest, BootstrapVote, JoinRequest } from '../ports/membership.ts';
-import {
-  LABEL_LENGTH_MAX,
-  type Respondent,
-  type SurveyAnswer,
-  type SurveyResult,
-} from '../ports/peer-list.ts';
+import type { Respondent, SurveyAnswer, SurveyResult } from '../ports/peer-list.ts';
 import type { Clock } from '../ports/system.ts';
 import { addressText, parseAddress } from './addresses.ts';
 import type { Named } from './certificates.ts';
@@ -26,6 +21,8 @@ import type { Visitor } from './listener.ts';
 type Ask = (hello: Hello) => Promise<Dialled>;
 
 const SURVEY_MARK = '?survey';
+/** Replaces the HTTP address in a survey, to ask for the list of peers too. An earlier release ignores it. */
+const LIST_MARK = '?list';
 const NO_ROUND = { number: 0, by: '' };
 const RESOLVE_LIMIT_MS = 2_000;
 
@@ -41,6 +38,7 @@ const OF_RELEASE: SurveyAnswer = {
   hasRemovedAsker: false,
   votes: false,
   label: '',
+  list: null,
 };
 
 /** All addresses of the name in `address`; null if it has an IP address. */
@@ -57,17 +55,20 @@ export async function resolveAll(address: string, clock: Clock): Promise<readonl
 }
 
 export async function survey(asker: JoinRequest, ask: Ask): Promise<SurveyResult> {
-  const dialled = await ask({ kind: 'join', applicant: { ...asker, clusterId: SURVEY_MARK } });
+  const applicant = { ...asker, clusterId: SURVEY_MARK, httpAddress: LIST_MARK };
+  const dialled = await ask({ kind: 'join', applicant });
   if (dialled.ok) {
     dialled.socket.destroy();
     const { answer } = dialled;
-    if (answer.kind === 'surveyed') return { ok: true, answer };
-    return { ok: false, problem: 'unexpected response type' };
+    if (answer.kind === 'surveyed') return { ok: true, answer: { ...answer, list: null } };
+    if (answer.kind !== 'surveyedWithList') return { ok: false, problem: 'unexpected response type' };
+    const { names, namesSelf, ...rest } = answer;
+    return { ok: true, answer: { ...rest, list: { names, namesSelf } } };
   }
   const { code, problem } = dialled;
   const [, clusterId] = OF_MEMBER.exec(problem) ?? [];
   if (clusterId !== undefined) return { ok: true, answer: { ...OF_RELEASE, clusterId } };
-  if (code !== 'retry') return { ok: false, problem };
+  if (code !== 'retry') return { ok: false, problem, isRefused: code === 'refused' };
   // A release that opens its log answers like one without data, but only the latter votes.
   const [, nodeId = ''] = OF_WAITING_NODE.exec(problem) ?? [];
   const votes = (await askToBootstrap(asker, { round: NO_ROUND, creator: null }, ask)) !== null;
@@ -88,9 +89,14 @@ export function answerSurvey(
     refuse('retry', `node ${name} (${nodeId}) is starting`);
     return;
   }
-  const answer = respondent.answer(asker.nodeId);
-  const label = answer.label.slice(0, LABEL_LENGTH_MAX).toWellFormed();
-  inbound.part(encode({ kind: 'surveyed', ...answer, name, label }));
+  const { list, ...answer } = respondent.answer(asker.nodeId);
+  inbound.part(
+    encode(
+      list !== null && asker.httpAddress === LIST_MARK
+        ? { kind: 'surveyedWithList', ...answer, ...list, name }
+        : { kind: 'surveyed', ...answer, name },
+    ),
+  );
 }
 
 /** Null without a vote. */

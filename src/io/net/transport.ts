@@ -423,7 +423,10 @@ class Tcp implements TcpTransport {
       return;
     }
     mayWait(JOIN_LIMIT_MS);
-    const answer = await receiver.onJoin(verifyReachable(applicant, inbound.remoteHost));
+    const reachable = verifyReachable(applicant, inbound.remoteHost);
+    const foreign = (await this.#respondent?.refusalOf(reachable)) ?? null;
+    if (foreign !== null) return refuse('refused', foreign);
+    const answer = await receiver.onJoin(reachable);
     inbound.part(
       encode(
         answer.ok

@@ -5,6 +5,17 @@ import type { BootstrapRequest, BootstrapVote, JoinAnswer, JoinRequest } from '.
 /** The longest `--cluster.label`, as in Alertmanager. */
 export const LABEL_LENGTH_MAX = 255;
 
+/** The most names of a list that a survey tells; more than any cluster has members. */
+export const LIST_NAMES_MAX = 64;
+
+/** What a node tells about its list of peers, or about its `--join`. */
+export interface ListSummary {
+  /** A hash of each entry as it is written, not of the address to which it resolves. */
+  readonly names: readonly string[];
+  /** Whether it is a list of peers that names the node itself. */
+  readonly namesSelf: boolean;
+}
+
 /** What a node says about itself in a survey. */
 export interface SurveyAnswer {
   /** Empty for a member whose release does not know the survey. */
@@ -21,17 +32,22 @@ export interface SurveyAnswer {
   readonly votes: boolean;
   /** Its `--cluster.label`; empty for none. */
   readonly label: string;
+  /** Null for a node whose release does not tell. */
+  readonly list: ListSummary | null;
 }
 
 export type SurveyResult =
   | { readonly ok: true; readonly answer: SurveyAnswer }
-  | { readonly ok: false; readonly problem: string };
+  /** `isRefused`: the peer port has rejected the connection, for example because of its secret. */
+  | { readonly ok: false; readonly problem: string; readonly isRefused?: boolean };
 
 /** A node as the other nodes of its list see it. */
 export interface Respondent {
   answer(askerId: string): SurveyAnswer;
   /** Null from a node that has no vote. Resolves once the vote is durable. */
   vote(request: BootstrapRequest): Promise<BootstrapVote | null>;
+  /** Why the applicant belongs to another installation, or null. Never rejects. */
+  refusalOf(applicant: JoinRequest): Promise<string | null>;
 }
 
 /** How a node reaches the addresses of its list. No function rejects, and each ends within seconds. */

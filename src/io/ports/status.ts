@@ -27,6 +27,17 @@ export interface NodeStatus {
   readonly members: readonly MemberStatus[];
   /** Only the leader announces. */
   readonly failedAnnouncements?: readonly FailedAnnouncement[];
+  /** The `--cluster.label` of this node; absent without one. */
+  readonly clusterLabel?: string;
+  /** Absent without any. */
+  readonly refusedPeers?: readonly RefusedPeer[];
+}
+
+/** A peer that this node has recently refused to join or to admit, or that has refused to admit this node. */
+export interface RefusedPeer {
+  readonly address: string;
+  /** The reason, and what to do. */
+  readonly problem: string;
 }
 
 /** A target of `forward_configs` that has not taken the last announcement, and so would not notice the death of this cluster. */

@@ -27,3 +27,19 @@ export function downWarnings(members: readonly Reported[]): readonly string[] {
     .filter((member) => healthOf(member) === 'down')
     .map(({ name }) => `warning: member ${cellText(name)} is down`);
 }
+
+/** Warns of the peers that members have refused, and of members whose labels differ. */
+export function peerWarnings(
+  nodes: readonly Pick<NodeStatusAnswer, 'clusterLabel' | 'name' | 'refusedPeers'>[],
+): readonly string[] {
+  const refusals = nodes.flatMap(({ name, refusedPeers = [] }) =>
+    refusedPeers.map(
+      ({ address, problem }) => `warning: ${name} and the peer at ${address} do not join: ${problem}`,
+    ),
+  );
+  const labelled = nodes.filter(({ clusterLabel }) => clusterLabel !== undefined);
+  const labels = labelled.map(({ clusterLabel, name }) => `${name} has "${clusterLabel}"`);
+  const differ = new Set(labelled.map(({ clusterLabel }) => clusterLabel)).size > 1;
+  const mixed = `warning: the members differ in --cluster.label (${labels.join(', ')}): restart all with the same label`;
+  return [...refusals, ...(differ ? [mixed] : [])].map((line) => cellText(line));
+}

@@ -16,7 +16,7 @@ import { counted } from '../../lib/text/counted.ts';
 import { call, errorText, nodeOptions, urlOfMember } from '../shared/client.ts';
 import type { WebClient } from '../shared/web-client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
-import { downWarnings } from './member-health.ts';
+import { downWarnings, peerWarnings } from './member-health.ts';
 import { Output } from '../shared/render-output.ts';
 import { bytesText, tableLines, type Column } from '../shared/render-table.ts';
 
@@ -67,8 +67,8 @@ One row for each member: LAG is its replication lag in entries, CLOCK how far it
 of the leader's, DISK the size of its log, ALERTS the firing alerts, SILENCES the active silences.
 A shadow decides notifications but sends none. A second table lists
 the integrations that cannot be notified. Members whose last reload failed follow, with the reason,
-and then an upgrade that is not finalized. Warnings name checks that match nothing, and monitors
-and rules that fail.
+and then an upgrade that is not finalized. Warnings name checks that match nothing, monitors
+and rules that fail, and peers that were refused.
 Exit codes: 0 the node responded and has a leader; 2 wrong usage; 4 no leader, or no response.
 
 Examples:
@@ -128,6 +128,7 @@ export async function status(
   }
   await new Output(stderr).lines([
     ...downWarnings(seen.members),
+    ...peerWarnings(answers.toSorted(byName)),
     ...attentionWarnings(seen),
     ...replacedWarnings(seen),
   ]);
@@ -161,6 +162,8 @@ const nodeSchema = nodeStatusSchema
     senders: true,
     replacedDefinitions: true,
     failedAnnouncements: true,
+    clusterLabel: true,
+    refusedPeers: true,
   })
   .partial({
     active: true,

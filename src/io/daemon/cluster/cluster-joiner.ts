@@ -10,7 +10,6 @@
 import type { EtcdDiscovery } from '../../discovery/etcd-discovery.ts';
 import { pause } from '../../lib/time/within.ts';
 import { LogLimiter } from '../../lib/log-limiter.ts';
-import type { TcpTransport } from '../../net/transport.ts';
 import type { Node } from '../../node/node.ts';
 import { newClusterId } from '../../node/cluster/cluster-id.ts';
 import type { FoundCluster } from '../../node/peer-list/creation.ts';
@@ -37,9 +36,15 @@ export interface ClusterJoinerModules {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly random: Random;
-  readonly transport: Pick<TcpTransport, 'askToJoin'>;
-  readonly peerList: Pick<PeerList, 'find' | 'view'>;
+  readonly peerList: Pick<PeerList, 'find' | 'guard' | 'view'>;
   readonly discovery: EtcdDiscovery | null;
+}
+
+/** An address at which a member may listen. */
+interface Target {
+  readonly address: string;
+  /** If only etcd has the address: the nodes that have announced it. Otherwise empty. */
+  readonly nodeIds: readonly string[];
 }
 
 /** The time between two rounds of join requests. */
@@ -78,7 +83,7 @@ export class ClusterJoiner {
     }
     if (this.#options.bootstrapExpect !== null && discovery === null) return peerList.find(signal);
     for (;;) {
-      const clusterId = await this.#askAll(await this.#addresses());
+      const clusterId = await this.#askAll(await this.#targets());
       if (clusterId !== null) return { clusterId, founds: false };
       await pause(ROUND_MS, signal, clock);
     }
@@ -86,8 +91,8 @@ export class ClusterJoiner {
 
   /** The address of a member that knows a leader, of those that can be reached. */
   async findReachableMember(): Promise<string | null> {
-    const asked = (await this.#addresses()).map(async (address) => {
-      const answer = await this.#modules.transport.askToJoin(address, this.#options.self());
+    const asked = (await this.#targets()).map(async ({ address, nodeIds }) => {
+      const answer = await this.#modules.peerList.guard.askToJoin(address, nodeIds);
       if (!answer.ok) throw new Error(answer.message);
       return address;
     });
@@ -104,8 +109,8 @@ export class ClusterJoiner {
     while (node.status().leader === null && !signal.aborted) {
       // The log may have newer addresses than those that were stored when this process started.
       const logged = node.status().members.map(({ peerAddress }) => peerAddress);
-      const addresses = await this.#addresses(logged);
-      if (addresses.length > 0) await this.#askAll(addresses);
+      const targets = await this.#targets(logged);
+      if (targets.length > 0) await this.#askAll(targets);
       else if (this.isAlone) return;
       // A node whose list is the wanted membership merges instead.
       const merges = this.#modules.peerList.view()?.isWanted === true;
@@ -139,20 +144,24 @@ export class ClusterJoiner {
     if (!restated.ok) logger.error('etcd lists a different cluster', { problem: restated.message });
   }
 
-  async #addresses(more: readonly string[] = []): Promise<readonly string[]> {
+  async #targets(more: readonly string[] = []): Promise<readonly Target[]> {
     const { join, remembered, self } = this.#options;
     const own = self();
     const announced = (await this.#modules.discovery?.addresses().catch(() => [])) ?? [];
     const others = announced.filter(({ nodeId }) => nodeId !== own.nodeId);
-    const all = [...join, ...others.map(({ peerAddress }) => peerAddress), ...remembered, ...more];
-    return [...new Set(all)].filter((address) => address !== '' && address !== own.peerAddress);
+    const known = [...join, ...remembered, ...more];
+    const announcersOf = (address: string): readonly string[] =>
+      others.filter(({ peerAddress }) => peerAddress === address).map(({ nodeId }) => nodeId);
+    return [...new Set([...known, ...others.map(({ peerAddress }) => peerAddress)])]
+      .filter((address) => address !== '' && address !== own.peerAddress)
+      .map((address) => ({ address, nodeIds: known.includes(address) ? [] : announcersOf(address) }));
   }
 
   /** The cluster that admits this node, or null when none does at present. */
-  async #askAll(addresses: readonly string[]): Promise<string | null> {
-    const { transport } = this.#modules;
-    const asked = addresses.map(async (address) => {
-      const answer = await transport.askToJoin(address, this.#options.self());
+  async #askAll(targets: readonly Target[]): Promise<string | null> {
+    const { guard } = this.#modules.peerList;
+    const asked = targets.map(async ({ address, nodeIds }) => {
+      const answer = await guard.askToJoin(address, nodeIds);
       if (answer.ok) return answer.clusterId;
       if (answer.code === 'superseded') this.#superseded = answer.message;
       this.#logRejection(address, answer.code, answer.message);

@@ -6,7 +6,7 @@ import type { TcpTransport } from '../../net/transport.ts';
 import { emptyClusterId } from '../../node/cluster/cluster-id.ts';
 import { PeerList } from '../../node/peer-list/peer-list.ts';
 import type { JoinRequest } from '../../ports/membership.ts';
-import type { PeerListNetwork } from '../../ports/peer-list.ts';
+import { LABEL_LENGTH_MAX, type PeerListNetwork } from '../../ports/peer-list.ts';
 import type { Logger } from '../../ports/system.ts';
 import { ClusterJoiner } from './cluster-joiner.ts';
 import type { DaemonOptions } from '../options.ts';
@@ -46,7 +46,9 @@ export function createJoiner(
       expect: discovery === null ? bootstrapExpect : null,
       isOrder: listsOnlySelf,
       isShadow: shadow,
-      label: clusterLabel,
+      // `tocsin alertmanager` accepts a label that is too long for a survey.
+      label: clusterLabel.slice(0, LABEL_LENGTH_MAX).toWellFormed(),
+      mergesInto: storage.merges.at(-1)?.into,
       self,
     },
     { ...system, network, store: storage.file },
@@ -54,7 +56,7 @@ export function createJoiner(
   transport.answerWith(peerList);
   const joiner = new ClusterJoiner(
     { join, remembered, self, isShadow: shadow, bootstrapExpect },
-    { ...system, transport, discovery, peerList },
+    { ...system, discovery, peerList },
   );
   return { joiner, peerList };
 }

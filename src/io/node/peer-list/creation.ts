@@ -1,8 +1,8 @@
 /**
  * How a node without data finds the cluster of its list, or creates it with the other nodes.
  *
- * Promise: no cluster is created while a listed node has data, whether or not that node can admit
- * anyone. A node that waits logs why.
+ * Promise: no cluster is created while a listed node of this installation has data, whether or not
+ * that node can admit anyone. A node that waits logs why.
  */
 
 import { LogLimiter } from '../../lib/log-limiter.ts';
@@ -11,6 +11,7 @@ import type { BootstrapRequest, BootstrapVote } from '../../ports/membership.ts'
 import { newClusterId } from '../cluster/cluster-id.ts';
 import { bootstrapRound, isMajority, NO_VOTE, voteOn } from './bootstrap.ts';
 import { nodesToJoin, withData } from './decisions.ts';
+import type { JoinGuard } from './join-guard.ts';
 import type { PeerListModules, PeerListOptions } from './options.ts';
 import type { ListedNode, Survey } from './survey.ts';
 
@@ -37,6 +38,7 @@ const IF_MAJORITY_IS_LOST =
 export class Creation {
   readonly #options: PeerListOptions;
   readonly #modules: PeerListModules;
+  readonly #guard: JoinGuard;
   readonly #limitedLog: LogLimiter;
   /** When each listed node last answered with data. */
   #hadData: ReadonlyMap<string, number> = new Map();
@@ -45,7 +47,8 @@ export class Creation {
   #askedSinceMs: number | null = null;
   #round = 0;
 
-  constructor(options: PeerListOptions, modules: PeerListModules) {
+  constructor(options: PeerListOptions, modules: PeerListModules, guard: JoinGuard) {
+    this.#guard = guard;
     this.#options = options;
     this.#modules = modules;
     this.#limitedLog = new LogLimiter(modules, REMIND_MS);
@@ -74,9 +77,15 @@ export class Creation {
 
   async #joinOrCreate(survey: Survey): Promise<FoundCluster | null> {
     this.#note(survey);
-    const members = nodesToJoin(survey, this.#options.label ?? '');
+    const members = nodesToJoin(survey);
     if (members.length > 0)
       return Promise.any(members.map((at) => this.#join(at))).catch(() => null);
+    const relabelled = survey.others.find((node) => node.hasDataUnderOtherLabel === true);
+    if (relabelled !== undefined) {
+      const hint = 'no new cluster is created beside a node with data and the same list of peers';
+      this.#wait(relabelled.listed, relabelled.problem, hint);
+      return null;
+    }
     for (const address of this.#hadData.keys()) {
       this.#wait(address, 'the node had data a moment ago, and may be restarting');
     }
@@ -97,7 +106,7 @@ export class Creation {
   }
 
   async #join({ address, listed }: ListedNode): Promise<FoundCluster> {
-    const result = await this.#modules.network.askToJoin(address, this.#options.self());
+    const result = await this.#guard.askToJoin(address);
     if (result.ok) return { clusterId: result.clusterId, founds: false };
     const { code, message: problem } = result;
     if (code === 'retry') {

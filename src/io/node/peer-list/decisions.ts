@@ -3,7 +3,8 @@
  * the list.
  *
  * Promise: pure. An address that does not answer is never a reason to give up data: for a merge it
- * counts as a member of the own cluster, so two clusters do not merge into each other.
+ * counts as a member of the own cluster, so two clusters do not merge into each other. A survey has no
+ * answer of a foreign node.
  */
 
 import { epochOf, isLaterEpoch } from '../../../log/epoch.ts';
@@ -39,10 +40,8 @@ export function withData(nodes: readonly ListedNode[]): readonly Answered[] {
 }
 
 /** The nodes that a node without data asks to admit it: those of the highest-ranking cluster. */
-export function nodesToJoin({ others }: Survey, label: string): readonly ListedNode[] {
-  const all = withData(others);
-  const labelled = all.filter(({ answer }) => isSameLabel(answer.label, label));
-  const nodes = labelled.length > 0 ? labelled : all;
+export function nodesToJoin({ others }: Survey): readonly ListedNode[] {
+  const nodes = withData(others);
   const [best] = sidesOf(nodes.map(({ answer }) => answer));
   return nodes.filter(({ answer }) => answer.clusterId === best?.clusterId);
 }
@@ -148,14 +147,8 @@ function isOtherCluster(answer: SurveyAnswer, self: SurveyAnswer): boolean {
   return (
     answer.clusterId !== '' &&
     !isOwn(answer, self) &&
-    isSameLabel(answer.label, self.label) &&
     isShadowCluster(answer.clusterId) === isShadowCluster(self.clusterId)
   );
-}
-
-/** An address of a pod may have passed to a pod of another installation. */
-function isSameLabel(a: string, b: string): boolean {
-  return a === b || a === '' || b === '';
 }
 
 /** The latest epoch of each cluster, the highest-ranking first. */

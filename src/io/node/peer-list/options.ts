@@ -16,8 +16,10 @@ export interface PeerListOptions {
   /** The peer port is disabled and one peer is listed, which orders this node to run alone. */
   readonly isOrder: boolean;
   readonly isShadow: boolean;
-  /** Clusters with different labels never merge. */
+  /** Nodes with different labels never join each other. */
   readonly label?: string;
+  /** The cluster for which this node has last set its data aside. */
+  readonly mergesInto?: string | undefined;
   /** This node as others may reach it. */
   readonly self: () => JoinRequest;
 }

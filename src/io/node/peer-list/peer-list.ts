@@ -7,10 +7,11 @@
  */
 
 import { pause } from '../../lib/time/within.ts';
-import type { BootstrapRequest, BootstrapVote } from '../../ports/membership.ts';
+import type { BootstrapRequest, BootstrapVote, JoinRequest } from '../../ports/membership.ts';
 import type { PeerListView, Respondent, SurveyAnswer, Verdict } from '../../ports/peer-list.ts';
 import { Creation, type FoundCluster } from './creation.ts';
 import { inOtherClusters, mergeVerdict, viewOf, type Standing } from './decisions.ts';
+import { JoinGuard } from './join-guard.ts';
 import type { PeerListModules, PeerListOptions } from './options.ts';
 import { Order } from './order.ts';
 import { Surveyor, type Survey } from './survey.ts';
@@ -31,6 +32,8 @@ const SETTLED_MS = 5_000;
 const NOTICED_MS = 2 * SETTLED_MS;
 
 export class PeerList implements Respondent {
+  /** Every join request of this node goes through it. */
+  readonly guard: JoinGuard;
   readonly #options: PeerListOptions;
   readonly #modules: PeerListModules;
   readonly #surveyor: Surveyor;
@@ -48,8 +51,9 @@ export class PeerList implements Respondent {
   constructor(options: PeerListOptions, modules: PeerListModules) {
     this.#options = options;
     this.#modules = modules;
-    this.#surveyor = new Surveyor(modules.network, modules.clock, options.self);
-    this.#creation = new Creation(options, modules);
+    this.guard = new JoinGuard(options, modules);
+    this.#surveyor = new Surveyor(modules.network, modules.clock, options.self, this.guard);
+    this.#creation = new Creation(options, modules, this.guard);
     this.#order = new Order(options, modules);
   }
 
@@ -63,7 +67,12 @@ export class PeerList implements Respondent {
       hasRemovedAsker: (this.#node?.refusalFor(askerId) ?? null) !== null,
       votes: this.#votes(),
       label: this.#options.label ?? '',
+      list: this.guard.list,
     };
+  }
+
+  refusalOf(applicant: JoinRequest): Promise<string | null> {
+    return this.guard.refusalOf(applicant);
   }
 
   async vote(request: BootstrapRequest): Promise<BootstrapVote | null> {

@@ -2,13 +2,15 @@
  * One survey: asks every address of a list, and finds out how many nodes the list names.
  *
  * Promise: a node counts once, however many addresses it has; an address that does not answer
- * counts as a node of its own. All addresses are asked at the same time.
+ * counts as a node of its own. So does an address at which a foreign node answers, so nothing is
+ * concluded from such an answer. All addresses are asked at the same time.
  */
 
 import { within } from '../../lib/time/within.ts';
 import type { JoinRequest } from '../../ports/membership.ts';
 import type { PeerListNetwork, SurveyAnswer } from '../../ports/peer-list.ts';
 import type { Clock } from '../../ports/system.ts';
+import type { JoinGuard } from './join-guard.ts';
 
 /** A node of the list. */
 export interface ListedNode {
@@ -16,10 +18,19 @@ export interface ListedNode {
   readonly listed: string;
   /** Where it was asked. */
   readonly address: string;
-  /** Null if it did not answer. */
+  /** Null if it did not answer, or is foreign. */
   readonly answer: SurveyAnswer | null;
-  /** Why it did not answer. */
+  /** Why there is no answer. */
   readonly problem: string;
+  /** It has data and the same list as this node, but another label: the label may be changing. */
+  readonly hasDataUnderOtherLabel?: boolean;
+}
+
+/** What the addresses of one entry of the list have answered. */
+interface AskedEntry {
+  readonly entry: string;
+  readonly isName: boolean;
+  readonly asked: readonly ListedNode[];
 }
 
 export interface Survey {
@@ -43,12 +54,14 @@ export class Surveyor {
   readonly #network: PeerListNetwork;
   readonly #clock: Clock;
   readonly #self: () => JoinRequest;
+  readonly #guard: JoinGuard;
   /** The entries of the list at which this node last found itself. */
   readonly #own = new Set<string>();
   /** The addresses whose last question timed out, with that result. */
   readonly #timedOut = new Map<string, ListedNode>();
 
-  constructor(network: PeerListNetwork, clock: Clock, self: () => JoinRequest) {
+  constructor(network: PeerListNetwork, clock: Clock, self: () => JoinRequest, guard: JoinGuard) {
+    this.#guard = guard;
     this.#clock = clock;
     this.#network = network;
     this.#self = self;
@@ -57,7 +70,9 @@ export class Surveyor {
   async survey(list: readonly string[]): Promise<Survey> {
     const entries = [...new Set(list)];
     const isOnlyEntry = entries.length === 1;
-    const found = await Promise.all(entries.map((entry) => this.#nodesAt(entry, isOnlyEntry)));
+    // Whether a node is foreign depends on whether the list names this node, so all answers come first.
+    const answered = await Promise.all(entries.map((entry) => this.#askEntry(entry)));
+    const found = answered.map((each) => this.#nodesAt(each, isOnlyEntry));
     const all = found.flatMap(({ nodes }) => nodes);
     const others = distinct(all.filter((node) => !this.#isSelf(node)));
     const isElastic = found.some(({ nodes }) => nodes.length > 1);
@@ -65,14 +80,19 @@ export class Surveyor {
     return { others, namesSelf: all.some((node) => this.#isSelf(node)), isElastic, mayGrow };
   }
 
-  async #nodesAt(
-    entry: string,
-    isOnlyEntry: boolean,
-  ): Promise<{ readonly nodes: readonly ListedNode[]; readonly isName: boolean }> {
+  async #askEntry(entry: string): Promise<AskedEntry> {
+    if (this.#isOwnEntry(entry)) this.#guard.foundSelf();
     const resolved = await this.#network.resolve(entry);
     const isName = resolved !== null && !entry.startsWith('localhost:');
     const addresses = (resolved ?? [entry]).slice(0, ADDRESSES_MAX);
-    const nodes = distinct(ofOneFamily(await Promise.all(addresses.map((at) => this.#ask(at)))));
+    return { entry, isName, asked: await Promise.all(addresses.map((at) => this.#ask(at))) };
+  }
+
+  #nodesAt(
+    { asked, entry, isName }: AskedEntry,
+    isOnlyEntry: boolean,
+  ): { readonly nodes: readonly ListedNode[]; readonly isName: boolean } {
+    const nodes = distinct(ofOneFamily(asked.map((node) => this.#withoutForeignAnswer(node))));
     const answering = nodes.filter(({ answer }) => answer !== null);
     // Beside other entries, a name with one node is a machine with several interfaces.
     if (answering.length > 1 || (isOnlyEntry && nodes.length > 1)) return { nodes, isName };
@@ -81,6 +101,14 @@ export class Surveyor {
     if (node.answer?.nodeId === this.#self().nodeId) this.#own.add(entry);
     else if (node.answer !== null) this.#own.delete(entry);
     return { nodes: [node], isName };
+  }
+
+  #withoutForeignAnswer(node: ListedNode): ListedNode {
+    const { address, answer } = node;
+    const problem = answer === null ? null : this.#guard.checkListed(address, answer);
+    if (answer === null || problem === null) return node;
+    const hasDataUnderOtherLabel = answer.hasData && this.#guard.hasSameList(answer);
+    return { ...node, answer: null, problem, hasDataUnderOtherLabel };
   }
 
   #ask(address: string): Promise<ListedNode> {
@@ -94,19 +122,36 @@ export class Surveyor {
     const startedMs = this.#clock.monotonicMs();
     const result = await this.#network.survey(address, this.#self());
     this.#timedOut.delete(address);
-    if (result.ok) return { listed: address, address, answer: result.answer, problem: '' };
+    if (result.ok) {
+      const { answer } = result;
+      if (this.#showsListOfAll(answer)) this.#guard.foundSelf();
+      return { listed: address, address, answer, problem: '' };
+    }
     const node = { listed: address, address, answer: null, problem: result.problem };
     if (this.#timedOut.size >= TIMED_OUT_MAX) this.#timedOut.clear();
     if (this.#clock.monotonicMs() - startedMs >= TIMED_OUT_MS) this.#timedOut.set(address, node);
     return node;
   }
 
+  /**
+   * Whether the answer shows that the list names this node. A listed node with the same list shows it too, which
+   * matters while the name of this node leads to a foreign node.
+   */
+  #showsListOfAll(answer: SurveyAnswer): boolean {
+    return answer.nodeId === this.#self().nodeId || this.#guard.hasSameList(answer);
+  }
+
   #isSelf({ address, answer, listed }: ListedNode): boolean {
-    const { name, nodeId, peerAddress } = this.#self();
+    const { nodeId, peerAddress } = this.#self();
     if (answer !== null) return answer.nodeId === nodeId;
-    // The name of a new pod resolves late, or to the address of its predecessor.
-    const isOwnName = listed.startsWith(`${name}.`) && portOf(listed) === portOf(peerAddress);
-    return isOwnName || address === peerAddress || this.#own.has(listed);
+    return this.#isOwnEntry(listed) || address === peerAddress || this.#own.has(listed);
+  }
+
+  /** By its text alone: the name of a new pod resolves late, or to the address of its predecessor. */
+  #isOwnEntry(entry: string): boolean {
+    const { name, peerAddress } = this.#self();
+    const isOwnName = entry.startsWith(`${name}.`) && portOf(entry) === portOf(peerAddress);
+    return isOwnName || entry === peerAddress;
   }
 }
 

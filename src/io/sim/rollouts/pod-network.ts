@@ -25,6 +25,8 @@ export class PodNetwork {
   readonly frames: SimulatedNetwork;
   /** The pods on one side of the partition; empty without one. */
   apart: ReadonlySet<Pod> = new Set();
+  /** Addresses that lead to another pod than the pod of their name. */
+  crossed: ReadonlyMap<string, Pod> = new Map();
   /** Pods that the others take for the last release, which reads fewer frames. */
   readonly earlierBuilds = new Set<Pod>();
   readonly #pods: readonly Pod[];
@@ -62,7 +64,7 @@ export class PodNetwork {
           cancel();
           clock.after(1, () => resolve(value ?? failure));
         };
-        const to = this.#pods.find((pod) => pod.address === address);
+        const to = this.crossed.get(address) ?? this.#pods.find((pod) => pod.address === address);
         if (to === undefined || to.peerList === null) return answer(failure);
         if (this.#isCut(from, to)) return;
         to.clock.after(1, () => {
@@ -76,7 +78,10 @@ export class PodNetwork {
           peerList === null ? undefined : { ok: true, answer: peerList.answer(nodeId) },
         ),
       askToJoin: (address, request) =>
-        call(address, [NO_JOIN, JOIN_TIMEOUT_MS], ({ node }) => node?.onJoin(request)),
+        call<JoinAnswer>(address, [NO_JOIN, JOIN_TIMEOUT_MS], async ({ node, peerList }) => {
+          const message = node === null ? null : ((await peerList?.refusalOf(request)) ?? null);
+          return message === null ? node?.onJoin(request) : { ok: false, code: 'refused', message };
+        }),
       askToBootstrap: (address, request) =>
         call(address, [null, TIMEOUT_MS], ({ peerList }) => peerList?.vote(request)),
     };

@@ -49,6 +49,8 @@ interface Facts extends PeerListFacts {
   readonly starts: number;
   /** The cluster that an unfinished recovery began with. */
   readonly recovers?: string | undefined;
+  /** The cluster for which it has set its data aside. */
+  readonly mergesInto?: string;
 }
 
 /** One run of the daemon. */
@@ -63,6 +65,7 @@ export class Pod {
   readonly #modules: PodModules;
   /** The arguments of its container. */
   list: readonly string[] = [];
+  label = '';
   facts: Facts;
   #nodes = 0;
   #clock: VirtualClock;
@@ -118,6 +121,8 @@ export class Pod {
         expect: isAlone ? null : 'listed',
         isOrder: isAlone,
         isShadow: false,
+        label: this.label,
+        mergesInto: this.facts.mergesInto,
         self: () => this.#self(),
       },
       {
@@ -203,6 +208,7 @@ export class Pod {
       const from = this.facts.clusterId ?? '';
       this.#modules.onReport(this, { kind: 'merge', from, to: verdict.clusterId });
       this.wipe();
+      this.facts = { ...this.facts, mergesInto: verdict.clusterId };
     }
     this.start(this.list);
   }

@@ -18,6 +18,7 @@ import { Receivers } from '../receivers.ts';
 import { SeededRandom } from '../seeded-random.ts';
 import { VirtualTime } from '../virtual-time.ts';
 import { RolloutLaws } from './laws.ts';
+import { Neighbour } from './neighbour.ts';
 import { PodNetwork } from './pod-network.ts';
 import { Pod, type PodModules } from './pod.ts';
 import type { Sequence, Step } from './sequences.ts';
@@ -44,6 +45,7 @@ export interface RolloutResult {
 type RolloutModules = Pick<PodModules, 'digest' | 'localTimeIn'>;
 
 const PODS_MAX = 5;
+const NEIGHBOUR_PODS = 3;
 /** How often the controller and the laws look at the pods. */
 const LOOK_MS = 20;
 const FAULTY_MS = 20_000;
@@ -59,6 +61,7 @@ export class Rollout {
   readonly pods: Pod[] = [];
   readonly network: PodNetwork;
   readonly set: StatefulSet;
+  readonly #neighbour: Neighbour | null = null;
   readonly #options: RolloutOptions;
   readonly #random: SeededRandom;
   readonly #receivers = new Receivers({ answer: { status: 200 } }, this);
@@ -77,7 +80,8 @@ export class Rollout {
   constructor(options: RolloutOptions, modules: RolloutModules) {
     this.#options = options;
     this.#random = new SeededRandom(options.seed);
-    this.network = new PodNetwork(this.pods, this.#random);
+    const onNetwork: Pod[] = [];
+    this.network = new PodNetwork(onNetwork, this.#random);
     const { config, sequence } = options;
     const shared = { time: this.time, random: this.#random, log: this.#log.bind(this) };
     const podModules: PodModules = {
@@ -95,6 +99,12 @@ export class Rollout {
       ...shared,
       onDeleted: (pod, afterMs) => this.#onDeleted(pod, afterMs),
     });
+    this.set.label = sequence.label ?? '';
+    onNetwork.push(...this.pods);
+    if (sequence.neighbourLabel === undefined) return;
+    const pods = Array.from({ length: NEIGHBOUR_PODS }, (_, i) => new Pod(`other${i}`, podModules));
+    onNetwork.push(...pods);
+    this.#neighbour = new Neighbour({ label: sequence.neighbourLabel, pods }, this.network, shared);
   }
 
   /** Never rejects. */
@@ -102,6 +112,11 @@ export class Rollout {
     const { hasFaults, sequence } = this.#options;
     let problem: string | null = null;
     try {
+      const neighbour = this.#neighbour?.set;
+      // In half of the runs the neighbour has data before the first pod starts.
+      if (neighbour !== undefined && this.#random.next() < 0.5) {
+        await this.pass(STEP_MS_MAX, () => neighbour.isRolledOut());
+      }
       await this.step({ kind: 'scale', replicas: sequence.replicas });
       for (const step of sequence.steps) await this.step(step);
       await this.#checkWrites();
@@ -123,7 +138,11 @@ export class Rollout {
     if (step.kind === 'loseDisks') return this.#loseDisks();
     if (step.kind === 'outage') for (const pod of this.pods) pod.kill();
     const replicas = step.kind === 'roll' ? this.set.wanted.length : step.replicas;
-    this.#steady = step.kind === 'roll' && !hasFaults ? this.set.wanted : [];
+    if (step.kind === 'roll') this.set.label = step.label ?? this.set.label;
+    this.#neighbour?.crossNames(this.pods.slice(0, replicas));
+    // A pod whose peer is hidden by a crossed name is not ready while the third pod is replaced.
+    const isCalm = !hasFaults && this.#neighbour === null;
+    this.#steady = step.kind === 'roll' && isCalm ? this.set.wanted : [];
     this.#mayHaveLostMajority = false;
     await this.#rollOut(replicas);
     await this.pass(2_000);
@@ -135,6 +154,7 @@ export class Rollout {
     for (const untilMs = this.time.nowMs + ms; this.time.nowMs < untilMs;) {
       this.#disturb();
       this.set.reconcile();
+      this.#neighbour?.reconcile(this.pods);
       this.#write();
       await this.time.run(LOOK_MS);
       this.#check();
@@ -172,6 +192,7 @@ export class Rollout {
     const ids = this.set.wanted.map(({ facts }) => facts.nodeId).sort();
     return (
       this.set.isRolledOut() &&
+      this.#neighbour?.set.isRolledOut() !== false &&
       this.set.wanted.every(({ node }) => {
         return node !== null && members(node.raftStatus().config.confState).join() === ids.join();
       })

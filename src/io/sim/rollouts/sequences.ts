@@ -3,8 +3,8 @@
 export type Step =
   /** Changes the number of replicas, and with it the list of every pod. */
   | { readonly kind: 'scale'; readonly replicas: number }
-  /** Replaces every pod, as a new image does. */
-  | { readonly kind: 'roll' }
+  /** Replaces every pod, as a new image does. With `label`, the new pods have another label. */
+  | { readonly kind: 'roll'; readonly label?: string }
   /** `kill -9` of every pod, and then the same as `scale`. */
   | { readonly kind: 'outage'; readonly replicas: number }
   /** `kill -9` of all pods but the first, which return with empty disks. */
@@ -17,6 +17,10 @@ export interface Sequence {
   readonly steps: readonly Step[];
   /** Whether it needs a recovery or a merge even without faults. */
   readonly reports: boolean;
+  /** The `--cluster.label` with which the pods begin. */
+  readonly label?: string;
+  /** The label of a second installation, with which a name is crossed at each step; absent without one. */
+  readonly neighbourLabel?: string;
 }
 
 const ROLL: Step = { kind: 'roll' };
@@ -25,8 +29,10 @@ function scale(replicas: number): Step {
   return { kind: 'scale', replicas };
 }
 
+const ROLLING_3 = { replicas: 3, hasVolumes: false, steps: [ROLL], reports: false } as const;
+
 export const SEQUENCES = {
-  'rolling on emptyDir, 3': { replicas: 3, hasVolumes: false, steps: [ROLL], reports: false },
+  'rolling on emptyDir, 3': ROLLING_3,
   'rolling on emptyDir, 2': { replicas: 2, hasVolumes: false, steps: [ROLL, ROLL], reports: false },
   'rolling with volumes, 3': { replicas: 3, hasVolumes: true, steps: [ROLL], reports: false },
   'rolling with volumes, 2': { replicas: 2, hasVolumes: true, steps: [ROLL], reports: false },
@@ -49,6 +55,15 @@ export const SEQUENCES = {
     hasVolumes: true,
     steps: [{ kind: 'loseDisks' }, scale(1), scale(3)],
     reports: true,
+  },
+  'crossed names, two labels': { ...ROLLING_3, label: 'a', neighbourLabel: 'b' },
+  'crossed names, no label': { ...ROLLING_3, hasVolumes: true, neighbourLabel: '' },
+  'a label is added on emptyDir': { ...ROLLING_3, steps: [{ kind: 'roll', label: 'a' }] },
+  'the label is changed with volumes': {
+    ...ROLLING_3,
+    hasVolumes: true,
+    label: 'a',
+    steps: [{ kind: 'roll', label: 'b' }],
   },
 } as const satisfies Readonly<Record<string, Sequence>>;
 

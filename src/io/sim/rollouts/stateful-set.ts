@@ -21,6 +21,7 @@ export interface StatefulSetModules {
 interface PodObject {
   readonly revision: number;
   readonly list: readonly string[];
+  readonly label: string;
   /** When its container starts, if it does not run. */
   startsAtMs: number | null;
   /** When its kubelet sends SIGTERM; null unless it is deleted. */
@@ -40,6 +41,8 @@ export class StatefulSet {
   #revision = 0;
   /** The pods that should exist. */
   wanted: readonly Pod[] = [];
+  /** The `--cluster.label` of the pods that are created from now on. */
+  label = '';
 
   constructor(pods: readonly Pod[], hasVolumes: boolean, modules: StatefulSetModules) {
     this.#pods = pods;
@@ -92,7 +95,7 @@ export class StatefulSet {
   #create(pod: Pod): void {
     const list = this.wanted.map(({ address }) => address);
     const object = { list, startsAtMs: null, termAtMs: null, isSignalled: false };
-    this.#objects.set(pod, { ...object, revision: this.#revision });
+    this.#objects.set(pod, { ...object, label: this.label, revision: this.#revision });
   }
 
   #runKubelet(pod: Pod, object: PodObject): void {
@@ -103,6 +106,7 @@ export class StatefulSet {
       if (time.nowMs < object.startsAtMs) return;
       object.startsAtMs = null;
       log(`${pod.name} starts with a list of ${object.list.length}`);
+      pod.label = object.label;
       pod.start(object.list);
     } else if (!pod.isRunning) {
       this.#objects.delete(pod);
