@@ -110,6 +110,11 @@ export class InstantNode implements NodeHandle {
     return { state: this.#projection.state, index: this.#index, term: 1, at: this.#at };
   }
 
+  linearizableRead(): Promise<Extract<Proposed, { readonly ok: false }> | null> {
+    const noLeader = { ok: false, code: 'not-leader', message: 'the cluster has no leader' } as const;
+    return Promise.resolve(this.isReady ? null : noLeader);
+  }
+
   status(): NodeStatus {
     const self = {
       name: 'n1',

@@ -85,6 +85,12 @@ export class NodeProxy implements NodeHandle {
     return this.#node?.view() ?? { state: INITIAL_STATE, index: 0, term: 0, at: 0 };
   }
 
+  linearizableRead(): Promise<Extract<Proposed, { readonly ok: false }> | null> {
+    if (this.#held !== null) return this.#held.then(() => this.linearizableRead());
+    if (this.#node !== null) return this.#node.linearizableRead();
+    return Promise.resolve({ ok: false, code: 'not-leader', message: OUTSIDE });
+  }
+
   status(): NodeStatus {
     const [{ clusterLabel }, refusedPeers] = [this.#pending, this.#pending.refusedPeers()];
     return {

@@ -2,6 +2,7 @@
 
 import type { HttpBindings } from '@hono/node-server';
 import type { Actor } from '../../commands/actor.ts';
+import type { Proposed } from '../ports/ingest.ts';
 import type { Exchange } from './server/exchange.ts';
 import type { RequestWork } from './server/request-work.ts';
 import type { Scope } from './auth/web-settings.ts';
@@ -19,8 +20,15 @@ export interface HttpEnv {
      * change.
      */
     readonly mayStay: () => boolean;
-    /** Set below `/ping/`: the name of the heartbeat, if any, and whether the path has a key, which needs no credential. */
-    ping?: { readonly heartbeat: string | null; readonly isKey: boolean };
+    /** Set below `/ping/`. */
+    ping?: {
+      /** The name of the heartbeat; null if this node knows none. */
+      readonly heartbeat: string | null;
+      /** Whether the path has a key, which needs no credential. */
+      readonly isKey: boolean;
+      /** Why the leader may know a heartbeat that this node does not know; null if it cannot. */
+      readonly behind: Extract<Proposed, { readonly ok: false }> | null;
+    };
     /** The authenticated actor. */
     actor: Actor;
     /** The scopes of the client; `admin` includes the others. */

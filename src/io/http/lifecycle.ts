@@ -27,6 +27,9 @@ export function lifecycleRoutes(modules: HttpModules, scrapes: ReadLimit): Hono<
   });
   app.post('/-/reload', sameSiteChanges, async (c) => {
     const reloaded = await modules.reload(c.get('actor'));
+    if (!reloaded.ok && reloaded.isTemporary === true) {
+      return c.text(`${reloaded.message}\n`, 503, { 'Retry-After': '1' });
+    }
     if (!reloaded.ok) return c.text(`${reloaded.message}\n`, 400);
     const warnings = (reloaded.warnings ?? []).map((text) => `warning: ${text}\n`);
     return c.text(`OK\n${warnings.join('')}`);

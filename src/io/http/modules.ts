@@ -126,7 +126,8 @@ export type Lateness = 'on-time' | 'late' | 'no-time';
 
 export type Reloaded =
   | { readonly ok: true; readonly warnings?: readonly string[] }
-  | { readonly ok: false; readonly message: string };
+  /** `isTemporary`: the files are valid, but the cluster cannot apply the configuration now. */
+  | { readonly ok: false; readonly message: string; readonly isTemporary?: boolean };
 
 export interface FailedReload {
   /** The flag that names the file. */

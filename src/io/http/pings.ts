@@ -17,13 +17,13 @@ import {
 import { heartbeatsOf, heartbeatWithKey } from '../../projections/heartbeats/definitions.ts';
 import { durationReading } from '../../projections/heartbeats/heartbeats.ts';
 import { ruleRefusal } from '../../projections/rules.ts';
+import type { State } from '../../projections/state.ts';
 import { keyHashOf } from '../lib/key-hash.ts';
 import { toUtf8Stream } from '../lib/text/text.ts';
 import { ownPages } from './auth/origins.ts';
 import { onlyMethods, problem, refused } from './body/answers.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';
-import { notReady } from './require-ready.ts';
 import { observeCommands } from './tocsin/observations.ts';
 
 /** Enough for the characters that are kept, in any encoding. */
@@ -36,20 +36,30 @@ const PATHS = ['/:heartbeat', '/:heartbeat/:signal'];
 
 /**
  * Middleware before the guards: finds the heartbeat of a path below `root`. The route uses this result, so a reload in between
- * cannot turn a key into a name.
+ * cannot turn a key into a name. A member that does not know the heartbeat first catches up with the leader.
  */
 export function pingTargets(root: string, { node }: HttpModules): MiddlewareHandler<HttpEnv> {
-  return (c, next) => {
+  return async (c, next) => {
     if (!c.req.path.startsWith(`${root}/`)) return next();
     const [written = ''] = c.req.path.slice(root.length + 1).split('/', 1);
-    const [text, { state }] = [decoded(written), node.view()];
-    const keyed = heartbeatWithKey(state, keyHashOf(text));
-    const named = heartbeatsOf(state).get(text);
-    // A wrong key is a 404, as in healthchecks, and not a request for a password.
-    const isKey = named === undefined && text.length >= KEY_LENGTH_MIN;
-    c.set('ping', { heartbeat: (named ?? keyed)?.name ?? null, isKey });
+    const text = decoded(written);
+    const known = targetOf(node.view().state, text);
+    const behind = known.heartbeat === null ? await node.linearizableRead() : null;
+    const target = known.heartbeat === null ? targetOf(node.view().state, text) : known;
+    c.set('ping', { ...target, behind });
     return next();
   };
+}
+
+function targetOf(
+  state: State,
+  text: string,
+): { readonly heartbeat: string | null; readonly isKey: boolean } {
+  const keyed = heartbeatWithKey(state, keyHashOf(text));
+  const named = heartbeatsOf(state).get(text);
+  // A wrong key is a 404, as in healthchecks, and not a request for a password.
+  const isKey = named === undefined && text.length >= KEY_LENGTH_MIN;
+  return { heartbeat: (named ?? keyed)?.name ?? null, isKey };
 }
 
 function decoded(text: string): string {
@@ -120,7 +130,8 @@ async function ping(
 }
 
 function unknownHeartbeat(c: Context<HttpEnv>, { node }: HttpModules): Response {
-  if (!node.ready()) return notReady(c);
+  const behind = c.get('ping')?.behind ?? null;
+  if (behind !== null) return refused(c, behind);
   const tooNew = ruleRefusal(node.view().state, 'heartbeats', 'a ping');
   if (tooNew !== null) return problem(c, 409, tooNew);
   return problem(c, 404, 'no heartbeat has this name or key');

@@ -1,6 +1,6 @@
 /**
  * Refuses reads of the state while the node still folds its log, because an incomplete state looks
- * like a complete one without some alerts. Changes are accepted; they wait for their commit anyway.
+ * like a complete one without some alerts. Changes wait for the leader instead: see catch-up.ts.
  */
 
 import type { Context } from 'hono';
@@ -23,8 +23,7 @@ export function requireState({ node }: HttpModules): Middleware {
   return refuseUnless(() => node.ready() || node.view().state.config !== null);
 }
 
-/** Also for a change whose answer would come from the state alone, without a commit. */
-export function notReady(c: Context<HttpEnv>): Response {
+function notReady(c: Context<HttpEnv>): Response {
   c.header('Retry-After', '1');
   return problem(c, 503, 'this node is not ready: it is replaying its log or has no leader');
 }

@@ -13,6 +13,7 @@ import { ACK_PATH } from '../lib/ack-links.ts';
 import { ackLinkRoutes } from './ack-link/routes.ts';
 import { alertmanagerRoutes, removedRoutes } from './alertmanager/routes.ts';
 import { problem } from './body/answers.ts';
+import { catchUpBeforeChanges } from './catch-up.ts';
 import { Access } from './auth/auth.ts';
 import { routeKey } from './auth/auth-routes.ts';
 import { TrustedProxies } from './server/client-address.ts';
@@ -141,6 +142,7 @@ function routesOf(
   app.use(cleanPaths(apiRoot));
   app.use(access.guard(prefix));
   app.use(requestWork(work, connections));
+  app.use(catchUpBeforeChanges(prefix, modules));
   app.onError((error, c) => {
     const { method } = c.req;
     // The path of a ping may have a key, and that of a link has a token.

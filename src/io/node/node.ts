@@ -172,6 +172,10 @@ export class Node implements NodeHandle, PeerReceiver {
     return this.#parts.machine.view();
   }
 
+  linearizableRead(): Promise<Extract<Proposed, { readonly ok: false }> | null> {
+    return this.#parts.linearizableReads.read();
+  }
+
   ready(): boolean {
     return this.#parts.leadership.isReady();
   }

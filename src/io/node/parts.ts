@@ -21,6 +21,7 @@ import type { Readiness } from './cluster/readiness.ts';
 import type { RollbackCheck } from './cluster/rollback-check.ts';
 import type { UnlistedMembers } from './cluster/unlisted-members.ts';
 import type { Upgrade } from './cluster/upgrade.ts';
+import type { LinearizableReads } from './consensus/linearizable-reads.ts';
 import type { Peers } from './consensus/peers.ts';
 import type { RaftDriver } from './consensus/raft-driver.ts';
 import type { ReadIndex } from './consensus/read-index.ts';
@@ -61,6 +62,7 @@ export interface NodeParts {
   readonly cluster: ClusterView;
   readonly peers: Peers;
   readonly readIndex: ReadIndex;
+  readonly linearizableReads: LinearizableReads;
 
   readonly logTime: LogTimeKeeper;
 

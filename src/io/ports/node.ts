@@ -6,7 +6,7 @@ import type { Batch } from '../../commands/command.ts';
 import type { State } from '../../projections/state.ts';
 import type { Transition } from '../../projections/transitions.ts';
 import type { Effect } from '../../raft/types.ts';
-import type { Ingest } from './ingest.ts';
+import type { Ingest, Proposed } from './ingest.ts';
 import type { MembershipAnswer, MembershipChange } from './membership.ts';
 import type { SnapshotWritten } from './snapshots.ts';
 import type { NodeStatus, TransferReason } from './status.ts';
@@ -34,6 +34,11 @@ export interface NodeHandle extends Ingest {
   /** Why all input is refused for lack of memory, or null; then `count` items are counted as refused. */
   shed(count: number): string | null;
   view(): View;
+  /**
+   * Waits until {@link view} has every entry that was committed before this call, and then resolves to null.
+   * Without a leader, or on a member that is far behind, it resolves to the reason after some seconds.
+   */
+  linearizableRead(): Promise<Extract<Proposed, { readonly ok: false }> | null>;
   status(): NodeStatus;
   /**
    * True when a leader is known and this node has applied all entries that were committed when it

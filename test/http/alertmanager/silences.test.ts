@@ -76,13 +76,6 @@ describe('a member that has not caught up', () => {
     desk.node.isReady = true;
     expect(await list(desk)).toMatchObject([{ status: { state: 'expired' } }]);
   });
-
-  it('takes a new silence, and the end of one that it knows', async () => {
-    const desk = await openDesk();
-    desk.node.isReady = false;
-    const answer = await desk.request(`/api/v2/silence/${await post(desk)}`, { method: 'DELETE' });
-    expect(answer).toMatchObject({ status: 200 });
-  });
 });
 
 describe('POST /api/v2/silences', () => {

@@ -126,11 +126,9 @@ describe('PUT and DELETE', () => {
 
 test('a follower that is behind catches up before it refuses', async () => {
   const { desk, put } = await open();
-  const propose = desk.node.propose.bind(desk.node);
-  desk.node.isLeading = false;
-  desk.node.propose = (commands) => {
-    desk.node.propose = propose;
-    return propose([define(putModel(receiver('web'))), ...commands]);
+  desk.node.linearizableRead = () => {
+    desk.node.fold([define(putModel(receiver('web')))]);
+    return Promise.resolve(null);
   };
   expect((await put('checks/Load', { ...LOAD, routes: [{ receiver: 'web' }] })).status).toBe(201);
 });

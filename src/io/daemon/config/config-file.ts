@@ -50,6 +50,9 @@ const READY_LOOK_MS = 50;
 const NOT_READY =
   'this node is not ready: it is replaying its log or has no leader; retry the reload';
 
+/** Failures of a proposal that say nothing about the file. */
+const TEMPORARY: readonly string[] = ['busy', 'stopping', 'not-leader', 'indeterminate'];
+
 const HELD_BACK =
   'this node runs with the configuration of the cluster, and applies its file when the upgrade is finalized';
 
@@ -199,7 +202,7 @@ export class ConfigFile implements NodeConfiguration {
 
   /** Reads the file again and appends it; the timers of groups restart even if nothing changed. */
   async reload(
-    node: Pick<NodeHandle, 'propose' | 'ready' | 'view'>,
+    node: Pick<NodeHandle, 'linearizableRead' | 'propose' | 'ready' | 'view'>,
     actor: Actor,
   ): Promise<Reloaded> {
     const { logger } = this.#modules;
@@ -212,7 +215,9 @@ export class ConfigFile implements NodeConfiguration {
     // The state decides which fields every member can read, and whether the new groups fit: an old one is wrong about both.
     if (!node.ready()) this.#waiting ??= this.#waitFor(node);
     if (this.#waiting !== null) await this.#waiting;
-    if (!node.ready()) return this.#refuse(NOT_READY);
+    if (!node.ready() || (await node.linearizableRead()) !== null) {
+      return { ...this.#refuse(NOT_READY), isTemporary: true };
+    }
     const { state } = node.view();
     const tooNew = versionRefusal(config.command, this.#command, state);
     if (tooNew !== null) {
@@ -222,7 +227,10 @@ export class ConfigFile implements NodeConfiguration {
     }
     this.#keep(config.command, config.details);
     const result = await node.propose([{ ...asReadBy(config.command, state), actor }]);
-    if (!result.ok) return this.#refuse(result.message, result.code === 'indeterminate');
+    if (!result.ok) {
+      const refusal = this.#refuse(result.message, result.code === 'indeterminate');
+      return TEMPORARY.includes(result.code) ? { ...refusal, isTemporary: true } : refusal;
+    }
     const outcome = this.#outcomes.get(result.index) ?? { ok: true };
     if (!outcome.ok) return this.#refuse(outcome.message);
     this.#accept();
@@ -259,7 +267,7 @@ export class ConfigFile implements NodeConfiguration {
     this.#modules.metrics.configReloaded(true, this.#modules.clock.now());
   }
 
-  #refuse(message: string, isOpen = false): Reloaded {
+  #refuse(message: string, isOpen = false): Extract<Reloaded, { readonly ok: false }> {
     const { clock, logger, metrics } = this.#modules;
     const at = clock.now();
     const result = isOpen ? 'unconfirmed' : 'refused';

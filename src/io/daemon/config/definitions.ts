@@ -2,7 +2,7 @@
  * Changes of the definitions that the API owns: from a plan to a committed command.
  *
  * Promise: a command names the versions that it was planned with, so it never overwrites a change that its plan did not
- * see. A refusal holds in a state that has every change which was answered before.
+ * see. It plans with the state of this node, so the caller must be the leader or have caught up with it.
  */
 
 import type { Actor } from '../../../commands/actor.ts';
@@ -51,7 +51,7 @@ const WAITING_MAX = 1_024;
 const ATTEMPTS_MAX = 32;
 
 export interface DefinitionsModules {
-  readonly node: Pick<NodeHandle, 'isServing' | 'propose' | 'status' | 'view'>;
+  readonly node: Pick<NodeHandle, 'propose' | 'view'>;
   readonly clock: Clock;
   readonly random: Pick<Random, 'uuid'>;
   readonly classicNames: boolean;
@@ -101,36 +101,22 @@ export class DefinitionChanges implements Definitions {
     plan: Plan<Own>,
     actor: Actor,
   ): Promise<DefinitionsChanged | Declined<Own>> {
-    const { node } = this.#modules;
-    let isCurrent = false;
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-      isCurrent ||= this.#isCurrent();
-      const { isFinal, result } = await this.#attempt(plan, actor);
-      if (result !== null && (isFinal || isCurrent)) return result;
-      if (result !== null) {
-        // Once an entry of its own is folded, this member has all that was committed before.
-        const caughtUp = await node.propose([{ kind: 'clock' }]);
-        if (!caughtUp.ok) return { ok: false, code: 'not-ready', message: caughtUp.message };
-      }
-      isCurrent = true;
+      const result = await this.#attempt(plan, actor);
+      if (result !== null) return result;
     }
     return { ok: false, code: 'busy', message: 'other changes keep coming between' };
   }
 
-  #isCurrent(): boolean {
-    const { node } = this.#modules;
-    return node.isServing() && node.view().index >= node.status().commitIndex;
-  }
-
-  /** The result is null if the fold ignored the command, and final if a newer state would not change it. */
+  /** Null if the fold ignored the command. */
   async #attempt<Own>(
     plan: Plan<Own>,
     actor: Actor,
-  ): Promise<{ result: DefinitionsChanged | Declined<Own> | null; isFinal: boolean }> {
+  ): Promise<DefinitionsChanged | Declined<Own> | null> {
     for (;;) {
       const { state } = this.#modules.node.view();
       const wanted = state.config === null ? [] : plan(state);
-      if ('declined' in wanted) return { result: wanted, isFinal: false };
+      if ('declined' in wanted) return wanted;
       const keys = wanted.map(({ kind, name }) => definitionKey(kind, name));
       const other = keys.find((key) => this.#busy.has(key));
       if (other !== undefined) {
@@ -150,10 +136,10 @@ export class DefinitionChanges implements Definitions {
     before: State,
     wanted: readonly WantedChange[],
     actor: Actor,
-  ): Promise<{ result: DefinitionsChanged | null; isFinal: boolean }> {
+  ): Promise<DefinitionsChanged | null> {
     const { clock, node, random } = this.#modules;
     const prepared = await this.#prepare(before, wanted);
-    if (!prepared.ok) return { result: prepared, isFinal: false };
+    if (!prepared.ok) return prepared;
     const { changes, warnings } = prepared;
     const [first] = wanted;
     const done = {
@@ -164,17 +150,17 @@ export class DefinitionChanges implements Definitions {
     } as const;
     if (changes.length === 0) {
       const version = first === undefined ? 0 : versionOf(before, first);
-      return { result: { ...done, version, state: before }, isFinal: false };
+      return { ...done, version, state: before };
     }
     const readWith = wanted.some(needsGlobal) ? (before.config?.index ?? null) : null;
     const command: Define = { kind: 'define', request: random.uuid(), readWith, changes, actor };
     const refusal = await finishedInTurns(clock, refusalOfDefine(definitionsIn(before), command));
-    if (refusal !== null) return { result: { ok: false, ...refusal }, isFinal: false };
+    if (refusal !== null) return { ok: false, ...refusal };
     const proposed = await node.propose([command]);
-    if (!proposed.ok) return { result: proposed, isFinal: true };
+    if (!proposed.ok) return proposed;
     const { state } = node.view();
-    if (!wasDefined(state, command)) return { result: null, isFinal: false };
-    return { result: { ...done, version: proposed.index, state }, isFinal: true };
+    if (!wasDefined(state, command)) return null;
+    return { ...done, version: proposed.index, state };
   }
 
   async #prepare(state: State, wanted: readonly WantedChange[]): Promise<Prepared | Refused> {

@@ -28,6 +28,10 @@ export class PastNode implements NodeHandle {
     return this.#view;
   }
 
+  linearizableRead(): Promise<null> {
+    return Promise.resolve(null);
+  }
+
   time() {
     return { at: this.#now, offsetMs: this.#present?.offsetMs ?? 0 };
   }

@@ -7,7 +7,7 @@
 
 import { Hono, type Context } from 'hono';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
-import { lacksLinkKey, linkKeyOf } from '../../../projections/on-call/acks.ts';
+import { linkKeyOf } from '../../../projections/on-call/acks.ts';
 import { LINK_LIFETIME_MS, readToken, type AckLink } from '../../lib/ack-links.ts';
 import { onlyMethods, refused } from '../body/answers.ts';
 import { formBody } from '../body/request-body.ts';
@@ -20,9 +20,6 @@ import { ackPage, noticePage, POLICY, type Outcome } from './page.ts';
 
 /** Enough for the longest comment, in any script. */
 const FORM_BYTES_MAX = 16_384;
-
-/** A message can be faster than the commit's way to a follower, which therefore waits for the decision. */
-const CATCH_UP = { everyMs: 20, times: 150 } as const;
 
 export function ackLinkRoutes(modules: HttpModules): Hono<HttpEnv> {
   const app = new Hono<HttpEnv>();
@@ -83,21 +80,14 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
   return show({ problem: `${proposed.message}; try again` }, status as ContentfulStatusCode);
 }
 
-async function linkOf(
-  token: string,
-  { clock, node }: HttpModules,
-): Promise<AckLink | 'unknown' | 'behind'> {
-  for (let waits = 0; ; waits++) {
-    const { index, state } = node.view();
-    const key = linkKeyOf(state);
-    if (key === undefined && !node.ready()) return 'behind';
-    if (key === undefined && (node.isServing() || !lacksLinkKey(state))) return 'unknown';
-    const link = key === undefined ? undefined : readToken(key, token);
-    if (link === null) return 'unknown';
-    if (link !== undefined && link.index <= index && node.ready()) return link;
-    if (waits === CATCH_UP.times) return 'behind';
-    await new Promise<void>((resolve) => clock.after(CATCH_UP.everyMs, resolve));
-  }
+async function linkOf(token: string, { node }: HttpModules): Promise<AckLink | 'unknown' | 'behind'> {
+  // A message can be faster than its commit is on the way to a follower, so a GET waits too.
+  if ((await node.linearizableRead()) !== null) return 'behind';
+  const { index, state } = node.view();
+  const key = linkKeyOf(state);
+  const link = key === undefined ? null : readToken(key, token);
+  if (link === null) return 'unknown';
+  return link.index <= index ? link : 'behind';
 }
 
 function unknownLink(c: Context<HttpEnv>): Response {

@@ -16,7 +16,8 @@ import { EXPIRED_KEEP_MS, silenceStatus } from '../../../projections/suppressors
 import { get } from '../../../projections/store/table.ts';
 import { jsonList, onlyMethods, problem, refused } from '../body/answers.ts';
 import type { ClusterStatusAnswer, SilenceIdAnswer } from '../../api/alertmanager.ts';
-import { notReady, requireReady, requireState } from '../require-ready.ts';
+import { refusedInput } from '../catch-up.ts';
+import { requireReady, requireState } from '../require-ready.ts';
 import { configText } from '../config-text.ts';
 import { HTTP_LIMITS, type LimitName } from '../limits.ts';
 import type { HttpEnv } from '../env.ts';
@@ -176,7 +177,7 @@ async function postAlerts(
   counters.alertsReceived(alerts.length, ended.length);
   counters.alertsInvalid(problems.count);
   const proposed = await proposeInTurn(node, pushCommands(sourceOf(c), alerts));
-  if (proposed?.ok === false) return refused(c, proposed);
+  if (proposed?.ok === false) return refusedInput(c, node, 'alerts', proposed);
   if (problems.count > 0) return problem(c, 400, problems.text());
   return c.body(null, 200);
 }
@@ -216,9 +217,7 @@ async function postSilence(
   const silence = await expressionTurn(c, () => readPostedSilence(body.value, rules));
   if (!silence.ok) return problem(c, 400, silence.message);
   const { id } = silence.value;
-  if (id !== '' && get(node.view().state.silences, id) === undefined) {
-    return node.ready() ? noSilence(c, id) : notReady(c);
-  }
+  if (id !== '' && get(node.view().state.silences, id) === undefined) return noSilence(c, id);
   const freshId = random.uuid();
   const actor = c.get('actor');
   const command: Command = { kind: 'silence', ...silence.value, freshId, actor };
@@ -246,8 +245,6 @@ async function deleteSilence(c: Context<HttpEnv>, { node }: HttpModules): Promis
   const view = node.view();
   const silence = get(view.state.silences, id);
   if (silence === undefined || silenceStatus(silence, readingTime(node)) === 'expired') {
-    // Entries that this node has not folded yet may have created or extended it.
-    if (!node.ready()) return notReady(c);
     return silence === undefined ? noSilence(c, id) : c.body(null, 200);
   }
   const proposed = await node.propose([{ kind: 'expireSilence', id, actor: c.get('actor') }]);

@@ -88,8 +88,7 @@ async function update(c: Context<HttpEnv>, modules: HttpModules, id: string): Pr
   if (form instanceof Response) return form;
   const plan = (state: State): readonly WantedChange[] =>
     changesOf(state, id, form, ALERTS.withId(state, id), readingTime(modules.node));
-  const mutes = await Mutes.current(c, modules);
-  if (mutes instanceof Response) return mutes;
+  const mutes = await Mutes.read(c, modules);
   const { state } = mutes;
   const alert = ALERTS.withId(state, id);
   const leftMs = mutes.leftMs(alert.name);

@@ -42,8 +42,7 @@ export function muteRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
     const isRead = isMuting || (id === undefined && hasBody(c));
     const form = isRead ? await bodyOf(c, FIELDS) : {};
     if (form instanceof Response) return form;
-    const mutes = await Mutes.current(c, modules);
-    if (mutes instanceof Response) return mutes;
+    const mutes = await Mutes.read(c, modules);
     const { state } = mutes;
     const alerts = id === undefined ? selected(c, state, form) : [ALERTS.withId(state, id)];
     const names = alerts.flatMap((alert) => checkNamesOf(state, alert));
@@ -103,13 +102,6 @@ export class Mutes {
     const mutes = new Mutes(c, modules);
     mutes.#byName = await c.get('work').steps(silencesByName(mutes.state, mutes.at));
     return mutes;
-  }
-
-  /** With every change that another member has answered, or the answer that refuses the request. */
-  static async current(c: Context<HttpEnv>, modules: HttpModules): Promise<Mutes | Response> {
-    const { node } = modules;
-    const caughtUp = node.isServing() ? null : await node.propose([{ kind: 'clock' }]);
-    return caughtUp?.ok === false ? refused(c, caughtUp) : Mutes.read(c, modules);
   }
 
   leftMs(name: string): number {

@@ -55,7 +55,7 @@ async function postAcks(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
   if (!body.ok) return refusedBody(c, body);
   const asked = await expressionTurn(c, () => readRequest(body.value, modules));
   if (!asked.ok) return problem(c, 400, asked.message);
-  const refusal = await refusalOfChange(c, node);
+  const refusal = refusalOfChange(c, node);
   if (refusal !== null) return refusal;
   const { selected, ...terms } = asked.value;
   const [{ index, state }, now] = [node.view(), readingTime(node)];
@@ -90,7 +90,7 @@ function* rowsOf(
 
 async function deleteAck(c: Context<HttpEnv>, { node }: HttpModules): Promise<Response> {
   const fingerprint = c.req.param('fingerprint') ?? '';
-  const refusal = await refusalOfChange(c, node);
+  const refusal = refusalOfChange(c, node);
   if (refusal !== null) return refusal;
   const ack = ackRow(node.view().state, readingTime(node), fingerprint);
   if (ack === null) return problem(c, 404, `acknowledgement not found: ${fingerprint}`);
@@ -99,10 +99,7 @@ async function deleteAck(c: Context<HttpEnv>, { node }: HttpModules): Promise<Re
   return proposed.ok ? c.json([ack]) : refused(c, proposed);
 }
 
-/** A follower may lag behind the member that confirmed an alert, so it first waits for an empty entry of its own. */
-async function refusalOfChange(c: Context<HttpEnv>, node: NodeHandle): Promise<Response | null> {
-  const caughtUp = node.isServing() ? null : await node.propose([{ kind: 'clock' }]);
-  if (caughtUp?.ok === false) return refused(c, caughtUp);
+function refusalOfChange(c: Context<HttpEnv>, node: NodeHandle): Response | null {
   const tooNew = ruleRefusal(node.view().state, 'acks', 'an acknowledgement');
   return tooNew === null ? null : problem(c, 409, tooNew);
 }

@@ -21,7 +21,6 @@ import { HTTP_LIMITS } from '../limits.ts';
 import { clientTime, type HttpModules, type HttpOptions } from '../modules.ts';
 import { proposeInTurn } from '../proposals.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';
-import { notReady } from '../require-ready.ts';
 
 export async function postImport(
   c: Context<HttpEnv>,
@@ -33,8 +32,6 @@ export async function postImport(
   const work = c.get('work');
   const request = await work.steps(readImport(body.value));
   if (typeof request === 'string') return problem(c, 400, request);
-  // A silence that an old state lacks would be stored again, also if it was expired since.
-  if (!node.ready()) return notReady(c);
   const { state } = node.view();
   const tooNew = ruleRefusal(state, 'imports', 'import of sent notifications');
   if (request.notifications.length > 0 && tooNew !== null) return problem(c, 409, tooNew);

@@ -13,9 +13,6 @@ import { askHistory } from '../history.ts';
 /** As many as the longest definition can have. */
 const VALUES_MAX = 65_536;
 
-/** A follower hears of a commit with the next message of the leader. */
-const CATCH_UP_MS = 1_000;
-
 const EXPECTED: Readonly<Record<string, string>> = {
   check: 'one item of the section checks, as a JSON object',
   from: 'a point of the log, such as "-12h" or "2026-01-05T03:00:00Z"',
@@ -37,7 +34,6 @@ export async function postPreview(c: Context<HttpEnv>, modules: HttpModules): Pr
     const unknown = issue?.code === 'unrecognized_keys' ? `${issue.keys[0]}: unknown key; ` : '';
     return problem(c, 400, `${unknown}the body must be {"check": {…}, "from": POINT, "to": POINT}`);
   }
-  await caughtUp(modules);
   const [{ index, state }, now] = [modules.node.view(), readingTime(modules.node)];
   if (state.config === null) return problem(c, 503, 'the cluster has no configuration yet');
   // The parsed copy lacks a key such as `__proto__`, which the reader must see.
@@ -50,16 +46,4 @@ export async function postPreview(c: Context<HttpEnv>, modules: HttpModules): Pr
   if (gone.signal.aborted) return problem(c, 503, 'the client has left');
   const preview = { ...query, index, now };
   return askHistory(c, modules.history, { url: TOCSIN_API + PREVIEW_PATH, preview });
-}
-
-/** Waits until the node has applied the entries that it holds: the leader may have confirmed their readings already. */
-async function caughtUp({ clock, node }: HttpModules): Promise<void> {
-  const { lastIndex } = node.status();
-  if (node.view().index >= lastIndex) return;
-  const stops: (() => void)[] = [];
-  await new Promise<void>((resolve) => {
-    stops.push(clock.after(CATCH_UP_MS, resolve));
-    stops.push(node.onApplied(({ index }) => index >= lastIndex && resolve()));
-  });
-  for (const stop of stops) stop();
 }

@@ -10,7 +10,6 @@ import {
   jsonText,
   onlyMethods,
   problem,
-  refused,
   type RefusedProposal,
 } from '../body/answers.ts';
 import { FINALIZE_COMMAND } from '../../../projections/rules.ts';
@@ -20,6 +19,7 @@ import {
   type DeliveryView,
 } from '../../../projections/notifications/deliveries.ts';
 import type { State } from '../../../projections/state.ts';
+import { refusedInput } from '../catch-up.ts';
 import { requireReady, requireState } from '../require-ready.ts';
 import { configText, fromSource } from '../config-text.ts';
 import { historyRoutes } from '../history.ts';
@@ -266,7 +266,7 @@ async function postObservations(
     return c.json(answer);
   }
   counters.readingsDropped(dropReason(proposed), missing);
-  return refused(c, proposed);
+  return refusedInput(c, node, 'series', proposed);
 }
 
 function dropReason({ code }: RefusedProposal): 'max-series' | 'memory' | 'not-committed' {

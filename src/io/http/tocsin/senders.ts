@@ -31,10 +31,10 @@ export function announcements({ node }: HttpModules): MiddlewareHandler<HttpEnv>
   return async (c: Context<HttpEnv>, next) => {
     const header = c.req.header(SENDER_HEADER);
     if (header === undefined) return next();
-    if (!hasRule(node.view().state, 'senders') && !node.isServing()) {
-      // A follower may not have applied the switch yet.
-      const caughtUp = await node.propose([{ kind: 'clock' }]);
-      if (!caughtUp.ok) return refused(c, caughtUp);
+    const before = node.view().state;
+    if (!hasRule(before, 'senders') || before.senders.size >= SENDERS_MAX) {
+      const behind = await node.linearizableRead();
+      if (behind !== null) return refused(c, behind);
     }
     const { state } = node.view();
     const tooEarly = ruleRefusal(state, 'senders', 'the announcement of a sender');

@@ -2,6 +2,7 @@
 
 import { ClusterView } from '../cluster/cluster-view.ts';
 import type { NodeParts, PartsContext } from '../parts.ts';
+import { LinearizableReads } from './linearizable-reads.ts';
 import { Peers } from './peers.ts';
 import { RaftDriver } from './raft-driver.ts';
 import { ReadIndex } from './read-index.ts';
@@ -9,7 +10,7 @@ import { StateMachine } from './state-machine.ts';
 
 export function createConsensus(
   context: PartsContext,
-): Pick<NodeParts, 'machine' | 'raft' | 'cluster' | 'peers' | 'readIndex'> {
+): Pick<NodeParts, 'machine' | 'raft' | 'cluster' | 'peers' | 'readIndex' | 'linearizableReads'> {
   const { build, isKnown, lifecycle, modules, onFailure, options, parts, start, state } = context;
   const { identity } = modules.log;
   const { incarnation, name } = options;
@@ -37,5 +38,13 @@ export function createConsensus(
   );
   const peers = new Peers({ ...identity, incarnation }, { ...modules, isKnown });
   const readIndex = new ReadIndex(raft);
-  return { machine, raft, cluster, peers, readIndex };
+  const linearizableReads = new LinearizableReads({
+    clock: modules.clock,
+    readIndex: (limitMs) => readIndex.ask(modules.clock, limitMs),
+    view: () => machine.view(),
+    onApplied: (listener) => machine.onApplied(listener),
+    hasLeader: () => raft.status().leader !== null,
+    refusal: lifecycle.refusal,
+  });
+  return { machine, raft, cluster, peers, readIndex, linearizableReads };
 }

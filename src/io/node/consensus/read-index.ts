@@ -12,7 +12,7 @@ import { ELECTION_TICKS, type RaftDriver } from './raft-driver.ts';
 
 /** An answer takes two round trips, and a cluster works while each takes less than an election timeout. */
 const TIMEOUT_TICKS_MAX = 4 * ELECTION_TICKS;
-/** The caller of `ask` has another way, and a node that has halted gives no answer. */
+/** The default limit of `ask`, for a caller that has another way. A node that has halted gives no answer. */
 const ASK_MS = 250;
 
 export class ReadIndex {
@@ -50,16 +50,17 @@ export class ReadIndex {
     this.#raft.step({ type: 'readIndex', ref: this.#ref, timeoutTicks: this.#timeoutTicks });
   }
 
-  /** An index that includes every commit before this call; null if a majority does not confirm one soon. */
-  ask(clock: Pick<Clock, 'after'>): Promise<number | null> {
+  /** An index that includes every commit before this call; null if a majority does not confirm one in time. */
+  ask(clock: Pick<Clock, 'after'>, limitMs = ASK_MS): Promise<number | null> {
     return new Promise((resolve) => {
       const ref = this.#raft.newRef();
-      const cancel = clock.after(ASK_MS, () => this.answered(ref, null));
+      const cancel = clock.after(limitMs, () => this.answered(ref, null));
       this.#asked.set(ref, (index) => {
         cancel();
         resolve(index);
       });
-      this.#raft.step({ type: 'readIndex', ref, timeoutTicks: ELECTION_TICKS });
+      const timeoutTicks = limitMs > ASK_MS ? TIMEOUT_TICKS_MAX : ELECTION_TICKS;
+      this.#raft.step({ type: 'readIndex', ref, timeoutTicks });
     });
   }
 
