@@ -21,7 +21,7 @@ const SUMMARIES: Readonly<Record<string, string>> = {
     'Readiness: 200 once the node has caught up and the next member may be stopped; otherwise 503 with the reason.',
   'GET /-/leader': 'The name of the leader, or 503.',
   'POST /-/reload':
-    'Reloads the configuration, as SIGHUP does; 400 with the problems if that fails. Warnings follow `OK`.',
+    'Reloads the configuration, as SIGHUP does; 400 with the problems if that fails, 503 without a leader. Warnings follow `OK`.',
   'GET /metrics': 'The [metrics](metrics.md).',
   'GET /': 'The web interface. Without a credential it asks for one.',
   'GET /ack/{token}':

@@ -129,6 +129,16 @@ function Facts(status: NodeStatusAnswer) {
         <Fact name="Started">
           <Time at={startedAt} />
         </Fact>
+        {status.clusterLabel !== undefined && (
+          <Fact name="Cluster label">
+            <bdi>{status.clusterLabel}</bdi>
+          </Fact>
+        )}
+        {status.refusedPeers?.map(({ address, problem }) => (
+          <Fact key={address} name="Refused peer">
+            <bdi>{address}</bdi>: {problem}
+          </Fact>
+        ))}
         <Fact name="Term">{term}</Fact>
         {upgrade !== undefined && <Fact name="Reducer version">{upgrade.reducerVersion}</Fact>}
         <Fact name="Log">
