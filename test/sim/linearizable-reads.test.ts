@@ -22,7 +22,9 @@ test('a follower has each commit after a read, also while earlier reads are in f
   for (let count = 1; count <= 20; count++) {
     await cluster.time.until(leader.propose([alert(`Alert${count}`)]));
     const read = follower.linearizableRead();
-    missing.push(read.then((failed) => failed !== null || follower.view().state.alerts.size < count));
+    missing.push(
+      read.then((failed) => failed !== null || follower.view().state.alerts.size < count),
+    );
   }
   expect(await cluster.time.until(Promise.all(missing))).not.toContain(true);
 });

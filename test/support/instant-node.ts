@@ -111,7 +111,11 @@ export class InstantNode implements NodeHandle {
   }
 
   linearizableRead(): Promise<Extract<Proposed, { readonly ok: false }> | null> {
-    const noLeader = { ok: false, code: 'not-leader', message: 'the cluster has no leader' } as const;
+    const noLeader = {
+      ok: false,
+      code: 'not-leader',
+      message: 'the cluster has no leader',
+    } as const;
     return Promise.resolve(this.isReady ? null : noLeader);
   }
 

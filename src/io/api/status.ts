@@ -138,7 +138,10 @@ export const nodeStatusSchema = z.object({
   name: z.string(),
   nodeId: z.string(),
   clusterId: z.string(),
-  clusterLabel: z.string().optional().describe('`--cluster.label` of this node; absent without one.'),
+  clusterLabel: z
+    .string()
+    .optional()
+    .describe('`--cluster.label` of this node; absent without one.'),
   refusedPeers: z
     .array(z.object({ address: z.string(), problem: z.string() }))
     .readonly()

@@ -61,7 +61,8 @@ export async function survey(asker: JoinRequest, ask: Ask): Promise<SurveyResult
     dialled.socket.destroy();
     const { answer } = dialled;
     if (answer.kind === 'surveyed') return { ok: true, answer: { ...answer, list: null } };
-    if (answer.kind !== 'surveyedWithList') return { ok: false, problem: 'unexpected response type' };
+    if (answer.kind !== 'surveyedWithList')
+      return { ok: false, problem: 'unexpected response type' };
     const { names, namesSelf, ...rest } = answer;
     return { ok: true, answer: { ...rest, list: { names, namesSelf } } };
   }

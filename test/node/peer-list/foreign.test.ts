@@ -9,7 +9,14 @@ describe('a node without data, and a running node that it reaches', () => {
   it.each<[string, string, Setup, string, Setup, boolean]>([
     ['two labels and a common name', 'a b', { label: '1' }, 'a', { label: '2' }, false],
     ['two labels and --join', 'a', { label: '1', expect: 2 }, '', { label: '2' }, false],
-    ['two labels, and an earlier release', 'a b', { label: '1' }, 'a', { label: '2', isEarlierRelease: true }, false],
+    [
+      'two labels, and an earlier release',
+      'a b',
+      { label: '1' },
+      'a',
+      { label: '2', isEarlierRelease: true },
+      false,
+    ],
     ['no label and no common name', 'to-a b', {}, 'a', {}, false],
     ['one label and no common name', 'to-a b', { label: '1' }, 'a', {}, false],
     ['a list of all, and a peer without a list', 'a b', {}, '', {}, false],
@@ -17,7 +24,14 @@ describe('a node without data, and a running node that it reaches', () => {
     ['the same label and no common name', 'to-a b', { label: '1' }, 'a', { label: '1' }, true],
     ['one label and a common name', 'a b', { label: '1' }, 'a', {}, true],
     ['a common name in another spelling', 'TO-A. b', {}, 'to-a', {}, true],
-    ['one label and an earlier release', 'to-a b', { label: '1' }, 'a', { isEarlierRelease: true }, true],
+    [
+      'one label and an earlier release',
+      'to-a b',
+      { label: '1' },
+      'a',
+      { isEarlierRelease: true },
+      true,
+    ],
     ['one label and --join', 'to-a', { label: '1', expect: 2 }, 'a', {}, true],
     ['a list without itself, and a peer without a list', 'a', {}, '', {}, true],
     ['lists that name only each other', 'a', {}, 'b', {}, true],
@@ -99,17 +113,20 @@ describe('a join request', () => {
     ['2', true],
     ['1', false],
     ['', false],
-  ])('with the label "%s" is judged alike by members with and without a label', async (label, isRefused) => {
-    const world = new World();
-    const members = [
-      world.start('a', '', { ...RUNNING, others: 'b', label: '1' }),
-      world.start('b', '', { ...RUNNING, others: 'a' }),
-    ];
-    world.start('c', 'x', { label });
-    const refusals = Promise.all(members.map(({ list }) => list.refusalOf(applicant)));
-    await world.time.run(1_000);
-    expect((await refusals).map((each) => each !== null)).toEqual([isRefused, isRefused]);
-  });
+  ])(
+    'with the label "%s" is judged alike by members with and without a label',
+    async (label, isRefused) => {
+      const world = new World();
+      const members = [
+        world.start('a', '', { ...RUNNING, others: 'b', label: '1' }),
+        world.start('b', '', { ...RUNNING, others: 'a' }),
+      ];
+      world.start('c', 'x', { label });
+      const refusals = Promise.all(members.map(({ list }) => list.refusalOf(applicant)));
+      await world.time.run(1_000);
+      expect((await refusals).map((each) => each !== null)).toEqual([isRefused, isRefused]);
+    },
+  );
 
   it('is not sent to another node than etcd has at the address', async () => {
     const world = new World();

@@ -7,7 +7,9 @@ import { SeededRandom } from '../../../src/io/sim/seeded-random.ts';
 import { VirtualClock } from '../../../src/io/sim/virtual-clock.ts';
 import { VirtualTime } from '../../../src/io/sim/virtual-time.ts';
 
-export interface Setup extends Partial<Pick<PeerListOptions, 'expect' | 'isOrder' | 'label' | 'mergesInto'>> {
+export interface Setup extends Partial<
+  Pick<PeerListOptions, 'expect' | 'isOrder' | 'label' | 'mergesInto'>
+> {
   /** It answers a survey without its list, and admits every node. */
   readonly isEarlierRelease?: boolean;
   readonly clusterId?: string;
@@ -66,7 +68,15 @@ export class World {
         store,
       },
     );
-    const host: Host = { list, store, log, isEarlierRelease: setup.isEarlierRelease === true, hasLeader, founds: false, verdict: null };
+    const host: Host = {
+      list,
+      store,
+      log,
+      isEarlierRelease: setup.isEarlierRelease === true,
+      hasLeader,
+      founds: false,
+      verdict: null,
+    };
     this.hosts.set(`${id}:1`, host);
     const { signal } = new AbortController();
     const run = async (): Promise<void> => {

@@ -34,7 +34,8 @@ export function peerWarnings(
 ): readonly string[] {
   const refusals = nodes.flatMap(({ name, refusedPeers = [] }) =>
     refusedPeers.map(
-      ({ address, problem }) => `warning: ${name} and the peer at ${address} do not join: ${problem}`,
+      ({ address, problem }) =>
+        `warning: ${name} and the peer at ${address} do not join: ${problem}`,
     ),
   );
   const labelled = nodes.filter(({ clusterLabel }) => clusterLabel !== undefined);

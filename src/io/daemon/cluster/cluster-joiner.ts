@@ -154,7 +154,10 @@ export class ClusterJoiner {
       others.filter(({ peerAddress }) => peerAddress === address).map(({ nodeId }) => nodeId);
     return [...new Set([...known, ...others.map(({ peerAddress }) => peerAddress)])]
       .filter((address) => address !== '' && address !== own.peerAddress)
-      .map((address) => ({ address, nodeIds: known.includes(address) ? [] : announcersOf(address) }));
+      .map((address) => ({
+        address,
+        nodeIds: known.includes(address) ? [] : announcersOf(address),
+      }));
   }
 
   /** The cluster that admits this node, or null when none does at present. */

@@ -80,7 +80,10 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
   return show({ problem: `${proposed.message}; try again` }, status as ContentfulStatusCode);
 }
 
-async function linkOf(token: string, { node }: HttpModules): Promise<AckLink | 'unknown' | 'behind'> {
+async function linkOf(
+  token: string,
+  { node }: HttpModules,
+): Promise<AckLink | 'unknown' | 'behind'> {
   // A message can be faster than its commit is on the way to a follower, so a GET waits too.
   if ((await node.linearizableRead()) !== null) return 'behind';
   const { index, state } = node.view();

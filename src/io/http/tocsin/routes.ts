@@ -5,13 +5,7 @@
 
 import { Hono, type Context, type MiddlewareHandler } from 'hono';
 import type { MonitorReport } from '../../ports/status.ts';
-import {
-  jsonList,
-  jsonText,
-  onlyMethods,
-  problem,
-  type RefusedProposal,
-} from '../body/answers.ts';
+import { jsonList, jsonText, onlyMethods, problem, type RefusedProposal } from '../body/answers.ts';
 import { FINALIZE_COMMAND } from '../../../projections/rules.ts';
 import { seriesTotal } from '../../../projections/series/series-ids.ts';
 import {

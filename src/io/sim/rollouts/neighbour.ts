@@ -34,7 +34,9 @@ export class Neighbour {
   /** For a while, the name of one of `pods` leads to a pod of the neighbour, and the reverse. */
   crossNames(pods: readonly Pod[]): void {
     const { log, random, time } = this.#modules;
-    const [a, b] = [pods, this.set.wanted].map((all) => all[Math.floor(random.next() * all.length)]);
+    const [a, b] = [pods, this.set.wanted].map(
+      (all) => all[Math.floor(random.next() * all.length)],
+    );
     if (a === undefined || b === undefined) return;
     log(`the names of ${a.name} and ${b.name} are crossed`);
     this.#network.crossed = new Map([

@@ -56,7 +56,7 @@ export class PodNetwork {
     const call = <T>(
       address: string,
       [failure, timeoutMs]: readonly [T, number],
-      handle: (to: Pod) => Promise<T> | T | undefined,
+      handle: (to: Pod) => Promise<T | undefined> | T | undefined,
     ): Promise<T> =>
       new Promise((resolve) => {
         const cancel = clock.after(timeoutMs, () => resolve(failure));
