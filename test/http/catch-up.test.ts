@@ -3,6 +3,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
 import { keyHashOf } from '../../src/io/lib/key-hash.ts';
+import { DEFAULT_STATE_LIMITS } from '../../src/projections/state-limits.ts';
 import { config, heartbeat } from '../support/scenario-config.ts';
 import { openDesk, type Desk } from './harness.ts';
 
@@ -76,7 +77,7 @@ describe('a member that is behind', () => {
 
     const alert = { annotations: [], startsAt: 0, endsAt: 0, generatorUrl: '' };
     missed(desk, [
-      configured({}, { limits: { maxAlerts: 1, maxSeries: 1, maxSilences: 1 } }),
+      configured({}, { limits: { ...DEFAULT_STATE_LIMITS, maxAlerts: 1 } }),
       { kind: 'alerts', source: '', alerts: [{ ...alert, labels: [['alertname', 'Old']] }] },
     ]);
     expect((await push()).status).toBe(429);

@@ -27,16 +27,13 @@ describe('POST /preview', () => {
     }
   });
 
-  it('waits for an entry that the member holds and has not applied', async () => {
+  it('waits for an entry that is committed and that the member has not applied', async () => {
     const desk = await openDesk();
     const { node } = desk;
-    const status = node.status();
-    const held = { ...status, lastIndex: status.lastIndex + 1 };
-    const listen = node.onApplied.bind(node);
-    vi.spyOn(node, 'status').mockReturnValue(held);
-    vi.spyOn(node, 'onApplied').mockImplementation((listener) => {
-      setImmediate(() => void node.propose([{ kind: 'clock' }]));
-      return listen(listener);
+    const committed = node.view().index + 1;
+    vi.spyOn(node, 'linearizableRead').mockImplementation(async () => {
+      await node.propose([{ kind: 'clock' }]);
+      return null;
     });
     desk.askHistory = ({ preview }) =>
       Promise.resolve({ ok: false, status: 503, message: `up to ${preview?.index}` });
@@ -44,7 +41,7 @@ describe('POST /preview', () => {
       method: 'POST',
       body: JSON.stringify({ check, from: 1 }),
     });
-    expect(await response.json()).toBe(`up to ${held.lastIndex}`);
+    expect(await response.json()).toBe(`up to ${committed}`);
   });
 
   it('needs no name and no finalized upgrade, and is cancelled when its client leaves', async () => {
