@@ -2,6 +2,7 @@
 
 import { describe, expect, it, vi } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
+import { labelsFrom } from '../../src/commands/labels.ts';
 import { keyHashOf } from '../../src/io/lib/key-hash.ts';
 import { DEFAULT_STATE_LIMITS } from '../../src/projections/state-limits.ts';
 import { config, heartbeat } from '../support/scenario-config.ts';
@@ -78,7 +79,11 @@ describe('a member that is behind', () => {
     const alert = { annotations: [], startsAt: 0, endsAt: 0, generatorUrl: '' };
     missed(desk, [
       configured({}, { limits: { ...DEFAULT_STATE_LIMITS, maxAlerts: 1 } }),
-      { kind: 'alerts', source: '', alerts: [{ ...alert, labels: [['alertname', 'Old']] }] },
+      {
+        kind: 'alerts',
+        source: '',
+        alerts: [{ ...alert, labels: labelsFrom([['alertname', 'Old']]) }],
+      },
     ]);
     expect((await push()).status).toBe(429);
   });

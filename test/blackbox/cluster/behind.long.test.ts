@@ -24,7 +24,7 @@ it('a follower takes what another member has just committed, and answers 503 onc
 
   for (let round = 0; round < 20; round++) {
     follower.process.kill('SIGSTOP');
-    await leader.define(`heartbeats/job${round}`, { every: '1h' });
+    await leader.define(`heartbeats/job${round}`, { interval: '1h', grace: '1m' });
     await leader.define(`checks/Load${round}`, { series: 'load', above: 1 });
     const answers = Promise.all([
       fetch(follower.url(`/ping/job${round}`)),

@@ -78,7 +78,7 @@ it.each([
     const ids = await Promise.all([...a, ...b].map(async (pod) => (await statusOf(pod)).clusterId));
     expect(new Set(ids).size).toBe(2);
   },
-  180_000,
+  120_000,
 );
 
 it('--join does not bring a second label into a cluster, also through a member without a label', async () => {

@@ -50,6 +50,18 @@ describe('a node without data, and a running node that it reaches', () => {
 });
 
 describe('crossed names', () => {
+  it('do not keep a majority from forming its cluster, however long they last', async () => {
+    for (let seed = 1; seed <= 10; seed++) {
+      const world = new World(seed);
+      world.resolve = (name) => [name === 'to-c' ? 'x' : name.slice(3)];
+      world.start('x', 'x', RUNNING);
+      const hosts = ['c', 'b', 'a'].map((id) => world.start(id, 'to-a to-b to-c'));
+      await world.time.run(10_000);
+      const clusters = new Set(hosts.map(({ store }) => store.facts.clusterId));
+      expect([seed, ...clusters]).toEqual([seed, expect.stringMatching(/../)]);
+    }
+  });
+
   it.each([
     ['1', '2'],
     ['1', ''],

@@ -80,7 +80,10 @@ export class Creation {
     const members = nodesToJoin(survey);
     if (members.length > 0)
       return Promise.any(members.map((at) => this.#join(at))).catch(() => null);
-    const relabelled = survey.others.find((node) => node.hasDataUnderOtherLabel === true);
+    // A foreign node with the same list may be a node of this installation whose label is being changed.
+    const relabelled = survey.others.find(
+      ({ foreign }) => foreign?.hasData === true && this.#guard.hasSameList(foreign),
+    );
     if (relabelled !== undefined) {
       const hint = 'no new cluster is created beside a node with data and the same list of peers';
       this.#wait(relabelled.listed, relabelled.problem, hint);
@@ -89,7 +92,8 @@ export class Creation {
     for (const address of this.#hadData.keys()) {
       this.#wait(address, 'the node had data a moment ago, and may be restarting');
     }
-    if (this.#hadData.size > 0 || !(await this.#isChosen(survey))) return null;
+    // Nobody could join a cluster that a hidden node creates, so it only votes.
+    if (this.#hadData.size > 0 || survey.isHidden || !(await this.#isChosen(survey))) return null;
     const clusterId = newClusterId(this.#options.isShadow, this.#modules.random.uuid());
     return { clusterId, founds: true };
   }

@@ -22,8 +22,8 @@ export interface ListedNode {
   readonly answer: SurveyAnswer | null;
   /** Why there is no answer. */
   readonly problem: string;
-  /** It has data and the same list as this node, but another label: the label may be changing. */
-  readonly hasDataUnderOtherLabel?: boolean;
+  /** What a foreign node has answered at this address. */
+  readonly foreign?: SurveyAnswer;
 }
 
 /** What the addresses of one entry of the list have answered. */
@@ -36,6 +36,8 @@ interface AskedEntry {
 export interface Survey {
   readonly others: readonly ListedNode[];
   readonly namesSelf: boolean;
+  /** Whether the name of this node may lead to a foreign node, so that the others cannot reach this node. */
+  readonly isHidden: boolean;
   /** Whether a name stands for several nodes. */
   readonly isElastic: boolean;
   /** Whether a name may get further addresses when further nodes start. */
@@ -77,7 +79,12 @@ export class Surveyor {
     const others = distinct(all.filter((node) => !this.#isSelf(node)));
     const isElastic = found.some(({ nodes }) => nodes.length > 1);
     const mayGrow = isElastic || (isOnlyEntry && found.some(({ isName }) => isName));
-    return { others, namesSelf: all.some((node) => this.#isSelf(node)), isElastic, mayGrow };
+    const namesSelf = all.some((node) => this.#isSelf(node));
+    const isHidden =
+      this.#guard.list.namesSelf &&
+      all.some(({ foreign }) => foreign !== undefined) &&
+      !all.some(({ answer }) => answer?.nodeId === this.#self().nodeId);
+    return { others, namesSelf, isHidden, isElastic, mayGrow };
   }
 
   async #askEntry(entry: string): Promise<AskedEntry> {
@@ -107,8 +114,7 @@ export class Surveyor {
     const { address, answer } = node;
     const problem = answer === null ? null : this.#guard.checkListed(address, answer);
     if (answer === null || problem === null) return node;
-    const hasDataUnderOtherLabel = answer.hasData && this.#guard.hasSameList(answer);
-    return { ...node, answer: null, problem, hasDataUnderOtherLabel };
+    return { ...node, answer: null, problem, foreign: answer };
   }
 
   #ask(address: string): Promise<ListedNode> {
