@@ -16,6 +16,8 @@ export const LIMITS = {
   seriesIds: 2_147_483_647,
   /** Characters of a series name: a carbon line is at most 8 KiB and the name is most of it. */
   seriesName: 4_096,
+  /** Characters of the patterns of one check or one query, with their braces expanded: 1,024 alternatives of 64 characters. */
+  expandedPatterns: 65_536,
   /** Commands in one batch. */
   commandsPerBatch: 4_096,
   /** Bytes of one encoded batch; a larger one is refused before it is decoded. */

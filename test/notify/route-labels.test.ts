@@ -49,8 +49,7 @@ function textsFor(given: Record<string, string>) {
       receiver: 'team',
       alerts: [alert(given)],
     });
-    const routeLabels = routeLabelsOf(command, about);
-    const delivery = { externalUrl: '', notification: about, routeLabels };
+    const delivery = { externalUrl: '', notification: about, ...routeLabelsOf(command, about) };
     return notificationTexts(delivery, { clock, zones: CONTEXT.zones });
   });
 }
@@ -81,5 +80,30 @@ describe('labels of routes', () => {
       expect.stringMatching(/^route label "broken": /),
     ]);
     expect(warnings.map(({ path }) => path)).toEqual(['route.routes[2].labels.broken']);
+  });
+});
+
+describe('labels of routes that the API defines', () => {
+  const templates = [{ name: 'a.tmpl', text: '{{ define "key" }}hunter2{{ end }}' }];
+  const textsOf = (labels: Record<string, string>, definedLabels: readonly string[]) => {
+    const about = notification({ alerts: [alert({ alertname: 'A' })] });
+    const routeLabels = labelsFrom(Object.entries(labels));
+    const delivery = { externalUrl: '', notification: about, templates, routeLabels };
+    return notificationTexts({ ...delivery, definedLabels }, { clock, zones: CONTEXT.zones });
+  };
+
+  it('can call the default templates, and no template of the file', () => {
+    const call = '{{ template "key" }}';
+    const labels = { file: call, own: call, usual: '{{ template "__alertmanager" }}' };
+    const { data, faults } = textsOf(labels, ['own', 'usual']);
+    expect(data.RouteLabels).toEqual({ file: 'hunter2', usual: 'Alertmanager' });
+    expect(faults).toEqual([expect.stringMatching(/^route label "own": .*"key" not defined$/)]);
+  });
+
+  it('share one budget, and leave the budget of the labels of the file alone', () => {
+    const long = `{{ range 40 }}${'x'.repeat(1_000)}{{ end }}`;
+    const { data, faults } = textsOf({ a: long, b: long, c: long }, ['a', 'b']);
+    expect(Object.keys(data.RouteLabels)).toEqual(['a', 'c']);
+    expect(faults).toEqual([expect.stringMatching(/^route label "b": .* characters/)]);
   });
 });

@@ -21,6 +21,8 @@ export class Reader {
   readonly labels: LabelFields;
   /** The sections of the file; empty when it cannot be read at all. */
   readonly sections: Fields;
+  /** Whether it reads a definition of the API, and not a file. */
+  readonly isDefinition: boolean;
   readonly #yaml: ParsedYaml;
   readonly #problems: Problem[] = [];
   readonly #warnings: Problem[] = [];
@@ -32,6 +34,7 @@ export class Reader {
       file: string;
       classicNames: boolean;
       emptyHint?: string;
+      isDefinition?: boolean;
       /** A rule file may be empty. */
       mayBeEmpty?: boolean;
       /** Whether documents after the first, given as text, are ignored with a warning. */
@@ -43,6 +46,7 @@ export class Reader {
     },
   ) {
     this.file = options.file;
+    this.isDefinition = options.isDefinition ?? false;
     this.labels = labelFields(options.classicNames);
     this.#yaml = typeof source === 'string' ? parseYaml(source, options) : unplaced(source);
     for (const fault of this.#yaml.faults) this.#problems.push(this.#ofFault(fault));
@@ -120,6 +124,12 @@ export class Reader {
   warning(path: Path, message: string, hint = ''): void {
     const place = this.#yaml.locateKey(path);
     this.#warnings.push({ file: this.file, ...place, path: pathText(path), message, hint });
+  }
+
+  /** Notes that a value exceeds a budget. A definition is refused. A file only gets a warning, because releases have loaded it. */
+  overBudget(path: Path, message: string, hint: string): void {
+    if (this.isDefinition) this.problem(path, message, hint);
+    else this.warning(path, message, hint);
   }
 
   unknownKey(path: Path, key: string, known: readonly string[]): void {

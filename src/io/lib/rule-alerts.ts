@@ -17,6 +17,8 @@ import { LIMITS } from '../../commands/limits.ts';
 import type { AlertingRule } from '../../commands/rule-groups.ts';
 import type { Steps } from '../../projections/store/steps.ts';
 import { cutName, cutText, fewerPairs, valueLengthFor } from './text/cut-labels.ts';
+import { Budget } from '../template/budget.ts';
+import { TEMPLATE_LIMITS } from '../template/limits.ts';
 import type { Sample } from '../template/prometheus/functions.ts';
 import {
   ruleText,
@@ -52,7 +54,7 @@ export class RuleAlerts {
     const prepared = (texts: Labels): Texts =>
       Array.from(labelPairs(texts), ([name, text]) => {
         let expand: RuleText | undefined;
-        return [name, (data, expansion) => (expand ??= ruleText(rule.name, text))(data, expansion)];
+        return [name, (...input) => (expand ??= ruleText(rule.name, text))(...input)];
       });
     this.#rule = rule;
     this.#readsVmalertData = [...rule.labels, ...rule.annotations].some(readsVmalertData);
@@ -74,11 +76,12 @@ export class RuleAlerts {
     const dataOf = sampleData(this.#externalLabels, expansion.externalUrl);
     for (const sample of samples.slice(this.alerts.size)) {
       const data = dataOf(sample);
-      const own = yield* this.#expanded(this.#labels, data, expansion, undefined);
+      const budget = new Budget(TEMPLATE_LIMITS.ruleAlert);
+      const own = yield* this.#expanded(this.#labels, data, expansion, budget, undefined);
       if ('query' in own) return own;
       const labels = this.#labelsOf(sample, own);
       const key = fingerprint(labels);
-      const texts = yield* this.#expanded(this.#annotations, data, expansion, key);
+      const texts = yield* this.#expanded(this.#annotations, data, expansion, budget, key);
       if ('query' in texts) return texts;
       const annotations = fitted(texts.flat(), LIMITS.labelValue);
       if (this.alerts.has(key)) {
@@ -102,6 +105,7 @@ export class RuleAlerts {
     texts: Texts,
     data: GoStruct,
     expansion: Expansion,
+    budget: Budget,
     key: string | undefined,
   ): Steps<readonly (readonly [string, string])[] | { readonly query: string }> {
     let all = data;
@@ -111,7 +115,7 @@ export class RuleAlerts {
     }
     const expanded: [string, string][] = [];
     for (const [name, expand] of texts) {
-      const text = expand(all, expansion);
+      const text = expand(all, expansion, budget);
       if (typeof text !== 'string') return text;
       expanded.push([name, text]);
       yield;

@@ -70,7 +70,7 @@ export async function previewMessage(
     ackUrl: previewAckUrl(command?.externalUrl ?? externalUrl, row),
     sender: command && senderName(command.config, clusterId),
     templates: command?.templates,
-    routeLabels: routeLabelsOf(command, row),
+    ...routeLabelsOf(command, row),
     confirm: () => Promise.reject(new Error('a preview is never sent')),
   };
   try {

@@ -1,21 +1,24 @@
 /**
  * The texts of a notification: the templates of its receiver, rendered with its data.
  *
- * Promise: a rendering is bounded, for every template (`TEMPLATE_LIMITS`). A template that fails
+ * Promise: all renderings of a notification share one budget (`TEMPLATE_LIMITS`). A template that fails
  * does not prevent the notification: its text is replaced, and the outcome has the reason.
  */
 
-import type { NotifiedAlert } from '../../projections/state.ts';
+import type { Notification, NotifiedAlert } from '../../projections/state.ts';
 import { labelsObject } from '../../projections/views.ts';
 import { finished } from '../../projections/store/steps.ts';
 import type { Delivery } from '../ports/notifier.ts';
 import type { Clock } from '../ports/system.ts';
+import type { Spend } from '../template/alert-texts.ts';
+import { allowanceOf, Budget } from '../template/budget.ts';
 import { TemplateError } from '../template/errors.ts';
 import { TEMPLATE_LIMITS } from '../template/limits.ts';
 import { htmlEscaped } from '../template/quoting.ts';
 import { routeLabelRenderer } from '../template/route-labels.ts';
-import type { GoValue, RenderContext, StepBudget, Zones } from '../template/values.ts';
+import type { Allowance, GoValue, RenderContext, Zones } from '../template/values.ts';
 import { byPriority } from './alert-priority.ts';
+import { cutText } from '../lib/text/cut-labels.ts';
 import { inParts, turnToRender } from '../lib/long-work.ts';
 import {
   onCallData,
@@ -58,7 +61,7 @@ export interface TextsModules {
 
 type Described = Pick<
   Delivery,
-  'ackUrl' | 'externalUrl' | 'notification' | 'routeLabels' | 'templates'
+  'ackUrl' | 'definedLabels' | 'externalUrl' | 'notification' | 'routeLabels' | 'templates'
 >;
 
 /** The texts of a notification that may be about thousands of alerts. */
@@ -78,8 +81,8 @@ export function notificationTexts(
   { clock, zones }: TextsModules,
   group = templateData(delivery.notification, delivery.externalUrl),
 ): NotificationTexts {
-  const { externalUrl, notification, templates: files } = delivery;
-  const budget = { used: 0, limit: TEMPLATE_LIMITS.notificationSteps };
+  const { notification, templates: files } = delivery;
+  const budget = new Budget(TEMPLATE_LIMITS.notification);
   const faults: string[] = [];
   const outside = { nowMs: clock.now(), zones };
   const labelled = withRouteLabels(group, delivery, outside, faults);
@@ -87,21 +90,30 @@ export function notificationTexts(
   const data = Tocsin === undefined ? labelled : { ...labelled, Tocsin };
   const { RouteLabels } = data;
   const context = { ...outside, routeLabel: (name: string): string => RouteLabels[name] ?? '' };
-  /** That of the text that is being rendered. */
-  let own: StepBudget = budget;
-  const spend = (steps: number): void => void (own.used += steps);
+  /** The allowance of the text that is being rendered. */
+  let own: Allowance | undefined;
+  const spend = (steps: number): void => void (own && (own.used += steps));
+  const rendered = (template: string, steps: number, render: (context: RenderContext) => string) =>
+    budget.spendOn(template, steps, (allowance) => {
+      own = allowance;
+      return render({ ...context, allowance });
+    });
   let made: GoValue = null;
   const dot = (): GoValue => {
     // It is not kept while the attempt waits, so that only one of all attempts holds its memory.
     if (made === null) queueMicrotask(() => (made = null));
     return (made ??= templateValue(data, notification.alerts, spend));
   };
+  let stepsLeft: number = TEMPLATE_LIMITS.notificationSteps;
   const render = (type: 'text' | 'html', template: string): string => {
-    const isSpent = budget.used > budget.limit;
-    // Each text has its own time limit, so that a title is not affected by a slow text before it.
-    own = isSpent ? { used: 0, limit: TEMPLATE_LIMITS.shortSteps } : budget;
     const value = template.includes('{{') ? dot() : null;
-    return templatesOf(files)[type](template, value, { ...context, budget: own });
+    // A title is still rendered after a slow text has taken all steps.
+    const steps = Math.max(TEMPLATE_LIMITS.shortSteps, Math.floor(stepsLeft));
+    try {
+      return rendered(template, steps, (each) => templatesOf(files)[type](template, value, each));
+    } finally {
+      stepsLeft -= own?.used ?? 0;
+    }
   };
   const lenient =
     (type: 'text' | 'html') =>
@@ -117,28 +129,26 @@ export function notificationTexts(
         return summary(type, error);
       }
     };
+  let someAlerts: GoValue = null;
   /** A group of thousands of alerts: shows some of them, with one of each name. */
   const shortened = (type: 'text' | 'html', template: string): string => {
-    const { alerts } = notification;
-    const chosen = new Set(finished(byPriority(alerts)).slice(0, SHOWN_MAX));
-    const shown = alerts.filter((alert) => chosen.has(alert));
-    const some = templateValue(
-      { ...templateData(notification, externalUrl, shown), RouteLabels, Tocsin },
-      shown,
-      spend,
-    );
+    if (someAlerts === null) queueMicrotask(() => (someAlerts = null));
+    const some = (someAlerts ??= valueOfSome(notification, data, spend));
     try {
-      own = { used: 0, limit: TEMPLATE_LIMITS.shownSteps };
-      const text = templatesOf(files)[type](template, some, { ...context, budget: own });
-      return `Shows ${SHOWN_MAX} of ${alerts.length} alerts.\n${text}`;
+      const text = rendered(template, TEMPLATE_LIMITS.shownSteps, (each) =>
+        templatesOf(files)[type](template, some, each),
+      );
+      return `Shows ${SHOWN_MAX} of ${notification.alerts.length} alerts.\n${text}`;
     } catch (error) {
       if (!(error instanceof TemplateError)) throw error;
       return summary(type, error);
     }
   };
+  let title: string | undefined;
   const summary = (type: 'text' | 'html', { message }: TemplateError): string => {
     const link = Tocsin?.ackURL === undefined ? '' : ` Acknowledge: ${Tocsin.ackURL}`;
-    const text = `${DEFAULTS.text(SUMMARY, dot(), context)} (${message})${link}`;
+    title ??= cutText(DEFAULTS.text(SUMMARY, dot(), context), SUMMARY_PART_MAX);
+    const text = `${title} (${cutText(message, SUMMARY_PART_MAX)})${link}`;
     return type === 'html' ? htmlEscaped(text) : text;
   };
   return {
@@ -152,26 +162,44 @@ export function notificationTexts(
   };
 }
 
+/** The dot of a template that shows {@link SHOWN_MAX} alerts of a notification. */
+function valueOfSome(
+  notification: Notification,
+  { ExternalURL, RouteLabels, Tocsin }: GroupData,
+  spend: Spend,
+): GoValue {
+  const { alerts } = notification;
+  const chosen = new Set(finished(byPriority(alerts)).slice(0, SHOWN_MAX));
+  const shown = alerts.filter((alert) => chosen.has(alert));
+  const data = { ...templateData(notification, ExternalURL, shown), RouteLabels, Tocsin };
+  return templateValue(data, shown, spend);
+}
+
 /** As in Alertmanager, labels do not know the reason of the notification, and one that fails is left out. */
 function withRouteLabels(
   data: GroupData,
-  { notification, routeLabels = [], templates }: Described,
+  { definedLabels = [], notification, routeLabels = [], templates }: Described,
   context: RenderContext,
   faults: string[],
 ): GroupData {
   const RouteLabels = labelsObject(routeLabels);
   if (!routeLabels.some((text) => text.includes('{{'))) return { ...data, RouteLabels };
-  const budget = { used: 0, limit: TEMPLATE_LIMITS.shownSteps };
+  const ofFile = allowanceOf(TEMPLATE_LIMITS.routeLabels);
+  const ofDefinition = allowanceOf(TEMPLATE_LIMITS.alert);
+  let allowance = ofFile;
   const dot = templateValue(
     { ...data, RouteLabels, NotificationReason: 'unknown' },
     notification.alerts,
-    (steps) => void (budget.used += steps),
+    (steps) => void (allowance.used += steps),
   );
-  const render = routeLabelRenderer(RouteLabels, templatesOf(templates), dot, {
-    ...context,
-    budget,
-  });
+  const defined = new Set(definedLabels);
+  const render = routeLabelRenderer(RouteLabels, dot, (name) => ({
+    // A template file may hold a secret, which the author of a definition must not be able to print.
+    templates: defined.has(name) ? DEFAULTS : templatesOf(templates),
+    context: { ...context, allowance: defined.has(name) ? ofDefinition : ofFile },
+  }));
   const rendered = Object.keys(RouteLabels).flatMap((name) => {
+    allowance = defined.has(name) ? ofDefinition : ofFile;
     try {
       return [name, render(name)];
     } catch (error) {
@@ -182,5 +210,8 @@ function withRouteLabels(
   });
   return { ...data, RouteLabels: labelsObject(rendered) };
 }
+
+/** Characters of the title, and of the fault, in the line that replaces a failed text. */
+const SUMMARY_PART_MAX = 1_024;
 
 const SUMMARY = '{{ template "__title" . }}';

@@ -158,7 +158,7 @@ function deliveryOf(
     externalUrl: command?.externalUrl ?? externalUrl,
     sender: command && senderName(command.config, clusterId),
     templates: command?.templates,
-    routeLabels: routeLabelsOf(command, notification),
+    ...routeLabelsOf(command, notification),
     // Any member sends a test, not only the leader.
     confirm: () => Promise.resolve({ isFresh: () => true }),
   };

@@ -45,6 +45,8 @@ export interface Delivery {
   readonly templates?: readonly TemplateFile[] | undefined;
   /** The labels of its route, as templates. */
   readonly routeLabels?: Labels;
+  /** The names of the route labels that a definition of the API sets. They cannot call the template files. */
+  readonly definedLabels?: readonly string[];
   /**
    * Asks a quorum whether this process leads. A sender asks when it is connected, and writes the first
    * byte only while the confirmation is fresh; otherwise its result is `retry`.

@@ -44,8 +44,14 @@ class Searches<Result> {
 /** Indexes of the rows that match, in the order of their names: at most 2 MB for a million series. */
 const matching = new Searches<Uint16Array>(8);
 
-/** Names between two pauses. A pattern may have a thousand alternatives in each part. */
+/** Names between two pauses, for a pattern of a usual length. */
 const NAMES_PER_STEP = 64;
+const USUAL_PATTERN_MAX = 128;
+
+/** A long pattern can take milliseconds for one name. */
+function namesPerStep(glob: Glob | null): number {
+  return (glob?.text.length ?? 0) > USUAL_PATTERN_MAX ? 1 : NAMES_PER_STEP;
+}
 
 export function isSelected({ glob, text }: SeriesSelector, name: string): boolean {
   return (
@@ -81,7 +87,7 @@ function* selectedRows({ rows }: Page<string>, selector: SeriesSelector): Steps<
   const selected: number[] = [];
   for (const [row, name] of rows.entries()) {
     if (isSelected(selector, name)) selected.push(row);
-    if (row % NAMES_PER_STEP === 0) yield;
+    if (row % namesPerStep(selector.glob) === 0) yield;
   }
   return Uint16Array.from(selected.sort((a, b) => byText(rows[a] as string, rows[b] as string)));
 }
@@ -112,7 +118,7 @@ export function* nearestSeries({ series }: State, glob: Glob): Steps<readonly st
       for (const [row, name] of page.rows.entries()) {
         const distance = distanceOf(name);
         if (distance < Infinity) found.push({ name, distance });
-        if (row % NAMES_PER_STEP === 0) yield;
+        if (row % namesPerStep(glob) === 0) yield;
       }
       known.set(page, (own = nearest(found)));
     }

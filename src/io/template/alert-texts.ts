@@ -3,19 +3,23 @@
  * `{{ $value }}` and its functions. Rendered when an alert is shown or sent, never when folding.
  *
  * Promise: pure, and a faulty text never prevents a notification: the error replaces the text. A
- * text that is only the value prints it in full, as `1000000`; Prometheus prints `1e+06`.
+ * text that is only the value prints it in full, as `1000000`; Prometheus prints `1e+06`. All annotations of an alert share
+ * one budget, and an annotation that exceeds the budget says so.
  */
 
 import { labelPairs, labelValue, type Labels } from '../../commands/labels.ts';
 import type { AlertTexts } from '../../projections/views.ts';
-import { TemplateError } from './errors.ts';
+import { allowanceOf, Budget } from './budget.ts';
+import { OutputLimitError, TemplateError } from './errors.ts';
 import { programOf, rendered } from './executor.ts';
 import { mapOf } from './functions/functions.ts';
 import { TEMPLATE_LIMITS } from './limits.ts';
+import type { FunctionSet } from './operands.ts';
+import { ParsedTexts } from './parsed-texts.ts';
 import { parseSource } from './parse/parser.ts';
 import { QUERY_FUNCTIONS, RULE_FUNCTIONS } from './functions/rule-functions.ts';
 import { STRING_MAP } from './types.ts';
-import { GoStruct, type GoStructType, type RenderContext } from './values.ts';
+import { GoStruct, type Allowance, type GoStructType, type RenderContext } from './values.ts';
 
 /** Called with the steps that some work took. */
 export type Spend = (steps: number) => void;
@@ -25,21 +29,70 @@ const CHARACTERS_PER_STEP = 16;
 /** Steps of the simplest annotation with a template. */
 const TEXT_STEPS = 20;
 
+/** Ends an annotation that has reached the budget of its alert. */
+const CUT_MARK = '… [cut]';
+
+/** An annotation that has reached the budget of its alert. */
+export interface Excess {
+  readonly name: string;
+  readonly reason: string;
+}
+
 /** The rendered annotations of an alert, without a prototype. */
-export function alertTexts(
+export function alertTexts(alert: AlertTexts, spend?: Spend): Readonly<Record<string, string>> {
+  return renderedTexts(alert, spend);
+}
+
+/** The first annotation that is cut or replaced by an error because of the budget of its alert; null if all fit. */
+export function firstExcess(alert: AlertTexts): Excess | null {
+  const found: Excess[] = [];
+  renderedTexts(alert, undefined, found);
+  return found[0] ?? null;
+}
+
+/** With `excesses`, it stops after the first annotation that exceeds the budget, and adds that annotation to the list. */
+function renderedTexts(
   { annotations, labels, value }: AlertTexts,
   spend?: Spend,
+  excesses?: Excess[],
 ): Readonly<Record<string, string>> {
   const texts = Object.setPrototypeOf({}, null) as Record<string, string>;
   // A snapshot stores minus zero as zero, and all members must give the same text.
   const shown = value === 0 ? 0 : value;
+  let budget: Budget | undefined;
+  let data: GoStruct | undefined;
   for (const [name, text] of labelPairs(annotations)) {
-    const isFinal = shown === null || !text.includes('{{');
-    const made = isFinal ? text : readyText(text)(labels, shown, spend);
-    if (!isFinal) spend?.(TEXT_STEPS + made.length / CHARACTERS_PER_STEP);
-    texts[name] = made;
+    if (excesses?.[0] !== undefined) break;
+    if (shown === null || !text.includes('{{')) {
+      texts[name] = text;
+      continue;
+    }
+    budget ??= new Budget(TEMPLATE_LIMITS.alert);
+    const input = { labels, value: shown, data: () => (data ??= dataOf(labels, shown)) };
+    texts[name] = budget.spendOn(text, TEMPLATE_LIMITS.annotationSteps, (allowance) => {
+      try {
+        return ready.of(text)(input, allowance);
+      } catch (error) {
+        if (!(error instanceof TemplateError)) throw error;
+        if (error.overLimit) excesses?.push({ name, reason: excessText(error) });
+        if (error instanceof OutputLimitError) return error.output.toWellFormed() + CUT_MARK;
+        return `<error expanding template: ${error.reason.slice(0, REASON_MAX).toWellFormed()}>`;
+      } finally {
+        spend?.(TEXT_STEPS + allowance.used + allowance.written / CHARACTERS_PER_STEP);
+      }
+    });
   }
   return texts;
+}
+
+/** Characters of the reason for an error, which may quote a label. */
+const REASON_MAX = 256;
+
+function excessText(error: TemplateError): string {
+  const { alert, annotationSteps } = TEMPLATE_LIMITS;
+  return error instanceof OutputLimitError
+    ? `is too long when it is rendered: templates can add ${alert.characters} characters to all annotations of an alert`
+    : `takes too long to render: the limit is ${annotationSteps} steps, and ${alert.steps} for all annotations of an alert`;
 }
 
 /** Why a text cannot be a template, or null. */
@@ -52,18 +105,22 @@ export function faultOfText(text: string): string | null {
   }
 }
 
+/** The limits of a rendering that only looks for unknown fields. */
+const TRIAL = { steps: 1_000, characters: TEMPLATE_LIMITS.output };
+
+/** The trial compiles no regular expression, because it is not charged to the budget of an alert. */
+const TRIAL_FUNCTIONS: FunctionSet = new Map([
+  ...RULE_FUNCTIONS,
+  ['match', { parameters: ['string', 'string'], call: () => false }],
+  ['reReplaceAll', { parameters: ['string', 'string', 'string'], call: () => '' }],
+]);
+
 /** `{{ .Host }}` can be parsed and never be rendered: it is a placeholder of another program. */
 function unknownField({ main, source }: ReturnType<typeof parsed>): string | null {
-  const budget = { used: 0, limit: TEMPLATE_LIMITS.annotationSteps };
-  const program = programOf(main, RULE_FUNCTIONS);
+  const program = programOf(main, TRIAL_FUNCTIONS);
+  const context = { ...CONTEXT, allowance: allowanceOf(TRIAL) };
   try {
-    rendered(
-      program,
-      { source, offset: 0 },
-      dataOf([], 0),
-      { ...CONTEXT, budget },
-      () => undefined,
-    );
+    rendered(program, { source, offset: 0 }, dataOf([], 0), context, () => undefined);
     return null;
   } catch (error) {
     if (!(error instanceof TemplateError)) throw error;
@@ -80,21 +137,18 @@ function dataOf(labels: Labels, value: number): GoStruct {
   });
 }
 
-type Ready = (labels: Labels, value: number, spend?: Spend) => string;
-
-/** The most texts of checks whose parsed form is cached: more than a real configuration has. */
-const READY_MAX = 1_024;
-const ready = new Map<string, Ready>();
-
-function readyText(text: string): Ready {
-  const known = ready.get(text);
-  if (known !== undefined) return known;
-  const made = isPlain(text) ? plainText(text) : templateText(text);
-  const [oldest] = ready.keys();
-  if (ready.size >= READY_MAX && oldest !== undefined) ready.delete(oldest);
-  ready.set(text, made);
-  return made;
+/** What the annotations of one alert are rendered with. */
+interface Input {
+  readonly labels: Labels;
+  readonly value: number;
+  /** The same as the dot of a template. */
+  readonly data: () => GoStruct;
 }
+
+/** Throws {@link TemplateError}. */
+type Ready = (input: Input, allowance: Allowance) => string;
+
+const ready = new ParsedTexts((text) => (isPlain(text) ? plainText(text) : templateText(text)));
 
 /**
  * A label or the value, alone in its braces: most texts use only these, and earlier builds
@@ -107,10 +161,21 @@ function isPlain(text: string): boolean {
 }
 
 function plainText(text: string): Ready {
-  return (labels, value) =>
-    text.replace(PLAIN, (_whole, name?: string) =>
-      name === undefined ? String(value) : labelValue(labels, name),
-    );
+  const at = { source: { name: 'text', text }, offset: 0 };
+  // Literal texts alternate with the names of labels; the value has no name.
+  const pieces: readonly (string | undefined)[] = text.split(PLAIN);
+  return ({ labels, value }, allowance) => {
+    let output = '';
+    for (const [i, piece] of pieces.entries()) {
+      if (piece === undefined) output += String(value);
+      else output += i % 2 === 0 ? piece : labelValue(labels, piece);
+      allowance.written = Math.min(output.length, allowance.writtenMax);
+      if (output.length > allowance.writtenMax) {
+        throw new OutputLimitError(at, output.slice(0, allowance.writtenMax));
+      }
+    }
+    return output;
+  };
 }
 
 const DATA: GoStructType = {
@@ -139,23 +204,18 @@ function templateText(text: string): Ready {
   // A text that is no template is sent unchanged, except for labels and the value.
   if (main === undefined || source === undefined) return plainText(text);
   const program = programOf(main, RULE_FUNCTIONS);
-  return (labels, value, spend) => {
-    const data = dataOf(labels, value);
-    const budget = { used: 0, limit: TEMPLATE_LIMITS.annotationSteps };
-    try {
-      const at = { source, offset: 0 };
-      return rendered(program, at, data, { ...CONTEXT, budget }, () => undefined);
-    } catch (error) {
-      if (error instanceof TemplateError) return `<error expanding template: ${error.reason}>`;
-      throw error;
-    } finally {
-      spend?.(budget.used);
-    }
-  };
+  return ({ data }, allowance) =>
+    rendered(program, { source, offset: 0 }, data(), { ...CONTEXT, allowance }, () => undefined);
 }
 
 function parsedOrNull(text: string): ReturnType<typeof parsed> | null {
-  return faultOfText(text) === null ? parsed(text) : null;
+  try {
+    const template = parsed(text);
+    return unknownField(template) === null ? template : null;
+  } catch (error) {
+    if (error instanceof TemplateError) return null;
+    throw error;
+  }
 }
 
 function parsed(text: string) {

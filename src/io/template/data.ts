@@ -3,11 +3,11 @@
  * their methods. Pure.
  */
 
-import { byBytes } from './bytes.ts';
+import { sortedKeys } from './format.ts';
 import { joined, mapOf } from './functions/functions.ts';
 import { onCallValue, type OnCallData } from './on-call-data.ts';
 import { ZERO_TIME } from './time.ts';
-import { getter, STRINGS } from './types.ts';
+import { STRINGS } from './types.ts';
 import {
   GoList,
   GoMap,
@@ -138,9 +138,9 @@ const PAIRS: GoListType = {
   element: 'struct',
   text: pairsText,
   methods: new Map([
-    ['Names', getter((pairs) => fieldsOf(pairs, 'Name'))],
-    ['Values', getter((pairs) => fieldsOf(pairs, 'Value'))],
-    ['String', getter(pairsText)],
+    ['Names', ofItems((pairs) => fieldsOf(pairs, 'Name'))],
+    ['Values', ofItems((pairs) => fieldsOf(pairs, 'Value'))],
+    ['String', ofItems(pairsText)],
   ]),
 };
 
@@ -181,8 +181,8 @@ const ALERTS: GoListType = {
   name: 'template.Alerts',
   element: 'struct',
   methods: new Map([
-    ['Firing', getter((alerts) => withStatus(alerts, 'firing'))],
-    ['Resolved', getter((alerts) => withStatus(alerts, 'resolved'))],
+    ['Firing', ofItems((alerts) => withStatus(alerts, 'firing'))],
+    ['Resolved', ofItems((alerts) => withStatus(alerts, 'resolved'))],
   ]),
 };
 
@@ -212,6 +212,20 @@ const DATA_ON_CALL: GoStructType = { ...DATA, fields: [...DATA.fields, 'Tocsin']
 
 const NOT_ON_CALL = onCallValue({});
 
+/** Items of a list that a method reads in the time of a step. */
+const ITEMS_PER_STEP = 16;
+
+/** A method that reads each item of a list. */
+function ofItems(get: (list: GoValue) => GoValue): GoFunction {
+  return {
+    parameters: [],
+    call: (_args, run, self) => {
+      run.spend((self as GoList).items.length / ITEMS_PER_STEP);
+      return get(self);
+    },
+  };
+}
+
 /** A method whose work grows with the number of labels. */
 function counted(get: (labels: GoMap) => GoValue): GoFunction {
   return {
@@ -225,11 +239,10 @@ function counted(get: (labels: GoMap) => GoValue): GoFunction {
 }
 
 /** By name, with `alertname` before all others. */
-function sortedPairs({ entries }: GoMap): GoList {
-  const names = Object.keys(entries);
-  if (names.length > 1) {
-    names.sort((a, b) => (a === 'alertname' ? -1 : b === 'alertname' ? 1 : byBytes(a, b)));
-  }
+function sortedPairs(labels: GoMap): GoList {
+  const { entries } = labels;
+  const others = sortedKeys(labels).filter((name) => name !== 'alertname');
+  const names = Object.hasOwn(entries, 'alertname') ? ['alertname', ...others] : others;
   return new GoList(
     PAIRS,
     names.map((name) => new GoStruct(PAIR, { Name: name, Value: entries[name] ?? '' })),
@@ -256,7 +269,7 @@ function pairsText(pairs: GoValue): string {
 function without(labels: GoValue, names: GoValue | undefined, run: GoRun): GoValue {
   const removed = new Set((names as GoList).items);
   const entries = Object.entries((labels as GoMap).entries);
-  run.spend(entries.length * 4);
+  run.spend(entries.length * 4 + (names as GoList).items.length / 4);
   return mapOf(
     KV,
     entries.filter(([name]) => !removed.has(name)),

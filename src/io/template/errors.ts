@@ -21,3 +21,14 @@ export class TemplateError extends Error {
     this.overLimit = overLimit;
   }
 }
+
+/** A rendering has reached the limit of its output. */
+export class OutputLimitError extends TemplateError {
+  /** The output up to the limit. */
+  readonly output: string;
+
+  constructor(at: At, output: string) {
+    super(at, `it makes over ${output.length} characters with this data`, true);
+    this.output = output;
+  }
+}

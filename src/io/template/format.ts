@@ -42,10 +42,14 @@ export const NO_FLAGS: Flags = {
 /** Steps that the digits of a float take; more for many decimals. */
 const FLOAT_STEPS = 32;
 
+/** Characters that are printed for one step. They are charged before they are joined, which allocates all of them. */
+const COPIED_PER_STEP = 32;
+
 /** A value as `print` writes it. */
 export function textOf(value: GoValue, run: GoRun): string {
   switch (typeof value) {
     case 'string':
+      run.spend(value.length / COPIED_PER_STEP);
       return value;
     case 'bigint':
     case 'boolean':
@@ -161,6 +165,7 @@ class Formatter {
   }
 
   #string(text: string, verb: string, value: GoValue): string {
+    this.#run.spend(text.length / COPIED_PER_STEP);
     switch (verb) {
       case 'v':
         return this.#isGoSyntax
@@ -240,6 +245,7 @@ class Formatter {
 
   #codePoint(value: bigint): string {
     const size = value < 0n ? value + 0x1_0000_0000_0000_0000n : value;
+    this.#run.spend(this.#flags.precision ?? 0);
     const digits = upperAscii(size.toString(16)).padStart(
       Math.max(4, this.#flags.precision ?? 0),
       '0',
@@ -342,8 +348,14 @@ class Formatter {
   }
 }
 
-export function sortedKeys({ entries }: GoMap): readonly string[] {
-  return Object.keys(entries).sort(byBytes);
+/** Maps with more keys are sorted only once, because a loop may ask for their keys at each step. */
+const SORTED_AGAIN_MAX = 16;
+const keysByMap = new WeakMap<GoMap, readonly string[]>();
+
+export function sortedKeys(map: GoMap): readonly string[] {
+  const keys = keysByMap.get(map) ?? Object.keys(map.entries).sort(byBytes);
+  if (keys.length > SORTED_AGAIN_MAX) keysByMap.set(map, keys);
+  return keys;
 }
 
 function characterOf(value: bigint): string {

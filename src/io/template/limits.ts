@@ -10,12 +10,20 @@ export const TEMPLATE_LIMITS = {
   depth: 100,
   /** Steps of one rendering, each some 200 ns long. */
   steps: 1_000_000,
-  /** Steps of all texts of one notification. */
+  /** All texts of one notification together, including second attempts with fewer alerts. */
+  notification: { steps: 1_000_000, characters: 6_291_456 },
+  /** Steps of the texts of one notification with all of its alerts. */
   notificationSteps: 400_000,
   /** Steps of each further text of a notification after that limit. */
   shortSteps: 10_000,
   /** Steps of a text that shows some of its alerts, because it took too many with all of them. */
   shownSteps: 200_000,
+  /** All annotations of one alert of a check or a heartbeat together, and all route labels of one definition. */
+  alert: { steps: 20_000, characters: 65_536 },
+  /** All route labels that one notification has from the file. */
+  routeLabels: { steps: 200_000, characters: 262_144 },
+  /** All labels and annotations of a Prometheus rule together, for one sample. */
+  ruleAlert: { steps: 400_000, characters: 1_048_576 },
   /** Steps of one annotation of a check; a web page shows many of them. */
   annotationSteps: 10_000,
   /** Steps of one label or annotation of a Prometheus rule, for one sample. */
@@ -25,6 +33,7 @@ export const TEMPLATE_LIMITS = {
   ruleQuerySamples: 10_000,
   /** Characters of the output of one rendering. */
   output: 4_194_304,
-  /** Texts whose parsed form is cached. */
-  keptTexts: 512,
+  /** Texts whose parsed form is cached, and their characters: the parsed form can be a hundred times as large. */
+  keptTexts: 1_024,
+  keptCharacters: 262_144,
 } as const;

@@ -28,26 +28,38 @@ export type FunctionSet = ReadonlyMap<string, GoFunction>;
 
 /** The slots of the variables in scope at one place of a template. */
 export class Scope {
-  #known: readonly { readonly name: string; readonly slot: number }[] = [{ name: '$', slot: 0 }];
+  /** By name; the last slot of a name hides the earlier ones. */
+  readonly #slotsByName = new Map<string, number[]>([['$', [0]]]);
+  /** The names in scope, in the order of their declarations. */
+  readonly #declared: string[] = [];
   #slots = 1;
 
   declare(name: string): number {
-    const slot = this.#slots++;
-    this.#known = [...this.#known, { name, slot }];
-    return slot;
+    const slots = this.#slotsByName.get(name) ?? [];
+    this.#slotsByName.set(name, slots);
+    this.#declared.push(name);
+    slots.push(this.#slots);
+    return this.#slots++;
   }
 
   slotOf(name: string): number | undefined {
-    return this.#known.findLast((variable) => variable.name === name)?.slot;
+    return this.#slotsByName.get(name)?.at(-1);
   }
 
   /** Calls the function, and then removes the variables that it has declared. */
   inner<T>(read: () => T): T {
-    const known = this.#known;
+    const known = this.#declared.length;
     const result = read();
-    this.#known = known;
+    for (const name of this.#declared.splice(known)) this.#slotsByName.get(name)?.pop();
     return result;
   }
+}
+
+/** A call takes one step, and one more for each so many arguments. The same holds for the names in a chain of fields. */
+const OPERANDS_PER_STEP = 4;
+
+function stepsFor(operands: readonly unknown[]): number {
+  return 1 + Math.floor(operands.length / OPERANDS_PER_STEP);
 }
 
 export class Operands {
@@ -164,8 +176,9 @@ export class Operands {
     if (values.length === 0)
       return failing(at, `wrong number of args for ${name}: want at least 1`);
     const isOr = name === 'or';
+    const steps = stepsFor(args);
     return (frame) => {
-      frame.run.step(at);
+      frame.run.step(at, steps);
       let value: GoValue = null;
       for (const next of values) {
         value = next(frame);
@@ -188,7 +201,11 @@ export class Operands {
       const isLast = i === names.length - 1;
       value = this.#field(value, name, at, isLast ? args : [], isLast ? last : null, i === 0);
     }
-    return value;
+    if (names.length < OPERANDS_PER_STEP) return value;
+    return (frame) => {
+      frame.run.step(at, stepsFor(names));
+      return value(frame);
+    };
   }
 
   #field(
@@ -249,9 +266,10 @@ export class Operands {
     const values = args.map((operand, i) => this.#argument(operand, parameterAt(i)));
     const lastParameter = parameterAt(args.length);
     const what = `error calling ${name}`;
+    const steps = stepsFor(args);
     return (frame, self) => {
       const { run } = frame;
-      run.step(at);
+      run.step(at, steps);
       const before = last === null ? null : last(frame);
       const given: GoValue[] = [];
       for (const value of values) given.push(value(frame));

@@ -8,12 +8,17 @@ import type { KeyValues } from './data.ts';
 import type { Templates } from './templates.ts';
 import type { GoMap, GoStruct, GoValue, RenderContext } from './values.ts';
 
+/** The templates that a label can call, and the context in which it is rendered. */
+export interface LabelScope {
+  readonly templates: Templates;
+  readonly context: RenderContext;
+}
+
 /** Gives the rendered label of a name; a missing one is empty. Throws `TemplateError`. */
 export function routeLabelRenderer(
   labels: KeyValues,
-  templates: Templates,
   data: GoValue,
-  context: RenderContext,
+  scopeOf: (name: string) => LabelScope,
 ): (name: string) => string {
   const done = new Map<string, string>();
   const open = new Set<string>();
@@ -23,6 +28,7 @@ export function routeLabelRenderer(
     if (open.has(name)) throw new Error(`route label ${JSON.stringify(name)} refers to itself`);
     open.add(name);
     try {
+      const { context, templates } = scopeOf(name);
       const text = templates.text(labels[name] ?? '', data, { ...context, routeLabel });
       done.set(name, text);
       return text;

@@ -1,9 +1,10 @@
 /** One rendering: its output, its used steps, and its variables. Pure. */
 
 import type { At } from './parse/ast.ts';
-import { TemplateError } from './errors.ts';
+import { allowanceOf } from './budget.ts';
+import { OutputLimitError, TemplateError } from './errors.ts';
 import { TEMPLATE_LIMITS } from './limits.ts';
-import type { GoRun, GoValue, RenderContext, StepBudget, Zones } from './values.ts';
+import type { Allowance, GoRun, GoValue, RenderContext, Zones } from './values.ts';
 
 /** The scope of one template while it is rendered. */
 export interface Frame {
@@ -31,7 +32,8 @@ export class Run implements GoRun {
   output = '';
   /** The current depth of nested template calls. */
   depth = 0;
-  readonly #budget: StepBudget;
+  readonly allowance: Allowance;
+
   /** The days whose offsets were looked up, by zone. */
   readonly #zoneDays = new Set<string>();
 
@@ -43,20 +45,22 @@ export class Run implements GoRun {
     };
     this.context = { ...context, zones: { ...zones, at } };
     this.lookup = lookup;
-    this.#budget = context.budget ?? { used: 0, limit: TEMPLATE_LIMITS.steps };
+    const { output, steps } = TEMPLATE_LIMITS;
+    this.allowance = context.allowance ?? allowanceOf({ steps, characters: output });
   }
 
   /** Functions call it; {@link faultOf} gives its error a place. */
   readonly spend = (steps: number): void => {
-    const budget = this.#budget;
-    budget.used += steps;
-    if (budget.used > budget.limit) throw new LimitError(tooLong(budget));
+    const { allowance } = this;
+    allowance.used += steps;
+    if (allowance.used > allowance.limit) throw new LimitError(tooLong(allowance));
   };
 
   /** Counts the work of one node. */
-  step(at: At): void {
-    const budget = this.#budget;
-    if (++budget.used > budget.limit) throw new TemplateError(at, tooLong(budget), true);
+  step(at: At, steps = 1): void {
+    const { allowance } = this;
+    allowance.used += steps;
+    if (allowance.used > allowance.limit) throw new TemplateError(at, tooLong(allowance), true);
   }
 
   /** The offset of a further day takes long to find, the others are cached. */
@@ -67,14 +71,21 @@ export class Run implements GoRun {
   }
 
   write(text: string, at: At): void {
+    const { allowance } = this;
+    const free = Math.min(
+      allowance.writtenMax - allowance.written,
+      TEMPLATE_LIMITS.output - this.output.length,
+    );
+    if (text.length > free) {
+      allowance.written += free;
+      throw new OutputLimitError(at, this.output + text.slice(0, free));
+    }
+    allowance.written += text.length;
     this.output += text;
-    if (this.output.length <= TEMPLATE_LIMITS.output) return;
-    const reason = `it makes over ${TEMPLATE_LIMITS.output} characters with this data`;
-    throw new TemplateError(at, reason, true);
   }
 }
 
-function tooLong({ limit }: StepBudget): string {
+function tooLong({ limit }: Allowance): string {
   return `it takes over ${limit} steps with this data`;
 }
 

@@ -12,9 +12,9 @@ import { programOf, rendered } from './executor.ts';
 import { ALERTMANAGER_FUNCTIONS } from './functions/functions.ts';
 import { hintForFunction } from './functions/foreign-functions.ts';
 import { HtmlPrograms } from './html/programs.ts';
-import { TEMPLATE_LIMITS } from './limits.ts';
 import type { FunctionSet } from './operands.ts';
 import { parseSource, type ParsedSource } from './parse/parser.ts';
+import { ParsedTexts } from './parsed-texts.ts';
 import type { Lookup, Program } from './run.ts';
 import type { GoValue, RenderContext } from './values.ts';
 
@@ -42,7 +42,7 @@ export class Templates {
   readonly #programs: ReadonlyMap<string, Program>;
   readonly #html = new HtmlPrograms((name) => this.#definitions.get(name));
   /** The texts that were rendered last, by their sources. */
-  readonly #texts = new Map<string, Text>();
+  readonly #texts = new ParsedTexts((text) => this.#parsed(text));
 
   private constructor(definitions: ReadonlyMap<string, Definition>) {
     this.#definitions = definitions;
@@ -67,7 +67,7 @@ export class Templates {
   /** Renders a text template over the data, which is its dot. Throws {@link TemplateError}. */
   text(source: string, data: GoValue, context: RenderContext): string {
     if (!source.includes('{{')) return source;
-    const { program, own, source: at } = this.#text(source);
+    const { program, own, source: at } = this.#texts.of(source);
     return rendered(program, { source: at, offset: 0 }, data, context, (name) => {
       return own.get(name) ?? this.#programs.get(name);
     });
@@ -87,7 +87,7 @@ export class Templates {
    * no value is safe.
    */
   prepareHtml(source: string): HtmlText & { readonly at: Source } {
-    const text = this.#text(source);
+    const text = this.#texts.of(source);
     text.html ??= this.#htmlOf(text);
     return { ...text.html, at: text.source };
   }
@@ -106,9 +106,7 @@ export class Templates {
     return { program, lookup: programs.lookup };
   }
 
-  #text(text: string): Text {
-    const known = this.#texts.get(text);
-    if (known !== undefined) return known;
+  #parsed(text: string): Text {
     const source = { name: 'template', text };
     const parts = parsedSource(source);
     const own = new Map<string, Definition>();
@@ -116,7 +114,7 @@ export class Templates {
       if (!this.#definitions.has(name) || !isBlank(definition.body)) own.set(name, definition);
     }
     const program = programOf(parts.main, FUNCTIONS);
-    const fresh: Text = {
+    return {
       source,
       program,
       own: programsOf(own),
@@ -124,12 +122,6 @@ export class Templates {
       definitions: own,
       html: null,
     };
-    const [oldest] = this.#texts.keys();
-    if (this.#texts.size >= TEMPLATE_LIMITS.keptTexts && oldest !== undefined) {
-      this.#texts.delete(oldest);
-    }
-    this.#texts.set(text, fresh);
-    return fresh;
   }
 }
 

@@ -63,6 +63,7 @@ export interface GoRun {
   readonly context: RenderContext;
   /** Counts work that grows with the data, in units of one simple step. Throws over the limit. */
   readonly spend: (steps: number) => void;
+  readonly allowance: Allowance;
 }
 
 /** The external inputs of a rendering. */
@@ -73,13 +74,19 @@ export interface RenderContext {
   /** Gives a label of the route, for `routeLabels`; there are none by default. */
   readonly routeLabel?: (name: string) => string;
   /** Shared by renderings that belong together; a new one by default. */
-  readonly budget?: StepBudget;
+  readonly allowance?: Allowance;
 }
 
-/** The limits of renderings; {@link TEMPLATE_LIMITS} documents the duration of a step. */
-export interface StepBudget {
+/** What renderings may take, and what they have taken. {@link TEMPLATE_LIMITS} documents the duration of a step. */
+export interface Allowance {
+  /** Steps. */
   used: number;
   readonly limit: number;
+  /** Characters of output. */
+  written: number;
+  readonly writtenMax: number;
+  /** The regular expressions whose compilation was charged. */
+  readonly expressions: Set<string>;
 }
 
 /** Time zones, by their IANA names; 'Local' is the zone of this process. */

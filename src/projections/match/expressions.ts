@@ -142,7 +142,8 @@ function kept(expression: string): Kept {
   return fresh;
 }
 
-function stepsOf(expression: string): number {
+/** The instructions that a valid expression runs, at most, on a text of `LIMITS.matchedText` characters. */
+export function stepsOf(expression: string): number {
   const found = kept(expression);
   return (found.steps ??= countedSteps(found.compiled));
 }
@@ -290,12 +291,16 @@ function countedSteps(compiled: RE2JS): number {
   return steps;
 }
 
+/** The search for loops takes quadratic time, so a larger expression is assumed to have such a loop. */
+const ANALYSED_MAX = 256;
+
 /**
  * Whether an expression has a loop before its match is certain: it may read to the end of the text
  * without a match. Other expressions decide at most a few characters later.
  */
 function looksFar(compiled: RE2JS): boolean {
   const instructions = compiled.re2().prog.inst as readonly Instruction[];
+  if (instructions.length > ANALYSED_MAX) return true;
   const readsAt = (pc: number): boolean => {
     const op = instructions[pc]?.op ?? FAIL;
     return op >= RUNE && op <= RUNE_ANY_NOT_NL;

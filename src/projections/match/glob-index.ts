@@ -5,10 +5,20 @@
  * name and on similar globs, not on the number of all globs. Globs are merged into a trie by their
  * dot-separated parts; under one node, parts with wildcards are merged into a trie by their
  * characters. Where many parts share an alternative, as `{dc1,a}` and `{dc1,b}` do, a glob is added once for each of its
- * alternatives, so that a name leads to few nodes.
+ * alternatives, so that a name leads to few nodes. A large glob is added as its outline, a small glob that matches more
+ * names; each name that matches the outline is then compared with the glob itself.
  */
 
-import { literalSteps, stepTakes, tagValues, type Glob, type Part, type Step } from './glob.ts';
+import {
+  globMatches,
+  literalSteps,
+  outlineOfPart,
+  stepTakes,
+  tagValues,
+  type Glob,
+  type Part,
+  type Step,
+} from './glob.ts';
 import { visitNodes } from '../store/visited.ts';
 
 /** A node after the parts of a path that several globs share. */
@@ -33,10 +43,20 @@ const SHARING_MAX = 2;
 /** Nodes that divided parts may add, of up to some 500 bytes each: for one glob, and for all. Beyond them parts stay whole. */
 const GLOB_COPIES_MAX = 128;
 const COPIES_MAX = 262_144;
+/** Nodes of some 300 bytes that the parts of one glob may take. Further parts are added as their outlines. */
+const GLOB_NODES_MAX = 320;
+/** An alternative without wildcards takes this share of the memory of a node. */
+const LITERAL_NODES = 0.25;
+/** A glob with more parts and tags is not added to the trie: each name is compared with it. */
+const PARTS_MAX = 64;
 
 export class GlobIndex {
   readonly #root = pathNode();
   readonly #joined = new Map<string, readonly number[]>();
+  /** The globs that the trie has only as outlines or not at all, by their indexes. */
+  readonly #inexact = new Map<number, Glob>();
+  /** The indexes of the globs that the trie does not have. */
+  readonly #unindexed: number[] = [];
   #copies = 0;
 
   constructor(globs: readonly Glob[] = []) {
@@ -56,12 +76,43 @@ export class GlobIndex {
     } else if (nodes.size > 0) {
       for (const end of taggedEnds(nodes, series.slice(tagsAt + 1))) ends.push(end);
     }
+    if (this.#unindexed.length > 0) ends.push(this.#unindexed);
     const [first = NONE] = ends;
-    return ends.length < 2 ? first : this.#join(ends);
+    const candidates = ends.length < 2 ? first : this.#join(ends);
+    return this.#inexact.size === 0 ? candidates : this.#confirmed(candidates, series);
+  }
+
+  #confirmed(candidates: readonly number[], series: string): readonly number[] {
+    const positions = candidates.filter((position) => {
+      const glob = this.#inexact.get(position);
+      visitNodes(glob === undefined ? 0 : 1 + glob.text.length / 8);
+      return glob === undefined || globMatches(glob, series);
+    });
+    return positions.length === candidates.length ? candidates : this.#join([positions]);
   }
 
   /** Adds a glob; indexes are added in ascending order. */
-  add({ parts, tags }: Glob, position: number): void {
+  add(glob: Glob, position: number): void {
+    if (glob.parts.length + glob.tags.length > PARTS_MAX) {
+      this.#inexact.set(position, glob);
+      this.#unindexed.push(position);
+      return;
+    }
+    let nodesLeft = GLOB_NODES_MAX;
+    const fitted = (part: Part): Part => {
+      const nodes = part.isExpanded ? sizeOf(part, LITERAL_NODES) : Infinity;
+      if (nodes <= nodesLeft) {
+        nodesLeft -= nodes;
+        return part;
+      }
+      this.#inexact.set(position, glob);
+      return outlineOfPart(part);
+    };
+    const tags = glob.tags.map(({ name, value }) => ({ name, value: fitted(value) }));
+    this.#insert({ parts: glob.parts.map(fitted), tags }, position);
+  }
+
+  #insert({ parts, tags }: Pick<Glob, 'parts' | 'tags'>, position: number): void {
     const copiesMax = Math.min(COPIES_MAX, this.#copies + GLOB_COPIES_MAX);
     let following = [...parts, ...tags.map(({ value }) => value)].reduce(
       (sum, part) => sum + sizeOf(part),
@@ -128,10 +179,10 @@ export class GlobIndex {
 }
 
 /** About how many nodes a part needs: an alternative with wildcards has one for each step. */
-function sizeOf({ alternatives }: Part): number {
+function sizeOf({ alternatives }: Part, literalSize = 1): number {
   let size = 0;
   for (const steps of alternatives)
-    size += steps.every(({ kind }) => kind === 'char') ? 1 : steps.length;
+    size += steps.every(({ kind }) => kind === 'char') ? literalSize : steps.length;
   return size;
 }
 

@@ -4,23 +4,31 @@
  * Promise: matching takes time linear in name × pattern for every pattern, because users write
  * the patterns (backtracking matchers hang on `*?*?*?`). A `*` stays within one dot-separated part,
  * as in Graphite. A pattern without tags matches only series without tags; a pattern with tags
- * matches series that have at least those.
+ * matches series that have at least those. A parsed pattern takes memory in proportion to its text:
+ * braces that would multiply it are matched without being expanded.
  */
 
-/** Matches one character of a name, or, for a star, any number of them. */
+import { LIMITS } from '../../commands/limits.ts';
+import { visitNodes } from '../store/visited.ts';
+
+/** Matches one character of a name. A star matches any number of characters, and braces match one of their options. */
 export interface Step {
-  readonly kind: 'char' | 'any' | 'star' | 'class';
+  readonly kind: 'char' | 'any' | 'star' | 'class' | 'braces';
   readonly char: string;
   readonly class: readonly (readonly [from: string, to: string])[];
   readonly negated: boolean;
+  /** Only braces have options. */
+  readonly options?: Alternatives;
 }
 
 /** One dot-separated part or tag value. */
 export interface Part {
   /** As it was written. */
   readonly text: string;
-  /** Expanded braces: each alternative matches the whole part. */
+  /** Each alternative matches the whole part. */
   readonly alternatives: Alternatives;
+  /** False if expanding the braces would take too much memory. The part then has one alternative, with steps of the kind `braces`. */
+  readonly isExpanded: boolean;
 }
 
 type Alternatives = readonly (readonly Step[])[];
@@ -30,6 +38,8 @@ export interface Glob {
   readonly text: string;
   /** The series that a pattern without wildcards names, its tags sorted; else null. */
   readonly literal: string | null;
+  /** The characters of all alternatives of all parts, if every pair of braces were expanded. */
+  readonly expandedLength: number;
   readonly parts: readonly Part[];
   readonly tags: readonly { readonly name: string; readonly value: Part }[];
 }
@@ -42,6 +52,13 @@ export type ParsedGlob =
 const ALTERNATIVES_MAX = 1_024;
 /** Nesting of braces: far more than users write, far less than the stack of a parser allows. */
 const BRACE_DEPTH_MAX = 32;
+/** Expanding may make a part this many times as large, and may add {@link EXPANSION_EXTRA} steps to the pattern beyond that. */
+const EXPANSION_FACTOR = 4;
+const EXPANSION_EXTRA = 512;
+/** An empty alternative takes the memory of this many steps. */
+const ALTERNATIVE_STEPS = 4;
+/** Backtracking is the faster way to match if the part of the pattern or the part of the name has at most this length. */
+const BACKTRACKED_MAX = 128;
 
 export function parseGlob(text: string): ParsedGlob {
   try {
@@ -61,6 +78,18 @@ export function globProblem(text: string): string | null {
   const parsed = parseGlob(text);
   return parsed.ok ? null : parsed.message;
 }
+
+/**
+ * Why patterns that belong together, such as the inputs of one check, exceed their budget; null if they do not. Only inputs
+ * call it: a stored pattern is matched whatever it expands to.
+ */
+export function expansionFault(globs: readonly Glob[]): string | null {
+  const length = globs.reduce((sum, glob) => sum + glob.expandedLength, 0);
+  if (length <= LIMITS.expandedPatterns) return null;
+  return `its braces expand to ${length} characters, and the limit is ${LIMITS.expandedPatterns}`;
+}
+
+export const EXPANSION_HINT = 'use * or [a-z] in place of some braces';
 
 /** Whether a series name, with its tags sorted by name, matches. */
 export function globMatches(glob: Glob, series: string): boolean {
@@ -100,7 +129,57 @@ function tagsMatch(glob: Glob, text: string): boolean {
 }
 
 export function partMatches(part: Part, text: string, start: number, end: number): boolean {
-  return part.alternatives.some((steps) => stepsMatch(steps, text, start, end));
+  const { alternatives, isExpanded } = part;
+  if (isExpanded && Math.min(part.text.length, end - start) <= BACKTRACKED_MAX) {
+    return alternatives.some((steps) => stepsMatch(steps, text, start, end));
+  }
+  return matchesInParallel(alternatives, text, start, end);
+}
+
+/** Follows all ways to match at once. Bit N of `reached` is set if the steps so far can match the first N characters. */
+function matchesInParallel(
+  alternatives: Alternatives,
+  text: string,
+  start: number,
+  end: number,
+): boolean {
+  const last = 1n << BigInt(end - start);
+  const masks = new Map<Step, bigint>();
+  const maskOf = (step: Step): bigint => {
+    const mask = masks.get(step) ?? positionsTakenBy(step, text, start, end);
+    masks.set(step, mask);
+    return mask;
+  };
+  const afterAny = (options: Alternatives, reached: bigint): bigint =>
+    options.reduce((all, steps) => all | afterAll(steps, reached), 0n);
+  const afterAll = (steps: readonly Step[], before: bigint): bigint => {
+    let reached = before;
+    for (const step of steps) {
+      if (reached === 0n) break;
+      visitNodes(1);
+      if (step.options !== undefined) reached = afterAny(step.options, reached);
+      // A star reaches every position from the lowest reached position on.
+      else if (step.kind === 'star') reached = 2n * last - (reached & -reached);
+      else reached = (reached & maskOf(step)) << 1n;
+    }
+    return reached;
+  };
+  return (afterAny(alternatives, 1n) & last) !== 0n;
+}
+
+/** Bit N is set if the step matches the character at `start` + N. */
+function positionsTakenBy(step: Step, text: string, start: number, end: number): bigint {
+  visitNodes((end - start) / 8);
+  let bits = '0b0';
+  for (let at = end - 1; at >= start; at--) bits += stepTakes(step, text[at] as string) ? 1 : 0;
+  return BigInt(bits);
+}
+
+/** A small part that matches every text that `part` matches: its first literal characters, and a star. */
+export function outlineOfPart({ text }: Part): Part {
+  const start = /^[^*?[{]{0,32}/.exec(text)?.[0] ?? '';
+  const steps = [...start.split('').map(stepOfChar), STAR];
+  return { text: `${start}*`, alternatives: [steps], isExpanded: true };
 }
 
 /**
@@ -132,7 +211,7 @@ function stepsMatch(steps: readonly Step[], text: string, start: number, end: nu
   return step === steps.length;
 }
 
-/** Whether a step matches this one character; false for a star, which matches any number. */
+/** Whether a step matches this one character; false for a star and for braces, which match any number. */
 export function stepTakes(step: Step, char: string): boolean {
   switch (step.kind) {
     case 'char':
@@ -142,6 +221,7 @@ export function stepTakes(step: Step, char: string): boolean {
     case 'class':
       return step.class.some(([from, to]) => from <= char && char <= to) !== step.negated;
     case 'star':
+    case 'braces':
       return false;
   }
 }
@@ -155,12 +235,45 @@ class GlobError extends Error {
   }
 }
 
+const STAR: Step = { kind: 'star', char: '*', class: [], negated: false };
+const ANY: Step = { kind: 'any', char: '?', class: [], negated: false };
+/** All patterns share the steps of ASCII characters. */
+const ASCII_STEPS = Array.from({ length: 128 }, (_, code): Step => ({
+  ...ANY,
+  kind: 'char',
+  char: String.fromCharCode(code),
+}));
+
+function stepOfChar(char: string): Step {
+  return ASCII_STEPS[char.charCodeAt(0)] ?? { ...ANY, kind: 'char', char };
+}
+
+/** Steps whose braces are not expanded. */
+interface Sequence {
+  readonly steps: readonly Step[];
+  /** How many alternatives the steps expand to, and the characters of all these alternatives. */
+  readonly count: number;
+  readonly length: number;
+}
+
+function expanded(steps: readonly Step[]): Alternatives {
+  let alternatives: Step[][] = [[]];
+  for (const step of steps) {
+    const next = step.options?.flatMap(expanded);
+    if (next === undefined) for (const each of alternatives) each.push(step);
+    else alternatives = alternatives.flatMap((before) => next.map((after) => before.concat(after)));
+  }
+  return alternatives;
+}
+
 class Parser {
   readonly #text: string;
   #at = 0;
   /** The end of a part: the path is split at dots, which a tag's value may contain. */
   #ends = '.;';
   #depth = 0;
+  #expandedLength = 0;
+  #extraStepsLeft = EXPANSION_EXTRA;
 
   constructor(text: string) {
     this.#text = text;
@@ -176,7 +289,8 @@ class Parser {
       parts.push(this.#part(this.#ends));
     }
     const tags = this.#tags();
-    return { text, literal: literalOf(parts, tags), parts, tags };
+    const expandedLength = this.#expandedLength;
+    return { text, literal: literalOf(parts, tags), expandedLength, parts, tags };
   }
 
   #tags(): Glob['tags'] {
@@ -197,36 +311,45 @@ class Parser {
   /** Reads up to one of `ends` outside of braces and brackets. */
   #part(ends: string): Part {
     const from = this.#at;
-    const alternatives = this.#sequence(ends);
+    const { count, length, steps } = this.#sequence(ends);
     if (this.#at === from) throw new GlobError('a part of the pattern is empty', from);
-    return { text: this.#text.slice(from, this.#at), alternatives };
+    const text = this.#text.slice(from, this.#at);
+    this.#expandedLength += length;
+    // The copy has no spare capacity, which would take most of the memory of a short part.
+    if (count === 1) return { text, alternatives: [steps.slice()], isExpanded: true };
+    const extraSteps = length + count * ALTERNATIVE_STEPS - EXPANSION_FACTOR * text.length;
+    if (extraSteps > this.#extraStepsLeft)
+      return { text, alternatives: [steps], isExpanded: false };
+    this.#extraStepsLeft -= Math.max(0, extraSteps);
+    return { text, alternatives: expanded(steps), isExpanded: true };
   }
 
-  #sequence(ends: string): Alternatives {
-    let alternatives: Step[][] = [[]];
+  #sequence(ends: string): Sequence {
+    const steps: Step[] = [];
+    let [count, length] = [1, 0];
     for (;;) {
       const char = this.#text[this.#at];
-      if (char === undefined || ends.includes(char)) return alternatives;
+      if (char === undefined || ends.includes(char)) return { steps, count, length };
       const next = this.#item(char);
-      if (alternatives.length * next.length > ALTERNATIVES_MAX) {
+      if (count * next.count > ALTERNATIVES_MAX) {
         throw new GlobError(`braces give over ${ALTERNATIVES_MAX} alternatives`, this.#at);
       }
-      const [only = []] = next;
-      if (next.length === 1) for (const steps of alternatives) steps.push(...only);
-      else
-        alternatives = alternatives.flatMap((before) => next.map((after) => [...before, ...after]));
+      steps.push(...next.steps);
+      length = length * next.count + next.length * count;
+      count *= next.count;
     }
   }
 
-  #item(char: string): Alternatives {
+  #item(char: string): Sequence {
     const at = this.#at++;
+    const single = (step: Step): Sequence => ({ steps: [step], count: 1, length: this.#at - at });
     switch (char) {
       case '*':
-        return [[{ kind: 'star', char, class: [], negated: false }]];
+        return single(STAR);
       case '?':
-        return [[{ kind: 'any', char, class: [], negated: false }]];
+        return single(ANY);
       case '[':
-        return [[this.#class(at)]];
+        return single(this.#class(at));
       case '{':
         return this.#braces(at);
       case ']':
@@ -239,7 +362,7 @@ class Parser {
             at,
           );
         }
-        return [[{ kind: 'char', char, class: [], negated: false }]];
+        return single(stepOfChar(char));
     }
   }
 
@@ -264,21 +387,26 @@ class Parser {
     }
   }
 
-  #braces(open: number): Alternatives {
+  #braces(open: number): Sequence {
     if (++this.#depth > BRACE_DEPTH_MAX) {
       throw new GlobError(`braces stand over ${BRACE_DEPTH_MAX} deep in braces`, open);
     }
-    const alternatives: (readonly Step[])[] = [];
+    const options: (readonly Step[])[] = [];
+    let [count, length] = [0, 0];
     for (;;) {
-      alternatives.push(...this.#sequence(',}'));
+      const option = this.#sequence(',}');
+      options.push(option.steps);
+      count += option.count;
+      length += option.length;
       const end = this.#text[this.#at++];
       if (end === undefined) throw new GlobError("'{' is never closed", open);
-      if (alternatives.length > ALTERNATIVES_MAX) {
+      if (count > ALTERNATIVES_MAX) {
         throw new GlobError(`braces give over ${ALTERNATIVES_MAX} alternatives`, open);
       }
       if (end !== '}') continue;
       this.#depth--;
-      return alternatives;
+      if (options.length === 1) return option;
+      return { steps: [{ ...ANY, kind: 'braces', char: '{', options }], count, length };
     }
   }
 }

@@ -6,6 +6,14 @@ import { allRoutes, routeAt, routingOf, type RouteNode } from './routing.ts';
 import type { Notification } from '../state.ts';
 import type { DefinedRoute } from '../tables/config.ts';
 
+export interface RouteLabelTexts {
+  readonly routeLabels: Labels;
+  /** The names of the labels that a definition of the API sets. */
+  readonly definedLabels: readonly string[];
+}
+
+const NONE: RouteLabelTexts = { routeLabels: [], definedLabels: [] };
+
 /**
  * The labels of the route and of those above it, as templates. A test has no group, and a reload
  * may have moved the route: then the first route to the receiver counts.
@@ -13,11 +21,11 @@ import type { DefinedRoute } from '../tables/config.ts';
 export function routeLabelsOf(
   command: Pick<ApplyConfig, 'config' | 'routeLabels'> | undefined,
   { group, groupText, receiver }: Pick<Notification, 'group' | 'groupText' | 'receiver'>,
-): Labels {
-  if (command === undefined) return [];
+): RouteLabelTexts {
+  if (command === undefined) return NONE;
   const routing = routingOf(command.config);
   const { routeLabels = [] } = command;
-  if (routeLabels.length + routing.defined.list.length === 0) return [];
+  if (routeLabels.length + routing.defined.list.length === 0) return NONE;
   const isOwn = (node: RouteNode | undefined): boolean =>
     node?.route.receiver === receiver && groupText.startsWith(`${node.key}:`);
   // The key of a group begins with the index of its route.
@@ -33,5 +41,9 @@ export function routeLabelsOf(
       routeLabels.find((each) => each.route === index)?.labels ??
       []),
   ];
-  return annotationsFromList(labelsOf(found));
+  const definedIn = ({ parent, route }: RouteNode): readonly string[] => [
+    ...(parent === null ? [] : definedIn(parent)),
+    ...((route as Partial<DefinedRoute>).labels ?? []).filter((_, i) => i % 2 === 0),
+  ];
+  return { routeLabels: annotationsFromList(labelsOf(found)), definedLabels: definedIn(found) };
 }

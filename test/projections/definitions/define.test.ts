@@ -212,5 +212,7 @@ it('the end of a deleted check has the labels of its routes', () => {
   const labels = [...entries(groups)].map(([group, { receiver: to, text }]) =>
     routeLabelsOf(applied?.command, { group, groupText: text, receiver: to }),
   );
-  expect(labels).toEqual([['kind', 'own', 'team', 'web']]);
+  expect(labels).toEqual([
+    { routeLabels: ['kind', 'own', 'team', 'web'], definedLabels: ['kind', 'team', 'kind'] },
+  ]);
 });

@@ -84,6 +84,29 @@ it('an index of patterns gives what each pattern gives alone, in their order', (
   );
 });
 
+it('also for patterns that are too large for the index', () => {
+  const [long, deep] = ['x'.repeat(400), 'a.'.repeat(70)];
+  const braces = '{a,b,c,d}'.repeat(5);
+  const texts = [`a${braces}`, `*${long}`, `${deep}*`, `a;x=b${braces}`, 'a*', `${braces}.b`];
+  const globs = texts.map(globOf);
+  const index = new GlobIndex(globs);
+  const expected = {
+    aabcda: [0, 4],
+    aabcde: [4],
+    [`b${long}`]: [1],
+    [`b${long}y`]: [],
+    [`${deep}b`]: [2],
+    [`b.${deep}`]: [],
+    'a;x=bddddd': [3],
+    'a;x=bdddd': [],
+    'ddddd.b': [5],
+    'dddde.b': [],
+  };
+  for (const [series, positions] of Object.entries(expected)) {
+    expect([index.matching(series), oneByOne(globs, series)]).toEqual([positions, positions]);
+  }
+});
+
 it('also where many patterns share alternatives', () => {
   const alternative = fc.constantFrom('a', 'a', 'b', 'ab', 'a*', '*b', '*', '?', '');
   const part = fc

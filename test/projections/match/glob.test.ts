@@ -75,6 +75,32 @@ describe('matching', () => {
   });
 });
 
+describe('braces that are not expanded', () => {
+  it('agree with a naive regular expression', () => {
+    const piece = fc.constantFrom('a', '*', '?', '[!a]', '{a,b*}', '{,b}', '{a{,b},?}', '{b}');
+    const pieces = fc.array(piece, { maxLength: 4 }).map((all) => all.join(''));
+    const name = fc.array(fc.constantFrom('a', 'b', 'c'), { maxLength: 8 });
+    const long = 'x'.repeat(200);
+    fc.assert(
+      fc.property(pieces, pieces, name, name, (start, end, before, after) => {
+        const text = `${start}{,a,b,c,aa,bb,cc,abc}${long}${end}`;
+        const parsed = parseGlob(text);
+        fc.pre(parsed.ok);
+        const series = before.join('') + long + after.join('');
+        expect(parsed.glob.parts[0]?.isExpanded).toBe(false);
+        expect(globMatches(parsed.glob, series)).toBe(naive(text).test(series));
+      }),
+      { numRuns: 1_000 },
+    );
+  });
+
+  it('keep a pattern as small as its text', () => {
+    const { expandedLength, parts } = globOf('{p,q,r,s}'.repeat(5) + 'x'.repeat(3_900));
+    expect(expandedLength).toBe(1_024 * 3_905);
+    expect(parts.flatMap(({ alternatives }) => alternatives.flat())).toHaveLength(3_905);
+  });
+});
+
 /** The same pattern for a matcher that backtracks. */
 function naive(pattern: string): RegExp {
   const source = pattern

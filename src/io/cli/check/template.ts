@@ -84,7 +84,10 @@ export async function renderTemplate(
     const templates = Templates.parse([...DEFAULT_TEMPLATES, ...(await filesOf(globs, stderr))]);
     const context = { nowMs: Date.now(), zones: timeZones };
     const value = data === undefined ? exampleData(context.nowMs) : await readData(data);
-    const routeLabel = routeLabelRenderer(routeLabelsIn(value), templates, value, context);
+    const routeLabel = routeLabelRenderer(routeLabelsIn(value), value, () => ({
+      templates,
+      context,
+    }));
     await new Output(stdout).text(templates[type](text, value, { ...context, routeLabel }));
     return EXIT.ok;
   } catch (error) {

@@ -16,9 +16,11 @@ import {
   type Model,
   type WrittenRoute,
 } from '../../../commands/definitions.ts';
+import { labelValue } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
+import type { Matcher } from '../../../commands/matchers.ts';
 import { MalformedCommand } from '../../../commands/schema.ts';
-import { writtenOutSize } from '../../../projections/match/expressions.ts';
+import { stepsOf, writtenOutSize } from '../../../projections/match/expressions.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
 import { keyHashOf } from '../../lib/key-hash.ts';
 import { durationText } from '../../lib/time/durations.ts';
@@ -99,7 +101,10 @@ export function readDefinition(
   }
   const item = treeOf({ name, ...rest }) as Fields;
   const { applied, classicNames } = context;
-  const reader = new Reader({ [kind]: [item] }, { file: applied.origin, classicNames });
+  const reader = new Reader(
+    { [kind]: [item] },
+    { file: applied.origin, classicNames, isDefinition: true },
+  );
   refuseFiles(reader, item, [kind, 0], formsOf(kind));
   const costly = ['routes', 'digest'].find((key) => sizeOf(item[key] ?? null) > EXPRESSIONS_MAX);
   if (costly !== undefined) {
@@ -112,6 +117,7 @@ export function readDefinition(
   const model = MODEL_READERS[kind]({ reader, names, item, context });
   const hasRoutes = kind === 'checks' || kind === 'heartbeats';
   const routes = hasRoutes ? readRoutes(reader, names, item, [kind, 0, 'routes']) : [];
+  checkMatchingCost(reader, routes, model, [kind, 0, 'routes']);
   const texts = readReceiverTexts(reader);
   if (reader.problems.length > 0) return refusedDefinition(kind, reader.problems);
   const definition = { text: stored, attachment: '', model, routes };
@@ -274,6 +280,33 @@ function sizeOf(value: Value, isExpression = false): number {
     (sum, [key, each]) => sum + sizeOf(each, isExpression || key === 'match_re'),
     0,
   );
+}
+
+/** Steps of the regular expressions of all routes of one definition, for one alert. Every member runs them in the fold. */
+const MATCHING_STEPS_MAX = 4 * LIMITS.expressionSteps;
+
+function checkMatchingCost(
+  reader: Reader,
+  routes: readonly WrittenRoute[],
+  { checks, expressionChecks, heartbeats }: Model,
+  path: Path,
+): void {
+  const labels = (checks ?? expressionChecks ?? heartbeats)?.labels ?? [];
+  const matchersOf = (route: WrittenRoute): readonly Matcher[] => [
+    ...route.matchers,
+    ...route.routes.flatMap(matchersOf),
+  ];
+  let steps = 0;
+  for (const { name, op, value } of routes.flatMap(matchersOf)) {
+    if (op === '=' || op === '!=') continue;
+    // A label that the definition does not set may come from the name of a series.
+    const length = labelValue(labels, name).length || LIMITS.matchedText;
+    steps += (stepsOf(value) * length) / LIMITS.matchedText;
+    if (steps <= MATCHING_STEPS_MAX) continue;
+    const message = `its regular expressions take over ${MATCHING_STEPS_MAX} steps for one alert`;
+    reader.problem(path, message, 'use smaller repeats, fewer expressions, or shorter labels');
+    return;
+  }
 }
 
 /** `profile` of `sigv4` selects a part of the AWS files, which may name a program to run. */

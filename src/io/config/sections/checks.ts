@@ -7,13 +7,14 @@
 import type { Check, Config, Shard } from '../../../commands/config.ts';
 import { STALE_AFTER_MS, type ExpressionCheck } from '../../../commands/expression-checks.ts';
 import { annotationsFrom, labelPairs, labelsFrom } from '../../../commands/labels.ts';
+import { EXPANSION_HINT, expansionFault, parseGlob } from '../../../projections/match/glob.ts';
 import { SPREAD_HINT, whySpread } from '../../../projections/shards/check-placement.ts';
 import type { Path } from '../../schema/tree.ts';
-import { faultOfText } from '../../template/alert-texts.ts';
 import { readExpressionCheck } from '../checks/expression-checks.ts';
 import { checkFields, type GivenCheck } from '../checks/fields.ts';
 import { readLevels } from '../checks/thresholds.ts';
 import type { Reader } from '../reader.ts';
+import { checkAnnotations } from './templates.ts';
 import type { AlertSource } from './own-routes.ts';
 
 /** Labels that a check sets itself. */
@@ -37,12 +38,13 @@ export function readChecks(
     if (given === undefined) continue;
     const levels = readLevels(reader, given, path);
     checkOwnLabels(reader, given, levels ?? [], path);
-    checkTexts(reader, given, path);
+    checkPatterns(reader, given, path);
     if (levels === undefined) continue;
     const { name, series } = given;
     const severity = given.severity === undefined ? [] : [['severity', given.severity] as const];
     const labels = labelsFrom([...(given.labels ?? []), ...severity, ['alertname', name]]);
     const annotations = annotationsFrom(given.annotations ?? []);
+    checkAnnotations(reader, { annotations, labels }, path);
     const forMs = typeof given.for === 'number' ? given.for : 0;
     const condition = levels[0]?.severity === null ? levels[0].threshold : null;
     let captures: readonly string[] = ['series'];
@@ -93,14 +95,13 @@ function isPlain(given: GivenCheck): boolean {
   );
 }
 
-/** Annotations are templates, as in the rules of Prometheus. Other texts with braces have always been taken. */
-function checkTexts(reader: Reader, { annotations = [] }: GivenCheck, path: Path): void {
-  for (const [annotation, text] of annotations) {
-    const fault = faultOfText(text);
-    if (fault === null) continue;
-    const message = `is not a template, and is sent as text: ${fault}`;
-    reader.warning([...path, 'annotations', annotation], message);
-  }
+/** All patterns of a check share one budget. */
+function checkPatterns(reader: Reader, { series }: GivenCheck, path: Path): void {
+  const patterns = typeof series === 'string' ? [series] : series.map(([, pattern]) => pattern);
+  if (!patterns.some((pattern) => pattern.includes('{'))) return;
+  const globs = patterns.map(parseGlob).flatMap((parsed) => (parsed.ok ? [parsed.glob] : []));
+  const excess = expansionFault(globs);
+  if (excess !== null) reader.overBudget([...path, 'series'], excess, EXPANSION_HINT);
 }
 
 function checkOwnLabels(

@@ -21,7 +21,6 @@ import { parseDuration, SECOND_MS, YEAR_MS } from '../../lib/time/durations.ts';
 import { duration, fields, leaf, maybe, name, text } from '../../schema/fields.ts';
 import { jsonSchemaOf, writtenAs } from '../../schema/json-schema.ts';
 import type { Path } from '../../schema/tree.ts';
-import { faultOfText } from '../../template/alert-texts.ts';
 import type { LabelFields, Pairs } from '../label-fields.ts';
 import type { Reader } from '../reader.ts';
 import { SECRET } from '../redact.ts';
@@ -29,6 +28,7 @@ import { warnOfCron } from '../slips/cron-lines.ts';
 import { zoneField } from './location.ts';
 import type { AlertSource } from './own-routes.ts';
 import { childRoutes } from './routes.ts';
+import { checkAnnotations } from './templates.ts';
 
 const KEY_LENGTH = { min: KEY_LENGTH_MIN, max: 256 };
 const KEY_HINT = 'use the output of uuidgen';
@@ -98,6 +98,7 @@ export function readHeartbeats(
   const pathByName = new Map<string, Path>();
   const heartbeats = all.map(({ given, path }) => {
     const heartbeat = readHeartbeat(reader, given, path, keys);
+    checkAnnotations(reader, heartbeat, path);
     const [at, other] = [[...path, 'name'], pathByName.get(given.name)];
     if (other !== undefined) {
       const message = `a heartbeat "${given.name}" is already on line ${reader.placeOf(other).line}`;
@@ -164,13 +165,10 @@ function checkLabels(reader: Reader, given: Given, path: Path): void {
       reader.problem(at, 'severity is set twice', 'keep "severity:" of the heartbeat');
     }
   }
-  for (const [annotation, template] of given.annotations ?? []) {
-    const [at, fault] = [[...path, 'annotations', annotation], faultOfText(template)];
-    if (annotation === 'reason' || annotation === 'output') {
-      reader.problem(at, `${annotation} cannot be set: the heartbeat sets it`, 'use another name');
-    } else if (fault !== null) {
-      reader.warning(at, `is not a template, and is sent as text: ${fault}`);
-    }
+  for (const [annotation] of given.annotations ?? []) {
+    if (annotation !== 'reason' && annotation !== 'output') continue;
+    const message = `${annotation} cannot be set: the heartbeat sets it`;
+    reader.problem([...path, 'annotations', annotation], message, 'use another name');
   }
 }
 

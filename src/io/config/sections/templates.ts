@@ -7,6 +7,10 @@
 
 import { setImmediate } from 'node:timers/promises';
 import type { TemplateFile } from '../../../commands/config.ts';
+import { labelPairs, type Labels } from '../../../commands/labels.ts';
+import { LIMITS } from '../../../commands/limits.ts';
+import { DEFAULTS } from '../../notify/template-set.ts';
+import { faultOfText, firstExcess } from '../../template/alert-texts.ts';
 import { placeOf } from '../../template/parse/ast.ts';
 import { DEFAULT_TEMPLATES } from '../../template/default-texts.ts';
 import { TemplateError } from '../../template/errors.ts';
@@ -82,11 +86,38 @@ function surveyed(reader: Reader, text: string, path: Path): Survey {
 
 /** A label that is no template is left out when it is rendered; earlier builds took any text. */
 export function warnOfRouteLabel(reader: Reader, text: string, path: Path): void {
+  if (!text.includes('{{')) return;
   try {
-    if (text.includes('{{')) surveyOf({ name: '', text });
+    const { calls, definitions } = surveyOf({ name: '', text });
+    const call = calls.find(({ name }) => !definitions.has(name) && !DEFAULTS.has(name));
+    if (call === undefined || !reader.isDefinition) return;
+    const message = `calls the template "${call.name}", and is left out: a route of the API cannot use template files`;
+    reader.warning(path, message, 'write the text of the template here');
   } catch (error) {
     if (!(error instanceof TemplateError)) throw error;
     reader.warning(path, `is not a template, and is left out: ${error.reason}`);
+  }
+}
+
+/** Renders the annotations of the check or heartbeat at `path` once, with the labels that it sets itself. */
+export function checkAnnotations(
+  reader: Reader,
+  { annotations, labels }: { readonly annotations: Labels; readonly labels: Labels },
+  path: Path,
+): void {
+  // The limit on their number is reported when the command is made.
+  if (annotations.length > 2 * LIMITS.labelsPerAlert) return;
+  const excess = firstExcess({ annotations, labels, value: 0 });
+  if (excess !== null) {
+    const hint = 'repeat less in the templates, or use shorter labels';
+    reader.overBudget([...path, 'annotations', excess.name], excess.reason, hint);
+    return;
+  }
+  for (const [name, text] of labelPairs(annotations)) {
+    const fault = faultOfText(text);
+    if (fault === null) continue;
+    const message = `is not a template, and is sent as text: ${fault}`;
+    reader.warning([...path, 'annotations', name], message);
   }
 }
 

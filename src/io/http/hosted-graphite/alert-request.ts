@@ -2,6 +2,7 @@
 
 import { LIMITS } from '../../../commands/limits.ts';
 import { Mistake, parseExpression } from '../../../projections/conditions/expression.ts';
+import { EXPANSION_HINT, expansionFault, parseGlob } from '../../../projections/match/glob.ts';
 import {
   choiceOf,
   formOf,
@@ -123,8 +124,11 @@ export function readAlertFields(given: Form, before: AlertFields | null): AlertF
 function metricOf(field: string, value: unknown): string {
   const metric = textOf(field, value, LIMITS.seriesName).trim();
   const read = readMetric(metric);
-  if (read.ok) return metric;
-  throw invalid(field, read.message);
+  if (!read.ok) throw invalid(field, read.message);
+  const parsed = parseGlob(read.value.pattern ?? '');
+  const excess = parsed.ok ? expansionFault([parsed.glob]) : null;
+  if (excess !== null) throw invalid(field, `${excess}: ${EXPANSION_HINT}`);
+  return metric;
 }
 
 function readCriteria(field: string, form: Form): Criteria {

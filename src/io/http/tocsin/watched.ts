@@ -2,7 +2,7 @@
 
 import type { Context, Hono } from 'hono';
 import { checksWatching, type AnyCheck } from '../../../projections/census/checks.ts';
-import { parseGlob } from '../../../projections/match/glob.ts';
+import { EXPANSION_HINT, expansionFault, parseGlob } from '../../../projections/match/glob.ts';
 import { matchesAll } from '../../../projections/match/matching.ts';
 import { seriesExpiryMs } from '../../../projections/state-limits.ts';
 import type { State } from '../../../projections/state.ts';
@@ -167,6 +167,8 @@ async function getSeries(c: Context<HttpEnv>, { node }: HttpModules): Promise<Re
     );
   }
   const glob = parsed?.glob ?? null;
+  const excess = glob && expansionFault([glob]);
+  if (excess !== null) return problem(c, 400, `match: ${excess}: ${EXPANSION_HINT}`);
   const text = searchOf(c);
   const { state } = node.view();
   const work = c.get('work');

@@ -248,7 +248,7 @@ export class Sender {
       externalUrl,
       ackUrl,
       templates: command.templates,
-      routeLabels: routeLabelsOf(command, notification),
+      ...routeLabelsOf(command, notification),
       // A node that lost leadership and regained it may not send for an attempt that another leader
       // has ended.
       confirm: async () => {

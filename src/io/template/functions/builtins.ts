@@ -99,6 +99,7 @@ function length(value: GoValue, run: GoRun): bigint {
   if (typeof value === 'string') run.spend(value.length / 16);
   const count = lengthOf(value);
   if (count === null) throw new Error(`len of type ${typeName(value)}`);
+  if (value instanceof GoMap) run.spend(count / 8);
   return BigInt(count);
 }
 

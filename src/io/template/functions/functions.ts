@@ -74,7 +74,7 @@ export const ALERTMANAGER_FUNCTIONS: Readonly<Record<string, GoFunction>> = {
     parameters: ['any'],
     call: ([value = null], run) => {
       run.spend(24);
-      return humanizedSeconds(numberOf(value));
+      return humanizedSeconds(numberArgument(value, run));
     },
   },
   toJson: { parameters: ['any'], call: ([value = null], run) => jsonText(value, run) },
@@ -112,8 +112,14 @@ const SPACE = /[\s\x85]/;
 export function joined(list: GoList, separator: string, run: GoRun): string {
   const texts = list.items.map(textArgument);
   const length = texts.reduce((sum, text) => sum + text.length + separator.length, 0);
-  run.spend(length / 16);
+  run.spend((length + texts.length) / 16);
   return texts.join(separator);
+}
+
+/** {@link numberOf}, with the work of reading a long text. */
+export function numberArgument(value: GoValue, run: GoRun): number {
+  if (typeof value === 'string') run.spend(value.length / 16);
+  return numberOf(value);
 }
 
 /** A number as Prometheus's functions take it: a number, its text, or a duration in seconds. */

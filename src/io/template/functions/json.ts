@@ -42,7 +42,7 @@ function objectText(
   }
   if (value instanceof GoMap) {
     const entries = sortedKeys(value).map(
-      (key) => `${stringText(key)}:${jsonText(value.entries[key] ?? null, run)}`,
+      (key) => `${keyText(key, run)}:${jsonText(value.entries[key] ?? null, run)}`,
     );
     return `{${entries.join(',')}}`;
   }
@@ -51,6 +51,11 @@ function objectText(
     (name) => `"${jsonNames?.[name] ?? name}":${jsonText(value.fields[name] ?? null, run)}`,
   );
   return `{${entries.join(',')}}`;
+}
+
+function keyText(key: string, run: GoRun): string {
+  run.spend(key.length / 16);
+  return stringText(key);
 }
 
 /** A byte that does not belong to a character. */

@@ -51,6 +51,7 @@ class Sprintf {
   }
 
   text(): string {
+    this.#run.spend(this.#format.length / 16);
     let text = '';
     while (this.#at < this.#format.length) {
       const percent = this.#format.indexOf('%', this.#at);

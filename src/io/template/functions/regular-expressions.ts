@@ -3,15 +3,22 @@
  * (`LIMITS.expression…`); each search counts as work of the template. Pure.
  */
 
+import { LIMITS } from '../../../commands/limits.ts';
 import {
   compiledExpression,
   expressionFault,
   workOf,
+  writtenOutSize,
 } from '../../../projections/match/expressions.ts';
 import type { GoRun } from '../values.ts';
 
 /** An instruction of the automaton takes half as long as a step of a template. */
 const STEPS_PER_INSTRUCTION = 0.5;
+
+/** Steps to compile an expression, and more steps for each of its instructions. */
+const COMPILE_STEPS = { expression: 1_000, instruction: 4 } as const;
+/** So many expressions of one budget are charged only once, and only for their instructions beyond the first 64. */
+const USUAL = { expressions: 16, instructions: 64 } as const;
 
 /** Whether an expression matches anywhere in a text. Throws for an invalid expression. */
 export function matches(expression: string, text: string, run: GoRun): boolean {
@@ -26,6 +33,7 @@ export function replacedAll(
   run: GoRun,
 ): string {
   const find = searcher(expression, text, run);
+  run.spend(replacement.length / 16);
   const parts = replacementParts(replacement);
   const names = compiledExpression(expression).namedGroups();
   let result = '';
@@ -43,7 +51,7 @@ export function replacedAll(
     }
     copied = end;
     at = end > at ? end : at + ((text.codePointAt(at) ?? 0) > 0xffff ? 2 : 1);
-    run.spend(result.length / 1_024 + 1);
+    run.spend(result.length / 1_024 + 1 + (parts.length - 1) / 4);
   }
   return result + text.slice(copied);
 }
@@ -58,6 +66,7 @@ interface Found {
 /** Finds the first match from an offset on. */
 function searcher(expression: string, text: string, run: GoRun): (from: number) => Found | null {
   run.spend(expression.length / 4);
+  spendOnCompiling(expression, run);
   const fault = expressionFault(expression);
   if (fault !== null) throw new Error(`invalid regular expression "${expression}": ${fault}`);
   const { stepsPerCharacter, looksFar } = workOf(expression);
@@ -74,6 +83,20 @@ function searcher(expression: string, text: string, run: GoRun): (from: number) 
       group: (number) => (number < 0 || number > groups ? '' : (matcher.group(number) ?? '')),
     };
   };
+}
+
+/** The charge does not depend on the cache of compiled expressions, so that all members render the same text. */
+function spendOnCompiling(expression: string, { allowance: { expressions }, spend }: GoRun): void {
+  if (expressions.has(expression)) return;
+  // An expression that is too large is refused before it is compiled.
+  const size = writtenOutSize(expression);
+  if (size > LIMITS.expressionSize) return;
+  if (expressions.size >= USUAL.expressions) {
+    spend(COMPILE_STEPS.expression + size * COMPILE_STEPS.instruction);
+    return;
+  }
+  spend(Math.max(0, size - USUAL.instructions) * COMPILE_STEPS.instruction);
+  expressions.add(expression);
 }
 
 interface GroupReference {

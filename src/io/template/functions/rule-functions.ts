@@ -7,7 +7,7 @@
 
 import { BUILTINS } from './builtins.ts';
 import { floatText } from '../floats.ts';
-import { ALERTMANAGER_FUNCTIONS, numberOf, ofText } from './functions.ts';
+import { ALERTMANAGER_FUNCTIONS, numberArgument, ofText } from './functions.ts';
 import type { FunctionSet } from '../operands.ts';
 import { queryEscaped } from '../quoting.ts';
 import { title } from './text-case.ts';
@@ -26,7 +26,7 @@ export const QUERY_FUNCTIONS: readonly string[] = [
 ];
 
 function ofNumber(make: (value: number) => GoValue): GoFunction {
-  return { parameters: ['any'], call: ([value = null]) => make(numberOf(value)) };
+  return { parameters: ['any'], call: ([value = null], run) => make(numberArgument(value, run)) };
 }
 
 function needed(name: string): GoFunction {

@@ -6,6 +6,7 @@
  */
 
 import type { Labels } from '../../../commands/labels.ts';
+import type { Budget } from '../budget.ts';
 import { TemplateError } from '../errors.ts';
 import { programOf, rendered } from '../executor.ts';
 import { TEMPLATE_LIMITS } from '../limits.ts';
@@ -38,7 +39,8 @@ export interface Expansion {
 /** The text, or the query that it needs first. */
 export type Expanded = string | { readonly query: string };
 
-export type RuleText = (data: GoStruct, expansion: Expansion) => Expanded;
+/** All texts of one alert share `budget`. */
+export type RuleText = (data: GoStruct, expansion: Expansion, budget: Budget) => Expanded;
 
 const DATA: GoStructType = {
   name: 'struct { Labels map[string]string; ExternalLabels map[string]string; ExternalURL string; Value interface {} }',
@@ -99,7 +101,7 @@ export function ruleText(alert: string, text: string): RuleText {
     defined.map((each) => [each.name, programOf(each.body, PROMETHEUS_FUNCTIONS)]),
   );
   const nodes = [...parsed.main, ...defined.flatMap(({ body }) => body)];
-  return (data, { answers, externalUrl, nowMs, zones }) => {
+  return (data, { answers, externalUrl, nowMs, zones }, budget) => {
     const unknown: string[] = [];
     const query = (asked: string): QueryAnswer => {
       const answer = answers.get(asked);
@@ -108,10 +110,11 @@ export function ruleText(alert: string, text: string): RuleText {
       unknown.push(asked);
       return 'not answered yet';
     };
-    const budget = { used: 0, limit: TEMPLATE_LIMITS.ruleSteps };
-    const context: EvaluationContext = { budget, externalUrl, nowMs, query, zones };
     try {
-      return rendered(program, { source, offset: 0 }, data, context, (called) => own.get(called));
+      return budget.spendOn(text, TEMPLATE_LIMITS.ruleSteps, (allowance) => {
+        const context: EvaluationContext = { allowance, externalUrl, nowMs, query, zones };
+        return rendered(program, { source, offset: 0 }, data, context, (called) => own.get(called));
+      });
     } catch (error) {
       if (!(error instanceof TemplateError)) throw error;
       if (unknown[0] !== undefined) return { query: unknown[0] };
