@@ -4,7 +4,6 @@
  */
 import { expect, test } from 'vitest';
 import { readConfig } from '../../src/io/config/read.ts';
-import { isSecret } from '../../src/io/config/redact.ts';
 import { INTEGRATIONS } from '../../src/io/notify/registry.ts';
 import { webhookSchema } from '../../src/io/notify/webhook/schema.ts';
 
@@ -86,12 +85,7 @@ test.each([
   expect(webhookSchema.stored.safeParse(JSON.parse(text)).success).toBe(false);
 });
 
-test('each type of integration is listed once, and its secrets are hidden', () => {
+test('each type of integration is listed once', () => {
   const types = INTEGRATIONS.map(({ schema }) => schema.type);
   expect(new Set(types).size).toBe(types.length);
-  for (const { type, secretKeys } of INTEGRATIONS.map(({ schema }) => schema)) {
-    for (const key of secretKeys)
-      expect(isSecret(['receivers', `${type}_configs`, key])).toBe(true);
-  }
-  expect(isSecret(['receivers', 'opsgenie_configs', 'url'])).toBe(false);
 });

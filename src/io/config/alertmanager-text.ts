@@ -11,7 +11,8 @@ import { isFields, Scalar, type Value } from '../schema/tree.ts';
 import { HiddenTexts } from './hidden-texts.ts';
 import { ALERTMANAGER_SECTIONS } from './sections.ts';
 import { PROMISE_KEYS } from './sections/receivers.ts';
-import { isPlainTopic, isSecret, SECRET, withoutUrlSecrets } from './redact.ts';
+import { isPlainTopic, SECRET, withoutUrlSecrets } from './redact.ts';
+import { isSecret } from './secret-keys.ts';
 import { parseYaml } from './files/yaml.ts';
 
 /** Sections that we ignore do not belong to Alertmanager's file, like our own sections. */

@@ -30,7 +30,7 @@ import { readNamedFiles, type NamedFile } from './files/named-files.ts';
 import { pathText, type Problem } from './problems.ts';
 import { Reader } from './reader.ts';
 import { readRulePatterns, type RulePattern } from './rule-files/rule-files.ts';
-import { isSecret } from './redact.ts';
+import { isSecret } from './secret-keys.ts';
 import type { SchedulePlace } from './schedule-gaps.ts';
 import { withSecretsOf, type Environment } from './secrets-of-environment.ts';
 import { readReceiverTexts, type ReceiverText } from './sections/templates.ts';

@@ -9,7 +9,7 @@
 import { asObject } from '../schema/fields.ts';
 import { isFields, Scalar, type Fields, type Path, type Value } from '../schema/tree.ts';
 import type { Reader } from './reader.ts';
-import { isSecret } from './redact.ts';
+import { isSecret } from './secret-keys.ts';
 
 /** The variables of a process; null leaves the configuration as it is. */
 export type Environment = Readonly<Record<string, string | undefined>> | null;

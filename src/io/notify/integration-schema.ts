@@ -15,6 +15,7 @@ import {
   goDuration,
   maybe,
   refuse,
+  secret,
   storedForm,
   text,
   url,
@@ -52,8 +53,6 @@ export interface SchemaDefinition<
   readonly type: string;
   /** The default for `send_resolved`. */
   readonly sendResolved: boolean;
-  /** Keys whose values are secrets, beside those that `config/redact.ts` hides for all types. */
-  readonly secretKeys?: readonly string[];
   /** Keys with parts that are no templates; those with a {@link plainText} are known. */
   readonly plainKeys?: readonly string[];
   /** The keys of an item, each optional; their names in the log are permanent. */
@@ -98,9 +97,10 @@ export function integrationSchema<
   return {
     type,
     sendResolved,
-    secretKeys: definition.secretKeys ?? [],
     plainKeys: [
-      ...Object.keys(keys).filter((key) => keys[key] === plainText),
+      ...Object.keys(keys).filter(
+        (key) => keys[key] === plainText || keys[key] === secret(plainText),
+      ),
       ...(definition.plainKeys ?? []),
     ],
     warning: (settings) => definition.warning?.(settings) ?? null,
@@ -159,7 +159,7 @@ export function isGiven(...settings: readonly (string | undefined)[]): boolean {
 
 /** The keys of a type that is reached under one secret URL. */
 export const webhookUrlKeys = {
-  webhook_url: maybe(url),
+  webhook_url: secret(maybe(url)),
   webhook_url_file: plainText,
 };
 

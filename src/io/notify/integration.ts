@@ -43,8 +43,6 @@ export interface IntegrationSchema<Settings> {
   readonly type: string;
   /** `send_resolved` of an item that does not have it, as in Alertmanager. */
   readonly sendResolved: boolean;
-  /** Keys whose values are secrets, beside those that `config/redact.ts` hides for all types. */
-  readonly secretKeys: readonly string[];
   /** Keys whose texts are no templates, beside `http_config`. */
   readonly plainKeys: readonly string[];
   /** A warning about settings that are valid, for example because their service is being shut down; or null. */

@@ -152,6 +152,24 @@ export function maybe<T>(schema: z.ZodType<T>): z.ZodType<T | undefined> {
   return withStoredForm(read, () => storedForm(schema).optional());
 }
 
+const secretForms = new WeakMap<z.ZodType, z.ZodType>();
+
+/**
+ * Marks the value of a key as a secret. Every view hides the value, and `--config-expand-env` expands variables in it.
+ * The mark is `writeOnly` in the JSON Schema. The same schema always gives the same result.
+ */
+export function secret<T>(schema: z.ZodType<T>): z.ZodType<T> {
+  if (!secretForms.has(schema)) {
+    // Several keys may share `schema`, so the mark goes on a copy.
+    const marked = writtenAs(schema.clone(), () => ({ ...jsonSchemaOf(schema), writeOnly: true }));
+    secretForms.set(
+      schema,
+      withStoredForm(marked, () => storedForm(schema)),
+    );
+  }
+  return secretForms.get(schema) as z.ZodType<T>;
+}
+
 /**
  * A leaf: text, in quotes or not, that `read` turns into a value. `stored` is the type of that value
  * in JSON, and `written` is its type in the file; both are text unless given.

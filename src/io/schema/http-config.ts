@@ -10,6 +10,7 @@ import { z } from 'zod';
 import { LIMITS } from '../../commands/limits.ts';
 import {
   asObject,
+  exclusive,
   fields,
   flag,
   leaf,
@@ -18,9 +19,9 @@ import {
   name,
   proxyUrl,
   record,
-  text,
-  exclusive,
   refuse,
+  secret,
+  text,
 } from './fields.ts';
 import { bad, good } from '../lib/parsed.ts';
 
@@ -36,7 +37,7 @@ const tlsVersion = leaf((value) =>
 export const tlsConfig = fields({
   ca: someText,
   cert: someText,
-  key: someText,
+  key: secret(someText),
   ca_file: someText,
   cert_file: someText,
   key_file: someText,
@@ -57,14 +58,14 @@ const proxy = {
   proxy_url: maybe(proxyUrl),
   no_proxy: someText,
   proxy_from_environment: maybe(flag),
-  proxy_connect_header: maybe(record(list(anyText, ''), [])),
+  proxy_connect_header: secret(maybe(record(list(anyText, ''), []))),
 };
 
 const basicAuth = fields({
   username: someText,
   username_file: someText,
   username_ref: someText,
-  password: someText,
+  password: secret(someText),
   password_file: someText,
   password_ref: someText,
 }).superRefine((auth, context) => {
@@ -74,7 +75,7 @@ const basicAuth = fields({
 
 const authorization = fields({
   type: someText,
-  credentials: someText,
+  credentials: secret(someText),
   credentials_file: someText,
   credentials_ref: someText,
 }).superRefine((auth, context) => {
@@ -91,11 +92,11 @@ const SIGNATURE_ALGORITHMS = ['', 'RS256', 'RS384', 'RS512'];
 
 const oauth2 = fields({
   client_id: name(LIMITS.labelValue),
-  client_secret: someText,
+  client_secret: secret(someText),
   client_secret_file: someText,
   client_secret_ref: someText,
   client_certificate_key_id: someText,
-  client_certificate_key: someText,
+  client_certificate_key: secret(someText),
   client_certificate_key_file: someText,
   client_certificate_key_ref: someText,
   grant_type: someText,
@@ -127,7 +128,7 @@ const oauth2 = fields({
 
 const httpHeader = fields({
   values: maybe(list(anyText, '')),
-  secrets: maybe(list(anyText, '')),
+  secrets: secret(maybe(list(anyText, ''))),
   files: maybe(list(anyText, '')),
 });
 
@@ -135,7 +136,7 @@ export const httpConfig = fields({
   basic_auth: maybe(basicAuth),
   authorization: maybe(authorization),
   oauth2: maybe(oauth2),
-  bearer_token: someText,
+  bearer_token: secret(someText),
   bearer_token_file: someText,
   tls_config: maybe(tlsConfig),
   follow_redirects: maybe(flag),

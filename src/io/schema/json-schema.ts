@@ -14,6 +14,8 @@ export interface JsonSchema {
   readonly items?: JsonSchema;
   readonly anyOf?: readonly JsonSchema[];
   readonly enum?: readonly unknown[];
+  /** The mark of a secret. */
+  readonly writeOnly?: true;
   readonly [keyword: string]: unknown;
 }
 

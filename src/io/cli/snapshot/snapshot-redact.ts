@@ -20,24 +20,39 @@ export function redactedConfig(applied: AppliedConfig, redact: Redact): AppliedC
     ...receiver,
     integrations: receiver.integrations.map((integration) => ({
       ...integration,
-      settings: redactedIn(`${integration.type}_configs`, integration.settings, redact),
+      settings: redactedIn(
+        ['receivers', `${integration.type}_configs`],
+        integration.settings,
+        redact,
+      ),
     })),
   }));
   const monitors = config.monitors.map((monitor) => ({
     ...monitor,
-    settings: redactedIn(monitor.type, monitor.settings, redact),
+    settings: redactedIn(['monitors', monitor.type], monitor.settings, redact),
   }));
   // A weak key could be guessed from its hash.
   const heartbeats = config.heartbeats?.map((each) =>
     each.keyHash === '' ? each : { ...each, keyHash: '<secret>' },
   );
+  const hosted = config.hostedGraphite;
+  const hostedGraphite = hosted && {
+    ...(hosted.prefix && { prefix: { ...hosted.prefix, hash: '<secret>' } }),
+    ...(hosted.graphiteUrl !== undefined && { graphiteUrl: redact(hosted.graphiteUrl) }),
+  };
   return {
     ...applied,
     command: {
       ...applied.command,
       source: redact(source),
       externalUrl: externalUrl === null ? null : redact(externalUrl),
-      config: { ...config, receivers, monitors, ...(heartbeats && { heartbeats }) },
+      config: {
+        ...config,
+        receivers,
+        monitors,
+        ...(heartbeats && { heartbeats }),
+        ...(hostedGraphite && { hostedGraphite }),
+      },
       // A template may contain a URL or a token, and its structure does not show where.
       ...(templates === undefined
         ? {}
@@ -51,7 +66,7 @@ export function redactedDefinition(row: DefinitionRow, redact: Redact): Definiti
   // An attachment has the keys of another API, which do not show where its secrets are.
   return {
     ...row,
-    text: redactedIn(kind, text, redact),
+    text: redactedIn([kind], text, redact),
     attachment: attachment && lengthOf(attachment),
   };
 }
@@ -61,12 +76,12 @@ function lengthOf(text: string): string {
 }
 
 /**
- * Settings are JSON, which is YAML. Whether a URL is a secret depends on the key above it, so they
+ * Settings are JSON, which is YAML. Whether a URL is a secret depends on the keys above it, so they
  * are redacted in their place and cut out again.
  */
-function redactedIn(section: string, settings: string, redact: Redact): string {
-  const before = `{${JSON.stringify(section)}: [`;
-  const after = ']}';
+function redactedIn(keys: readonly string[], settings: string, redact: Redact): string {
+  const before = keys.map((key) => `{${JSON.stringify(key)}: [`).join('');
+  const after = ']}'.repeat(keys.length);
   const text = redact(before + settings + after);
   const isIntact = text.startsWith(before) && text.endsWith(after);
   return isIntact ? text.slice(before.length, -after.length) : '<secret>';

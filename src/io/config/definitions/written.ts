@@ -14,7 +14,8 @@ import { isFields, Scalar, type Fields, type Path, type Value } from '../../sche
 import { below, formsOf, isObject, treeOf, typedValue } from './tree.ts';
 import { parseYaml } from '../files/yaml.ts';
 import { HiddenTexts } from '../hidden-texts.ts';
-import { isSecret, SECRET, withoutUrlSecrets } from '../redact.ts';
+import { SECRET, withoutUrlSecrets } from '../redact.ts';
+import { isSecret } from '../secret-keys.ts';
 
 /** `source` has been accepted by the reader. */
 export function writtenDefinitions(source: string): WrittenDefinitions {
@@ -65,7 +66,7 @@ export function hiddenValue(kind: DefinitionKind, json: unknown): unknown {
       return asObject(
         Object.entries(value).map(([key, each]) => {
           const inner = [...keys, key];
-          return [key, shown(each, inner, isHidden || isSecretAt(inner))];
+          return [key, shown(each, inner, isHidden || isSecret(inner))];
         }),
       );
     }
@@ -81,13 +82,8 @@ export function isMasked(section: string, path: Path, text: string): boolean {
   if (!text.includes(SECRET) || section === 'checks') return false;
   const keys = [section, ...path.filter((step) => typeof step === 'string')];
   if (PUBLIC_KEYS.includes(keys[1])) return false;
-  if (keys.some((_, i) => isSecretAt(keys.slice(0, i + 1)))) return true;
+  if (keys.some((_, i) => isSecret(keys.slice(0, i + 1)))) return true;
   return withoutUrlSecrets(text, '').split(SECRET).length < text.split(SECRET).length;
-}
-
-/** A check has no secret, and its inputs and levels may have any name, such as `tokens`. */
-function isSecretAt(keys: readonly string[]): boolean {
-  return keys[0] !== 'checks' && isSecret(keys);
 }
 
 function secretsIn(value: Value, keys: readonly string[], isHidden: boolean): readonly string[] {
@@ -95,7 +91,7 @@ function secretsIn(value: Value, keys: readonly string[], isHidden: boolean): re
   if (value instanceof Scalar) return isHidden ? [value.text] : [];
   if (!isFields(value)) return value.flatMap((item) => secretsIn(item, keys, isHidden));
   return Object.entries(value).flatMap(([key, each]) =>
-    secretsIn(each, [...keys, key], isHidden || isSecretAt([...keys, key])),
+    secretsIn(each, [...keys, key], isHidden || isSecret([...keys, key])),
   );
 }
 
@@ -118,7 +114,7 @@ function shownValue(value: Value, place: Place): unknown {
   return asObject(
     Object.entries(value).map(([key, each]) => {
       const keys = [...place.keys, key];
-      const isHidden = place.isHidden || isSecretAt(keys);
+      const isHidden = place.isHidden || isSecret(keys);
       return [key, shownValue(each, { ...place, keys, forms: below(place.forms, key), isHidden })];
     }),
   );

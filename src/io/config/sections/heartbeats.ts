@@ -18,12 +18,11 @@ import { keyHashOf } from '../../lib/key-hash.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { parseCron } from '../../lib/time/cron.ts';
 import { parseDuration, SECOND_MS, YEAR_MS } from '../../lib/time/durations.ts';
-import { duration, fields, leaf, maybe, name, text } from '../../schema/fields.ts';
+import { duration, fields, leaf, maybe, name, secret, text } from '../../schema/fields.ts';
 import { jsonSchemaOf, writtenAs } from '../../schema/json-schema.ts';
 import type { Path } from '../../schema/tree.ts';
 import type { LabelFields, Pairs } from '../label-fields.ts';
 import type { Reader } from '../reader.ts';
-import { SECRET } from '../redact.ts';
 import { warnOfCron } from '../slips/cron-lines.ts';
 import { zoneField } from './location.ts';
 import type { AlertSource } from './own-routes.ts';
@@ -59,7 +58,7 @@ export function heartbeatFields(labels: LabelFields, localZone?: string) {
     cron: maybe(cron),
     location: maybe(zoneField(localZone)),
     grace: spanFrom(0),
-    key: maybe(text(LIMITS.labelValue)),
+    key: secret(maybe(text(LIMITS.labelValue))),
     key_file: maybe(name(LIMITS.seriesName)),
     severity: maybe(text(LIMITS.labelValue)),
     labels: maybe(labels.labels),
@@ -199,7 +198,7 @@ export class Keys {
   /** The hash of the key of one more heartbeat. */
   add(heartbeat: string, key: string): Parsed<string> {
     const { max, min } = KEY_LENGTH;
-    if (key === SECRET) return bad('is a masked secret', 'put the real key here');
+    if (key === '<secret>') return bad('is a masked secret', 'put the real key here');
     if (key.length < min || key.length > max) {
       return bad(`the key has ${key.length} characters, and needs ${min} to ${max}`, KEY_HINT);
     }

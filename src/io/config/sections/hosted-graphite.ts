@@ -11,7 +11,7 @@ import { LIMITS } from '../../../commands/limits.ts';
 import { keyHashOf } from '../../lib/key-hash.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { readSecretFile, UnusableSetting } from '../../lib/secret-files.ts';
-import { exclusive, fields, leaf, maybe, name, url } from '../../schema/fields.ts';
+import { exclusive, fields, leaf, maybe, name, secret, url } from '../../schema/fields.ts';
 import { isFields, Scalar } from '../../schema/tree.ts';
 import { resolved } from '../files/file-glob.ts';
 import type { NamedFile } from '../files/named-files.ts';
@@ -31,7 +31,7 @@ function parsePrefix(written: string): Parsed<MetricPrefix> {
 
 export const hostedGraphiteFields = maybe(
   fields({
-    metric_prefix: maybe(leaf(parsePrefix)),
+    metric_prefix: secret(maybe(leaf(parsePrefix))),
     metric_prefix_file: maybe(name(LIMITS.seriesName)),
     graphite_url: maybe(url),
   }).superRefine((given, context) => {

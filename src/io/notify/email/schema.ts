@@ -1,6 +1,15 @@
 /** The settings of `email_configs`, as Alertmanager 0.34 has them. */
 
-import { fields, flag, hostPort, maybe, record, refuse, templated } from '../../schema/fields.ts';
+import {
+  fields,
+  flag,
+  hostPort,
+  maybe,
+  record,
+  refuse,
+  secret,
+  templated,
+} from '../../schema/fields.ts';
 import { tlsConfig } from '../../schema/http-config.ts';
 import { bad, good } from '../../lib/parsed.ts';
 import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
@@ -22,9 +31,9 @@ export const emailSchema = integrationSchema({
     hello: plainText,
     smarthost: maybe(hostPort),
     auth_username: plainText,
-    auth_password: plainText,
+    auth_password: secret(plainText),
     auth_password_file: plainText,
-    auth_secret: plainText,
+    auth_secret: secret(plainText),
     auth_secret_file: plainText,
     auth_identity: plainText,
     headers: maybe(record(templated, '')),

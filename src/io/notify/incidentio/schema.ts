@@ -1,17 +1,16 @@
 /** The settings of `incidentio_configs`, as Alertmanager 0.34 has them. */
 
-import { exclusive, maybe, refuse, url, whole } from '../../schema/fields.ts';
+import { exclusive, maybe, refuse, secret, url, whole } from '../../schema/fields.ts';
 import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
 
 export const incidentioSchema = integrationSchema({
   type: 'incidentio',
   sendResolved: true,
-  secretKeys: ['alert_source_token'],
   hasTimeout: true,
   keys: {
     url: maybe(url),
     url_file: plainText,
-    alert_source_token: plainText,
+    alert_source_token: secret(plainText),
     alert_source_token_file: plainText,
     max_alerts: maybe(whole(0, Number.MAX_SAFE_INTEGER)),
   },

@@ -1,6 +1,6 @@
 /** The settings of `ntfy_configs`, which Alertmanager does not have. */
 
-import { exclusive, maybe, refuse, templated, url } from '../../schema/fields.ts';
+import { exclusive, maybe, refuse, secret, templated, url } from '../../schema/fields.ts';
 import { integrationSchema, isGiven, plainText } from '../integration-schema.ts';
 
 export const TOPIC = /^[\w-]{1,64}$/;
@@ -21,12 +21,11 @@ export const ntfySchema = integrationSchema({
   type: 'ntfy',
   sendResolved: true,
   // Without access control, whoever knows the topic can read its messages and use their links.
-  secretKeys: ['token', 'topic'],
   keys: {
     api_url: maybe(url),
-    topic: template,
+    topic: secret(template),
     topic_file: plainText,
-    token: plainText,
+    token: secret(plainText),
     token_file: plainText,
     title: template,
     message: template,

@@ -8,6 +8,7 @@ import {
   maybe,
   record,
   refuse,
+  secret,
   templated,
   url,
 } from '../../schema/fields.ts';
@@ -34,9 +35,8 @@ const responder = fields({
 export const opsgenieSchema = integrationSchema({
   type: 'opsgenie',
   sendResolved: true,
-  secretKeys: ['api_key'],
   keys: {
-    api_key: template,
+    api_key: secret(template),
     api_key_file: plainText,
     api_url: maybe(url),
     message: template,

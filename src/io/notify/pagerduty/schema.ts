@@ -6,6 +6,7 @@ import {
   maps,
   maybe,
   refuse,
+  secret,
   templated,
   textTrees,
   url,
@@ -21,12 +22,11 @@ const link = fields({ href: template, text: template });
 export const pagerdutySchema = integrationSchema({
   type: 'pagerduty',
   sendResolved: true,
-  secretKeys: ['routing_key', 'service_key'],
   hasTimeout: true,
   keys: {
-    routing_key: template,
+    routing_key: secret(template),
     routing_key_file: plainText,
-    service_key: template,
+    service_key: secret(template),
     service_key_file: plainText,
     url: maybe(url),
     client: template,

@@ -1,6 +1,14 @@
 /** The settings of `pushover_configs`, as Alertmanager 0.34 has them. */
 
-import { exclusive, flag, goDuration, maybe, refuse, templated } from '../../schema/fields.ts';
+import {
+  exclusive,
+  flag,
+  goDuration,
+  maybe,
+  refuse,
+  secret,
+  templated,
+} from '../../schema/fields.ts';
 import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
 
 const template = maybe(templated);
@@ -8,11 +16,10 @@ const template = maybe(templated);
 export const pushoverSchema = integrationSchema({
   type: 'pushover',
   sendResolved: true,
-  secretKeys: ['user_key', 'token'],
   keys: {
-    user_key: template,
+    user_key: secret(template),
     user_key_file: plainText,
-    token: template,
+    token: secret(template),
     token_file: plainText,
     title: template,
     message: template,

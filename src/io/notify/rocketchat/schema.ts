@@ -7,6 +7,7 @@ import {
   maps,
   maybe,
   refuse,
+  secret,
   templated,
   url,
 } from '../../schema/fields.ts';
@@ -21,12 +22,11 @@ const action = fields({ type: template, text: template, url: template, msg: temp
 export const rocketchatSchema = integrationSchema({
   type: 'rocketchat',
   sendResolved: false,
-  secretKeys: ['token', 'token_id'],
   keys: {
     api_url: maybe(url),
-    token: plainText,
+    token: secret(plainText),
     token_file: plainText,
-    token_id: plainText,
+    token_id: secret(plainText),
     token_id_file: plainText,
     channel: template,
     color: template,

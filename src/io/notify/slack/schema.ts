@@ -9,6 +9,7 @@ import {
   maps,
   maybe,
   refuse,
+  secret,
   templated,
   text,
   url,
@@ -59,12 +60,11 @@ const action = fields({
 export const slackSchema = integrationSchema({
   type: 'slack',
   sendResolved: false,
-  secretKeys: ['api_url', 'app_token'],
   hasTimeout: true,
   keys: {
-    api_url: maybe(url),
+    api_url: secret(maybe(url)),
     api_url_file: plainText,
-    app_token: plainText,
+    app_token: secret(plainText),
     app_token_file: plainText,
     app_url: maybe(url),
     channel: template,

@@ -1,14 +1,14 @@
 /** The settings of `sns_configs`, as Alertmanager 0.34 has them. */
 
-import { fields, flag, maybe, record, refuse, templated } from '../../schema/fields.ts';
+import { fields, flag, maybe, record, refuse, secret, templated } from '../../schema/fields.ts';
 import { integrationSchema, plainText } from '../integration-schema.ts';
 
 const template = maybe(templated);
 
 const sigv4 = fields({
   region: plainText,
-  access_key: plainText,
-  secret_key: plainText,
+  access_key: secret(plainText),
+  secret_key: secret(plainText),
   profile: plainText,
   role_arn: plainText,
   external_id: plainText,
@@ -29,7 +29,6 @@ const sigv4 = fields({
 export const snsSchema = integrationSchema({
   type: 'sns',
   sendResolved: true,
-  secretKeys: ['secret_key'],
   plainKeys: ['sigv4'],
   keys: {
     api_url: template,

@@ -7,6 +7,7 @@ import {
   leaf,
   maybe,
   refuse,
+  secret,
   templated,
   url,
 } from '../../schema/fields.ts';
@@ -24,10 +25,9 @@ const parseMode = leaf((value) =>
 export const telegramSchema = integrationSchema({
   type: 'telegram',
   sendResolved: true,
-  secretKeys: ['bot_token'],
   keys: {
     api_url: maybe(url),
-    bot_token: plainText,
+    bot_token: secret(plainText),
     bot_token_file: plainText,
     chat_id: maybe(integer),
     chat_id_file: plainText,

@@ -1,6 +1,6 @@
 /** The settings of `twilio_configs`, which Alertmanager does not have. */
 
-import { exclusive, leaf, maybe, refuse, templated, url } from '../../schema/fields.ts';
+import { exclusive, leaf, maybe, refuse, secret, templated, url } from '../../schema/fields.ts';
 import { bad, good } from '../../lib/parsed.ts';
 import { integrationSchema, isGiven, plainText } from '../integration-schema.ts';
 import { phoneNumber } from './phone-number.ts';
@@ -28,14 +28,13 @@ export const twilioSchema = integrationSchema({
   type: 'twilio',
   // Each message costs money, and a call wakes somebody.
   sendResolved: false,
-  secretKeys: ['auth_token', 'api_key_secret'],
   keys: {
     api_url: maybe(url),
     account_sid: sid('AC'),
-    auth_token: plainText,
+    auth_token: secret(plainText),
     auth_token_file: plainText,
     api_key_sid: sid('SK'),
-    api_key_secret: plainText,
+    api_key_secret: secret(plainText),
     api_key_secret_file: plainText,
     type: matching(/^(?:sms|call)$/, 'must be sms or call', 'the default is sms'),
     from: plainText,

@@ -1,6 +1,6 @@
 /** The settings of `victorops_configs`, as Alertmanager 0.34 has them. */
 
-import { exclusive, maybe, record, refuse, templated, url } from '../../schema/fields.ts';
+import { exclusive, maybe, record, refuse, secret, templated, url } from '../../schema/fields.ts';
 import { bad, good } from '../../lib/parsed.ts';
 import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
 
@@ -19,12 +19,11 @@ const RESERVED = [
 export const victoropsSchema = integrationSchema({
   type: 'victorops',
   sendResolved: true,
-  secretKeys: ['api_key'],
   keys: {
-    api_key: plainText,
+    api_key: secret(plainText),
     api_key_file: plainText,
     api_url: maybe(url),
-    routing_key: template,
+    routing_key: secret(template),
     message_type: template,
     state_message: template,
     entity_display_name: template,

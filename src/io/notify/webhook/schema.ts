@@ -14,6 +14,7 @@ import {
   goDuration,
   maybe,
   refuse,
+  secret,
   storedForm,
   templatedUrl,
   text,
@@ -40,7 +41,8 @@ export interface WebhookSettings {
   readonly payload?: TextTree | undefined;
 }
 
-const url = maybe(templatedUrl);
+/** The path of a webhook often is its password. */
+const url = secret(maybe(templatedUrl));
 const urlFile = maybe(text(LIMITS.labelValue));
 const payload = maybe(textTree);
 const maxAlerts = whole(0, Number.MAX_SAFE_INTEGER);
@@ -62,8 +64,6 @@ const file = fields({
 export const webhookSchema: IntegrationSchema<WebhookSettings> = {
   type: 'webhook',
   sendResolved: true,
-  // The path of a webhook often is its password.
-  secretKeys: ['url'],
   plainKeys: ['url_file'],
   item: file.transform((given) => ({
     sendResolved: given.send_resolved,

@@ -1,6 +1,6 @@
 /** The settings of `wechat_configs`, as Alertmanager 0.34 has them. */
 
-import { exclusive, leaf, maybe, templated, url } from '../../schema/fields.ts';
+import { exclusive, leaf, maybe, secret, templated, url } from '../../schema/fields.ts';
 import { bad, good } from '../../lib/parsed.ts';
 import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
 
@@ -15,9 +15,8 @@ const messageType = leaf((value) =>
 export const wechatSchema = integrationSchema({
   type: 'wechat',
   sendResolved: false,
-  secretKeys: ['api_secret'],
   keys: {
-    api_secret: plainText,
+    api_secret: secret(plainText),
     api_secret_file: plainText,
     corp_id: plainText,
     api_url: maybe(url),

@@ -1,0 +1,184 @@
+/** A node with a secret in every secret key shows none of them: not to the scope `read`, not in a tool, and not in its log. */
+
+import { writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import path from 'node:path';
+import { text as bodyOf } from 'node:stream/consumers';
+import { expect, it, onTestFinished } from 'vitest';
+import { stringify } from 'yaml';
+import { TOCSIN_API } from '../../src/io/api/operation.ts';
+import { ALERTMANAGER_PAST, OPERATIONS } from '../../src/io/api/operations.ts';
+import { NODE_TOOLS } from '../../src/io/cli/node-tools.ts';
+import { HOSTED_GRAPHITE_ROUTES } from '../../src/io/http/hosted-graphite/scopes.ts';
+import { PLANTED, plantedItems, type Planted } from '../config/planted-secrets.ts';
+import { listenOnNewPort } from '../support/listen.ts';
+import { inProcess } from './in-process.ts';
+import { configFile, isReady, scratch, start, until } from './program.ts';
+
+const TOKENS = { read: 'a-token-that-reads', admin: 'a-token-that-administers' };
+
+/** Refuses every request, and quotes it in the answer, as some services do. */
+async function echoingMock(): Promise<string> {
+  const server = createServer((request, response) => {
+    void bodyOf(request).then(
+      (body) => response.writeHead(400).end(`${request.url} ${request.rawHeaders.join()} ${body}`),
+      () => response.destroy(),
+    );
+  });
+  onTestFinished(() => server.close().closeAllConnections());
+  return `http://127.0.0.1:${await listenOnNewPort(server)}/`;
+}
+
+/** Pushover has a fixed address, so no alert is routed to it. */
+function isRouted({ path: [section, list] }: Planted): boolean {
+  return section === 'receivers' && list !== 'pushover_configs';
+}
+
+it('no route of the scope read, no tool and no log line shows a planted secret', async () => {
+  const [folder, mock] = [await scratch(), await echoingMock()];
+  const planted = plantedItems(mock);
+  const itemsOf = (section: string) =>
+    planted.filter((each) => each.section === section).map(({ item }) => item);
+  const routes = planted
+    .filter(isRouted)
+    .map(({ item }) => ({ receiver: item['name'], continue: true }));
+  const graphite = itemsOf('hosted_graphite');
+  const whole = {
+    templates: ['own.tmpl'],
+    route: { receiver: 'nobody', group_wait: '0s', routes },
+    receivers: [{ name: 'nobody' }, ...itemsOf('receivers')],
+    monitors: itemsOf('monitors'),
+    heartbeats: itemsOf('heartbeats'),
+    hosted_graphite: Object.assign({}, ...graphite) as object,
+  };
+  const files = {
+    'own.tmpl': `{{ define "own" }}${PLANTED}-template{{ end }}`,
+    'rules.yml': 'groups: [{name: a, interval: 1s, rules: [{alert: Rule, expr: up}]}]',
+    ...TOKENS,
+    'web.yml': stringify({
+      tokens: Object.keys(TOKENS).map((name) => ({ name, scopes: [name], token_file: name })),
+    }),
+    'client.yml': `authorization: {credentials: ${TOKENS.read}}`,
+  };
+  for (const [name, text] of Object.entries(files)) await writeFile(path.join(folder, name), text);
+  const least = { route: { receiver: 'nobody' }, receivers: [{ name: 'nobody' }] };
+  const [config, dataDir] = [await configFile(folder, stringify(least)), path.join(folder, 'data')];
+  const flags = ['--web-config', path.join(folder, 'web.yml')];
+  const daemon = await start({ config, dataDir, flags });
+  await until(() => isReady(daemon));
+  const ask = (scope: keyof typeof TOKENS, where: string, init: RequestInit = {}) =>
+    fetch(daemon.url(where), { ...init, headers: { authorization: `Bearer ${TOKENS[scope]}` } });
+  const change = async (method: string, where: string, body: unknown = {}): Promise<void> => {
+    const answer = await ask('admin', where, { method, body: JSON.stringify(body) });
+    expect(answer.ok, `${where}: ${await answer.text()}`).toBe(true);
+  };
+
+  // Keys of `global` exclude each other, so each gets a configuration of its own.
+  for (const file of [...itemsOf('global').map((global) => ({ ...least, global })), whole]) {
+    await configFile(folder, stringify(file));
+    await change('POST', '/-/reload');
+  }
+  const defined = planted.filter(
+    ({ path: keys, section }) =>
+      /^(receivers|monitors|heartbeats)$/.test(section) &&
+      keys[1] !== 'prometheus' &&
+      (keys[2] !== 'http_config' || /^(webhook_configs|http)$/.test(keys[1] ?? '')),
+  );
+  for (const { item, section } of defined) {
+    const own = JSON.stringify(item).replace('"item-', '"api-').replaceAll('-secret-', '-api-');
+    const body = JSON.parse(own) as { name: string };
+    await change('PUT', `${TOCSIN_API}/${section}/${body.name}`, body);
+  }
+  await change('PUT', `${TOCSIN_API}/receivers/hook`, { webhook_configs: [{ url: mock }] });
+  const printing = { receiver: 'hook', continue: true, labels: { own: '{{ template "own" }}' } };
+  await change('PUT', `${TOCSIN_API}/checks/Load`, {
+    series: 'load',
+    above: 1,
+    routes: [printing],
+  });
+  const channel = { type: 'webhook', description: 'hosted', destination: mock + PLANTED };
+  await change('POST', '/v2/notifications/', channel);
+  await daemon.carbon('load 2\n');
+  let notifications: { id: string; lastResult: string }[] = [];
+  await until(async () => {
+    const answer = await ask('read', `${TOCSIN_API}/notifications?limit=10000`);
+    notifications = (await answer.json()) as typeof notifications;
+    const tried = notifications.filter(({ lastResult }) => lastResult !== '');
+    return tried.length >= routes.filter((_, i) => !isForward(planted.filter(isRouted)[i])).length;
+  });
+
+  const leaks: string[] = [];
+  const inspect = (source: string, text: string): void => {
+    const found = text.match(new RegExp(`.{0,80}${PLANTED}.{0,20}`, 'g')) ?? [];
+    leaks.push(...found.slice(0, 3).map((each) => `${source}: ${each}`));
+  };
+  const ids = notifications.map(({ id }) => id);
+  const names = [...planted.map(({ item }) => String(item['name'])), 'Load', 'hook'];
+  const paths = [
+    ...OPERATIONS.filter(({ method, scope }) => method === 'GET' && scope === 'read').map(
+      (each) => TOCSIN_API + each.path,
+    ),
+    ...HOSTED_GRAPHITE_ROUTES.filter(([method]) => method === 'GET').map((each) => `/v2${each[1]}`),
+    ...ALERTMANAGER_PAST,
+    '/api/v2/status',
+    '/metrics',
+    '/status',
+  ].filter((each) => !each.endsWith('/events'));
+  const query = '?alert=Load&check=Load&series=load&limit=10000&texts=true';
+  for (const pattern of paths) {
+    const kind = /^\/tocsin\/v1\/(\w+)\/\{name\}$/.exec(pattern)?.[1];
+    const own = planted.filter(({ section }) => section === kind).map(({ item }) => item['name']);
+    const values = pattern.endsWith('/message')
+      ? ids
+      : [...own, ...own.map((name) => String(name).replace('item', 'api')), names.at(-1)];
+    for (const where of new Set(
+      values.map((each) => pattern.replace(/\{\w+\}|:id/, String(each))),
+    )) {
+      const queries = where === pattern ? ['', query, `${query}&at=now`] : [''];
+      for (const each of queries)
+        inspect(where + each, await (await ask('read', where + each)).text());
+    }
+  }
+
+  const remote = ['--url', daemon.url(''), '--web-client-config', path.join(folder, 'client.yml')];
+  const versions = Array.from(itemsOf('global'), (_, i) => `config:${i + 2}`);
+  const onData = [
+    ['replay', '--full'],
+    ['explain', 'Load', '--full'],
+    ['message', ids[0] ?? ''],
+    ['noise'],
+    ['report'],
+    ['config log'],
+    ['config show'],
+    ['config diff', 'config:1', 'latest'],
+    ...versions.map((version) => ['config diff', 'config:1', version]),
+    ['snapshot ls'],
+    ['snapshot show', 'now'],
+    ['snapshot show', 'now', '--table', 'config,definitions,notifications'],
+    ['snapshot diff', 'config:1', 'now'],
+  ];
+  expect(new Set(onData.map(([tool = '']) => tool.split(' ')[0]))).toEqual(NODE_TOOLS);
+  const clients = ['status', 'definition ls', 'definition export', 'alert ls'];
+  const runs = [
+    ...onData.flatMap(([tool = '', ...rest]) => [
+      [...tool.split(' '), dataDir, ...rest],
+      [...tool.split(' '), ...rest, ...remote, '-o', 'json'],
+    ]),
+    ...clients.map((tool) => [...tool.split(' '), ...remote]),
+    ['check', 'config', config],
+    ['export', dataDir, '--redact', '--out', path.join(folder, 'export')],
+  ];
+  for (const args of runs) {
+    const { code, stderr, stdout } = await inProcess(...args);
+    expect.soft(code, `${args.join(' ')}: ${stderr.slice(0, 300)}`).toBe(0);
+    inspect(args.join(' '), stdout + stderr);
+  }
+  const exported = await inProcess('snapshot', 'show', path.join(folder, 'export'), '-o', 'json');
+  inspect('the redacted export', exported.stdout);
+  inspect('the log', daemon.log.join('\n'));
+  expect(leaks).toEqual([]);
+}, 600_000);
+
+function isForward(planted: Planted | undefined): boolean {
+  return planted?.path[1] === 'forward_configs';
+}
