@@ -101,8 +101,9 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
   await daemon.carbon('load 2\n');
   let notifications: { id: string; lastResult: string }[] = [];
   await until(async () => {
-    const answer = await ask('read', `${TOCSIN_API}/notifications?limit=10000`);
+    const answer = await ask('read', `${TOCSIN_API}/notifications?limit=1000`);
     notifications = (await answer.json()) as typeof notifications;
+    expect(notifications).toBeInstanceOf(Array);
     const tried = notifications.filter(({ lastResult }) => lastResult !== '');
     return tried.length >= routes.filter((_, i) => !isForward(planted.filter(isRouted)[i])).length;
   });
@@ -124,7 +125,7 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
     '/metrics',
     '/status',
   ].filter((each) => !each.endsWith('/events'));
-  const query = '?alert=Load&check=Load&series=load&limit=10000&texts=true';
+  const query = '?alert=Load&check=Load&series=load&limit=1000&texts=true';
   for (const pattern of paths) {
     const kind = /^\/tocsin\/v1\/(\w+)\/\{name\}$/.exec(pattern)?.[1];
     const own = planted.filter(({ section }) => section === kind).map(({ item }) => item['name']);
