@@ -114,7 +114,6 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
     leaks.push(...found.slice(0, 3).map((each) => `${source}: ${each}`));
   };
   const ids = notifications.map(({ id }) => id);
-  const names = [...planted.map(({ item }) => String(item['name'])), 'Load', 'hook'];
   const paths = [
     ...OPERATIONS.filter(({ method, scope }) => method === 'GET' && scope === 'read').map(
       (each) => TOCSIN_API + each.path,
@@ -125,21 +124,25 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
     '/metrics',
     '/status',
   ].filter((each) => !each.endsWith('/events'));
-  const query = '?alert=Load&check=Load&series=load&limit=1000&texts=true';
+  const query = '?alert=alertname=Load&filter=a=b&check=Load&series=load&limit=1000&texts=true';
+  const answered = new Set<string>();
   for (const pattern of paths) {
-    const kind = /^\/tocsin\/v1\/(\w+)\/\{name\}$/.exec(pattern)?.[1];
-    const own = planted.filter(({ section }) => section === kind).map(({ item }) => item['name']);
-    const values = pattern.endsWith('/message')
-      ? ids
-      : [...own, ...own.map((name) => String(name).replace('item', 'api')), names.at(-1)];
-    for (const where of new Set(
-      values.map((each) => pattern.replace(/\{\w+\}|:id/, String(each))),
-    )) {
-      const queries = where === pattern ? ['', query, `${query}&at=now`] : [''];
-      for (const each of queries)
-        inspect(where + each, await (await ask('read', where + each)).text());
+    const own = planted
+      .filter(({ section }) => pattern.includes(`/${section}/`))
+      .map(({ item }) => String(item['name']));
+    const names = ['Load', ...own, ...own.map((name) => name.replace('item', 'api'))];
+    const targets = /[{:]/.test(pattern)
+      ? (pattern.endsWith('/message') ? ids : names).map((id) => pattern.replace(/\{\w+\}|:id/, id))
+      : ['', query, `${query}&at=now`].map((each) => pattern + each);
+    for (const target of targets) {
+      const answer = await ask('read', target);
+      if (answer.ok) answered.add(pattern);
+      inspect(target, await answer.text());
     }
   }
+  // These routes show items that this node does not have. The tools below use /history/output.
+  const unused = /schedules\/|time_intervals\/|silences?\/\{|:id|\/output$/;
+  expect.soft(paths.filter((each) => !answered.has(each) && !unused.test(each))).toEqual([]);
 
   const remote = ['--url', daemon.url(''), '--web-client-config', path.join(folder, 'client.yml')];
   const versions = Array.from(itemsOf('global'), (_, i) => `config:${i + 2}`);
@@ -152,7 +155,6 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
     ['config log'],
     ['config show'],
     ['config diff', 'config:1', 'latest'],
-    ...versions.map((version) => ['config diff', 'config:1', version]),
     ['snapshot ls'],
     ['snapshot show', 'now'],
     ['snapshot show', 'now', '--table', 'config,definitions,notifications'],
@@ -163,8 +165,14 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
   const runs = [
     ...onData.flatMap(([tool = '', ...rest]) => [
       [...tool.split(' '), dataDir, ...rest],
-      [...tool.split(' '), ...rest, ...remote, '-o', 'json'],
+      [
+        ...tool.split(' '),
+        ...rest,
+        ...remote,
+        ...(/^config [sd]/.test(tool) ? [] : ['-o', 'json']),
+      ],
     ]),
+    ...versions.map((version) => ['config', 'diff', dataDir, 'config:1', version]),
     ...clients.map((tool) => [...tool.split(' '), ...remote]),
     ['check', 'config', config],
     ['export', dataDir, '--redact', '--out', path.join(folder, 'export')],

@@ -43,7 +43,7 @@ const dialogue = httpDialogue<SnsSettings & { readonly login?: AwsLogin }>({
       url,
       headers: signed({ method: 'POST', url, headers, body }, credentials, scope),
       body,
-      secrets: [credentials.secretKey, credentials.sessionToken],
+      secrets: [credentials.accessKey, credentials.secretKey, credentials.sessionToken],
     });
     const code = /<Code>([^<]*)/.exec(answer.body)?.[1] ?? '';
     const isStale = STALE.test(code) && credentials.sessionToken !== '';
