@@ -13,7 +13,7 @@ import type { ForwardedAlert } from '../../src/io/ports/notifier.ts';
 import type { Clock } from '../../src/io/ports/system.ts';
 import { startAlertmanager } from '../http/alertmanager/oracle.ts';
 import { NOON, openDesk } from '../http/harness.ts';
-import { hasTool } from '../support/tools.ts';
+import { ALERTMANAGER, hasTool } from '../support/tools.ts';
 import { patientClock } from '../support/patient-clock.ts';
 import { HandClock } from '../support/hand-clock.ts';
 
@@ -117,9 +117,9 @@ test('a cluster ignores an alert that comes back to it', async () => {
   expect((await desk.get('/api/v2/alerts')).json()).toEqual([]);
 });
 
-test.skipIf(!hasTool('alertmanager-later'))('Alertmanager takes alerts and ends', async () => {
+test.skipIf(!hasTool(ALERTMANAGER))('Alertmanager takes alerts and ends', async () => {
   const config = 'route: {receiver: none}\nreceivers: [{name: none}]';
-  const url = `http://${await startAlertmanager(config, 'alertmanager-later')}`;
+  const url = `http://${await startAlertmanager(config, ALERTMANAGER)}`;
   const listed = async () => (await (await fetch(`${url}/api/v2/alerts`)).json()) as Listed[];
   const push = pusher([url]);
   const pushed = ['no URL', 'http://p.example', 'http://p.example/%zz', 'http://p.example/g?a=1#b'];

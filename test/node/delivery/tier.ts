@@ -4,7 +4,7 @@ import type { PushedAlert } from '../../../src/commands/alerts.ts';
 import type { Command } from '../../../src/commands/command.ts';
 import type { Config } from '../../../src/commands/config.ts';
 import { labelsFrom, labelValue } from '../../../src/commands/labels.ts';
-import { bodiesOf } from '../../../src/io/notify/forward/bodies.ts';
+import { batchesOf, bodyOf } from '../../../src/io/notify/forward/bodies.ts';
 import { announcementSchema, SENDER_HEADER } from '../../../src/io/ports/announcement.ts';
 import type { Delivery, DeliveryResult, Notifier } from '../../../src/io/ports/notifier.ts';
 import { movedSeries, shouldAsk } from '../../../src/io/queries/moved-series.ts';
@@ -46,8 +46,8 @@ export class Tier {
     probe: () => Promise.resolve(true),
     forward: (_, forwarding) => {
       this.ends += forwarding.alerts.filter(({ resolved }) => resolved).length;
-      const alerts = finished(bodiesOf(forwarding)).flatMap((body) => {
-        const text = Buffer.from(body(this.target.clock.now())).toString();
+      const alerts = finished(batchesOf(forwarding)).flatMap((batch) => {
+        const text = Buffer.from(bodyOf(batch, this.target.clock.now())).toString();
         return (JSON.parse(text) as Posted[]).map((each) => pushedOf(each));
       });
       return this.#deliver(forwarding, { kind: 'alerts', source: 'Tocsin', alerts });
