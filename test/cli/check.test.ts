@@ -1,4 +1,4 @@
-import { chmod, mkdir, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { checkCommand } from '../../src/io/cli/check/check.ts';
@@ -110,5 +110,31 @@ describe('check config', () => {
     [['rules'], "unknown command 'rules'"],
   ])('refuses %j as wrong usage', async (args, sentence) => {
     await expect(check(...args)).rejects.toThrow(sentence);
+  });
+});
+
+describe('tocsin check shards', () => {
+  const shared = `${GOOD}  - {name: Ratio, series: {a: 'web.{eu,us}.<host>.errors', b: 'hits;host=<host>'}, when: sum(a) > sum(b)}\n`;
+
+  test('places each check, and writes the rules of the relay', async () => {
+    const rules = await file('', 'copies.conf');
+    const { code, out } = await check('shards', await file(shared), '--relay-rules', rules);
+    expect(out).toBe('shards HighCpu\nnotifier Ratio: it combines series of several shards\n');
+    expect(code).toBe(0);
+    expect((await readFile(rules, 'utf8')).split('\n').slice(1)).toEqual([
+      'match ^web[.](eu|us)[.][^.]*[.]errors$ send to notifier shards stop;',
+      'match ^hits$ send to notifier shards stop;',
+      '',
+    ]);
+  });
+
+  test('and check config take a sharding file', async () => {
+    const args = [await file(shared), '--sharding-config'];
+    const placed = await check('shards', ...args, await file('keep_checks: [HighCpu]'));
+    expect(placed.out).toContain('notifier HighCpu: keep_checks names it');
+    const checked = await check('config', ...args, await file('keep_checks: []'));
+    expect(checked.out).toContain('is good: 1 receiver, 1 route, 1 check');
+    const missing = await check('shards', ...args, 'nowhere.yml');
+    expect(missing).toMatchObject({ code: 1, talk: expect.stringContaining('--sharding-config') });
   });
 });

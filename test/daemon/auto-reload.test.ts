@@ -53,8 +53,8 @@ async function watched() {
   const stamp = await fileStamp(file);
   const state = { isReady: () => node.isReady, isApplied: () => node.isApplied };
   const rules: string[] = [];
-  const ruleFiles = (): Promise<readonly string[]> => Promise.resolve(rules);
-  onTestFinished(startAutoReload({ file, ruleFiles, stamp, clock, reload, ...state }));
+  const otherFiles = (): Promise<readonly string[]> => Promise.resolve(rules);
+  onTestFinished(startAutoReload({ file, otherFiles, stamp, clock, reload, ...state }));
   return { clock, folder, node, replace, rules };
 }
 

@@ -156,7 +156,7 @@ class Daemon {
     const stamp = await fileStamp(this.#options.configFile);
     // First, so that a typing error has no effect on data.
     const config = await this.#openConfigFile();
-    const rulesStamp = await filesStamp(await config.ruleFiles());
+    const othersStamp = await filesStamp(await config.otherFiles());
     const { webConfig } = this.#options;
     if (webConfig !== null) {
       this.#web = await WebAccess.open(webConfig, { clock: realClock, logger: this.#logger });
@@ -207,7 +207,7 @@ class Daemon {
       isReady: () => slot.ready(),
       reloadConfiguration: () => config.reload(slot, actorOf('signal', 'SIGHUP')),
     });
-    if (this.#options.autoReloads) this.#autoReload(slot, config, stamp + rulesStamp);
+    if (this.#options.autoReloads) this.#autoReload(slot, config, stamp + othersStamp);
     reload.addEventListener(
       'clock',
       () => slot.acceptClock(actorOf('signal', 'SIGUSR2')),
@@ -302,11 +302,11 @@ class Daemon {
   }
 
   #openConfigFile(): Promise<ConfigFile> {
-    const { classicNames, configFile: file, expandsEnv, externalUrl } = this.#options;
+    const { classicNames, configFile: file, expandsEnv, externalUrl, shardingFile } = this.#options;
     // A copy, because another thread reads it.
     const environment = expandsEnv ? { ...process.env } : null;
     return ConfigFile.open(
-      { file, externalUrl, classicNames, environment },
+      { file, shardingFile, externalUrl, classicNames, environment },
       {
         clock: realClock,
         logger: this.#logger,
@@ -445,7 +445,7 @@ class Daemon {
     const { configFile: file, name } = this.#options;
     const stop = startAutoReload({
       file,
-      ruleFiles: () => config.ruleFiles(),
+      otherFiles: () => config.otherFiles(),
       stamp,
       clock: realClock,
       isReady: () => node.ready(),

@@ -19,6 +19,8 @@ export interface DaemonOptions {
   /** Names of the flags in error texts; empty for those of `tocsin start`. */
   readonly flagNames: FlagNames;
   readonly configFile: string;
+  /** Says which part of the configuration file this cluster applies; absent for the whole file. */
+  readonly shardingFile?: string | undefined;
   /** Whether `${NAME}` in secrets of the configuration is a variable of the environment. */
   readonly expandsEnv: boolean;
   /** Whether a change of the configuration file causes a reload. */

@@ -5,6 +5,8 @@ import { withPlainDots } from '../../../commands/series-path.ts';
 import { ownerOf } from '../../../projections/shards/ownership.ts';
 import { readConfigFile } from '../../config/files/file.ts';
 import { problemText } from '../../config/problems.ts';
+import { KEEP_CHECKS } from '../../config/sharding/own-part.ts';
+import { withoutKey } from '../../config/sharding/written.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { toggle } from '../shared/environment.ts';
@@ -17,7 +19,7 @@ interface Flags {
 export function checkOwnerCommand(io: CommandIo): Command {
   return new Command('owner')
     .description('show which shard owns a series or a heartbeat')
-    .argument('<file>', 'the configuration file of any shard')
+    .argument('<file>', 'the configuration file or the sharding file of any shard')
     .argument('<names...>', 'names of series, without a metric_prefix, or of heartbeats')
     .addOption(toggle(new Option('--classic-names', 'accept only classic label names')))
     .addHelpText('after', HELP)
@@ -39,7 +41,11 @@ async function checkOwner(
   { classicNames }: Flags,
   { stderr, stdout }: Terminals,
 ): Promise<ExitCode> {
-  const read = await readConfigFile({ file, classicNames });
+  const read = await readConfigFile({
+    file,
+    classicNames,
+    prepare: (sections) => withoutKey(sections, KEEP_CHECKS),
+  });
   const shard = read.ok ? read.command.config.shard : undefined;
   if (shard === undefined) {
     const problems = read.ok

@@ -14,6 +14,7 @@ import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { checkReceiverCommand } from '../client/check-receiver.ts';
 import { checkOwnerCommand } from './check-owner.ts';
 import { checkRoutesCommand } from './check-routes.ts';
+import { checkShardsCommand } from './check-shards.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { toggle } from '../shared/environment.ts';
 import { Output } from '../shared/render-output.ts';
@@ -27,12 +28,14 @@ export interface CheckConfigArgs {
   readonly classicNames: boolean;
   /** Whether `${NAME}` in secrets is a variable of the environment. */
   readonly expandsEnv: boolean;
+  readonly shardingFile?: string | undefined;
 }
 
 interface Flags {
   readonly output: CheckConfigArgs['format'];
   readonly classicNames: boolean;
   readonly configExpandEnv: boolean;
+  readonly shardingConfig?: string;
 }
 
 export function checkCommand(io: CommandIo): Command {
@@ -44,19 +47,31 @@ export function checkCommand(io: CommandIo): Command {
     )
     .addOption(toggle(new Option('--classic-names', 'accept only classic label names')))
     .addOption(toggle(new Option('--config-expand-env', 'expand ${NAME} in secrets')))
+    .option('--sharding-config <file>', 'validate the part of the cluster that this file describes')
     .showHelpAfterError('(add --help for the flags)')
     .exitOverride()
     .addHelpText('after', HELP)
-    .action(async (file: string, { output, classicNames, configExpandEnv }: Flags) =>
-      io.finish(
-        await checkConfig({ file, format: output, classicNames, expandsEnv: configExpandEnv }, io),
-      ),
+    .action(
+      async (file: string, { output, classicNames, configExpandEnv, shardingConfig }: Flags) =>
+        io.finish(
+          await checkConfig(
+            {
+              file,
+              format: output,
+              classicNames,
+              expandsEnv: configExpandEnv,
+              shardingFile: shardingConfig,
+            },
+            io,
+          ),
+        ),
     );
   return new Command('check')
     .description('check files before they are used')
     .addCommand(config)
     .addCommand(checkRoutesCommand(io))
     .addCommand(checkOwnerCommand(io))
+    .addCommand(checkShardsCommand(io))
     .addCommand(checkReceiverCommand(io));
 }
 
@@ -70,12 +85,13 @@ Examples:
 
 /** Checks one file; returns the exit code. */
 export async function checkConfig(
-  { file, format, classicNames, expandsEnv }: CheckConfigArgs,
+  { file, format, classicNames, expandsEnv, shardingFile }: CheckConfigArgs,
   { stdout, stderr }: Terminals,
 ): Promise<ExitCode> {
   const read = await readConfigFile({
     file,
     classicNames,
+    shardingFile,
     needsKeys: true,
     now: Date.now(),
     environment: expandsEnv ? process.env : null,

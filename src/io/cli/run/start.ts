@@ -28,6 +28,7 @@ import { runNode } from './run-node.ts';
 
 interface Flags extends CommonFlags {
   readonly config: string;
+  readonly shardingConfig?: string;
   readonly dataDir: string;
   readonly name: string;
   readonly http: HostPort;
@@ -59,6 +60,14 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
     .description('run a node')
     .addOption(
       env(new Option('--config <file>', 'configuration file (an Alertmanager file is accepted)')),
+    )
+    .addOption(
+      env(
+        new Option(
+          '--sharding-config <file>',
+          'apply only the part of --config that belongs to this shard or notifying cluster',
+        ),
+      ).argParser(notEmpty),
     )
     .addOption(
       env(
@@ -237,6 +246,7 @@ function optionsOf(flags: Flags): Omit<DaemonOptions, 'peerTls' | 'programs'> {
     ...commonOptions(flags),
     flagNames: flags.peers === undefined ? {} : { '--join': '--peers' },
     configFile: flags.config,
+    shardingFile: flags.shardingConfig,
     dataDirectory: flags.dataDir,
     takesOver: false,
     name: flags.name,

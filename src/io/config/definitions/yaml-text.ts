@@ -1,10 +1,11 @@
 /**
- * A definition as an item of a list in YAML.
+ * A definition as an item of a list in YAML, and the parsed sections of a file as YAML.
  *
  * Promise: the reader of the file gets the same tree from it as the API got from the JSON. The library takes a second
  * for thousands of items, and leaves words such as `on` without quotes.
  */
 
+import { Scalar, type Fields } from '../../schema/tree.ts';
 import { isObject } from './tree.ts';
 
 /** The lines of an item below its section. */
@@ -13,6 +14,14 @@ export function yamlItem(json: string): string {
     .map((line) => `  ${line}`)
     .join('\n')}\n`;
 }
+
+/** A text from which the reader gets these sections again. */
+export function yamlText(sections: Fields): string {
+  return `${linesOf(sections).join('\n')}\n`;
+}
+
+/** Every way to write a number or a flag. Only for these does it matter whether a scalar has quotes. */
+const NUMBER_OR_FLAG = /^[+-]?\.?\w[\w.+-]*$/;
 
 /** YAML needs `?` before a longer key. */
 const KEY_LENGTH_MAX = 1_000;
@@ -34,6 +43,9 @@ function linesOf(value: unknown): readonly string[] {
 
 function inlineOf(value: unknown): string | null {
   if (typeof value === 'string') return scalarOf(value);
+  if (value instanceof Scalar) {
+    return value.plain && NUMBER_OR_FLAG.test(value.text) ? value.text : scalarOf(value.text);
+  }
   if (isObject(value)) return Object.keys(value).length === 0 ? '{}' : null;
   if (!Array.isArray(value)) return JSON.stringify(value);
   const isFlat = value.every((item) => typeof item !== 'object' || item === null);

@@ -28,16 +28,24 @@ import { warnOfGaps } from '../schedule-gaps.ts';
 import { warnOfRotations } from '../slips/rotations.ts';
 import { withPrefixFile } from '../sections/hosted-graphite.ts';
 import { checkTemplateFiles } from '../sections/templates.ts';
+import { divide, readOwnPart, type Division } from '../sharding/own-part.ts';
+
+export interface ConfigFileOptions extends ReadConfigOptions {
+  /** The file of `--sharding-config`. With it, only this cluster's part of the configuration is read. */
+  readonly shardingFile?: string | undefined;
+}
+
+const SHARDING_FLAG = '--sharding-config';
 
 /** `flag` is the command-line flag that names the file. */
 export async function readConfigFile(
-  options: ReadConfigOptions,
+  options: ConfigFileOptions,
   flag = '--config',
 ): Promise<ReadConfig> {
   const text = await readConfigText(options.file, flag);
   if (!text.ok) return { ok: false, problems: [text.problem] };
   forgetZones();
-  const read = readConfig(text.value, options);
+  const read = await readWholeOrPart(text.value, options);
   if (!read.ok) return read;
   const { file, now } = options;
   const folder = dirname(file);
@@ -68,6 +76,24 @@ export async function readConfigFile(
     ...(now === undefined ? [] : await warnOfRotations(command.config, read.schedulePlaces, now)),
   ];
   return { ...read, command, warnings, summary: summaryOf(command.config) };
+}
+
+async function readWholeOrPart(source: string, options: ConfigFileOptions): Promise<ReadConfig> {
+  const { shardingFile: file } = options;
+  if (file === undefined) return readConfig(source, options);
+  const text = await readConfigText(file, SHARDING_FLAG);
+  if (!text.ok) return { ok: false, problems: [text.problem] };
+  return readOwnPart(source, { file, text: text.value }, options);
+}
+
+/** Where each check of a shared file is evaluated. It needs none of the files and secrets that the configuration names. */
+export async function readDivision(file: string, shardingFile?: string): Promise<Division> {
+  const shared = await readConfigText(file, 'the command line');
+  if (!shared.ok) return { ok: false, problems: [shared.problem] };
+  if (shardingFile === undefined) return divide({ file, text: shared.value }, null);
+  const sharding = await readConfigText(shardingFile, SHARDING_FLAG);
+  if (!sharding.ok) return { ok: false, problems: [sharding.problem] };
+  return divide({ file, text: shared.value }, { file: shardingFile, text: sharding.value });
 }
 
 export type ConfigText =

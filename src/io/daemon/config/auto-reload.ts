@@ -1,5 +1,5 @@
 /**
- * `--config-auto-reload`: reloads the configuration when its file or one of its rule files changes.
+ * `--config-auto-reload`: reloads the configuration when its file, the sharding file or a rule file changes.
  *
  * Promise: a file is reloaded only after it has stayed the same for one interval, and a change that
  * could not be applied is tried again. The file of the start is applied if the cluster has another
@@ -27,9 +27,9 @@ export async function filesStamp(files: readonly string[]): Promise<string> {
 
 export interface AutoReloadOptions {
   readonly file: string;
-  /** The files that its `rule_files` match now. */
-  readonly ruleFiles: () => Promise<readonly string[]>;
-  /** The stamp of the file from before it was first read, followed by that of its rule files. */
+  /** The sharding file, and the files that `rule_files` match now. */
+  readonly otherFiles: () => Promise<readonly string[]>;
+  /** The stamp of the file from before it was first read, followed by the stamp of the other files. */
   readonly stamp: string;
   readonly clock: Clock;
   readonly isReady: () => boolean;
@@ -40,13 +40,13 @@ export interface AutoReloadOptions {
 
 /** Returns the function that stops it. */
 export function startAutoReload(options: AutoReloadOptions): () => void {
-  const { clock, file, isApplied, isReady, reload, ruleFiles } = options;
+  const { clock, file, isApplied, isReady, otherFiles, reload } = options;
   let tried: string | null = null;
   let previous = options.stamp;
   let retryAtMs = Infinity;
   let isStopped = false;
   const poll = async (): Promise<void> => {
-    const stamp = (await fileStamp(file)) + (await filesStamp(await ruleFiles()));
+    const stamp = (await fileStamp(file)) + (await filesStamp(await otherFiles()));
     const isDue = stamp !== tried || clock.monotonicMs() >= retryAtMs;
     if (isDue && stamp === previous && !isStopped && isReady()) {
       const isInForce = tried === null && stamp === options.stamp && isApplied();

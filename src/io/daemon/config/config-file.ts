@@ -111,9 +111,11 @@ export class ConfigFile implements NodeConfiguration {
     return this.#failedReload;
   }
 
-  /** The files that the `rule_files` of the content that was last applied match now. */
-  ruleFiles(): Promise<readonly string[]> {
-    return ruleFilePaths(this.#command.config, this.#options.file);
+  /** The sharding file, and the files that the `rule_files` of the content that was last applied match now. */
+  async otherFiles(): Promise<readonly string[]> {
+    const { file, shardingFile } = this.#options;
+    const ruleFiles = await ruleFilePaths(this.#command.config, file);
+    return shardingFile === undefined ? ruleFiles : [shardingFile, ...ruleFiles];
   }
 
   /** `global` of a file. One that another member has applied is parsed once, in the thread. */

@@ -21,6 +21,7 @@ import { earlierForms, heldBackBy, withoutIgnored } from './versioned-settings.t
 
 export interface ConfigurationOptions {
   readonly file: string;
+  readonly shardingFile?: string | undefined;
   readonly externalUrl: string | null;
   readonly classicNames: boolean;
   readonly environment: Environment;

@@ -1,0 +1,76 @@
+/** `tocsin check shards FILE`: where each check of a shared configuration file is evaluated, without a running node. */
+
+import { writeFile } from 'node:fs/promises';
+import { Command } from 'commander';
+import { readDivision } from '../../config/files/file.ts';
+import { problemText } from '../../config/problems.ts';
+import type { PlacedCheck } from '../../config/sharding/placement.ts';
+import { relayExpression } from '../../config/sharding/series-paths.ts';
+import { patternsOf, textOf } from '../../config/sharding/written.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { printable } from '../../lib/text/characters.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { Output } from '../shared/render-output.ts';
+
+interface Flags {
+  readonly shardingConfig?: string;
+  readonly relayRules?: string;
+}
+
+export function checkShardsCommand(io: CommandIo): Command {
+  return new Command('shards')
+    .description('show whether the shards or the notifying cluster evaluate each check')
+    .argument('<file>', 'the configuration file that all clusters share')
+    .option('--sharding-config <file>', 'the sharding file of any cluster, for its keep_checks')
+    .option(
+      '--relay-rules <file>',
+      'write the rules with which carbon-c-relay copies series to the notifying cluster',
+    )
+    .addHelpText('after', HELP)
+    .action(async (file: string, flags: Flags) => io.finish(await checkShards(file, flags, io)));
+}
+
+const HELP = `
+Prints one line for each check: "shards NAME", or "notifier NAME: REASON".
+The rules name the relay's clusters "notifier" and "shards". Include them before the relay's "match *".
+Exit codes: 0 shown; 1 the file cannot be divided, or the rules cannot be written; 2 wrong usage.
+
+Examples:
+  tocsin check shards tocsin.yml
+  tocsin check shards tocsin.yml --sharding-config notifier.yml --relay-rules copies.conf`;
+
+async function checkShards(
+  file: string,
+  { relayRules, shardingConfig }: Flags,
+  { stderr, stdout }: Terminals,
+): Promise<ExitCode> {
+  const refuse = async (problems: readonly string[]): Promise<ExitCode> => {
+    await new Output(stderr).lines(problems.map((problem) => `error: ${problem}`));
+    return EXIT.refused;
+  };
+  const division = await readDivision(file, shardingConfig);
+  if (!division.ok) return refuse(division.problems.map(problemText));
+  try {
+    if (relayRules !== undefined) await writeFile(relayRules, rulesFor(division.checks));
+  } catch (error) {
+    return refuse([`--relay-rules cannot be written: ${(error as Error).message}`]);
+  }
+  await new Output(stdout).lines(
+    division.checks.map(({ check, whyKept }) => {
+      const name = textOf(check['name']);
+      return printable(whyKept === null ? `shards ${name}` : `notifier ${name}: ${whyKept}`);
+    }),
+  );
+  return EXIT.ok;
+}
+
+/** Each rule ends with `stop`, so that the notifying cluster gets a line only once. */
+function rulesFor(checks: readonly PlacedCheck[]): string {
+  const patterns = checks.flatMap(({ check, whyKept }) =>
+    whyKept === null ? [] : patternsOf(check),
+  );
+  const rules = [...new Set(patterns.map(relayExpression))].map(
+    (expression) => `match ${expression} send to notifier shards stop;\n`,
+  );
+  return `# The series of the checks that the notifying cluster evaluates.\n${rules.join('')}`;
+}

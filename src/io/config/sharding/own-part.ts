@@ -1,0 +1,135 @@
+/**
+ * `--sharding-config`: the shards and their notifying cluster read one configuration file, and each applies its own part.
+ *
+ * Promise: exactly one side evaluates each check, every value keeps its text, and a problem names its place in the file
+ * that the user wrote. The log stores the part as an ordinary configuration, so the tools need not know of the division.
+ */
+
+import { LIMITS } from '../../../commands/limits.ts';
+import { asObject, list, maybe, name } from '../../schema/fields.ts';
+import type { Fields, Value } from '../../schema/tree.ts';
+import { yamlText } from '../definitions/yaml-text.ts';
+import { didYouMean } from '../nearest.ts';
+import type { Problem } from '../problems.ts';
+import { readConfig, type ReadConfig, type ReadConfigOptions } from '../read.ts';
+import { Reader } from '../reader.ts';
+import { forwardedRoutes } from './forwarded-routes.ts';
+import { placeChecks, type PlacedCheck } from './placement.ts';
+import { fieldsOf, itemsOf, textOf, withoutKey } from './written.ts';
+
+export interface FileText {
+  readonly file: string;
+  readonly text: string;
+}
+
+export type Division =
+  | {
+      readonly ok: true;
+      readonly checks: readonly PlacedCheck[];
+      /** The sections of the shared file. */
+      readonly shared: Fields;
+      /** The sections of the sharding file, without `keep_checks`. */
+      readonly own: Fields;
+    }
+  | { readonly ok: false; readonly problems: readonly Problem[] };
+
+export const KEEP_CHECKS = 'keep_checks';
+/** The sections that a shard takes from its sharding file. */
+const OWN_SECTIONS = ['shard', 'route', 'receivers', 'global', 'delivery_failures'];
+/** The sections that a shard takes from the shared file, beside its checks. */
+const SHARED_SECTIONS = ['max_series', 'series_expiry', 'max_alerts'];
+
+const keepChecksField = maybe(list(name(LIMITS.name)));
+const EMPTY_HINT = `write "${KEEP_CHECKS}: []" for the notifying cluster, or shard, route and receivers for a shard`;
+
+/** Places the checks of the shared file. Without a sharding file, `keep_checks` is empty. */
+export function divide(shared: FileText, sharding: FileText | null): Division {
+  // `readConfig` decides whether a second YAML document is a problem.
+  const sharedReader = new Reader(shared.text, {
+    file: shared.file,
+    classicNames: false,
+    ignoresLater: () => true,
+  });
+  if (sharedReader.problems.length > 0) return { ok: false, problems: sharedReader.problems };
+  const reader = new Reader(sharding?.text ?? {}, {
+    file: sharding?.file ?? '',
+    classicNames: false,
+    emptyHint: EMPTY_HINT,
+  });
+  const own = withoutKey(reader.sections, KEEP_CHECKS);
+  for (const key of Object.keys(own)) {
+    if (!OWN_SECTIONS.includes(key)) reader.unknownKey([], key, [KEEP_CHECKS, ...OWN_SECTIONS]);
+    else if (!isShard(own)) {
+      const hint = `add "shard", or move it to ${shared.file}`;
+      reader.problem([key], 'only a shard has this key in its sharding file', hint);
+    }
+  }
+  const keepChecks = reader.read(keepChecksField, reader.sections[KEEP_CHECKS], [KEEP_CHECKS]);
+  const checks = placeChecks(sharedReader, keepChecks ?? []);
+  const names = new Set(checks.map(({ check }) => textOf(check['name'])));
+  for (const [i, kept] of (keepChecks ?? []).entries()) {
+    if (names.has(kept)) continue;
+    const hint = didYouMean(kept, [...names]) || 'remove the name';
+    reader.problem([KEEP_CHECKS, i], `${shared.file} has no check ${kept}`, hint);
+  }
+  const problems = [...reader.problems, ...sharedReader.problems];
+  if (problems.length > 0) return { ok: false, problems };
+  return { ok: true, checks, shared: sharedReader.sections, own };
+}
+
+/** As `readConfig`, for the part of `source` that belongs to the cluster that `sharding` describes. */
+export function readOwnPart(
+  source: string,
+  sharding: FileText,
+  options: ReadConfigOptions,
+): ReadConfig {
+  const division = divide({ file: options.file, text: source }, sharding);
+  if (!division.ok) return division;
+  const { checks, own, shared } = division;
+  const shardPart = (placed: readonly PlacedCheck[]): Fields => ({
+    ...own,
+    ...asObject(Object.entries(shared).filter(([key]) => SHARED_SECTIONS.includes(key))),
+    checks: placed.map(({ check }) => withoutKey(check, 'routes')),
+  });
+  // Each file is first validated with all its checks, so that a problem has its place in that file.
+  let validated: ReadConfig;
+  if (isShard(own)) {
+    const ofShard = readConfig(sharding.text, {
+      ...options,
+      file: sharding.file,
+      prepare: () => own,
+    });
+    if (!ofShard.ok) return ofShard;
+    // A shard may lack the secrets of the notifying cluster, so it validates only the sections that it uses.
+    const prepare = (): Fields => withoutKey(shardPart(checks), 'shard');
+    validated = readConfig(source, { ...options, prepare });
+  } else {
+    validated = readConfig(source, options);
+  }
+  if (!validated.ok) return validated;
+  const [owner, part] = isShard(own)
+    ? ['this shard', shardPart(checks.filter(({ whyKept }) => whyKept === null))]
+    : ['the notifying cluster', notifierPart(shared, checks)];
+  const heading = `# The part of the shared configuration file that ${owner} applies.\n`;
+  const read = readConfig(heading + yamlText(part), options);
+  if (read.ok) return { ...validated, command: read.command, summary: read.summary };
+  const problems = read.problems.map((problem) => {
+    const message = `${problem.message}, in the part that ${owner} applies`;
+    return { ...problem, line: 1, column: 1, message };
+  });
+  return { ok: false, problems };
+}
+
+function isShard(own: Fields): boolean {
+  return (own['shard'] ?? null) !== null;
+}
+
+function notifierPart(shared: Fields, checks: readonly PlacedCheck[]): Fields {
+  const root = fieldsOf(shared['route']);
+  const routes: readonly Value[] = [...forwardedRoutes(checks), ...itemsOf(root['routes'])];
+  return {
+    ...shared,
+    route: routes.length === 0 ? root : { ...root, routes },
+    checks: checks.filter(({ whyKept }) => whyKept !== null).map(({ check }) => check),
+  };
+}

@@ -1,0 +1,136 @@
+/**
+ * Which checks of a shared configuration file the shards evaluate, and which checks stay on the notifying cluster.
+ *
+ * Promise: a check goes to the shards only if the relay delivers all its series, and all series of one instance reach the
+ * same shard. The answer does not depend on the number of shards, so a resize moves no check.
+ *
+ * A check that changes its place loses its windows and ends its alerts. So a release must not move a check that works
+ * where it is, even if these rules keep more checks on the notifying cluster than necessary.
+ */
+
+import type { Monitor } from '../../../commands/config.ts';
+import { FAILURES_SERIES } from '../../../projections/tables/failures.ts';
+import { isFields, type Fields } from '../../schema/tree.ts';
+import type { Reader } from '../reader.ts';
+import { pathOf, ProducedPaths } from './series-paths.ts';
+import { fieldsOf, itemsOf, patternsOf, textOf } from './written.ts';
+
+export interface PlacedCheck {
+  /** As the file has it. */
+  readonly check: Fields;
+  /** Why it stays on the notifying cluster; null if the shards evaluate it. */
+  readonly whyKept: string | null;
+}
+
+/** Notes a problem in `reader` for each setting that cannot work with shards. `keepChecks` are names of checks. */
+export function placeChecks(reader: Reader, keepChecks: readonly string[]): readonly PlacedCheck[] {
+  const { sections } = reader;
+  refuseUnshardable(reader, keepChecks);
+  const kept = new Set(keepChecks);
+  const producerFor = producersIn(sections);
+  const whyKept = (check: Fields): string | null => {
+    if (kept.has(textOf(check['name']))) return 'keep_checks names it';
+    const patterns = patternsOf(check);
+    const producer = patterns.map(producerFor).find((each) => each !== undefined);
+    if (producer !== undefined) return `it may match a series of ${producer}`;
+    // The relay hashes the path of a series, so all inputs of an instance must have the same path.
+    const paths = [...new Set(patterns.map(pathOf))];
+    const isSpread = paths.length > 1 || /[*?[{]/.test(paths[0] ?? '');
+    return isFields(check['series']) && isSpread ? 'it combines series of several shards' : null;
+  };
+  return itemsOf(sections['checks'])
+    .map(fieldsOf)
+    .map((check) => ({ check, whyKept: whyKept(check) }));
+}
+
+/** Returns the lookup of what, on the notifying cluster, produces a series that a pattern may match. */
+function producersIn(sections: Fields): (pattern: string) => string | undefined {
+  const produced = new ProducedPaths();
+  const producerByPrefix = new Map<string, string>();
+  for (const monitor of itemsOf(sections['monitors']).map(fieldsOf)) {
+    const name = textOf(monitor['name']);
+    const producer = `the monitor ${name}`;
+    for (const [type, seriesOf] of Object.entries(SERIES_OF_MONITORS)) {
+      if (!Object.hasOwn(monitor, type)) continue;
+      for (const series of seriesOf(name, fieldsOf(monitor[type]))) produced.add(series, producer);
+    }
+    const prefix = textOf(fieldsOf(monitor['graphite'])['series_prefix']);
+    if (prefix !== '') producerByPrefix.set(prefix, producer);
+  }
+  for (const heartbeat of itemsOf(sections['heartbeats']).map(fieldsOf)) {
+    const name = textOf(heartbeat['name']);
+    produced.add(`${name}.duration_ms`, `the heartbeat ${name}`);
+  }
+  const failures = new ProducedPaths();
+  failures.add(FAILURES_SERIES, 'failed deliveries');
+  const prefixes = [...producerByPrefix];
+  return (pattern) =>
+    produced.producerFor(pattern) ??
+    prefixes.find(([prefix]) => pattern.startsWith(prefix))?.[1] ??
+    (/^[^;]*;integration=[^;]*$/.test(pattern) ? failures.producerFor(pattern) : undefined);
+}
+
+const HOST_SERIES = [
+  'host.load1',
+  'host.uptime_seconds',
+  'host.cpu.used_percent',
+  'host.memory.used_percent',
+  'host.disk.used_percent',
+  'demo.wave',
+];
+
+function probeSeries(name: string): readonly string[] {
+  return ['up', 'status', 'latency_ms', 'cert_days'].map((last) => `${name}.${last}`);
+}
+
+/** Patterns for at least all series that a monitor produces. */
+const SERIES_OF_MONITORS: Readonly<
+  Record<Monitor['type'], (name: string, settings: Fields) => readonly string[]>
+> = {
+  http: probeSeries,
+  tcp: probeSeries,
+  host: () => HOST_SERIES,
+  prometheus: (name) => [...probeSeries(name), `${name}.failing_rules`],
+  graphite: (name, settings) => [...probeSeries(name), ...polledSeries(settings)],
+};
+
+function polledSeries({ series_prefix: given, targets }: Fields): readonly string[] {
+  const prefix = textOf(given);
+  return itemsOf(targets).flatMap((target) => {
+    const names = namesOfTarget(textOf(target));
+    if (prefix === '') return names ?? [];
+    // After a prefix, the whole name is percent-encoded as one part.
+    const isPlain = names !== null && !/[%;]/.test(names);
+    return prefix + (isPlain ? names.replaceAll('.', '%2E') : '*');
+  });
+}
+
+/** A pattern for the names that Graphite answers to a target; null if a function makes the names. */
+function namesOfTarget(target: string): string | null {
+  if (!target.includes('(')) return target.trim();
+  return /^\s*alias\(.*,\s*(["'])([^"']*)\1\s*\)\s*$/s.exec(target)?.[2] ?? null;
+}
+
+function refuseUnshardable(reader: Reader, keepChecks: readonly string[]): void {
+  const { hosted_graphite: hosted, monitors, shard } = reader.sections;
+  if ((shard ?? null) !== null) {
+    const hint = 'move it to the file of --sharding-config';
+    reader.problem(['shard'], 'cannot be in the file that all clusters share', hint);
+  }
+  for (const key of ['metric_prefix', 'metric_prefix_file']) {
+    if (textOf(fieldsOf(hosted)[key]) === '') continue;
+    const message = 'cannot be used with shards: the relay would hash the names with the prefix';
+    reader.problem(['hosted_graphite', key], message, 'remove it here and from the senders');
+  }
+  if (keepChecks.length > 0) return;
+  for (const [position, monitor] of itemsOf(monitors).entries()) {
+    const { series_prefix: prefix, targets } = fieldsOf(fieldsOf(monitor)['graphite']);
+    const unknown = itemsOf(targets).findIndex((each) => namesOfTarget(textOf(each)) === null);
+    if (unknown < 0 || textOf(prefix) !== '') continue;
+    reader.problem(
+      ['monitors', position, 'graphite', 'targets', unknown],
+      'the names of its series are unknown, so their checks might go to shards that never get these series',
+      'wrap the target in alias(), set series_prefix, or name the checks in keep_checks (sharding.keepChecks in the Helm chart)',
+    );
+  }
+}

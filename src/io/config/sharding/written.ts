@@ -1,0 +1,25 @@
+/** Lookups in a parsed file that never fail: a value of the wrong type reads as empty. The reader reports such values. */
+
+import { asObject } from '../../schema/fields.ts';
+import { isFields, Scalar, type Fields, type Value } from '../../schema/tree.ts';
+
+export function textOf(value: Value | undefined): string {
+  return value instanceof Scalar ? value.text : '';
+}
+
+export function fieldsOf(value: Value | undefined): Fields {
+  return isFields(value) ? value : {};
+}
+
+export function itemsOf(value: Value | undefined): readonly Value[] {
+  return Array.isArray(value) ? (value as readonly Value[]) : [];
+}
+
+export function withoutKey(fields: Fields, key: string): Fields {
+  return asObject(Object.entries(fields).filter(([each]) => each !== key));
+}
+
+/** The patterns of a check: its `series`, or the pattern of each named input. */
+export function patternsOf({ series }: Fields): readonly string[] {
+  return isFields(series) ? Object.values(series).map(textOf) : [textOf(series)];
+}
