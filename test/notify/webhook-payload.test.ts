@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { withSender, withVia } from '../../src/commands/senders.ts';
+import { alertLink } from '../../src/io/lib/alert-link.ts';
 import { templateData } from '../../src/io/notify/template-data.ts';
 import { webhookPayload } from '../../src/io/notify/webhook/payload.ts';
 import type { Notification } from '../../src/projections/state.ts';
@@ -23,6 +25,18 @@ describe('the body of a webhook', () => {
     expect(payload({ alerts }).alerts).toMatchObject(
       alerts.map((_, i) => ({ labels: { host: `h${i}` }, annotations: { text: annotations[1] } })),
     );
+  });
+
+  it("links a shard's alert to the notifying cluster, and leaves the link of a pushed alert", () => {
+    const fingerprint = 'fedcba9876543210';
+    const urls = [alertLink('http://shard', fingerprint), 'http://prometheus/graph'].map((url) =>
+      withSender(withVia(url, 'cluster'), 'a'),
+    );
+    const alerts = urls.map((generatorUrl) => alert({}, { fingerprint, generatorUrl }));
+    expect(payload({ alerts }).alerts.map((each) => each['generatorURL'])).toEqual([
+      `http://tocsin.example.com/#/alerts/${fingerprint}`,
+      urls[1],
+    ]);
   });
 
   it('is what Alertmanager sends, key by key', () => {

@@ -72,7 +72,14 @@ export const silenceSchema = z.object({
 export type SilenceAnswer = z.infer<typeof silenceSchema>;
 
 /** The answer of `POST /api/v2/silences`. */
-export const silenceIdSchema = z.object({ silenceID: z.string() });
+export const silenceIdSchema = z.object({
+  silenceID: z.string(),
+  warnings: z
+    .array(z.string())
+    .readonly()
+    .optional()
+    .describe('Only from a cluster that forwards alerts, which no silence stops.'),
+});
 
 export type SilenceIdAnswer = z.infer<typeof silenceIdSchema>;
 

@@ -48,6 +48,12 @@ export const appliedEventSchema = z
     notifications: z.number(),
     failing: z.number().describe('Integrations whose last attempts have failed.'),
     deferred: z.number().describe('Alerts that are deferred for lack of capacity.'),
+    shard: z
+      .object({ name: z.string(), notifyingUrl: z.string() })
+      .optional()
+      .describe(
+        'Only on a shard that forwards its alerts: its name, and a member of the notifying cluster.',
+      ),
     changed: changedSchema.describe(
       'Changes of muting by time or inhibition follow some seconds later, and only on an open stream.',
     ),

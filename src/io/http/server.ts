@@ -34,6 +34,7 @@ import { cleanPaths, pathReader } from './server/paths.ts';
 import { ReadLimit } from './server/read-limit.ts';
 import { RequestWork } from './server/request-work.ts';
 import { requestWork } from './server/work-middleware.ts';
+import { nameNotifyingCluster } from './shard-hints.ts';
 import { EventStreams } from './tocsin/events.ts';
 import { tocsinRoutes } from './tocsin/routes.ts';
 import { webAppRoutes } from './web-app.ts';
@@ -143,6 +144,7 @@ function routesOf(
   app.use(access.guard(prefix));
   app.use(requestWork(work, connections));
   app.use(catchUpBeforeChanges(prefix, modules));
+  app.use(nameNotifyingCluster(modules));
   app.onError((error, c) => {
     const { method } = c.req;
     // The path of a ping may have a key, and that of a link has a token.

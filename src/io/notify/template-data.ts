@@ -103,12 +103,16 @@ function statusOf({ resolved }: NotifiedAlert): AlertStatus {
   return resolved ? 'resolved' : 'firing';
 }
 
-/** Only the alert of a check has a value, and its source is this cluster. */
+/**
+ * Only the alert of a check has a value, and its source is this cluster. A forwarded alert that links to its page on a
+ * shard gets its page here too, because only here does a silence or an acknowledgement stop its notifications.
+ */
 function sourceOf(
   { fingerprint, generatorUrl, value }: NotifiedAlert,
   externalUrl: string,
 ): string {
-  return value === null ? generatorUrl : alertLink(externalUrl, fingerprint);
+  const isOwn = value !== null || generatorUrl.includes(`#/alerts/${fingerprint}?tocsin-via=`);
+  return isOwn ? alertLink(externalUrl, fingerprint) : generatorUrl;
 }
 
 /** The end of a firing alert is a guess of its sender. */

@@ -83,7 +83,7 @@ export function silenceCommand(io: CommandIo): Command {
   timed(sub('update', 'change the start, end or comment of silences; prints their ids'))
     .argument('<ids...>', 'silence ids')
     .action(async (ids: readonly string[], flags: TimeFlags) =>
-      io.finish(await each(ids, io, (id) => updateSilence(id, flags))),
+      io.finish(await each(ids, io, (id) => updateSilence(id, flags, io))),
     );
   sub('expire', 'expire silences now')
     .argument('<ids...>', 'silence ids')
@@ -192,10 +192,14 @@ async function addSilence(
     comment,
     annotations: Object.fromEntries(annotation),
   };
-  return each([''], io, () => post(body, flags));
+  return each([''], io, () => post(body, flags, io));
 }
 
-async function updateSilence(id: string, flags: TimeFlags): Promise<NodeResponse<string>> {
+async function updateSilence(
+  id: string,
+  flags: TimeFlags,
+  io: Terminals,
+): Promise<NodeResponse<string>> {
   const path = `/api/v2/silence/${encodeURIComponent(id)}`;
   const asked = await askNode({ method: 'GET', path }, silenceSchema, flags);
   if (!asked.ok) return asked;
@@ -204,12 +208,15 @@ async function updateSilence(id: string, flags: TimeFlags): Promise<NodeResponse
   // As amtool has it: a duration counts from the start, or from now where that is past.
   const from = Math.max(Date.parse(start), Date.now());
   const lasting = duration === undefined ? silence.endsAt : new Date(from + duration).toISOString();
-  return post({ ...silence, comment, startsAt: start, endsAt: end ?? lasting }, flags);
+  return post({ ...silence, comment, startsAt: start, endsAt: end ?? lasting }, flags, io);
 }
 
-async function post(body: object, flags: NodeFlags): Promise<NodeResponse<string>> {
+async function post(body: object, flags: NodeFlags, io: Terminals): Promise<NodeResponse<string>> {
   const asked = await askNode({ method: 'POST', path: PATH, body }, silenceIdSchema, flags);
-  return asked.ok ? { ok: true, value: asked.value.silenceID } : asked;
+  if (!asked.ok) return asked;
+  const { silenceID, warnings = [] } = asked.value;
+  await new Output(io.stderr).lines(warnings.map((warning) => `warning: ${warning}`));
+  return { ok: true, value: silenceID };
 }
 
 async function expireSilence(id: string, flags: NodeFlags): Promise<NodeResponse<string>> {

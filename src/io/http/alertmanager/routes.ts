@@ -18,6 +18,8 @@ import { jsonList, onlyMethods, problem, refused } from '../body/answers.ts';
 import type { ClusterStatusAnswer, SilenceIdAnswer } from '../../api/alertmanager.ts';
 import { refusedInput } from '../catch-up.ts';
 import { requireReady, requireState } from '../require-ready.ts';
+import { refusedSilences } from '../shard-hints.ts';
+import { silenceWarnings } from '../../queries/shard-writes.ts';
 import { configText } from '../config-text.ts';
 import { HTTP_LIMITS, type LimitName } from '../limits.ts';
 import type { HttpEnv } from '../env.ts';
@@ -221,14 +223,17 @@ async function postSilence(
   const freshId = random.uuid();
   const actor = c.get('actor');
   const command: Command = { kind: 'silence', ...silence.value, freshId, actor };
+  const refusal = await refusedSilences(c, node.view().state, [command]);
+  if (refusal !== null) return refusal;
   const proposed = await node.propose([command]);
   if (!proposed.ok) return refused(c, proposed);
   // The fold decided whether the silence was edited in place or replaced.
   const { silences } = node.view().state;
   const silenceID = [freshId, id].find((each) => get(silences, each) !== undefined);
+  const warnings = silenceWarnings(node.view().state);
   return silenceID === undefined
     ? noSilence(c, id)
-    : c.json({ silenceID } satisfies SilenceIdAnswer);
+    : c.json({ silenceID, ...(warnings.length > 0 && { warnings }) } satisfies SilenceIdAnswer);
 }
 
 function getSilence(c: Context<HttpEnv>, { node }: HttpModules): Response {

@@ -14,6 +14,8 @@ import { silenceStatus } from '../../../projections/suppressors/silences.ts';
 import { MINUTE_MS } from '../../lib/time/durations.ts';
 import { refused } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
+import { silenceWarnings } from '../../queries/shard-writes.ts';
+import { refusedSilences } from '../shard-hints.ts';
 import { clientTime, localTimeOf, readingTime, type HttpModules } from '../modules.ts';
 import { failureCheckName, monitorName } from './alert-definitions.ts';
 import { ALERTS, hasText, schedulesOf, type Alert } from './alert-request.ts';
@@ -46,10 +48,14 @@ export function muteRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
     const { state } = mutes;
     const alerts = id === undefined ? selected(c, state, form) : [ALERTS.withId(state, id)];
     const names = alerts.flatMap((alert) => checkNamesOf(state, alert));
-    const commands = isMuting
-      ? mutes.set(names, minutesOf('duration', form['duration']) * MINUTE_MS)
-      : mutes.ended(names, 'all');
-    return (await mutes.commit(commands)) ?? c.json({});
+    const commands = (): Generator<Command> =>
+      isMuting
+        ? mutes.set(names, minutesOf('duration', form['duration']) * MINUTE_MS)
+        : mutes.ended(names, 'all');
+    const refusal =
+      (await refusedSilences(c, state, commands())) ?? (await mutes.commit(commands()));
+    const warnings = isMuting ? silenceWarnings(state) : [];
+    return refusal ?? c.json(warnings.length === 0 ? {} : { warnings });
   });
 }
 

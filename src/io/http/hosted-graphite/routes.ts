@@ -11,6 +11,7 @@ import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import { requireReady } from '../require-ready.ts';
 import type { ReadLimit } from '../server/read-limit.ts';
+import { warnOfDefinition } from '../shard-hints.ts';
 import { alertRoutes } from './alerts.ts';
 import { channelRoutes } from './channels.ts';
 import { Refusal } from './form.ts';
@@ -37,6 +38,10 @@ export function hostedGraphiteRoutes(
   });
   app.get('/alerts/history', (c) => alertHistory(c, modules));
   muteRoutes(app, modules);
+  // After the routes of mutes, whose paths also begin with /alerts.
+  app.use('/alerts/*', warnOfDefinition(modules, 'checks'));
+  app.use('/schedules/*', warnOfDefinition(modules, 'time_intervals'));
+  app.use('/notifications/*', warnOfDefinition(modules, 'receivers'));
   alertRoutes(app, modules);
   scheduleRoutes(app, modules);
   channelRoutes(app, modules);

@@ -16,6 +16,7 @@ import { parseDuration, SECOND_MS } from '../../lib/time/durations.ts';
 import type { Proposed } from '../../ports/ingest.ts';
 import type { NodeHandle } from '../../ports/node.ts';
 import { ackRow, ackRows, escalationRows, firingAmong, firingMatches } from '../../queries/acks.ts';
+import { ackRefusal } from '../../queries/shard-writes.ts';
 import { matchersOf, type Query } from '../alertmanager/query.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
 import { jsonList, problem, refused } from '../body/answers.ts';
@@ -70,6 +71,8 @@ async function postAcks(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
     const message = `filter: ${alerts.length} alerts match, and the limit is ${ACKS_PER_REQUEST}: add a matcher`;
     return problem(c, 400, message);
   }
+  const useless = await c.get('work').steps(ackRefusal(state, alerts));
+  if (useless !== null) return problem(c, 400, useless);
   const actor = c.get('actor');
   const proposed = await proposeAcks(node, { ...terms, alerts, before: index + 1, actor });
   if (proposed?.ok === false) return refused(c, proposed);

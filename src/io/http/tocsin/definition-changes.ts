@@ -13,6 +13,7 @@ import { fileConfigOf, isInFile } from '../../../projections/definitions/lists.t
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import type { DefinitionsChanged, WantedChange } from '../../ports/definitions.ts';
+import { definitionWarnings } from '../../queries/shard-writes.ts';
 import { chunksOf, jsonText, problem, refused } from '../body/answers.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
@@ -62,7 +63,9 @@ async function put(
   const onlyIfChanged = c.req.query('onlyIfChanged') === 'true';
   const changed = await change(c, modules, { kind, name, value, onlyIfChanged });
   if (changed instanceof Response) return changed;
-  const { before, state, version, warnings } = changed;
+  const { before, state, version } = changed;
+  const ofShards = await c.get('work').steps(definitionWarnings(state, kind));
+  const warnings = [...changed.warnings, ...ofShards];
   const key = definitionKey(kind, name);
   const row = get(state.definitions, key);
   // The answer shows this change, even if the same turn of the fold had a later one.

@@ -16,6 +16,7 @@ import { failingCount } from '../../../projections/notifications/deliveries.ts';
 import { detailText, eventsOf, whoText } from '../../replay/timeline/timeline-event.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { bothChanges, isNothing, stateChanges } from './state-changes.ts';
+import { forwardingShardOf } from '../../queries/shard-writes.ts';
 
 /** What changed up to `index`, behind the change before it. */
 interface Change {
@@ -230,6 +231,7 @@ export class EventFeed {
       notifications: state.notifications.size,
       failing: failingCount(state),
       deferred: deferredAlerts(state),
+      shard: forwardingShardOf(state),
       changed,
       events: lines,
       omitted,

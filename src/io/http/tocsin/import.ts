@@ -20,6 +20,7 @@ import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { clientTime, type HttpModules, type HttpOptions } from '../modules.ts';
 import { proposeInTurn } from '../proposals.ts';
+import { refusedSilences } from '../shard-hints.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';
 
 export async function postImport(
@@ -42,6 +43,8 @@ export async function postImport(
     now: clientTime(node),
   } satisfies PostedSilenceRules;
   const { commands, response } = await work.steps(importCommands(request, rules, state));
+  const refusal = await refusedSilences(c, state, commands);
+  if (refusal !== null) return refusal;
   const proposed = await proposeInTurn(node, commands);
   return proposed?.ok === false ? refused(c, proposed) : c.json(response);
 }

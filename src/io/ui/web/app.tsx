@@ -53,6 +53,7 @@ export function App() {
       <Header current={view.name} />
       <PastBand />
       <Stale />
+      <ShardBand />
       <ViewOf key={view.name} view={view} path={path.slice(1)} query={query} />
       <Messages />
       <AuthorDialog />
@@ -174,6 +175,19 @@ function ClusterTrouble() {
         </>
       )}
       <a href={linkTo(['cluster'])}>Show the members</a>
+    </p>
+  );
+}
+
+/** A shard looks like any cluster, but most of what a person does here belongs elsewhere. */
+function ShardBand() {
+  const shard = applied.value?.shard;
+  if (shard === undefined) return null;
+  return (
+    <p class="stale lasting" role="note">
+      This is shard <bdi>{shard.name}</bdi>. It has only a part of the series, and silences and
+      acknowledgements do not stop the alerts that it forwards. Add checks to the file that all
+      shards share. <a href={shard.notifyingUrl}>Open the notifying cluster</a>
     </p>
   );
 }
