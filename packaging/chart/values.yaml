@@ -10,7 +10,7 @@ shards: 0
 sharding:
   # Further shards that own no series: a step before they are added, and before they are removed.
   standby: 0
-  # Names of checks that stay on the notifying cluster, such as those on what a Graphite monitor polls.
+  # Names of checks that must stay on the notifying cluster. Tocsin finds most of them itself: see `tocsin check shards`.
   keepChecks: []
   # The http_config with which shards forward, for a web configuration with TLS, users or tokens:
   #   {authorization: {credentials_file: /etc/secrets/shards/token}}
@@ -52,6 +52,7 @@ nameOverride: ""
 fullnameOverride: ""
 
 # The configuration, as a map or as text (--set-file config=tocsin.yml). It is stored in a Secret.
+# A text stays as it is. In a map, Helm reads no, on, 010 and 1.10 as false, true, 8 and 1.1: quote them.
 # With persistence, a change also restarts the pods one by one. The default notifies nobody.
 config:
 # Notification templates by file name, stored beside `config`, which names them: templates: ['*.tmpl']
@@ -72,8 +73,8 @@ existingWebConfig:
   # Whether that file has tls_server_config, so that probes and scrapes must use HTTPS.
   tls: false
 
-# Members prove to each other that they have this secret. The chart generates it once, and reads it
-# back at each upgrade. `helm template`, and so Argo CD, cannot read it back: name your own Secret.
+# Members prove to each other that they have this secret. The chart generates one for each cluster, and reads
+# it back at each upgrade. `helm template`, and so Argo CD, cannot read it back: name your own Secret.
 clusterSecret:
   existingSecret: ""
   key: secret

@@ -3,7 +3,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Agent, request } from 'undici';
@@ -13,11 +13,20 @@ import { command, until, type Finished } from '../blackbox/program.ts';
 import { freePorts } from '../support/ports.ts';
 
 const HELM = condaTool('helm', 'kubernetes-helm=4.2.0');
+const HELM_3 = condaTool('helm', 'kubernetes-helm=3.19');
 const KUBECTL = condaTool('kubectl', 'kubernetes-client=1.34.3');
 const API_SERVER = condaTool('kube-apiserver', 'kubernetes-server=1.34.3');
 const CONTROLLERS = condaTool('kube-controller-manager', 'kubernetes-server=1.34.3');
 
+const ROOT = path.resolve(import.meta.dirname, '../..');
+
 export const CHART_VERSION = '1.2.3';
+
+export interface HelmOptions {
+  readonly isHelm3?: boolean;
+  /** A commit whose chart is used instead of the present one. */
+  readonly release?: string;
+}
 
 export class Kubernetes {
   readonly #folder: string;
@@ -49,15 +58,25 @@ export class Kubernetes {
   }
 
   /** Runs `helm ARGS RELEASE CHART` for the release `main`. */
-  async helm(namespace: string, values: object, ...args: readonly string[]): Promise<Finished> {
+  helm(namespace: string, values: object, ...args: readonly string[]): Promise<Finished> {
+    return this.helmWith({}, namespace, values, ...args);
+  }
+
+  async helmWith(
+    { isHelm3 = false, release }: HelmOptions,
+    namespace: string,
+    values: object,
+    ...args: readonly string[]
+  ): Promise<Finished> {
     const file = await this.#write(JSON.stringify(values));
-    const chart = this.#path('chart.tgz');
-    return command(HELM, ...args, 'main', chart, '-f', file, ...this.#flags(namespace));
+    const chart = release === undefined ? this.#path('chart.tgz') : await this.#chartOf(release);
+    const helm = isHelm3 ? HELM_3 : HELM;
+    return command(helm, ...args, 'main', chart, '-f', file, ...this.#flags(namespace));
   }
 
   /** Installs or upgrades the release, and returns its notes. */
-  async install(namespace: string, values: object): Promise<string> {
-    return succeeded(await this.helm(namespace, values, 'upgrade', '--install'));
+  async install(namespace: string, values: object, options: HelmOptions = {}): Promise<string> {
+    return succeeded(await this.helmWith(options, namespace, values, 'upgrade', '--install'));
   }
 
   /** Refuses unknown fields, and whatever causes a warning, as a pod template that is not "restricted" does. */
@@ -90,6 +109,17 @@ export class Kubernetes {
     if (answer.statusCode < 300) return (text === 'ok' ? text : JSON.parse(text)) as T;
     const { statusCode: status } = answer;
     throw Object.assign(new Error(`${method} ${route} answered ${status}: ${text}`), { status });
+  }
+
+  /** The folder with the chart of a commit. */
+  async #chartOf(commit: string): Promise<string> {
+    const [folder, archive] = [this.#path(commit), this.#path(`${commit}.tar`)];
+    if ((await mkdir(folder, { recursive: true })) !== undefined) {
+      const paths = ['packaging/chart', 'examples'];
+      succeeded(await command('git', '-C', ROOT, 'archive', '-o', archive, commit, ...paths));
+      succeeded(await command('tar', '-xf', archive, '-C', folder));
+    }
+    return path.join(folder, 'packaging/chart');
   }
 
   async #start(): Promise<void> {

@@ -7,11 +7,17 @@ import { connect, createServer, type AddressInfo } from 'node:net';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
+import type { Config } from '../../src/commands/config.ts';
+import { labelsText } from '../../src/commands/labels.ts';
+import { matcherText } from '../../src/commands/matchers.ts';
+import { readConfigFile } from '../../src/io/config/files/file.ts';
 import { command, scratch, tocsin, until } from '../blackbox/program.ts';
 import { freePort } from '../support/ports.ts';
-import { Kubernetes, succeeded } from './chart-kubernetes.ts';
+import { Kubernetes, succeeded, type HelmOptions } from './chart-kubernetes.ts';
 
 const NAME = 'main-tocsin';
+/** The commit of 0.2.0. */
+const RELEASE = '58267eae';
 
 const CONFIG = `
 route: {receiver: team, routes: [{receiver: team, matchers: ['a="b"']}]}
@@ -30,6 +36,7 @@ checks:
   - {name: SlowBackup, series: 'backup.*', above: 1000}
   - {name: Errors, series: {e: 'web.{eu,us}.*.errors', r: 'requests;host=*'}, value: sum(e) / sum(r), above: 0.1}
 `;
+const PROMETHEUS = "{name: prom, prometheus: {url: 'http://127.0.0.1:1', rule_files: ['*.rules']}}";
 const TEMPLATES = { 'a.tmpl': '{{ define "a" }}a{{ end }}' };
 const SHARDED = { shards: 3, config: CONFIG, templates: TEMPLATES };
 const SECURED = {
@@ -76,13 +83,11 @@ describe('chart: shards', () => {
     expect(new Set(applied.split('\n')).size).toBe(applied.split('\n').length);
 
     const all = await render(values);
-    for (const { data } of all.filter(({ metadata }) => metadata.name.endsWith('-config'))) {
-      const folder = await scratch();
-      for (const [name, content] of Object.entries(data))
-        await writeFile(path.join(folder, name), Buffer.from(content, 'base64'));
-      succeeded(await tocsin('check', 'config', path.join(folder, 'tocsin.yml')));
+    for (const { metadata } of all.filter(({ kind }) => kind === 'StatefulSet')) {
+      const { file, shardingFile } = await filesOf(all, metadata.name);
+      succeeded(await tocsin('check', 'config', file, '--sharding-config', shardingFile));
     }
-    succeeded(await command('carbon-c-relay', '-t', '-f', await fileOf(relayConfig(all))));
+    succeeded(await command('carbon-c-relay', '-t', '-f', await fileOf(await relayConfig(all))));
 
     const pods = all.flatMap(({ spec }) => (spec?.template ? [spec.template.metadata.labels] : []));
     for (const { spec } of all.filter(({ kind }) => /Service$|Budget|Set|Deployment/.test(kind))) {
@@ -92,26 +97,62 @@ describe('chart: shards', () => {
     }
   });
 
-  it('get the checks that one path decides, and leave the rest to the notifying cluster', async () => {
-    const all = await render(SHARDED);
-    const [notifier, shard] = [configOf(all, NAME), configOf(all, `${NAME}-shard-01`)];
-    const names = ({ checks }: typeof shard): string[] =>
-      checks.map(({ name }: { name: string }) => name);
-    expect(names(shard)).toEqual(['Load', 'Cold', 'Busy', 'Silent', 'Silent']);
-    expect(names(notifier)).toEqual(['ShopDown', 'SlowBackup', 'Errors']);
-    const urls = [0, 1, 2].map((n) => `http://${NAME}-${n}.${NAME}-headless.dry.svc:9093`);
-    expect(shard).toEqual({
-      checks: shard.checks,
-      max_series: 5_000_000,
-      shard: { name: 'shard-01', of: ['shard-00', 'shard-01', 'shard-02'] },
-      route: { receiver: 'notifier' },
-      receivers: [{ name: 'notifier', forward_configs: [{ urls }] }],
-    });
-    expect(notifier.route.routes).toEqual([
-      { receiver: 'db', matchers: ['alertname="Load"', 'severity=~"critical|warning"'] },
-      { receiver: 'db', matchers: ['alertname="Silent"', 'team=""', 'x!="y"'] },
-      { receiver: 'team', matchers: ['a="b"'] },
-    ]);
+  it('get the file unchanged, and evaluate the checks whose series the relay delivers', async () => {
+    const config = `${CONFIG.replace('monitors: [', `monitors: [${PROMETHEUS}, `)}
+  - {name: RulesFailing, series: prom.failing_rules, above: 0, for: 5m}
+  - {name: Paid, series: paid.a, above: 1, labels: {account: 4200100, v: 1.10, on: no}, routes: [{receiver: db}]}`;
+    const all = await render({ ...SHARDED, config, sharding: { keepChecks: ['Cold'] } });
+    const { file } = await filesOf(all, `${NAME}-shard-01`);
+    expect(await readFile(file, 'utf8')).toBe(config);
+    const [notifier, shard] = [await configOf(all, NAME), await configOf(all, `${NAME}-shard-01`)];
+    const names = ({ checks, expressionChecks = [] }: Config): string =>
+      [...checks, ...expressionChecks].map(({ name }) => name).join(' ');
+    expect(names(shard)).toBe('Silent Silent Paid Load Busy');
+    expect(names(notifier)).toBe('ShopDown SlowBackup RulesFailing Cold Errors');
+    expect(shard.shard).toEqual({ name: 'shard-01', of: ['shard-00', 'shard-01', 'shard-02'] });
+    expect(labelsText(shard.checks[2]?.labels ?? [])).toMatch(/"4200100".*"no".*"1.10"/);
+    expect(notifier.route.routes[2]?.matchers.map(matcherText).join(' ')).toBe(
+      'account="4200100" alertname="Paid" on="no" v="1.10"',
+    );
+  });
+
+  it('keep the numbers of a configuration that is a map', async () => {
+    const labels = { account: 4_200_100, id: 9_007_199_254_740_991, share: 0.25 };
+    const checks = [{ name: 'A', series: 'a', above: 1e21, labels, routes: [{ receiver: 'a' }] }];
+    const config = { route: { receiver: 'a' }, receivers: [{ name: 'a' }], checks };
+    const all = await render({ shards: 2, config });
+    const [check] = (await configOf(all, `${NAME}-shard-00`)).checks;
+    expect(labelsText(check?.labels ?? [])).toMatch(/"4200100".*"9007199254740991".*"0.25"/);
+    expect(check?.condition.high).toBe(1e21);
+  });
+
+  it('apply what they did with the chart of 0.2.0, so an upgrade changes no alert or group', async () => {
+    const values = { ...SHARDED, sharding: { keepChecks: ['Cold'] } };
+    const [before, after] = [await render(values, { release: RELEASE }), await render(values)];
+    for (const cluster of [NAME, `${NAME}-shard-02`]) {
+      const folder = await secretFolder(before, `${cluster}-config`);
+      const old = await readConfigFile({ file: path.join(folder, 'tocsin.yml') });
+      expect(await configOf(after, cluster)).toEqual(old.ok && old.command.config);
+      // A pod of 0.2.0 that reloaded the shared file would evaluate every check and notify.
+      expect(after.map(({ metadata }) => metadata.name)).not.toContain(`${cluster}-config`);
+    }
+  });
+
+  it('have a cluster label each, and a secret each unless they already run with a shared one', async () => {
+    const labels = JSON.stringify(await render({ shards: 2 })).match(/(?<=--cluster.label=)[^"]*/g);
+    expect(labels).toEqual(['', '-shard-00', '-shard-01'].map((end) => `dry/${NAME}${end}`));
+
+    const namespace = await kubernetes.namespace('secrets');
+    const secrets = async (shards: number, options: HelmOptions = {}): Promise<Texts> => {
+      await kubernetes.install(namespace, { shards }, options);
+      const route = `/api/v1/namespaces/${namespace}/secrets/${NAME}-cluster`;
+      return (await kubernetes.call<Resource>('GET', route)).data;
+    };
+    const { secret } = await secrets(1, { release: RELEASE });
+    const upgraded = await secrets(3);
+    expect(upgraded).toMatchObject({ secret, 'shard-00': secret });
+    expect(new Set(Object.values(upgraded)).size).toBe(3);
+    expect(await secrets(3)).toEqual(upgraded);
   });
 
   it('take their own values and the credential, and have one watchdog', async () => {
@@ -119,7 +160,7 @@ describe('chart: shards', () => {
     const sets = all.filter(({ kind }) => kind === 'StatefulSet');
     expect(sets.map(({ spec }) => spec?.replicas)).toEqual([3, 5, 1, 5, 5]);
     expect(sets.filter(({ spec }) => spec?.volumeClaimTemplates)).toHaveLength(1);
-    const { receivers, shard } = configOf(all, `${NAME}-shard-03`);
+    const { receivers, shard } = shardingOf(all, `${NAME}-shard-03`);
     expect(shard).toMatchObject({ standby: true, of: { length: 3 } });
     expect(receivers[0].forward_configs[0]).toMatchObject({
       urls: expect.arrayContaining([`https://${NAME}-0.${NAME}-headless.dry.svc:9093/tocsin`]),
@@ -135,11 +176,11 @@ describe('chart: shards', () => {
     const all = await render({ shards: 64 });
     const series = Array.from({ length: 1_000 }, (_, n) => `servers.web${n}.load`);
     const input = series.join('\n') + '\n';
-    const args = ['-t', '-f', await fileOf(relayConfig(all))];
+    const args = ['-t', '-f', await fileOf(await relayConfig(all))];
     const { stdout } = spawnSync('carbon-c-relay', args, { input, encoding: 'utf8' });
     const sent = stdout.match(/(?<=jump_fnv1a_ch\(shards\)\s+main-tocsin-)shard-\d+/g) ?? [];
     expect(new Set(sent).size).toBe(64);
-    const file = await fileOf(JSON.stringify(configOf(all, `${NAME}-shard-11`)));
+    const { shardingFile: file } = await filesOf(all, `${NAME}-shard-11`);
     const owners = succeeded(await tocsin('check', 'owner', file, ...series));
     expect(owners.match(/shard-\d+/g)).toEqual(sent);
   });
@@ -147,9 +188,9 @@ describe('chart: shards', () => {
   it('have a relay that keeps names, and copies the series of unsharded checks', async () => {
     const all = await render({ ...SHARDED, shards: 1, listenAddress: '127.0.0.1' });
     const [shard, notifier, port] = [await sink(), await sink(), await freePort()];
-    const config = relayConfig(all)
+    const config = (await relayConfig(all))
       .replace(`${NAME}-shard-00.dry.svc:2003`, shard.address)
-      .replace(`${NAME}.dry.svc:2003`, notifier.address)
+      .replace(`${NAME}-copies.dry.svc:2003`, notifier.address)
       .replaceAll(':2003 ', `:${port} `);
     const { args = [] } =
       all.find(({ kind }) => kind === 'Deployment')?.spec?.template?.spec.containers[0] ?? {};
@@ -186,16 +227,7 @@ describe('chart: shards', () => {
   });
 
   it.each([
-    [
-      { config: null, templates: {}, existingConfig: { secret: 'a' } },
-      'cannot split existingConfig',
-    ],
-    [{ config: 'a: [' }, 'Run `tocsin check config`'],
-    [{ config: `${CONFIG}  - {name: NoSeries}` }, 'a check lacks name or series'],
-    [{ config: `${CONFIG}shard: {name: a, of: [a]}` }, 'remove the key shard'],
-    [{ config: `${CONFIG}hosted_graphite: {metric_prefix: a}` }, 'metric_prefix'],
-    [{ config: CONFIG.replace('tcp:', 'graphite:') }, 'sharding.keepChecks'],
-    [{ sharding: { keepChecks: ['Lode'] } }, 'has no check Lode'],
+    [{ config: null, templates: {}, existingConfig: { secret: 'a' } }, 'Give the file as config'],
     [{ sharding: { values: { config: 'a' } } }, "'config' not allowed"],
     [{ pickle: { enabled: true } }, 'does not take pickle'],
     [{ carbon: { enabled: false } }, 'Set carbon.enabled'],
@@ -210,6 +242,18 @@ describe('chart: shards', () => {
 
 type Texts = Readonly<Record<string, string>>;
 
+interface Container {
+  readonly command: readonly string[];
+  readonly args: readonly string[];
+  readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string }[];
+}
+
+interface PodSpec {
+  readonly containers: readonly Container[];
+  readonly initContainers?: readonly Container[];
+  readonly volumes: readonly { name: string; secret?: { secretName: string } }[];
+}
+
 interface Resource {
   readonly kind: string;
   readonly metadata: { readonly name: string };
@@ -220,23 +264,64 @@ interface Resource {
     readonly volumeClaimTemplates?: object;
     readonly template?: {
       readonly metadata: { readonly labels: Texts };
-      readonly spec: { readonly containers: readonly { readonly args?: readonly string[] }[] };
+      readonly spec: PodSpec;
     };
   };
 }
 
-async function render(values: object): Promise<readonly Resource[]> {
-  const text = succeeded(await kubernetes.helm('dry', values, 'template'));
+async function render(values: object, options: HelmOptions = {}): Promise<readonly Resource[]> {
+  const text = succeeded(await kubernetes.helmWith(options, 'dry', values, 'template'));
   return parseAllDocuments(text).flatMap((each) => (each.toJS() as Resource | null) ?? []);
 }
 
-function configOf(all: readonly Resource[], cluster: string) {
-  const secret = all.find(({ metadata }) => metadata.name === `${cluster}-config`);
-  return parse(Buffer.from(secret?.data['tocsin.yml'] ?? '', 'base64').toString());
+/** A new folder with the files of a Secret; an empty folder if there is no such Secret. */
+async function secretFolder(all: readonly Resource[], name: string | undefined): Promise<string> {
+  const folder = await scratch();
+  const secret = all.find(({ kind, metadata }) => kind === 'Secret' && metadata.name === name);
+  for (const [key, content] of Object.entries(secret?.data ?? {}))
+    await writeFile(path.join(folder, key), Buffer.from(content, 'base64'));
+  return folder;
 }
 
-function relayConfig(all: readonly Resource[]): string {
-  return all.find(({ kind }) => kind === 'ConfigMap')?.data['relay.conf'] ?? '';
+/** Writes the volumes of a container, and returns the function that puts their folders into a text. */
+async function mounted(all: readonly Resource[], pod?: PodSpec, container?: Container) {
+  const folders = new Map<string, string>();
+  for (const { mountPath, name } of container?.volumeMounts ?? []) {
+    const volume = pod?.volumes.find((each) => each.name === name);
+    folders.set(`${mountPath}/`, `${await secretFolder(all, volume?.secret?.secretName)}/`);
+  }
+  return (text: string): string =>
+    [...folders].reduce((result, [from, to]) => result.replace(from, to), text);
+}
+
+/** The files that the flags of a cluster's pods name. */
+async function filesOf(all: readonly Resource[], cluster: string) {
+  const set = all.find(({ kind, metadata }) => kind === 'StatefulSet' && metadata.name === cluster);
+  const pod = set?.spec?.template?.spec;
+  const located = await mounted(all, pod, pod?.containers[0]);
+  const valueOf = (flag: string): string =>
+    located(pod?.containers[0]?.args.find((arg) => arg.startsWith(flag)) ?? '').slice(flag.length);
+  return { file: valueOf('--config='), shardingFile: valueOf('--sharding-config=') };
+}
+
+async function configOf(all: readonly Resource[], cluster: string): Promise<Config> {
+  const read = await readConfigFile(await filesOf(all, cluster));
+  if (!read.ok) throw new Error(JSON.stringify(read.problems));
+  return read.command.config;
+}
+
+function shardingOf(all: readonly Resource[], cluster: string) {
+  const secret = all.find(({ metadata }) => metadata.name === `${cluster}-sharding`);
+  return parse(Buffer.from(secret?.data['sharding.yml'] ?? '', 'base64').toString());
+}
+
+/** The relay's file, after its init container has written the rules that it includes. */
+async function relayConfig(all: readonly Resource[]): Promise<string> {
+  const pod = all.find(({ kind }) => kind === 'Deployment')?.spec?.template?.spec;
+  const [init] = pod?.initContainers ?? [];
+  const located = await mounted(all, pod, init);
+  succeeded(await tocsin(...(init?.command.slice(1) ?? []), ...(init?.args ?? []).map(located)));
+  return located(all.find(({ kind }) => kind === 'ConfigMap')?.data['relay.conf'] ?? '');
 }
 
 async function fileOf(text: string): Promise<string> {

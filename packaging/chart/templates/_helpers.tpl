@@ -38,7 +38,11 @@ labels:
 {{- .Values.serviceAccount.name | default (ternary (include "tocsin.fullname" .) "default" .Values.serviceAccount.create) -}}
 {{- end }}
 
-{{/* The rules aggregate by job, so each release has its own. */}}
+{{- define "tocsin.image" -}}
+{{- with .Values.image }}{{ .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ .tag | default $.Chart.AppVersion }}{{ end }}{{ end -}}
+{{- end }}
+
+{{/* The name of one cluster among all in Kubernetes. It is the job by which the rules aggregate, and the cluster label. */}}
 {{- define "tocsin.job" -}}
 {{ .Release.Namespace }}/{{ include "tocsin.fullname" . }}
 {{- end }}

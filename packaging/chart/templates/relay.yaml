@@ -3,7 +3,7 @@
 {{- $values := deepCopy (omit .Values "config") }}
 {{- $_ := set $values "nameOverride" (printf "%s-relay" (include "tocsin.name" . | trunc 54)) }}
 {{- $_ = set $values "fullnameOverride" (printf "%s-relay" $prefix) }}
-{{- $relay := dict "Chart" .Chart "Release" .Release "Values" $values }}
+{{- $relay := dict "Chart" .Chart "Release" .Release "Capabilities" .Capabilities "Values" $values }}
 {{- $routes := include "tocsin.relayConfig" . }}
 apiVersion: v1
 kind: ConfigMap
@@ -13,25 +13,18 @@ data:
   relay.conf: |
     {{- $routes | nindent 4 }}
 ---
+{{- include "tocsin.service" (list $relay (include "tocsin.carbonPorts" . | fromJsonArray)) }}
+---
+# The carbon port of the notifying cluster, to which the relay copies the series of the checks that are not sharded.
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "tocsin.metadata" (list $relay "" .Values.service.labels) | nindent 2 }}
-  {{- with .Values.service.annotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+  {{- include "tocsin.metadata" (list . "-copies" dict) | nindent 2 }}
 spec:
-  type: {{ .Values.service.type }}
-  {{- with .Values.service.loadBalancerSourceRanges }}
-  loadBalancerSourceRanges:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
   selector:
-    {{- include "tocsin.selectorLabels" $relay | nindent 4 }}
+    {{- include "tocsin.selectorLabels" . | nindent 4 }}
   ports:
-    - {name: carbon, port: {{ .Values.carbon.port }}, targetPort: carbon, protocol: TCP}
-    - {name: carbon-udp, port: {{ .Values.carbon.port }}, targetPort: carbon-udp, protocol: UDP}
+    - {name: carbon, port: 2003, targetPort: 2003, protocol: TCP}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -47,8 +40,8 @@ spec:
       labels:
         {{- merge (include "tocsin.labels" $relay | fromYaml) (.Values.podLabels | default dict) | toYaml | nindent 8 }}
       annotations:
-        # The relay does not watch its file.
-        checksum/config: {{ sha256sum $routes | quote }}
+        # The relay does not watch its files.
+        checksum/config: {{ print $routes (include "tocsin.configChecksum" .) | sha256sum | quote }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -57,6 +50,29 @@ spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
       {{- include "tocsin.podSettings" $relay }}
+      initContainers:
+        # Tocsin decides which checks stay on the notifying cluster, and writes the rules that copy their series.
+        - name: rules
+          image: {{ include "tocsin.image" . | quote }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          command: [tocsin, check, shards]
+          args:
+            - /etc/tocsin/config/tocsin.yml
+            - --sharding-config=/etc/tocsin/sharding/sharding.yml
+            - --relay-rules=/etc/relay-rules/copies.conf
+          {{- with .Values.resources }}
+          resources:
+            {{- toYaml . | nindent 12 }}
+          {{- end }}
+          {{- with .Values.securityContext }}
+          securityContext:
+            {{- toYaml . | nindent 12 }}
+          {{- end }}
+          terminationMessagePolicy: FallbackToLogsOnError
+          volumeMounts:
+            - {name: shared-config, mountPath: /etc/tocsin/config, readOnly: true}
+            - {name: sharding-config, mountPath: /etc/tocsin/sharding, readOnly: true}
+            - {name: rules, mountPath: /etc/relay-rules}
       containers:
         - name: relay
           image: {{ include "tocsin.relayImage" . | quote }}
@@ -95,7 +111,18 @@ spec:
           terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:
             - {name: config, mountPath: /etc/relay, readOnly: true}
+            - {name: rules, mountPath: /etc/relay-rules, readOnly: true}
       volumes:
+        - name: shared-config
+          secret:
+            secretName: {{ include "tocsin.configSecret" . }}
+            defaultMode: 288
+        - name: sharding-config
+          secret:
+            secretName: {{ include "tocsin.fullname" . }}-sharding
+            defaultMode: 288
+        - name: rules
+          emptyDir: {}
         - name: config
           configMap:
             name: {{ include "tocsin.fullname" $relay | quote }}
@@ -114,12 +141,7 @@ cluster shards jump_fnv1a_ch
   {{ include "tocsin.prefix" $ }}-{{ . }}.{{ $domain }}={{ . }}
 {{- end }}
   ;
-{{- with (include "tocsin.split" . | fromJson).copies }}
-cluster notifier forward {{ include "tocsin.fullname" $ }}.{{ $domain }};
-{{- /* One expression for each rule, and `stop`: the notifying cluster gets a line only once. */}}
-{{- range . }}
-match {{ . }} send to notifier shards stop;
-{{- end }}
-{{- end }}
+cluster notifier forward {{ include "tocsin.fullname" . }}-copies.{{ .Release.Namespace }}.svc:2003;
+include /etc/relay-rules/copies.conf;
 match * send to shards stop;
 {{- end }}

@@ -1,31 +1,23 @@
 {{- include "tocsin.eachCluster" (list . "tocsin.services") }}
 
 {{- define "tocsin.services" }}
-apiVersion: v1
-kind: Service
-metadata:
-  {{- include "tocsin.metadata" (list . "" .Values.service.labels) | nindent 2 }}
-  {{- with .Values.service.annotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-spec:
-  type: {{ .Values.service.type }}
-  {{- with .Values.service.loadBalancerSourceRanges }}
-  loadBalancerSourceRanges:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-  selector:
-    {{- include "tocsin.selectorLabels" . | nindent 4 }}
-  ports:
-    - {name: http, port: {{ .Values.service.port }}, targetPort: http, protocol: TCP}
-    {{- if .Values.carbon.enabled }}
-    - {name: carbon, port: {{ .Values.carbon.port }}, targetPort: carbon, protocol: TCP}
-    - {name: carbon-udp, port: {{ .Values.carbon.port }}, targetPort: carbon-udp, protocol: UDP}
-    {{- end }}
-    {{- if .Values.pickle.enabled }}
-    - {name: pickle, port: {{ .Values.pickle.port }}, targetPort: pickle, protocol: TCP}
-    {{- end }}
+{{- $ports := list (dict "name" "http" "port" .Values.service.port "targetPort" "http" "protocol" "TCP") }}
+{{- $hasCarbon := .Values.carbon.enabled }}
+{{- if and .Values.shards (not .Shard.name) }}
+{{- /*
+The service of a notifying cluster has no carbon port, so that a sender that bypasses the relay notices. The relay
+of chart 0.2 sent its copies to that port, so an installation that has the relay and the port keeps the port.
+*/}}
+{{- $live := lookup "v1" "Service" .Release.Namespace (include "tocsin.fullname" .) }}
+{{- $relay := lookup "v1" "Service" .Release.Namespace (printf "%s-relay" (include "tocsin.prefix" .)) }}
+{{- $hasCarbon = false }}
+{{- range dig "spec" "ports" list $live }}{{ if and $relay (eq .name "carbon") }}{{ $hasCarbon = true }}{{ end }}{{ end }}
+{{- end }}
+{{- if $hasCarbon }}{{ $ports = concat $ports (include "tocsin.carbonPorts" . | fromJsonArray) }}{{ end }}
+{{- if .Values.pickle.enabled }}
+{{- $ports = append $ports (dict "name" "pickle" "port" .Values.pickle.port "targetPort" "pickle" "protocol" "TCP") }}
+{{- end }}
+{{- include "tocsin.service" (list . $ports) }}
 ---
 apiVersion: v1
 kind: Service

@@ -29,9 +29,12 @@ spec:
         {{- merge (include "tocsin.labels" . | fromYaml) (.Values.podLabels | default dict) | toYaml | nindent 8 }}
       annotations:
         kubectl.kubernetes.io/default-container: tocsin
-        {{- /* A rollout lets `helm upgrade --wait` fail on an invalid file. On an emptyDir it could cost the state. */}}
-        {{- if and .Values.persistence.enabled (not $hasOwnConfig) }}
-        checksum/config: {{ .Shard.checksum | default (include "tocsin.configData" . | sha256sum) | quote }}
+        {{- /*
+        A rollout lets `helm upgrade --wait` fail on an invalid file. On an emptyDir it could cost the state.
+        Shards only reload, because the rollout of the notifying cluster validates the whole file.
+        */}}
+        {{- if and .Values.persistence.enabled (not $hasOwnConfig) (not .Shard.name) }}
+        checksum/config: {{ include "tocsin.configChecksum" . | quote }}
         {{- end }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
@@ -45,10 +48,8 @@ spec:
       {{- include "tocsin.podSettings" . }}
       containers:
         - name: tocsin
-          {{- with .Values.image }}
-          image: "{{ .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ .tag | default $.Chart.AppVersion }}{{ end }}"
-          imagePullPolicy: {{ .pullPolicy }}
-          {{- end }}
+          image: {{ include "tocsin.image" . | quote }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
           command: [tocsin, start]
           args:
             - --name=$(POD_NAME)
@@ -56,6 +57,9 @@ spec:
             - --data-dir=/var/lib/tocsin/data
             - --retention={{ include "tocsin.retention" . }}
             - --config=/etc/tocsin/config/{{ if $hasOwnConfig }}{{ $existing.key }}{{ else }}tocsin.yml{{ end }}
+            {{- if .Shard.file }}
+            - --sharding-config=/etc/tocsin/sharding/sharding.yml
+            {{- end }}
             - --config-auto-reload
             {{- if $hasWebConfig }}
             - --web-config=/etc/tocsin/web/{{ if .Values.webConfig }}web.yml{{ else }}{{ .Values.existingWebConfig.key }}{{ end }}
@@ -70,6 +74,10 @@ spec:
             - --peer={{ $host }}:9094
             - --advertise=$(POD_IP)
             - --peers={{ include "tocsin.hosts" . | replace "," ":9094," }}:9094
+            {{- /* Releases before 0.3 refuse this flag. */}}
+            {{- if not (regexMatch `^v?0\.[0-2]\.` (.Values.image.tag | default "")) }}
+            - --cluster.label={{ include "tocsin.job" . }}
+            {{- end }}
             - --cluster-secret-file=/etc/tocsin/cluster/secret
             {{- $hosts := list (printf "%s.%s" $name .Release.Namespace) (printf "%s-headless.%s" $name .Release.Namespace) }}
             - {{ concat $hosts .Values.allowedHosts | join "," | printf "--allowed-host=%s" | quote }}
@@ -97,10 +105,9 @@ spec:
           ports:
             - {name: http, containerPort: 9093, protocol: TCP}
             - {name: peer, containerPort: 9094, protocol: TCP}
-            {{- if .Values.carbon.enabled }}
+            {{- /* Listed even without carbon.enabled, because Helm 3 cannot add two ports with one number later. */}}
             - {name: carbon, containerPort: 2003, protocol: TCP}
             - {name: carbon-udp, containerPort: 2003, protocol: UDP}
-            {{- end }}
             {{- if .Values.pickle.enabled }}
             - {name: pickle, containerPort: 2004, protocol: TCP}
             {{- end }}
@@ -122,6 +129,9 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/tocsin}
             - {name: config, mountPath: /etc/tocsin/config, readOnly: true}
+            {{- if .Shard.file }}
+            - {name: sharding-config, mountPath: /etc/tocsin/sharding, readOnly: true}
+            {{- end }}
             - {name: cluster-secret, mountPath: /etc/tocsin/cluster, readOnly: true}
             {{- if $hasWebConfig }}
             - {name: web-config, mountPath: /etc/tocsin/web, readOnly: true}
@@ -140,9 +150,15 @@ spec:
             name: {{ quote $existing.configMap }}
           {{- else }}
           secret:
-            secretName: {{ $existing.secret | default (printf "%s-config" $name) | quote }}
+            secretName: {{ $existing.secret | default .ConfigSecret | quote }}
             defaultMode: 288
           {{- end }}
+        {{- if .Shard.file }}
+        - name: sharding-config
+          secret:
+            secretName: {{ $name }}-sharding
+            defaultMode: 288
+        {{- end }}
         - name: cluster-secret
           secret:
             {{- with .Values.clusterSecret }}
