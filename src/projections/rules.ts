@@ -244,6 +244,8 @@ export const RULES = {
       ),
   },
 
+  /** An alert with long texts or many routes takes more of the capacity for alerts of checks. */
+  largeAlerts: { since: 9 },
   /** A push whose end is less than a second ahead of log time ends its alert. */
   nearEnds: { since: 9 },
   /** After a long gap a wait for readings or pings has the time left that it had, and senders get time to return. */

@@ -173,6 +173,7 @@ it('poison definitions that a release has stored work, before and after the upgr
 
 const MANY_INSTANCES: Readonly<Record<string, object>> = {
   'a long label': { labels: LONG_LABEL },
+  'a long annotation': { annotations: { a: 'x'.repeat(60_000) } },
   '250 labels': { labels: numbered(250, (i) => `value ${i}`) },
   'an annotation that renders long': {
     annotations: { a: `{{range 60}}${'x'.repeat(1_000)}{{end}}{{$labels.series}}` },

@@ -4,7 +4,7 @@ import { fingerprint } from '../../commands/labels.ts';
 import { beginFiring, resolveAlert, reuseIfEqual, withLinks } from '../alerts/alerts.ts';
 import { clientTimeOf } from '../client-time.ts';
 import { hasRule } from '../rules.ts';
-import { countCheckAlert, limitReachedIn } from '../series/deferrals.ts';
+import { chargeLargeAlert, countCheckAlert, limitReachedIn } from '../series/deferrals.ts';
 import type { Alert } from '../state.ts';
 import type { Claim } from '../tables/alerts.ts';
 import type { Transaction } from '../transaction.ts';
@@ -101,6 +101,7 @@ function begin(
   };
   const source = { check: origin.check, value: reading, pushedBy: null };
   beginFiring(tx, key, withLinks(row, before), source);
+  if (before === undefined) chargeLargeAlert(tx, key);
   return null;
 }
 

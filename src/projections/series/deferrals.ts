@@ -4,10 +4,11 @@
  * Promise: a deferred breach has no timer and is not read again until it ends or there is capacity for it.
  */
 
+import type { Labels } from '../../commands/labels.ts';
 import type { SetRoom } from '../../commands/room.ts';
 import { hasRule } from '../rules.ts';
 import { stateLimitsOf } from '../state-limits.ts';
-import type { State } from '../state.ts';
+import type { Alert, State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import { isDeferred } from '../tables/series.ts';
 import type { Transaction } from '../transaction.ts';
@@ -21,6 +22,40 @@ const ROWS_OF_GROUP = 4;
 /** What alerts and groups take of the capacity. */
 export function rowsTaken(alerts: number, groups: number): number {
   return alerts + ROWS_OF_GROUP * groups;
+}
+
+/**
+ * Bytes of one row of capacity, of a name or value without its characters, and of an alert in a notification without its
+ * texts. The fold depends on them, so they do not follow the measurements in `row-bytes.ts`.
+ */
+const BYTES = { row: 1_500, text: 8, notified: 600 } as const;
+/** An alert of up to this many rows counts as one row: the capacity has a margin for it. */
+const USUAL_ROWS_MAX = 4;
+
+/**
+ * The further rows of capacity that a large alert takes. The alerts of a check share their texts in the fold, but a snapshot
+ * has a copy of the texts for each alert, and another copy for each notification of the alert.
+ */
+export function extraRowsOf({ annotations, groups, labels }: Alert): number {
+  const labelBytes = lengthOf(labels) + BYTES.text * labels.length;
+  const notifiedBytes = BYTES.notified + labelBytes + lengthOf(annotations);
+  const bytes = 2 * labelBytes + groups.length * notifiedBytes;
+  return Math.max(0, Math.floor(bytes / BYTES.row) - USUAL_ROWS_MAX);
+}
+
+function lengthOf(texts: Labels): number {
+  let length = 0;
+  for (const text of texts) length += text.length;
+  return length;
+}
+
+/** Called after a new alert has joined its groups, so that one entry cannot fire thousands of large alerts. */
+export function chargeLargeAlert(tx: Transaction, fingerprint: string): void {
+  const { room } = tx.facts;
+  if (room === undefined || !hasRule(tx, 'largeAlerts')) return;
+  const alert = tx.get('alerts', fingerprint);
+  const extraRows = alert === undefined ? 0 : extraRowsOf(alert);
+  if (extraRows > 0) tx.facts = { ...tx.facts, room: Math.max(0, room - extraRows) };
 }
 
 /** Folds the capacity that a leader has set. */

@@ -109,6 +109,19 @@ describe('the room that a leader has found in the heaps', () => {
     expect(deferred(desk)).toEqual(['c: memory']);
   });
 
+  it.each([
+    [8, []],
+    [REDUCERS_MAX, ['c: memory']],
+  ])(
+    'is taken by an alert with a long label as by many alerts (version %i)',
+    (version, waiting) => {
+      const large = check({ series: '*', labels: { long: 'x'.repeat(30_000) } });
+      const desk = deskWith(100, config({ checks: [large] }), version);
+      desk.append({ kind: 'room', rows: 100 }).readings({ a: 99, b: 99, c: 99 });
+      expect(deferred(desk)).toEqual(waiting);
+    },
+  );
+
   it('costs no entry while nothing changes, and no more work for one alert among many deferred ones', () => {
     const work = (count: number): number => {
       const desk = deskWith(1_000_000).append({ kind: 'room', rows: 0 });

@@ -7,7 +7,12 @@
  */
 
 import type { Command } from '../../../commands/command.ts';
-import { deferredCount, limitReached, rowsTaken } from '../../../projections/series/deferrals.ts';
+import {
+  deferredCount,
+  extraRowsOf,
+  limitReached,
+  rowsTaken,
+} from '../../../projections/series/deferrals.ts';
 import { ROW_BYTES } from '../../../projections/row-bytes.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
@@ -93,11 +98,27 @@ function hasOtherSources({ config }: State): boolean {
   return lists.some((list = []) => list.length > 0);
 }
 
+/** The table is in the order of a hash, so its first alerts are a fair sample. */
+const SAMPLED_MAX = 512;
+
+/** An estimate of the further rows that large alerts of checks take. The heap does not show them until a snapshot is loaded. */
+function extraRowsIn(alerts: State['alerts']): number {
+  let [sampled, extraRows] = [0, 0];
+  for (const directory of Object.values(alerts.directories)) {
+    for (const { rows } of Object.values(directory)) {
+      if (sampled >= SAMPLED_MAX) break;
+      sampled += rows.length;
+      for (const alert of rows) if (alert.origin !== null) extraRows += extraRowsOf(alert);
+    }
+  }
+  return (extraRows * alerts.size) / Math.max(1, sampled);
+}
+
 /** The capacity to append; null while the state has between half and twice the free rows that it should. */
 function capacityFor({ alerts, facts, groups }: State, freeBytes: number): number | null {
   const rows = rowsTaken(alerts.size, groups.size);
   // Groups do not say whose they are, so alerts of checks get the average.
-  const taken = ((facts.checkAlerts ?? 0) * rows) / Math.max(1, alerts.size);
+  const taken = ((facts.checkAlerts ?? 0) * rows) / Math.max(1, alerts.size) + extraRowsIn(alerts);
   const granted = Math.floor(GRANTED_SHARE * (freeBytes / ROW_BYTES.checkAlert - taken));
   // With the present number of rows, a deferred alert would replace each row that leaves.
   if (granted <= 0) return facts.room === 0 ? null : 0;
