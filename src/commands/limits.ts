@@ -18,6 +18,8 @@ export const LIMITS = {
   seriesName: 4_096,
   /** Characters of the patterns of one check or one query, with their braces expanded: 1,024 alternatives of 64 characters. */
   expandedPatterns: 65_536,
+  /** Parts and tags of a pattern from the API: each takes some hundred bytes, and real names have under thirty. */
+  patternParts: 128,
   /** Commands in one batch. */
   commandsPerBatch: 4_096,
   /** Bytes of one encoded batch; a larger one is refused before it is decoded. */

@@ -75,6 +75,10 @@ const POISONS: Readonly<Record<string, readonly [Request, RegExp]>> = {
     putCheck({ series: Array(80).fill(`*${BRACES}`).join('.') }),
     TOO_WIDE,
   ],
+  'eight patterns of 2,000 parts': [
+    put('checks/c', checkOfInputs(8, 'a.'.repeat(2_000))),
+    /a pattern has over 128 parts/,
+  ],
   'eight inputs that each fit': [
     put('checks/c', checkOfInputs(8, BRACES + 'x'.repeat(50))),
     TOO_WIDE,
@@ -170,6 +174,19 @@ it('poison definitions that a release has stored work, before and after the upgr
   await page(daemon, 'AfterFinalize');
   expect(await daemon.getWhenReady('/api/v2/alerts')).toHaveLength(5);
 }, 240_000);
+
+it('checks with long patterns are refused before they fill the heap together', async () => {
+  const { options, page } = await setUp();
+  const daemon = await started({ ...options, env: LIMITED });
+  let answer = new Response();
+  for (let i = 0; i < 100 && answer.ok; i++) {
+    const body = JSON.stringify(checkOfInputs(8, `${i}${'*a'.repeat(100)}.${'b.'.repeat(60)}`));
+    answer = await fetch(daemon.url(`/tocsin/v1/checks/c${i}`), { method: 'PUT', body });
+  }
+  expect(await answer.text()).toContain('the long patterns of all checks');
+  await daemon.define('checks/Usual', { series: 'servers.*.{cpu,load}', above: 1 });
+  await page(daemon, 'Meanwhile');
+}, 120_000);
 
 const MANY_INSTANCES: Readonly<Record<string, object>> = {
   'a long label': { labels: LONG_LABEL },

@@ -84,12 +84,15 @@ export function globProblem(text: string): string | null {
  * call it: a stored pattern is matched whatever it expands to.
  */
 export function expansionFault(globs: readonly Glob[]): string | null {
+  if (globs.some(({ parts, tags }) => parts.length + tags.length > LIMITS.patternParts)) {
+    return `a pattern has over ${LIMITS.patternParts} parts and tags`;
+  }
   const length = globs.reduce((sum, glob) => sum + glob.expandedLength, 0);
   if (length <= LIMITS.expandedPatterns) return null;
   return `its braces expand to ${length} characters, and the limit is ${LIMITS.expandedPatterns}`;
 }
 
-export const EXPANSION_HINT = 'use * or [a-z] in place of some braces';
+export const EXPANSION_HINT = 'use * or [a-z] in place of some braces, or a shorter pattern';
 
 /** Whether a series name, with its tags sorted by name, matches. */
 export function globMatches(glob: Glob, series: string): boolean {

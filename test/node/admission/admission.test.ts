@@ -26,6 +26,7 @@ class World {
   readonly budget = {
     pressure: 'ample' as MemoryPressure,
     awaitsCollection: (): boolean => false,
+    limitBytes: null,
     reserve: () => 0,
     release: () => undefined,
     shortfall: () => Promise.resolve(null),

@@ -7,6 +7,7 @@
 import type { Check, Config, Shard } from '../../../commands/config.ts';
 import { STALE_AFTER_MS, type ExpressionCheck } from '../../../commands/expression-checks.ts';
 import { annotationsFrom, labelPairs, labelsFrom } from '../../../commands/labels.ts';
+import { LIMITS } from '../../../commands/limits.ts';
 import { EXPANSION_HINT, expansionFault, parseGlob } from '../../../projections/match/glob.ts';
 import { SPREAD_HINT, whySpread } from '../../../projections/shards/check-placement.ts';
 import type { Path } from '../../schema/tree.ts';
@@ -98,7 +99,7 @@ function isPlain(given: GivenCheck): boolean {
 /** All patterns of a check share one budget. */
 function checkPatterns(reader: Reader, { series }: GivenCheck, path: Path): void {
   const patterns = typeof series === 'string' ? [series] : series.map(([, pattern]) => pattern);
-  if (!patterns.some((pattern) => pattern.includes('{'))) return;
+  if (patterns.every((each) => each.length < LIMITS.patternParts && !each.includes('{'))) return;
   const globs = patterns.map(parseGlob).flatMap((parsed) => (parsed.ok ? [parsed.glob] : []));
   const excess = expansionFault(globs);
   if (excess !== null) reader.overBudget([...path, 'series'], excess, EXPANSION_HINT);

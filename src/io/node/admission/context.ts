@@ -12,7 +12,7 @@ export interface AdmissionContext {
   readonly clock: Clock;
   readonly budget: Pick<
     MemoryBudget,
-    'awaitsCollection' | 'pressure' | 'release' | 'reserve' | 'shortfall'
+    'awaitsCollection' | 'limitBytes' | 'pressure' | 'release' | 'reserve' | 'shortfall'
   >;
   readonly state: () => State;
   readonly time: () => LogTime;

@@ -4,8 +4,12 @@
  * Promise: one that only deletes is never refused. Others are held to the memory that a reload is held to.
  */
 
+import type { Check } from '../../../commands/config.ts';
 import { definitionKey, type Define, type Definition } from '../../../commands/definitions.ts';
+import type { ExpressionCheck } from '../../../commands/expression-checks.ts';
 import { growthByDefine } from '../../../projections/config/reload-growth.ts';
+import { fileConfigOf } from '../../../projections/definitions/lists.ts';
+import { configOf } from '../../../projections/match/routing.ts';
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import { finishedInTurns } from '../../lib/turns.ts';
@@ -31,6 +35,11 @@ export async function refusalOfDefinitions(
     const message = `all definitions of the API together have at most ${DEFINED_TEXT_MAX} characters: delete some, or move them into the file`;
     return { ok: false, code: 'over-limit', message };
   }
+  if (!patternsFit(changes, state, context.budget.limitBytes)) {
+    const message =
+      'the long patterns of all checks of the API would take over a fifth of the heap: use shorter patterns, or delete some checks';
+    return { ok: false, code: 'over-limit', message };
+  }
   const isNew = changes.some(({ expected }) => expected === 0);
   const { pressure } = context.budget;
   if (isNew && (pressure === 'full' || pressure === 'critical')) {
@@ -39,6 +48,58 @@ export async function refusalOfDefinitions(
   const { limits } = state.config.command;
   const growth = await finishedInTurns(context.clock, growthByDefine(changes, state));
   return refusalOfGrowth({ subject: 'definition', limits, state, growth }, context);
+}
+
+/** The share of the heap for long patterns. Reports of the heap come too late for them: a few requests can add many megabytes. */
+const PATTERNS_SHARE = 0.2;
+/** What a parsed and indexed pattern takes at most, and what is not counted because a usual pattern takes it. */
+const PATTERN_BYTES = {
+  part: 1_200,
+  wildcardCharacter: 300,
+  character: 30,
+  usual: 20_000,
+} as const;
+
+function patternsFit(changes: Define['changes'], state: State, limitBytes: number | null): boolean {
+  const added = longPatternBytes(
+    changes.flatMap(({ definition }) => {
+      return definition?.model.checks ?? definition?.model.expressionChecks ?? [];
+    }),
+  );
+  if (added === 0 || limitBytes === null) return true;
+  const { config } = configOf(state).command;
+  const changed = new Set(changes.filter(({ kind }) => kind === 'checks').map(({ name }) => name));
+  const file = fileConfigOf(config);
+  // The items of the API follow the items of the file.
+  const all = [
+    ...config.checks.slice(file.checks.length),
+    ...(config.expressionChecks ?? []).slice(file.expressionChecks?.length ?? 0),
+  ];
+  const kept = all.filter(({ name }) => !changed.has(name));
+  return longPatternBytes(kept) + added <= PATTERNS_SHARE * limitBytes;
+}
+
+const bytesByCheck = new WeakMap<Check | ExpressionCheck, number>();
+
+function longPatternBytes(checks: readonly (Check | ExpressionCheck)[]): number {
+  let sum = 0;
+  for (const check of checks) {
+    const patterns = 'series' in check ? [check.series] : check.inputs.map((each) => each.pattern);
+    const bytes =
+      bytesByCheck.get(check) ?? patterns.reduce((all, each) => all + unusualBytesOf(each), 0);
+    bytesByCheck.set(check, bytes);
+    sum += bytes;
+  }
+  return sum;
+}
+
+function unusualBytesOf(pattern: string): number {
+  const { character, part, usual, wildcardCharacter } = PATTERN_BYTES;
+  let bytes = 0;
+  for (const text of pattern.split(/[.;]/)) {
+    bytes += part + text.length * (/[*?[]/.test(text) ? wildcardCharacter : character);
+  }
+  return Math.max(0, bytes - usual);
 }
 
 function lengthOf(item: Pick<Definition, 'attachment' | 'text'> | null | undefined): number {

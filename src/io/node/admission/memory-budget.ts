@@ -93,6 +93,11 @@ export class MemoryBudget {
     return this.#pressure;
   }
 
+  /** The limit of the heap; null until it is measured. */
+  get limitBytes(): number | null {
+    return this.#limitBytes;
+  }
+
   tick(): void {
     const { breaches } = this.#modules;
     if (this.#ticks % LIMIT_TICKS === 0) void this.#measureLimit();
