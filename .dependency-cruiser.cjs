@@ -222,7 +222,8 @@ module.exports = {
     },
     {
       name: 'web-runs-in-a-browser',
-      comment: 'src/io/ui/web takes types from src/io/api, the search for lost YAML, and nothing else of src.',
+      comment:
+        'src/io/ui/web takes types from src/io/api, the search for lost YAML, and nothing else of src.',
       from: { path: '^src/io/ui/web/' },
       to: { path: '^src/', pathNot: '^src/io/(ui/web/|api/|lib/text/yaml-losses\\.ts$)' },
     },

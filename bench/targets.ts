@@ -36,7 +36,8 @@ const pushes = await linesOf<PushLine>('push', '--targets');
 const push = pushes.find(({ targets }) => targets !== undefined)?.targets;
 const [breach] = await storms('breach');
 const groups = await storms(...Array.from({ length: GROUP_RUNS }, () => 'groups-three'));
-const [release] = await linesOf<{ readonly ratio: number }>('release');
+const [release] =
+  await linesOf<Record<'ratio' | 'freshRatio' | 'refreshedRatio', number>>('release');
 
 const rows: object[] = [];
 console.log(`\n${'THREE MEMBERS'.padEnd(68)} MEASURED  TARGET`);
@@ -53,6 +54,8 @@ row("10,000 groups notified, time to Alertmanager's", groupRatio('ms'), ['≤', 
 row('  the same from the first push', groupRatio('wholeMs'));
 row('  the same in processor time', groupRatio('cpuMs'));
 row('readings a second, to release 58267eae', release?.ratio, ['≥', 0.95]);
+row('new alerts a second, to that release', release?.freshRatio, ['≥', 0.95]);
+row('refreshed alerts a second, to that release', release?.refreshedRatio, ['≥', 0.95]);
 console.log(JSON.stringify({ bench: 'targets', rows }));
 
 /** The JSON lines of another benchmark. */

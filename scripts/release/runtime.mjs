@@ -128,7 +128,9 @@ export function collectSystem({ system: linked, tz }) {
  */
 function newerZoneFiles(nodeVersion) {
   const list = path.join(ZONES, 'tzdata.zi');
-  const version = existsSync(list) ? /^# version (\w+)/.exec(readFileSync(list, 'utf8'))?.[1] : undefined;
+  const version = existsSync(list)
+    ? /^# version (\w+)/.exec(readFileSync(list, 'utf8'))?.[1]
+    : undefined;
   if (version === undefined || version <= nodeVersion) return new Map();
   // The names of zones begin with a capital letter.
   return readTree(ZONES, (name) => /^[A-Z]/.test(name));
