@@ -27,7 +27,8 @@ import {
   templateValue,
   type GroupData,
 } from './template-data.ts';
-import { DEFAULTS, templatesOf } from './template-set.ts';
+import { DEFAULTS } from '../template/defaults.ts';
+import { templatesOf } from './template-set.ts';
 
 export interface NotificationTexts {
   /** What the templates are about. */

@@ -10,12 +10,11 @@ import type { TemplateFile } from '../../commands/config.ts';
 import type { Clock } from '../ports/system.ts';
 import type { Definition } from '../template/parse/ast.ts';
 import { DEFAULT_TEMPLATES } from '../template/default-texts.ts';
+import { DEFAULTS } from '../template/defaults.ts';
 import { TemplateError } from '../template/errors.ts';
 import { Templates, templatesOfFile } from '../template/templates.ts';
 
 type Definitions = ReadonlyMap<string, Definition>;
-
-export const DEFAULTS = Templates.parse(DEFAULT_TEMPLATES);
 
 const byFile = new WeakMap<TemplateFile, Definitions>();
 const byFiles = new WeakMap<readonly TemplateFile[], Templates>();

@@ -9,7 +9,7 @@ import { setImmediate } from 'node:timers/promises';
 import type { TemplateFile } from '../../../commands/config.ts';
 import { labelPairs, type Labels } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { DEFAULTS } from '../../notify/template-set.ts';
+import { DEFAULTS } from '../../template/defaults.ts';
 import { faultOfText, firstExcess } from '../../template/alert-texts.ts';
 import { placeOf } from '../../template/parse/ast.ts';
 import { DEFAULT_TEMPLATES } from '../../template/default-texts.ts';

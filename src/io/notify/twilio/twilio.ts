@@ -15,7 +15,7 @@ import {
 } from '../http-integration.ts';
 import { readSecret, UnsendableText, UnusableSetting } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
-import { phoneNumber } from './phone-number.ts';
+import { phoneNumber } from '../../schema/phone-number.ts';
 import { twilioSchema } from './schema.ts';
 import { shortSms, wholeSms } from './sms.ts';
 import { speechOf, twiml } from './speech.ts';
