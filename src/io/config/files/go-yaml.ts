@@ -13,7 +13,7 @@ import { NotGoYaml, scalarOf, Scanner, type Context } from './go-yaml-scanner.ts
 /** From an offset, and up to another. */
 export type Span = readonly [start: number, end: number];
 
-export type GoDocument =
+type GoDocument =
   /** `laterAt` is the offset of a second document that has content. */
   | { readonly ok: true; readonly contents: Node; readonly laterAt: number | null }
   /** `sound` are the values in quotes or brackets that were read well before the reader gave up. */

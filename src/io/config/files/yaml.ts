@@ -62,7 +62,7 @@ export interface ParsedYaml {
 /** Values that aliases may add: enough for shared blocks, and too few for an alias bomb. */
 const ALIASED_VALUES_MAX = 100_000;
 
-export interface YamlOptions {
+interface YamlOptions {
   /** Whether documents after the first, given as text, are ignored with an oddity. By default they are a fault. */
   readonly ignoresLater?: ((later: string) => boolean) | undefined;
   /** The keys that lead to the text, if it is one value of a configuration. */
