@@ -36,8 +36,9 @@ export function whyForeign(answer: SurveyAnswer, own: Installation): string | nu
   if (own.list === null || answer.list === null) return null;
   if (sharedNames(own.list, answer.list) > 0) return null;
   if (!answer.list.namesSelf) {
-    // A list without the node itself only names members to ask, as --join does.
-    if (!own.list.namesSelf) return null;
+    // A list without the node itself only names members to ask, as --join does. But the name of this node may lead to
+    // the peer, so that the list only seems to lack this node. A label on one side alone is a sign of that.
+    if (!own.list.namesSelf && own.label === answer.label) return null;
     // A member that was recovered with --standalone may run without a list.
     if (own.clusterId !== '' && originOf(own.clusterId) === originOf(answer.clusterId)) return null;
   }
