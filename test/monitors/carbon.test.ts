@@ -292,6 +292,20 @@ describe('the carbon ports at a stop', () => {
     expect(ingest.readings()).toHaveLength(2_100);
   });
 
+  it('accept all waiting connections although each turn of the event loop is slow', async () => {
+    const { carbon, ingest, port } = await listener();
+    const script = `for (let i = 0; i < 80; i++) {
+      const socket = net.connect(${port}, '127.0.0.1').end('t 1\\n', () => socket.destroy());
+    }`;
+    execFileSync(process.execPath, ['-e', script]);
+    const busy = setInterval(() =>
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10),
+    );
+    open.pop();
+    await carbon.stop().finally(() => clearInterval(busy));
+    expect(ingest.readings()).toHaveLength(80);
+  });
+
   it('make the next write fail for a sender that ignores the end of the connection', async () => {
     const { carbon, ingest, port } = await listener();
     const sender = net.connect({ port, host: '127.0.0.1', allowHalfOpen: true }).resume();

@@ -25,7 +25,7 @@ import { PrefixCutter } from './metric-prefix.ts';
 import { PickleFrames, PickleWork } from './pickle-frames.ts';
 import { CarbonStream, piecesOf, ReadingTurns, type ReadLines } from './reading-turns.ts';
 import { SeriesTable } from './series-table.ts';
-import { closeWhenRead, until, untilNothingArrives } from './stopping.ts';
+import { BACKLOG, closeWhenRead, until, untilNothingArrives } from './stopping.ts';
 
 export interface CarbonOptions {
   readonly host: string;
@@ -97,25 +97,31 @@ export async function listenCarbon(
   const { server, udp } = bound;
   const { accept, connections } = senders(options, readers, modules);
   const servers = [server];
-  let arrivals = 0;
-  server.on('connection', () => arrivals++);
-  udp.on('message', () => arrivals++);
+  const arrived = { connections: 0, datagrams: 0 };
+  server.on('connection', () => arrived.connections++);
+  udp.on('message', () => arrived.datagrams++);
   accept(server, (socket) => linesOf(socket, options, readers));
   const listenPickle: CarbonListener['listenPickle'] = async ({ host, port }) => {
     const pickle = net.createServer(SERVER_OPTIONS);
     try {
-      await listening(pickle, () => pickle.listen({ host, port, exclusive: true }));
+      await listening(pickle, () =>
+        pickle.listen({ host, port, backlog: BACKLOG, exclusive: true }),
+      );
     } catch (error) {
       return refusalOf(host, port, 'pickle', error);
     }
     const work = new PickleWork();
-    servers.push(pickle.on('connection', () => arrivals++));
+    servers.push(pickle.on('connection', () => arrived.connections++));
     accept(pickle, (socket) => framesOf(socket, options, readers, work));
     return { ok: true, address: addressText(pickle) };
   };
   readDatagrams(udp, options, readers, modules);
   const stop = async (): Promise<void> => {
-    await untilNothingArrives(() => arrivals, AbortSignal.timeout(STOP_MS_MAX.accepting));
+    await untilNothingArrives(() => arrived.datagrams, AbortSignal.timeout(STOP_MS_MAX.datagrams));
+    await untilNothingArrives(
+      () => arrived.connections,
+      AbortSignal.timeout(STOP_MS_MAX.accepting),
+    );
     const closed = Promise.all([...servers, udp].map((each) => once(each, 'close')));
     for (const each of [...servers, udp]) each.close();
     const timeout = AbortSignal.timeout(STOP_MS_MAX.reading);
@@ -129,10 +135,10 @@ export async function listenCarbon(
 }
 
 /**
- * How long a stop goes on accepting the connections and datagrams that wait in the kernel, and how long it then reads the
+ * How long a stop goes on taking the datagrams and the connections that wait in the kernel, and how long it then reads the
  * connections and waits for a node that is still starting.
  */
-const STOP_MS_MAX = { accepting: 500, reading: 3_000 } as const;
+const STOP_MS_MAX = { datagrams: 500, accepting: 10_000, reading: 3_000 } as const;
 
 const SERVER_OPTIONS = { keepAlive: true, noDelay: true } as const;
 
@@ -166,7 +172,9 @@ async function bindBoth({ host, port }: CarbonOptions): Promise<Bound> {
   for (let tries = 0; tries < (port === 0 ? PORT_TRIES_MAX : 1); tries++) {
     const server = net.createServer(SERVER_OPTIONS);
     try {
-      await listening(server, () => server.listen({ host, port, exclusive: true }));
+      await listening(server, () =>
+        server.listen({ host, port, backlog: BACKLOG, exclusive: true }),
+      );
     } catch (error) {
       return refusalOf(host, port, 'TCP', error);
     }

@@ -12,18 +12,24 @@ import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 const QUIET_MS = 100;
 const LOOK_MS = 5;
 
-/** Waits for a turn of the event loop in which `arrivals` does not rise: then the kernel has no connection or datagram left. */
+/** The connections that the kernel keeps for a port until the process accepts them. */
+export const BACKLOG = 511;
+
+/**
+ * Waits for a turn of the event loop in which `arrivals` does not rise: then the kernel has no connection or datagram left.
+ * Node.js may accept only one connection in a turn, so after {@link BACKLOG} turns it has all that waited at the beginning.
+ */
 export async function untilNothingArrives(
   arrivals: () => number,
   timeout: AbortSignal,
 ): Promise<void> {
   // The present turn may have polled its sockets already.
   await setImmediate();
-  let before: number;
-  do {
-    before = arrivals();
+  for (let turn = 0; turn <= BACKLOG; turn++) {
+    const before = arrivals();
     await setImmediate();
-  } while (arrivals() > before && !timeout.aborted);
+    if (arrivals() === before || timeout.aborted) return;
+  }
 }
 
 /** Waits until `holds` is true. */
