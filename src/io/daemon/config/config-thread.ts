@@ -61,6 +61,7 @@ export class ConfigThread {
     this.#stopIdling();
     const error = new Error('node is shutting down');
     for (const job of this.#waiting.splice(0)) job.reject(error);
+    this.#running?.reject(error);
     await this.#thread?.terminate();
   }
 
