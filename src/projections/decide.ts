@@ -39,7 +39,7 @@ import type { UncertainDelivery, Group, State, LastNotified } from './state.ts';
 import type { Steps } from './store/steps.ts';
 import { Suppressions } from './suppressors/suppressions.ts';
 import { get } from './store/table.ts';
-import { oldestDue, someDue } from './store/timers.ts';
+import { hasDue, oldestDue, someDue } from './store/timers.ts';
 
 export interface DecideOptions {
   readonly localTimeIn: LocalTimeIn;
@@ -58,23 +58,30 @@ export interface DecideOptions {
   readonly onOmitted?: (count: number) => void;
 }
 
+/**
+ * Due groups are taken in the cheapest order until one has waited this long. Groups with a very short `group_interval` are
+ * always due, and in that order they would keep the other groups waiting.
+ */
+const ANY_ORDER_MS = 1_000;
+
 /** The decisions that are due at `now`, those of the longest-waiting groups first. */
 export function* decide(
   state: State,
   now: number,
   options: DecideOptions,
 ): Steps<readonly Flush[]> {
+  const dueBy = options.dueBy ?? now;
   // Steps have a time to keep, so none may wait for the whole of a backlog.
   const escalates = state.config?.command.config.escalations !== undefined;
-  const due = (escalates ? oldestDue : someDue)(
+  const isBehind = hasDue(state.flushTimers, dueBy - ANY_ORDER_MS);
+  const due = (escalates || isBehind ? oldestDue : someDue)(
     state.flushTimers,
-    options.dueBy ?? now,
+    dueBy,
     options.groupsMax,
   ).filter(({ key }) => integrationOfTimer(key) === null);
   // A tick also takes the steps that are due, so a group is decided once.
   const timers = new Map(due.map(({ key }) => [groupOfTimer(key), key]));
-  const isTickDue = (key: string): boolean =>
-    (get(state.groups, key)?.nextFlush ?? 0) <= (options.dueBy ?? now);
+  const isTickDue = (key: string): boolean => (get(state.groups, key)?.nextFlush ?? 0) <= dueBy;
   const keys = [...timers].map(([key, timer]) => (key === timer || isTickDue(key) ? key : timer));
   return yield* decideGroups(state, now, keys, options);
 }

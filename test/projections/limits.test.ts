@@ -62,3 +62,15 @@ it('alerts beyond the limit of a group are counted, and are not new at each tick
   expect(flushes).toMatchObject([{ verdicts: [{ notify: false }] }]);
   expect(omitted).toEqual([3]);
 });
+
+it('groups that are always due do not keep an older group waiting', () => {
+  const desk = new Desk({ config: config({ route: route({ by: 'all' }) }) });
+  desk.push({ alertname: 'Oldest' });
+  const { group } = finished(
+    decide(desk.state, desk.now + 600_000, { localTimeIn, senders: new Set(), groupsMax: 1 }),
+  )[0]!;
+  desk.at('0:01');
+  for (let n = 0; n < 200; n++) desk.push({ alertname: 'Busy', n: String(n) });
+  const options = { localTimeIn, senders: new Set(['webhook']), groupsMax: 1 };
+  expect(finished(decide(desk.state, desk.now + 600_000, options))).toMatchObject([{ group }]);
+});
