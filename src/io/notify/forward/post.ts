@@ -100,7 +100,10 @@ async function postTo(
     if (answer.status === 400 && INVALID_NAMES.test(answer.body)) refusedAlerts = 'invalid';
     // A proxy or a TLS port also answers 400. The alerts are the cause only if the URL takes an empty list.
     else if (judge(await post(NO_ALERTS)).result === 'delivered') refusedAlerts = 'all';
-    return { ...judgement, status: answer.status, detail: answer.detail };
+    // The answer does not tell which alerts are invalid, so every notification with an alert in this request gets it.
+    const kept =
+      refusedAlerts === 'invalid' ? 'only the invalid alerts of the request are lost: ' : '';
+    return { ...judgement, status: answer.status, detail: kept + answer.detail };
   };
   const attempt = { integration: url.host, settings, confirm, converse };
   const result = await attemptOverHttp(
