@@ -40,7 +40,7 @@ receivers:
     sns_configs: [{sigv4: {secret_key: $21}}]
     rocketchat_configs: [{token: $22, token_id: $23}]
 monitors:
-  - {name: a, http: {url: 'https://shown.example.com/?token=$24&q=shown'}}
+  - {name: a, http: {url: 'https://shown.example.com/?token=$24&pass=$24&pwd=$24&q=shown'}}
 `;
 
 const COUNT = 25;

@@ -122,7 +122,7 @@ const URL_PASSWORD = /(:\/\/[^\s/:"]*:)[^\s/"]+(?=@)/g;
 /** A user without a password is a token. */
 const URL_TOKEN = /(\bhttps?:\/\/)[^\s/:"?#]+(?=:?@[^\s/@"]*(?:[\s/"]|$))/gi;
 const QUERY_SECRET =
-  /([?&](?:[\w-]*(?:token|key|secret|password|passwd|signature)|sig|auth)=)[^&\s'"#]+/gi;
+  /([?&](?:[\w-]*(?:token|key|secret|password|passwd|signature)|sig|auth|pass|pwd)=)[^&\s'"#]+/gi;
 
 /** Hides secrets that are not values of keys: secrets in comments, and repetitions of `secrets`. */
 function withoutTraces(text: string, secrets: readonly string[]): string {

@@ -6,12 +6,9 @@
  */
 
 import { jsonSchemaOf, type JsonSchema } from '../schema/json-schema.ts';
+import { SECRET_NAME } from '../schema/secret-names.ts';
 import { below } from './definitions/tree.ts';
 import { SECTIONS } from './sections.ts';
-
-/** Chosen keys that look like the key of a secret. */
-const SECRET_NAME =
-  /(^|_|-)(password|passwd|secrets?|tokens?|token_id|credentials|key|api_?key|webhook_url)$/i;
 
 /** Headers whose values are secrets. */
 const SECRET_HEADER = /auth(?!or\b)|cookie|token|secret|key|password|signature/i;

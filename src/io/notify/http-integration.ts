@@ -35,6 +35,7 @@ import { turnToRender } from '../lib/long-work.ts';
 import type { NotificationTexts } from './notification-texts.ts';
 import { alertsInWords, renderedMessage, type Reading } from './readable-message.ts';
 import { secretsOfUrl } from './redaction.ts';
+import { secretsInMaps } from '../schema/secret-names.ts';
 
 /** What the settings of each of them have. */
 export interface HttpIntegrationSettings {
@@ -192,7 +193,7 @@ export function httpDialogue<Settings extends HttpIntegrationSettings>(
         renderedMessage(
           { body, url },
           // Not those of its own URL, which for Pushover has the whole message.
-          [...secretsOfUrl(home), ...secrets],
+          [...secretsOfUrl(home), ...secrets, ...secretsInMaps(settings)],
           (at) => readable ?? definition.reading?.(at, texts) ?? alertsInWords(texts),
         ),
       );
