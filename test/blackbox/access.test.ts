@@ -19,6 +19,7 @@ import {
   tocsin,
   until,
 } from './program.ts';
+import { longIt } from '../support/long.ts';
 
 const CONFIG = `
 route: {receiver: team, group_by: [alertname], group_wait: 0s, group_interval: 1s}
@@ -145,47 +146,50 @@ alerting:
   },
 );
 
-it('users, tokens and files are read again when they change or on SIGHUP; broken ones are refused', async () => {
-  const folder = await scratch();
-  const { daemon, text, web } = await secured(null, folder);
-  const status = async (token: string) => {
-    const headers = { authorization: `Bearer ${token}` };
-    return (await fetch(daemon.url('/metrics'), { headers })).status;
-  };
-  // As Kubernetes and careful scripts do: the node never sees half of a file.
-  const replace = async (file: string, content: string): Promise<void> => {
-    await writeFile(`${folder}/new`, content);
-    await rename(`${folder}/new`, file);
-  };
-  const REFUSED = 'web configuration refused';
-  expect(await status(PUSH)).toBe(403);
+longIt(
+  'users, tokens and files are read again when they change or on SIGHUP; broken ones are refused',
+  async () => {
+    const folder = await scratch();
+    const { daemon, text, web } = await secured(null, folder);
+    const status = async (token: string) => {
+      const headers = { authorization: `Bearer ${token}` };
+      return (await fetch(daemon.url('/metrics'), { headers })).status;
+    };
+    // As Kubernetes and careful scripts do: the node never sees half of a file.
+    const replace = async (file: string, content: string): Promise<void> => {
+      await writeFile(`${folder}/new`, content);
+      await rename(`${folder}/new`, file);
+    };
+    const REFUSED = 'web configuration refused';
+    expect(await status(PUSH)).toBe(403);
 
-  const next = 'next-push-token-0123456789';
-  await replace(`${folder}/push.token`, next);
-  await until(async () => (await status(next)) === 403);
-  expect(await status(PUSH)).toBe(401);
+    const next = 'next-push-token-0123456789';
+    await replace(`${folder}/push.token`, next);
+    await until(async () => (await status(next)) === 403);
+    expect(await status(PUSH)).toBe(401);
 
-  await replace(web, text.replace('scopes: [push]', 'scopes: [read]'));
-  daemon.process.kill('SIGHUP');
-  await until(async () => (await status(next)) === 200);
+    await replace(web, text.replace('scopes: [push]', 'scopes: [read]'));
+    daemon.process.kill('SIGHUP');
+    await until(async () => (await status(next)) === 200);
 
-  await replace(web, text.replace('scopes: [push]', 'scope: [read]'));
-  expect(await daemon.logged('web.yml:3:22: tokens[0].scope: unknown key')).toContain(REFUSED);
-  expect(await status(next)).toBe(200);
+    await replace(web, text.replace('scopes: [push]', 'scope: [read]'));
+    expect(await daemon.logged('web.yml:3:22: tokens[0].scope: unknown key')).toContain(REFUSED);
+    expect(await status(next)).toBe(200);
 
-  // An empty file of users does not open the node to everybody.
-  await replace(web, 'http_server_config: {http2: true}\n');
-  expect(await daemon.logged('removing all users and tokens requires a restart')).toContain(
-    REFUSED,
-  );
-  expect((await fetch(daemon.url('/metrics'))).status).toBe(401);
-  const reload = await fetch(daemon.url('/-/reload'), {
-    method: 'POST',
-    headers: { authorization: `Bearer ${ADMIN}` },
-  });
-  expect(reload.status).toBe(400);
-  expect(await reload.text()).toContain('requires a restart');
-});
+    // An empty file of users does not open the node to everybody.
+    await replace(web, 'http_server_config: {http2: true}\n');
+    expect(await daemon.logged('removing all users and tokens requires a restart')).toContain(
+      REFUSED,
+    );
+    expect((await fetch(daemon.url('/metrics'))).status).toBe(401);
+    const reload = await fetch(daemon.url('/-/reload'), {
+      method: 'POST',
+      headers: { authorization: `Bearer ${ADMIN}` },
+    });
+    expect(reload.status).toBe(400);
+    expect(await reload.text()).toContain('requires a restart');
+  },
+);
 
 it('a start with a broken file is refused with every place', async () => {
   const folder = await scratch();
@@ -205,21 +209,24 @@ it('a start with a broken file is refused with every place', async () => {
   );
 });
 
-it('a port that other machines can reach causes one warning, which names the risk and the flag', async () => {
-  const folder = await scratch();
-  const config = await configFile(folder, SILENT);
-  const open = async (flags: readonly string[], data: string) => {
-    const daemon = await start({ config, dataDir: `${folder}/${data}`, flags });
-    const warnings = daemon.log.filter((line) => line.includes('HTTP is open to the network'));
-    await daemon.kill('SIGKILL');
-    return warnings;
-  };
-  expect(await open([], 'a')).toEqual([]);
-  const warned = await open(['--http', '0.0.0.0:0'], 'b');
-  expect(warned).toHaveLength(1);
-  expect(warned[0]).toContain('--web-config');
-  await writeFile(`${folder}/web.yml`, `basic_auth_users: {ann: ${ANN}}\n`);
-  const clear = await open(['--http', '0.0.0.0:0', '--web-config', `${folder}/web.yml`], 'c');
-  expect(clear).toHaveLength(1);
-  expect(clear[0]).toContain('unencrypted');
-});
+longIt(
+  'a port that other machines can reach causes one warning, which names the risk and the flag',
+  async () => {
+    const folder = await scratch();
+    const config = await configFile(folder, SILENT);
+    const open = async (flags: readonly string[], data: string) => {
+      const daemon = await start({ config, dataDir: `${folder}/${data}`, flags });
+      const warnings = daemon.log.filter((line) => line.includes('HTTP is open to the network'));
+      await daemon.kill('SIGKILL');
+      return warnings;
+    };
+    expect(await open([], 'a')).toEqual([]);
+    const warned = await open(['--http', '0.0.0.0:0'], 'b');
+    expect(warned).toHaveLength(1);
+    expect(warned[0]).toContain('--web-config');
+    await writeFile(`${folder}/web.yml`, `basic_auth_users: {ann: ${ANN}}\n`);
+    const clear = await open(['--http', '0.0.0.0:0', '--web-config', `${folder}/web.yml`], 'c');
+    expect(clear).toHaveLength(1);
+    expect(clear[0]).toContain('unencrypted');
+  },
+);

@@ -15,6 +15,7 @@ import {
 } from './audit-client.ts';
 import { inProcess } from './in-process.ts';
 import { configFile, scratch, start, until } from './program.ts';
+import { longIt } from '../support/long.ts';
 
 it('a node records the user, token or signal that acted; replay shows the same, and no secret', async () => {
   const folder = await scratch();
@@ -45,7 +46,7 @@ it('a node records the user, token or signal that acted; replay shows the same, 
   }
 });
 
-it('without users only the address is recorded, and SIGUSR2 accepts a clock', async () => {
+longIt('without users only the address is recorded, and SIGUSR2 accepts a clock', async () => {
   const folder = await scratch();
   const config = await configFile(folder, CONFIG);
   const daemon = await start({ config, dataDir: `${folder}/data` });

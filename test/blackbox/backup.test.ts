@@ -21,6 +21,7 @@ import {
   until,
   type Daemon,
 } from './program.ts';
+import { longIt } from '../support/long.ts';
 
 const TIMEOUT_MS = 120_000;
 
@@ -61,7 +62,7 @@ test('Ctrl-C in the middle of it leaves no half of a file', { timeout: TIMEOUT_M
   expect(await readdir(folder)).toEqual([]);
 });
 
-test(
+longIt(
   'under load, and the cluster that is restored from it notifies nobody twice',
   { timeout: TIMEOUT_MS },
   async () => {

@@ -9,6 +9,7 @@ import { afterEach, expect, it, onTestFinished } from 'vitest';
 import { destroyClients, RawClient } from '../support/raw-http.ts';
 import { answer, clients, CONFIG, daemon, namesOf, PATIENCE_MS, push } from './connection-crowd.ts';
 import { configFile, scratch, start, until, type Daemon } from './program.ts';
+import { longIt } from '../support/long.ts';
 
 afterEach(destroyClients);
 
@@ -16,7 +17,7 @@ async function metrics(at: Daemon): Promise<string> {
   return (await fetch(at.url('/metrics'))).text();
 }
 
-it(
+longIt(
   'with more idle connections than the limit no push is refused, and no request in progress is cut',
   { timeout: PATIENCE_MS },
   async () => {

@@ -3,6 +3,7 @@
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { configFile, isReady, Receiver, scratch, start, tocsin, until } from './program.ts';
+import { longIt } from '../support/long.ts';
 
 it('a check of the API pages, and reloads and starts respect it', async () => {
   const [folder, hook] = [await scratch(), await Receiver.listen()];
@@ -54,34 +55,42 @@ it('a check of the API pages, and reloads and starts respect it', async () => {
   expect(await item('checks/Load')).toMatchObject({ owner: 'file', status: { firing: 1 } });
 });
 
-it('a file that replaces a receiver of the API says so, at a reload and at a start', async () => {
-  const folder = await scratch();
-  const hook = (end: string) => [{ url: `http://127.0.0.1:1/${end}` }];
-  const text = (...names: readonly string[]): string => {
-    const receivers = ['team', ...names].map((name) => ({ name, webhook_configs: hook('file') }));
-    return JSON.stringify({ route: { receiver: 'team' }, receivers });
-  };
-  const options = { config: await configFile(folder, text()), dataDir: path.join(folder, 'data') };
-  let daemon = await start(options);
-  for (const [name, own] of Object.entries({ same: 'file', web: 'hush', db: 'hush' })) {
-    await daemon.define(`receivers/${name}`, { webhook_configs: hook(own) });
-  }
-  await configFile(folder, text('same', 'web'));
-  const answer = await daemon.post('/-/reload', '');
-  expect([answer.status, await answer.text()]).toEqual([
-    200,
-    expect.stringMatching(/^OK\nwarning: [^\n]* the receiver "web" of the API[^\n]*\n$/),
-  ]);
-  await daemon.kill('SIGTERM');
-  await configFile(folder, text('same', 'web', 'db'));
-  daemon = await start(options);
-  await daemon.logged(String.raw`replaced the receiver \"db\"`);
-  const [status, log] = await Promise.all([
-    tocsin('status', '--url', daemon.url('')),
-    tocsin('config', 'log', options.dataDir),
-  ]);
-  expect(status.stderr).toMatch(/warning: .* replaced the receiver "db"/);
-  expect(log.stdout.match(/it was .*/g)).toEqual(
-    ['web', 'db'].map((name) => `it was {"name":"${name}","webhook_configs":[{"url":"<secret>"}]}`),
-  );
-});
+longIt(
+  'a file that replaces a receiver of the API says so, at a reload and at a start',
+  async () => {
+    const folder = await scratch();
+    const hook = (end: string) => [{ url: `http://127.0.0.1:1/${end}` }];
+    const text = (...names: readonly string[]): string => {
+      const receivers = ['team', ...names].map((name) => ({ name, webhook_configs: hook('file') }));
+      return JSON.stringify({ route: { receiver: 'team' }, receivers });
+    };
+    const options = {
+      config: await configFile(folder, text()),
+      dataDir: path.join(folder, 'data'),
+    };
+    let daemon = await start(options);
+    for (const [name, own] of Object.entries({ same: 'file', web: 'hush', db: 'hush' })) {
+      await daemon.define(`receivers/${name}`, { webhook_configs: hook(own) });
+    }
+    await configFile(folder, text('same', 'web'));
+    const answer = await daemon.post('/-/reload', '');
+    expect([answer.status, await answer.text()]).toEqual([
+      200,
+      expect.stringMatching(/^OK\nwarning: [^\n]* the receiver "web" of the API[^\n]*\n$/),
+    ]);
+    await daemon.kill('SIGTERM');
+    await configFile(folder, text('same', 'web', 'db'));
+    daemon = await start(options);
+    await daemon.logged(String.raw`replaced the receiver \"db\"`);
+    const [status, log] = await Promise.all([
+      tocsin('status', '--url', daemon.url('')),
+      tocsin('config', 'log', options.dataDir),
+    ]);
+    expect(status.stderr).toMatch(/warning: .* replaced the receiver "db"/);
+    expect(log.stdout.match(/it was .*/g)).toEqual(
+      ['web', 'db'].map(
+        (name) => `it was {"name":"${name}","webhook_configs":[{"url":"<secret>"}]}`,
+      ),
+    );
+  },
+);

@@ -8,6 +8,7 @@ import path from 'node:path';
 import { expect, it } from 'vitest';
 import { ONE } from '../net/certificates.ts';
 import { command, configFile, PROGRAM, scratch, start, until, type Daemon } from './program.ts';
+import { longIt } from '../support/long.ts';
 
 const CONFIG = 'route: {receiver: team}\nreceivers: [{name: team}]\n';
 
@@ -88,50 +89,56 @@ it('a node started by a shell with umask 000, with roll-overs, snapshots, backup
   expect((await modes(restored)).length).toBeGreaterThan(8);
 }, 120_000);
 
-it('a data directory that was open to others is closed at the start, and the log says so', async () => {
-  const folder = await scratch();
-  const config = await configFile(folder, CONFIG);
-  const dataDir = `${folder}/data`;
-  await (await start({ config, dataDir })).kill('SIGTERM');
-  const open = await command('chmod', '-R', 'a+rwX', dataDir);
-  expect(open.code).toBe(0);
-  expect(wrong(await modes(dataDir)).length).toBeGreaterThan(5);
+longIt(
+  'a data directory that was open to others is closed at the start, and the log says so',
+  async () => {
+    const folder = await scratch();
+    const config = await configFile(folder, CONFIG);
+    const dataDir = `${folder}/data`;
+    await (await start({ config, dataDir })).kill('SIGTERM');
+    const open = await command('chmod', '-R', 'a+rwX', dataDir);
+    expect(open.code).toBe(0);
+    expect(wrong(await modes(dataDir)).length).toBeGreaterThan(5);
 
-  const daemon = await start({ config, dataDir });
-  expect(wrong(await modes(dataDir))).toEqual([]);
-  const said = daemon.log.filter((line) => line.includes('permissions changed to 0700'));
-  expect(said).toHaveLength(1);
-  expect(JSON.parse(said[0] ?? '')).toMatchObject({ level: 'warn', directory: dataDir });
-  await daemon.kill('SIGTERM');
-  // Kubernetes does this to a volume with `fsGroup` at every mount.
-  await command('chmod', '-R', 'g+rwX', dataDir);
-  await chmod(dataDir, 0o2777);
-  const again = await start({ config, dataDir });
-  expect(again.log.filter((line) => line.includes('data directory'))).toEqual([]);
-});
+    const daemon = await start({ config, dataDir });
+    expect(wrong(await modes(dataDir))).toEqual([]);
+    const said = daemon.log.filter((line) => line.includes('permissions changed to 0700'));
+    expect(said).toHaveLength(1);
+    expect(JSON.parse(said[0] ?? '')).toMatchObject({ level: 'warn', directory: dataDir });
+    await daemon.kill('SIGTERM');
+    // Kubernetes does this to a volume with `fsGroup` at every mount.
+    await command('chmod', '-R', 'g+rwX', dataDir);
+    await chmod(dataDir, 0o2777);
+    const again = await start({ config, dataDir });
+    expect(again.log.filter((line) => line.includes('data directory'))).toEqual([]);
+  },
+);
 
-it('files that do not belong to the node keep their modes, also when a link in the data directory leads to them', async () => {
-  const folder = await scratch();
-  const config = await configFile(folder, CONFIG);
-  // A home directory that is used as the data directory; the configuration file is in it.
-  const dataDir = `${folder}/home`;
-  const elsewhere = `${folder}/elsewhere`;
-  for (const each of [dataDir, `${dataDir}/photos`, elsewhere]) await mkdir(each);
-  for (const each of [`${dataDir}/notes`, `${elsewhere}/passwd`]) await writeFile(each, '');
-  for (const each of [dataDir, `${dataDir}/photos`, elsewhere]) await chmod(each, 0o755);
-  for (const each of [`${dataDir}/notes`, `${elsewhere}/passwd`]) await chmod(each, 0o644);
-  await (await start({ config, dataDir })).kill('SIGTERM');
-  await symlink(`${elsewhere}/passwd`, `${dataDir}/log/link`);
-  await symlink(elsewhere, `${dataDir}/snapshots.damaged-1`);
+longIt(
+  'files that do not belong to the node keep their modes, also when a link in the data directory leads to them',
+  async () => {
+    const folder = await scratch();
+    const config = await configFile(folder, CONFIG);
+    // A home directory that is used as the data directory; the configuration file is in it.
+    const dataDir = `${folder}/home`;
+    const elsewhere = `${folder}/elsewhere`;
+    for (const each of [dataDir, `${dataDir}/photos`, elsewhere]) await mkdir(each);
+    for (const each of [`${dataDir}/notes`, `${elsewhere}/passwd`]) await writeFile(each, '');
+    for (const each of [dataDir, `${dataDir}/photos`, elsewhere]) await chmod(each, 0o755);
+    for (const each of [`${dataDir}/notes`, `${elsewhere}/passwd`]) await chmod(each, 0o644);
+    await (await start({ config, dataDir })).kill('SIGTERM');
+    await symlink(`${elsewhere}/passwd`, `${dataDir}/log/link`);
+    await symlink(elsewhere, `${dataDir}/snapshots.damaged-1`);
 
-  const daemon = await start({ config, dataDir });
-  expect(wrong(await modes(dataDir))).toEqual(['755 ./', '644 ./notes', '755 ./photos/']);
-  expect(await modes(elsewhere)).toEqual(['755 ./', '644 ./passwd']);
-  const said = daemon.log.find((line) => line.includes('is accessible to other users')) ?? '{}';
-  expect(JSON.parse(said)).toMatchObject({
-    files: expect.arrayContaining([`${dataDir}/log/link`, `${dataDir}/snapshots.damaged-1`]),
-  });
-});
+    const daemon = await start({ config, dataDir });
+    expect(wrong(await modes(dataDir))).toEqual(['755 ./', '644 ./notes', '755 ./photos/']);
+    expect(await modes(elsewhere)).toEqual(['755 ./', '644 ./passwd']);
+    const said = daemon.log.find((line) => line.includes('is accessible to other users')) ?? '{}';
+    expect(JSON.parse(said)).toMatchObject({
+      files: expect.arrayContaining([`${dataDir}/log/link`, `${dataDir}/snapshots.damaged-1`]),
+    });
+  },
+);
 
 it('files of secrets that others may read are named when the node starts', async () => {
   const folder = await scratch();

@@ -5,6 +5,7 @@
 import { expect, it } from 'vitest';
 import { inProcess } from './in-process.ts';
 import { configFile, Receiver, scratch, start, tocsin, until, type Daemon } from './program.ts';
+import { longIt } from '../support/long.ts';
 
 function cpuConfig(url: string): string {
   return `
@@ -71,32 +72,35 @@ it('killed between firing and resolving: the notification is not repeated, and t
   ]);
 });
 
-it('killed while `for` runs: the five minutes are not counted from the start again', async () => {
-  const folder = await scratch();
-  const receiver = await Receiver.listen();
-  const config = await configFile(folder, cpuConfig(receiver.url));
-  const before = await start({ config, dataDir: `${folder}/data` });
-  await before.carbon('servers.a.cpu.user 99\n');
-  await until(() => knowsCpu(before));
+longIt(
+  'killed while `for` runs: the five minutes are not counted from the start again',
+  async () => {
+    const folder = await scratch();
+    const receiver = await Receiver.listen();
+    const config = await configFile(folder, cpuConfig(receiver.url));
+    const before = await start({ config, dataDir: `${folder}/data` });
+    await before.carbon('servers.a.cpu.user 99\n');
+    await until(() => knowsCpu(before));
 
-  await before.kill('SIGKILL');
-  await start({ config, dataDir: `${folder}/data` });
-  await until(() => receiver.notifications.length > 0);
+    await before.kill('SIGKILL');
+    await start({ config, dataDir: `${folder}/data` });
+    await until(() => receiver.notifications.length > 0);
 
-  const { stdout } = await inProcess('replay', `${folder}/data`, '-o', 'jsonl');
-  const events = stdout
-    .trim()
-    .split('\n')
-    .map((line) => JSON.parse(line) as { what: string; at: string; leaderlessMs?: number });
-  const times = (kind: string): readonly number[] =>
-    events.filter(({ what }) => what === kind).map(({ at }) => Date.parse(at));
-  expect([times('breach').length, times('firing').length]).toEqual([1, 1]);
-  const waitedMs = Math.max(...times('firing')) - Math.max(...times('breach'));
-  expect(waitedMs).toBeGreaterThanOrEqual(2_000);
-  // The time without a process does not count, nor that in which it was paused. The log has both.
-  const absentMs = events.reduce((sum, { leaderlessMs = 0 }) => sum + leaderlessMs, 0);
-  expect(waitedMs - absentMs).toBeLessThan(4_000);
-});
+    const { stdout } = await inProcess('replay', `${folder}/data`, '-o', 'jsonl');
+    const events = stdout
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line) as { what: string; at: string; leaderlessMs?: number });
+    const times = (kind: string): readonly number[] =>
+      events.filter(({ what }) => what === kind).map(({ at }) => Date.parse(at));
+    expect([times('breach').length, times('firing').length]).toEqual([1, 1]);
+    const waitedMs = Math.max(...times('firing')) - Math.max(...times('breach'));
+    expect(waitedMs).toBeGreaterThanOrEqual(2_000);
+    // The time without a process does not count, nor that in which it was paused. The log has both.
+    const absentMs = events.reduce((sum, { leaderlessMs = 0 }) => sum + leaderlessMs, 0);
+    expect(waitedMs - absentMs).toBeLessThan(4_000);
+  },
+);
 
 it('50 alerts answered 200, kill -9, restart: all 50 are there, and a replay proves the log', async () => {
   const folder = await scratch();

@@ -8,6 +8,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { thorough } from '../support/thorough.ts';
 import { inProcess } from './in-process.ts';
 import { configFile, isReady, scratch, start, tocsin, until, type Daemon } from './program.ts';
+import { longIt } from '../support/long.ts';
 
 const CONFIG = "route: {receiver: nobody, group_by: ['...']}\nreceivers: [{name: nobody}]\n";
 
@@ -38,7 +39,7 @@ it('a refusal by max_alerts is logged with the limit, the count and the remedy',
   ]);
 });
 
-it('a start whose file is refused does not count as a successful reload', async () => {
+longIt('a start whose file is refused does not count as a successful reload', async () => {
   // given
   const folder = await scratch();
   const options = { config: await configFile(folder, CONFIG), dataDir: `${folder}/data` };
@@ -80,39 +81,42 @@ it('tocsin status shows a refused reload and its problem, until one succeeds', a
   expect(await status()).not.toContain('reload');
 });
 
-it('tocsin status shows a refused --web-config, also beside a refused configuration', async () => {
-  const folder = await scratch();
-  const web = `${folder}/web.yml`;
-  await writeFile(web, 'http_server_config: {http2: true}\n');
-  const daemon = await start({
-    config: await configFile(folder, CONFIG),
-    dataDir: `${folder}/data`,
-    flags: ['--web-config', web],
-  });
-  await until(() => isReady(daemon));
-  const status = async (): Promise<string> =>
-    (await inProcess('status', '--url', daemon.url(''))).stdout;
-  const ofWeb =
-    /: the last reload of --web-config was refused at 20.*\n {2}.*web.yml:1:\d+: .*htp2/;
+longIt(
+  'tocsin status shows a refused --web-config, also beside a refused configuration',
+  async () => {
+    const folder = await scratch();
+    const web = `${folder}/web.yml`;
+    await writeFile(web, 'http_server_config: {http2: true}\n');
+    const daemon = await start({
+      config: await configFile(folder, CONFIG),
+      dataDir: `${folder}/data`,
+      flags: ['--web-config', web],
+    });
+    await until(() => isReady(daemon));
+    const status = async (): Promise<string> =>
+      (await inProcess('status', '--url', daemon.url(''))).stdout;
+    const ofWeb =
+      /: the last reload of --web-config was refused at 20.*\n {2}.*web.yml:1:\d+: .*htp2/;
 
-  await writeFile(web, 'http_server_config: {htp2: true}\n');
-  expect((await daemon.post('/-/reload', {})).status).toBe(400);
-  expect(await (await fetch(daemon.url('/tocsin/v1/status'))).json()).toMatchObject({
-    failedReload: { file: 'web-config', result: 'refused' },
-  });
-  expect(await status()).toMatch(ofWeb);
-  expect(await status()).not.toContain('the last reload was');
+    await writeFile(web, 'http_server_config: {htp2: true}\n');
+    expect((await daemon.post('/-/reload', {})).status).toBe(400);
+    expect(await (await fetch(daemon.url('/tocsin/v1/status'))).json()).toMatchObject({
+      failedReload: { file: 'web-config', result: 'refused' },
+    });
+    expect(await status()).toMatch(ofWeb);
+    expect(await status()).not.toContain('the last reload was');
 
-  await configFile(folder, CONFIG.replace('receiver: nobody', 'receiver: noboby'));
-  expect(await (await daemon.post('/-/reload', {})).text()).toMatch(/noboby.*htp2/s);
-  expect(await status()).toMatch(ofWeb);
-  expect(await status()).toContain('the last reload was refused');
+    await configFile(folder, CONFIG.replace('receiver: nobody', 'receiver: noboby'));
+    expect(await (await daemon.post('/-/reload', {})).text()).toMatch(/noboby.*htp2/s);
+    expect(await status()).toMatch(ofWeb);
+    expect(await status()).toContain('the last reload was refused');
 
-  await configFile(folder, CONFIG);
-  await writeFile(web, 'http_server_config: {http2: true}\n');
-  expect((await daemon.post('/-/reload', {})).status).toBe(200);
-  expect(await status()).not.toContain('reload');
-});
+    await configFile(folder, CONFIG);
+    await writeFile(web, 'http_server_config: {http2: true}\n');
+    expect((await daemon.post('/-/reload', {})).status).toBe(200);
+    expect(await status()).not.toContain('reload');
+  },
+);
 
 it('attempts that were open at a kill give one line, which says that their outcome is unknown', async () => {
   // given a receiver that never answers

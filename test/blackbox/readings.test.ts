@@ -9,6 +9,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { configFile, Receiver, scratch, start, until, type Daemon } from './program.ts';
+import { longIt } from '../support/long.ts';
 
 /** A Graphite that answers every poll with this text, in which NOW is the time in seconds. */
 async function graphite(text: string): Promise<string> {
@@ -100,23 +101,26 @@ checks:
   });
 });
 
-it('two series of one name in a Graphite answer: a warning names the target, and the status page shows it', async () => {
-  const url = await graphite(
-    '[{"target":"x.web","datapoints":[[1,NOW]]},{"target":"x.web","datapoints":[[99,NOW]]}]',
-  );
-  const { daemon } = await watching(`
+longIt(
+  'two series of one name in a Graphite answer: a warning names the target, and the status page shows it',
+  async () => {
+    const url = await graphite(
+      '[{"target":"x.web","datapoints":[[1,NOW]]},{"target":"x.web","datapoints":[[99,NOW]]}]',
+    );
+    const { daemon } = await watching(`
 monitors: [{name: g, graphite: {url: '${url}', targets: ['x.*'], interval: 1s}}]
 checks: [{name: Hi, series: 'x.*', above: 90}]
 `);
-  await until(
-    async () =>
-      (await metric(daemon, 'tocsin_observations_dropped_total{reason="duplicate-name"}')) > 1,
-  );
-  expect(await saidOnce(daemon, 'duplicate-name')).toContain('x.web');
-  const page = await (await fetch(daemon.url('/status'))).text();
-  expect(page).toContain('duplicate-name');
-  expect(page).toContain('x.web (judged: 1, not judged: 99)');
-});
+    await until(
+      async () =>
+        (await metric(daemon, 'tocsin_observations_dropped_total{reason="duplicate-name"}')) > 1,
+    );
+    expect(await saidOnce(daemon, 'duplicate-name')).toContain('x.web');
+    const page = await (await fetch(daemon.url('/status'))).text();
+    expect(page).toContain('duplicate-name');
+    expect(page).toContain('x.web (judged: 1, not judged: 99)');
+  },
+);
 
 it('a client that delivers its old readings late notifies nobody, and does not hide that a series is missing', async () => {
   const { daemon, receiver } = await watching(
@@ -143,20 +147,23 @@ checks:
   expect(await metric(daemon, late)).toBeGreaterThanOrEqual(6);
 });
 
-it('without a limit a line is judged whatever its time; empty path elements are ignored in it, in a posted reading and in a check', async () => {
-  const { daemon, receiver } = await watching(`
+longIt(
+  'without a limit a line is judged whatever its time; empty path elements are ignored in it, in a posted reading and in a check',
+  async () => {
+    const { daemon, receiver } = await watching(`
 checks:
   - {name: Old, series: 'l.*', above: 90}
   - {name: Carbon, series: 'n2.a.b', above: 1}
   - {name: Posted, series: '.n3..*.b', above: 1}
 `);
-  await daemon.carbon(`l.a 95 ${nowSeconds() - 1_800}\nn2..a.b 5\n`);
-  expect(
-    (await daemon.post('/tocsin/v1/observations', [{ series: 'n3.x..b.', value: 5 }])).status,
-  ).toBe(200);
-  await until(() => firing(receiver).length >= 3);
-  expect(firing(receiver).toSorted()).toEqual(['Carbon n2.a.b', 'Old l.a', 'Posted n3.x.b']);
-});
+    await daemon.carbon(`l.a 95 ${nowSeconds() - 1_800}\nn2..a.b 5\n`);
+    expect(
+      (await daemon.post('/tocsin/v1/observations', [{ series: 'n3.x..b.', value: 5 }])).status,
+    ).toBe(200);
+    await until(() => firing(receiver).length >= 3);
+    expect(firing(receiver).toSorted()).toEqual(['Carbon n2.a.b', 'Old l.a', 'Posted n3.x.b']);
+  },
+);
 
 it('a shard drops and counts the series of others, also those that a reload has moved', async () => {
   const { daemon, receiver, config } = await watching(`

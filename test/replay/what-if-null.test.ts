@@ -12,6 +12,7 @@ import { Desk } from '../support/scenario.ts';
 import { thorough } from '../support/thorough.ts';
 import { CONFIG } from '../sim/runs.ts';
 import { nullWhatIf } from './null-what-if.ts';
+import { longIt } from '../support/long.ts';
 
 const SEEDS = [10, ...thorough([11, 17, 20, 30, 39, 44, 47, 60, 68], [])];
 
@@ -40,7 +41,7 @@ test.for(SEEDS)('the log of seed %i', async (seed) => {
   expect(decisions).toBeGreaterThan(10);
 });
 
-test('an entry that ends with an attempt, and has more deadlines than it may fold', () => {
+longIt('an entry that ends with an attempt, and has more deadlines than it may fold', () => {
   const checks = [check({ series: '*', for: '40s' })];
   const desk = new Desk({ config: config({ checks }) }).dies();
   desk.push({ alertname: 'Down' });

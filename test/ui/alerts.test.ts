@@ -17,6 +17,7 @@ import {
 } from './browser.ts';
 import { expectMessage } from './expectations.ts';
 import { startNight, type Night } from './night.ts';
+import { longIt } from '../support/long.ts';
 
 const HOSTILE = '<img src=x onerror="document.title=\'taken\'">';
 
@@ -187,7 +188,7 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     expect(shown).not.toContain('database-pager');
   });
 
-  it('says that the alert of an old link has ended', async () => {
+  longIt('says that the alert of an old link has ended', async () => {
     await open('#/alerts/0123456789abcdef');
     await page.getByText('The alert of this link does not fire.').waitFor();
     await page.getByText('The log has nothing about it.').waitFor();
@@ -267,7 +268,7 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     await page.getByLabel('Value 2').waitFor();
   });
 
-  it('folds the repeats of the history, and links to their instants', async () => {
+  longIt('folds the repeats of the history, and links to their instants', async () => {
     for (const isOver of [false, true, false, true, false]) {
       const times = isOver
         ? { startsAt: '2020-01-01T00:00:00Z', endsAt: '2020-01-01T00:00:01Z' }

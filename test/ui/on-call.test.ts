@@ -8,6 +8,7 @@ import { CHROMIUM, openBrowser, openPage, show, visit } from './browser.ts';
 import { expectMessage, expectUsable } from './expectations.ts';
 import { startNode, type Night } from './night.ts';
 import { startSink } from './scenario.ts';
+import { longIt } from '../support/long.ts';
 
 const MARKUP = '<img src=x> on it';
 
@@ -162,7 +163,7 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
     await expect.poll(() => page.getByText('cleo', { exact: true }).count()).toBe(0);
   });
 
-  it('shows who had an alert in the past, without a control', async () => {
+  longIt('shows who had an alert in the past, without a control', async () => {
     await open(`?at=${new Date().toISOString()}#/alerts`, 1280);
     await page.getByText('omar has it').waitFor();
     expect(await button(/cknowledge/).count()).toBe(0);

@@ -14,6 +14,7 @@ import {
   tocsin,
   until,
 } from '../program.ts';
+import { longIt } from '../../support/long.ts';
 
 const CONFIG = 'route: {receiver: team}\nreceivers: [{name: team}]\n';
 
@@ -157,7 +158,7 @@ it('flags that Tocsin cannot serve prevent the start, and those without effect a
   expect(await tocsin('alertmanager', '--enable-feature=teleport')).toMatchObject({ code: 2 });
 });
 
-it('errors name the flags that the node was started with', async () => {
+longIt('errors name the flags that the node was started with', async () => {
   const folder = await scratch();
   const config = await configFile(folder, CONFIG);
   const flags = [`--config.file=${config}`, `--storage.path=${folder}/data`];

@@ -5,6 +5,7 @@ import { readdir } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { scratch, tocsin, until } from '../program.ts';
 import { answers, begun, httpOf, LIMIT_MS, logOf, notificationsOf } from './chaos.ts';
+import { longIt } from '../../support/long.ts';
 
 /**
  * With this seed a kill, a kill of all, a partition and a kill of the leader happen within the
@@ -39,7 +40,7 @@ it(
   },
 );
 
-it('Ctrl-C ends the run early, with a verdict', { timeout: LIMIT_MS }, async () => {
+longIt('Ctrl-C ends the run early, with a verdict', { timeout: LIMIT_MS }, async () => {
   const folder = await scratch();
   const command = begun('--nodes', '1', '--for', '1h', '--every', '10m', '--dir', folder);
   let stdout = '';
@@ -55,7 +56,7 @@ it('Ctrl-C ends the run early, with a verdict', { timeout: LIMIT_MS }, async () 
   expect(code).toBe(0);
 });
 
-it('the command is killed: its members do not outlive it', { timeout: LIMIT_MS }, async () => {
+longIt('the command is killed: its members do not outlive it', { timeout: LIMIT_MS }, async () => {
   const folder = await scratch();
   const command = begun('--nodes', '2', '--for', '1h', '--every', '10m', '--dir', folder);
   await until(async () => {

@@ -3,41 +3,48 @@
 import { expect, it } from 'vitest';
 import { configFile, refused, scratch, start, together, until } from '../program.ts';
 import { attack, CONFIG, OLD, push, ROUNDS, site, statusOf, STRANGER } from './peer-port.ts';
+import { longIt } from '../../support/long.ts';
 
 const NEW = 'the new secret of this cluster';
 
-it('a cluster changes its secret in two rounds without a restart', async () => {
-  const at = await site();
-  const files = await Promise.all(['s1', 's2', 's3'].map((name) => at.file(name, OLD)));
-  const n1 = await at.start('n1', '--cluster-secret-file', files[0] ?? '');
-  const join = ['--join', n1.addresses.peer];
-  const daemons = [n1];
-  for (const i of [1, 2]) {
-    daemons.push(await at.start(`n${i + 1}`, ...join, '--cluster-secret-file', files[i] ?? ''));
-  }
-  await together(daemons);
-  const change = async (text: string): Promise<void> => {
-    for (const [i, daemon] of daemons.entries()) {
-      const lines = daemon.log.length;
-      await at.file(`s${i + 1}`, text);
-      daemon.process.kill('SIGHUP');
-      await until(() =>
-        daemon.log
-          .slice(lines)
-          .some((line) => /secret of the cluster changed|cluster secret reload failed/.test(line)),
-      );
-      await push(daemons, `Changed${i}`);
+longIt(
+  'a cluster changes its secret in two rounds without a restart',
+  async () => {
+    const at = await site();
+    const files = await Promise.all(['s1', 's2', 's3'].map((name) => at.file(name, OLD)));
+    const n1 = await at.start('n1', '--cluster-secret-file', files[0] ?? '');
+    const join = ['--join', n1.addresses.peer];
+    const daemons = [n1];
+    for (const i of [1, 2]) {
+      daemons.push(await at.start(`n${i + 1}`, ...join, '--cluster-secret-file', files[i] ?? ''));
     }
     await together(daemons);
-  };
-  await change(`${OLD}\n${NEW}\n`);
-  await change(NEW);
-  // An invalid file changes nothing.
-  await change('short');
-  const withOld = await at.file('old', OLD);
-  const late = await at.start('n4', ...join, '--cluster-secret-file', withOld);
-  await until(() => late.log.some((line) => line.includes('cluster secret mismatch')));
-}, 120_000);
+    const change = async (text: string): Promise<void> => {
+      for (const [i, daemon] of daemons.entries()) {
+        const lines = daemon.log.length;
+        await at.file(`s${i + 1}`, text);
+        daemon.process.kill('SIGHUP');
+        await until(() =>
+          daemon.log
+            .slice(lines)
+            .some((line) =>
+              /secret of the cluster changed|cluster secret reload failed/.test(line),
+            ),
+        );
+        await push(daemons, `Changed${i}`);
+      }
+      await together(daemons);
+    };
+    await change(`${OLD}\n${NEW}\n`);
+    await change(NEW);
+    // An invalid file changes nothing.
+    await change('short');
+    const withOld = await at.file('old', OLD);
+    const late = await at.start('n4', ...join, '--cluster-secret-file', withOld);
+    await until(() => late.log.some((line) => line.includes('cluster secret mismatch')));
+  },
+  120_000,
+);
 
 it('a peer port that other machines can reach needs a secret, or a flag that says that it needs none', async () => {
   const folder = await scratch();

@@ -10,11 +10,12 @@ import { expect, test } from 'vitest';
 import { thorough } from '../../support/thorough.ts';
 import { configFile, isReady, refused, scratch, start, until } from '../program.ts';
 import { CONFIG, hasAll, pushed, said, threeMembers, TIMEOUT_MS } from './put-back.ts';
+import { longIt } from '../../support/long.ts';
 
 /** The whole directory, in which the one part is replaced. */
 const PARTS = thorough(['log', 'snapshots', 'node.json', 'acknowledged', '.'], ['log']);
 
-test('parts of a member of a cluster', { timeout: TIMEOUT_MS }, async () => {
+longIt('parts of a member of a cluster', { timeout: TIMEOUT_MS }, async () => {
   const { folder, founder, options, ...started } = await threeMembers();
   let { member } = started;
   const acknowledged: string[] = [];

@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { thorough } from '../../support/thorough.ts';
 import { command, configFile, isReady, PROGRAM, scratch, start, until } from '../program.ts';
 import { NEEDS_LINUX } from '../../support/tools.ts';
+import { longIt } from '../../support/long.ts';
 
 const CONFIG = 'route: {receiver: x}\nreceivers: [{name: x}]\n';
 const STORE = path.resolve(import.meta.dirname, '../../../snapshots/golden/v2/store');
@@ -71,7 +72,7 @@ describe('the result of a tool', PATIENCE, () => {
     },
   );
 
-  it('whose reader leaves ends quietly', async () => {
+  longIt('whose reader leaves ends quietly', async () => {
     for (const args of await tools()) {
       const { stderr } = await inShell(args, '| true');
       expect(stderr, `${args.join(' ')}`).not.toMatch(/^\s+at |EPIPE|error:/m);
