@@ -39,14 +39,15 @@ test('the lock of another process is respected, and ends with `kill -9`', async 
   if (taken.ok) await taken.lock.release();
 });
 
-test('the error about a damaged lock folder says what to remove', async () => {
+test('a damaged lock folder is repaired, and the lock still keeps a second node out', async () => {
   const directory = path.join(folder, 'c');
   const first = await lockDataDirectory(directory);
   if (first.ok) await first.lock.release();
   await writeFile(path.join(directory, 'lock', 'CURRENT'), 'nonsense\n');
   const second = await lockDataDirectory(directory);
-  expect(second).toMatchObject({ ok: false, code: 'unusable' });
-  expect(!second.ok && second.message).toMatch(/remove it and start again/);
+  expect(second.ok).toBe(true);
+  expect((await lockDataDirectory(directory)).ok).toBe(false);
+  if (second.ok) await second.lock.release();
 });
 
 test.runIf(existsSync('/proc/self'))(

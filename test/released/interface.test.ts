@@ -29,6 +29,9 @@ const CONTRADICTED = [
   /^exit replay DATA --from 0 --to 1000000 2$/,
 ];
 
+/** The value is null when the command starts long after the last write, as on a slow machine. The routes show its type. */
+const TIMED = /^json status .*\.fitness\.syncMs:number$/;
+
 /** The program lists its commands; their help comes from this process, which saves one start for each. */
 const helpInProcess: Help = async ([first, ...words]) => {
   if (first === undefined) return helpOf(TODAY)([]);
@@ -59,7 +62,7 @@ it('everything that a release offered is there', { timeout: 900_000 }, async () 
       .trimEnd()
       .split('\n');
     const gone = facts.filter(
-      (fact) => !offered.has(fact) && !CONTRADICTED.some((kind) => kind.test(fact)),
+      (fact) => !offered.has(fact) && ![...CONTRADICTED, TIMED].some((kind) => kind.test(fact)),
     );
     expect(facts.length).toBeGreaterThan(500);
     expect.soft(gone, `gone since ${release}`).toEqual([]);
