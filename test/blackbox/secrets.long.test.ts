@@ -133,7 +133,7 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
     const names = ['Load', ...own, ...own.map((name) => name.replace('item', 'api'))];
     const targets = /[{:]/.test(pattern)
       ? (pattern.endsWith('/message') ? ids : names).map((id) => pattern.replace(/\{\w+\}|:id/, id))
-      : ['', query, `${query}&at=now`].map((each) => pattern + each);
+      : ['', query, `${query}&at=now`, '?first=100', '?check=Load'].map((each) => pattern + each);
     for (const target of targets) {
       const answer = await ask('read', target);
       if (answer.ok) answered.add(pattern);
