@@ -352,7 +352,7 @@ describe('runs in which members are unfit again and again, and nothing else is w
 
   const coverage = new Coverage();
 
-  test.for([25, ...thorough([10, 16, 34], [])])(
+  test.for([16, 25, ...thorough([10, 34], [])])(
     'keep the law: seed %i',
     { timeout: 120_000 },
     async (seed) => {

@@ -7,10 +7,10 @@ import type { TlsOptions } from '../../../src/io/net/certificates.ts';
 import { ONE, STRANGER, TWO } from '../../net/certificates.ts';
 import { members, refused, tocsin, together, until, type Member } from '../program.ts';
 import { alertNames, betweenPushes, PATIENCE_MS, push, Site, statusOf } from './site.ts';
-import { longIt } from '../../support/long.ts';
+import { longDescribe } from '../../support/long.ts';
 
-describe('a cluster of three', () => {
-  longIt(
+longDescribe('a cluster of three', () => {
+  it(
     'an operator grows it to five and shrinks it to three members under load: nothing acknowledged is lost',
     async () => {
       const site = await Site.open();
@@ -66,7 +66,7 @@ describe('a cluster of three', () => {
   );
 });
 
-describe('TLS between members', () => {
+longDescribe('TLS between members', () => {
   async function tlsFlags(site: Site, name: string, files: TlsOptions): Promise<string[]> {
     const flags: string[] = [];
     for (const [flag, text] of [
@@ -81,7 +81,7 @@ describe('TLS between members', () => {
     return flags;
   }
 
-  longIt(
+  it(
     'nodes with certificates of one CA form a cluster; a node of another CA, and one without TLS, are refused with the reason',
     async () => {
       const site = await Site.open();

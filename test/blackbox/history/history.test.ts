@@ -15,7 +15,7 @@ import {
   type Daemon,
   type Finished,
 } from '../program.ts';
-import { longIt } from '../../support/long.ts';
+import { longDescribe } from '../../support/long.ts';
 
 async function node(): Promise<Daemon> {
   const folder = await scratch();
@@ -37,105 +37,91 @@ async function asked(daemon: Daemon, path: string) {
   };
 }
 
-describe('the log of a running node', () => {
-  longIt(
-    'gives the readings of a series for a plot, from rollups where segments are closed',
-    async () => {
-      const folder = await scratch();
-      const config = await configFile(
-        folder,
-        'route: {receiver: team}\nreceivers: [{name: team}]\nchecks: [{name: Hot, series: "rack.*", above: 90}]\n',
-      );
-      // Segments of 256 KiB, so that several are closed.
-      const dataDir = `${folder}/n1`;
-      const n1 = await start({ config, dataDir, flags: ['--retention', '1d,8MB'] });
-      const others = Array.from({ length: 2_500 }, (_, i) => `other.${i} ${Math.random()}`);
-      const from = new Date().toISOString();
-      const values = Array.from({ length: 30 }, (_, i) => 80 + ((i * 7) % 20));
-      for (const value of values) {
-        const body = [`rack.a ${value}`, ...others].join('\n');
-        expect(
-          (await fetch(n1.url('/tocsin/v1/observations'), { method: 'POST', body })).status,
-        ).toBe(200);
-      }
-      const plot = async (query: string) => {
-        const url = `/tocsin/v1/readings?series=rack.a&from=${from}${query}`;
-        return readingsSchema.parse(await n1.get(url));
-      };
-      for (const query of ['&step=1s', '&step=1m', '&step=1m', '']) {
-        const { at, last, max, min } = await plot(query);
-        expect([Math.min(...min), Math.max(...max), last.at(-1)]).toEqual([80, 99, values.at(-1)]);
-        expect(at).toEqual(at.toSorted((a, b) => a - b));
-      }
-      // They are made once the questions are answered.
-      const rollupFiles = async () => {
-        const files = await readdir(`${dataDir}/readings`).catch(() => []);
-        return files.filter((file) => file.endsWith('.rollup'));
-      };
-      await until(async () => (await rollupFiles()).length > 1);
-      const rollups = await rollupFiles();
-      for (const file of rollups)
-        await writeFile(`${dataDir}/readings/${file}`, 'TOCROLL1 and no more');
-      expect(Math.max(...(await plot('&step=1m')).max)).toBe(99);
-      expect(readingsSchema.parse(await n1.get('/tocsin/v1/readings?series=rack.b')).at).toEqual(
-        [],
-      );
-      expect(await asked(n1, '/tocsin/v1/readings')).toMatchObject({ status: 400 });
+longDescribe('the log of a running node', () => {
+  it('gives the readings of a series for a plot, from rollups where segments are closed', async () => {
+    const folder = await scratch();
+    const config = await configFile(
+      folder,
+      'route: {receiver: team}\nreceivers: [{name: team}]\nchecks: [{name: Hot, series: "rack.*", above: 90}]\n',
+    );
+    // Segments of 256 KiB, so that several are closed.
+    const dataDir = `${folder}/n1`;
+    const n1 = await start({ config, dataDir, flags: ['--retention', '1d,8MB'] });
+    const others = Array.from({ length: 2_500 }, (_, i) => `other.${i} ${Math.random()}`);
+    const from = new Date().toISOString();
+    const values = Array.from({ length: 30 }, (_, i) => 80 + ((i * 7) % 20));
+    for (const value of values) {
+      const body = [`rack.a ${value}`, ...others].join('\n');
+      expect(
+        (await fetch(n1.url('/tocsin/v1/observations'), { method: 'POST', body })).status,
+      ).toBe(200);
+    }
+    const plot = async (query: string) => {
+      const url = `/tocsin/v1/readings?series=rack.a&from=${from}${query}`;
+      return readingsSchema.parse(await n1.get(url));
+    };
+    for (const query of ['&step=1s', '&step=1m', '&step=1m', '']) {
+      const { at, last, max, min } = await plot(query);
+      expect([Math.min(...min), Math.max(...max), last.at(-1)]).toEqual([80, 99, values.at(-1)]);
+      expect(at).toEqual(at.toSorted((a, b) => a - b));
+    }
+    // They are made once the questions are answered.
+    const rollupFiles = async () => {
+      const files = await readdir(`${dataDir}/readings`).catch(() => []);
+      return files.filter((file) => file.endsWith('.rollup'));
+    };
+    await until(async () => (await rollupFiles()).length > 1);
+    const rollups = await rollupFiles();
+    for (const file of rollups)
+      await writeFile(`${dataDir}/readings/${file}`, 'TOCROLL1 and no more');
+    expect(Math.max(...(await plot('&step=1m')).max)).toBe(99);
+    expect(readingsSchema.parse(await n1.get('/tocsin/v1/readings?series=rack.b')).at).toEqual([]);
+    expect(await asked(n1, '/tocsin/v1/readings')).toMatchObject({ status: 400 });
 
-      const { body } = await asked(n1, `/tocsin/v1/history/explain?alert=Hot&from=${from}`);
-      expect(storiesSchema.parse(body).stories).toMatchObject([{ labels: { series: 'rack.a' } }]);
-      const text = await (
-        await fetch(n1.url('/tocsin/v1/history/timeline?alert=Hot&limit=3'))
-      ).text();
-      const lines = text
-        .trim()
-        .split('\n')
-        .map((line) => timelineLineSchema.parse(JSON.parse(line)));
-      expect(lines.map(({ what }) => what)).toEqual(['breach', 'firing', 'resolved', 'end']);
+    const { body } = await asked(n1, `/tocsin/v1/history/explain?alert=Hot&from=${from}`);
+    expect(storiesSchema.parse(body).stories).toMatchObject([{ labels: { series: 'rack.a' } }]);
+    const text = await (
+      await fetch(n1.url('/tocsin/v1/history/timeline?alert=Hot&limit=3'))
+    ).text();
+    const lines = text
+      .trim()
+      .split('\n')
+      .map((line) => timelineLineSchema.parse(JSON.parse(line)));
+    expect(lines.map(({ what }) => what)).toEqual(['breach', 'firing', 'resolved', 'end']);
 
-      // The tools print the same from the directory and from the node.
-      const eventsOf = ({ stdout }: Finished) =>
-        stdout.split('\n').filter((line) => !line.includes('"summary"'));
-      const flags = ['--alert', 'Hot', '--to', '20', '-o', 'jsonl'];
-      const here = await inProcess('replay', dataDir, ...flags);
-      const there = await tocsin('replay', '--url', n1.url(''), ...flags);
-      expect(there.code).toBe(here.code);
-      expect(eventsOf(there)).toEqual(eventsOf(here));
-      expect(eventsOf(there).length).toBeGreaterThan(3);
-      const shown = await tocsin('config', 'show', `--url=${n1.url('')}`, 'config:1');
-      expect(shown).toMatchObject({ code: 0, stdout: await readFile(config, 'utf8') });
-      for (const tool of [
-        ['report', '--to', '20', '-o', 'json'],
-        ['noise', '--to', '20', '-o', 'json'],
-      ]) {
-        const [name = '', ...rest] = tool;
-        const read = await inProcess(name, dataDir, ...rest);
-        expect(await inProcess(name, '--url', n1.url(''), ...rest)).toMatchObject({
-          code: read.code,
-          stdout: read.stdout,
-        });
-      }
-      const rows = await inProcess(
-        'snapshot',
-        'diff',
-        '--url',
-        n1.url(''),
-        '5',
-        '20',
-        '-o',
-        'json',
-      );
-      expect(rows).toMatchObject({ code: 0 });
-      expect(rows.stdout).toContain('"change"');
-      const file = `${dataDir}/../report.md`;
-      const written = await inProcess('report', '--url', n1.url(''), '--to', '20', '--out', file);
-      expect(written).toMatchObject({ code: 0, stdout: '' });
-      expect(await readFile(file, 'utf8')).toMatch(/^# Incident/);
-      const other = await inProcess('replay', '--url', n1.url(''), '--against', '/etc');
-      expect(other).toMatchObject({ code: 1, stdout: '' });
-      expect(other.stderr).toContain('--against cannot be used with --url');
-    },
-  );
+    // The tools print the same from the directory and from the node.
+    const eventsOf = ({ stdout }: Finished) =>
+      stdout.split('\n').filter((line) => !line.includes('"summary"'));
+    const flags = ['--alert', 'Hot', '--to', '20', '-o', 'jsonl'];
+    const here = await inProcess('replay', dataDir, ...flags);
+    const there = await tocsin('replay', '--url', n1.url(''), ...flags);
+    expect(there.code).toBe(here.code);
+    expect(eventsOf(there)).toEqual(eventsOf(here));
+    expect(eventsOf(there).length).toBeGreaterThan(3);
+    const shown = await tocsin('config', 'show', `--url=${n1.url('')}`, 'config:1');
+    expect(shown).toMatchObject({ code: 0, stdout: await readFile(config, 'utf8') });
+    for (const tool of [
+      ['report', '--to', '20', '-o', 'json'],
+      ['noise', '--to', '20', '-o', 'json'],
+    ]) {
+      const [name = '', ...rest] = tool;
+      const read = await inProcess(name, dataDir, ...rest);
+      expect(await inProcess(name, '--url', n1.url(''), ...rest)).toMatchObject({
+        code: read.code,
+        stdout: read.stdout,
+      });
+    }
+    const rows = await inProcess('snapshot', 'diff', '--url', n1.url(''), '5', '20', '-o', 'json');
+    expect(rows).toMatchObject({ code: 0 });
+    expect(rows.stdout).toContain('"change"');
+    const file = `${dataDir}/../report.md`;
+    const written = await inProcess('report', '--url', n1.url(''), '--to', '20', '--out', file);
+    expect(written).toMatchObject({ code: 0, stdout: '' });
+    expect(await readFile(file, 'utf8')).toMatch(/^# Incident/);
+    const other = await inProcess('replay', '--url', n1.url(''), '--against', '/etc');
+    expect(other).toMatchObject({ code: 1, stdout: '' });
+    expect(other.stderr).toContain('--against cannot be used with --url');
+  });
 });
 
 describe('the past of a running node', () => {

@@ -13,7 +13,7 @@ import { witness } from '../../sim/cluster-by-hand.ts';
 import { CONFIG } from '../../sim/runs.ts';
 import { pushed, World } from '../world.ts';
 import { thorough } from '../../support/thorough.ts';
-import { longIt } from '../../support/long.ts';
+import { longDescribe } from '../../support/long.ts';
 
 /** Readings by name; a name that is given as a number is an id. */
 function observe(readings: readonly (readonly [string | number, number])[]): Observe {
@@ -108,8 +108,8 @@ describe('an offer with readings that the log would refuse', () => {
   });
 });
 
-describe('an offer that is larger than an entry', () => {
-  longIt('is split into several, and loses nothing', async () => {
+longDescribe('an offer that is larger than an entry', () => {
+  test('is split into several, and loses nothing', async () => {
     const world = await new World().start();
     const { losses, lost } = counting();
     // Three bytes a character: 14 MiB, where an entry holds 8.
