@@ -34,7 +34,7 @@ const CONDITIONS = [
 ];
 
 test.each(CONDITIONS)(
-  'when: %s is refused everywhere, and its hint mends it',
+  'when: %s is refused everywhere, and its hint fixes it',
   async (condition) => {
     const line = `when: ${condition}`;
     expect(problemsOf(BASE + checks(line))[0]).toMatch(

@@ -6,7 +6,7 @@
 
 const E_164 = /^\+[1-9]\d{1,14}$/;
 
-/** No country code is the beginning of another. Those that are not listed here have three digits. */
+/** No country code is the beginning of another. Codes that are not listed here have three digits. */
 const COUNTRY_CODE = /^\+(?:[17]|2[07]|3[0-469]|4[013-9]|5[1-8]|6[0-6]|8[1246]|9[0-58]|\d{3})/;
 
 /**

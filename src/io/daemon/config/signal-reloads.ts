@@ -1,5 +1,5 @@
 /**
- * Reloads that SIGHUP asks for. Nobody waits for their answer, so nobody would repeat one that is refused as too early.
+ * Reloads that SIGHUP asks for. Nobody waits for their answer, so nobody would repeat a reload that is refused as too early.
  *
  * Promise: a signal that comes while the daemon starts, or while the node has no leader, takes effect as soon as it can.
  * Signals that wait together cause one reload.

@@ -54,7 +54,7 @@ function isMeantToBeAlone({
 }
 
 /**
- * Moves the data of a member into the folder `aside`, and makes the data directory that of a new node which joins the other
+ * Moves the data of a member into the folder `aside`, and prepares the data directory for a new node that joins the other
  * members. `node.json` changes last, so the next start repeats an interrupted move.
  */
 export async function setAsideToRejoin(

@@ -107,7 +107,7 @@ export class NodeFile {
     return file;
   }
 
-  /** Replaces the file with that of a new node, which joins the same other members. */
+  /** Rewrites the file for a new node, which joins the same other members. */
   static async replace(places: NodeFilePaths, nodeId: string): Promise<void> {
     const { others = [], starts = 1 } = (await readBoth(places, null))?.facts ?? {};
     await write(places.directory, { ...BLANK, nodeId, others, starts });

@@ -258,7 +258,7 @@ class LossFinder {
   }
 }
 
-/** Only a condition can begin with `!`, so quotes do not mend the other expressions and patterns. */
+/** Only a condition can begin with `!`, so quotes do not fix the other expressions and patterns. */
 function tagHint(kind: Kind, keys: readonly string[]): string {
   if (kind === 'matcher') return 'remove the "!"; a matcher negates with != or !~, in matchers';
   const isCondition = kind === 'own' && keys.some((key) => key === 'when' || key === 'value');

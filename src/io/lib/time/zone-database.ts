@@ -93,7 +93,7 @@ function readZone(name: string): Zone | null {
 }
 
 function rulesNamed(name: string): ZoneRules | null {
-  // The first variable is Go's, and the second is that of the C library.
+  // Go reads ZONEINFO, and the C library reads TZDIR.
   for (const folder of [process.env['ZONEINFO'], process.env['TZDIR'], ...FOLDERS]) {
     const rules = folder === undefined || folder === '' ? null : rulesInFile(`${folder}/${name}`);
     if (rules !== null) return rules;

@@ -17,7 +17,7 @@ export const BACKLOG = 511;
 
 /**
  * Waits for a turn of the event loop in which `arrivals` does not rise: then the kernel has no connection or datagram left.
- * Node.js may accept only one connection in a turn, so after {@link BACKLOG} turns it has all that waited at the beginning.
+ * Node.js may accept only one connection in a turn, so after {@link BACKLOG} turns it has every connection that waited at the beginning.
  */
 export async function untilNothingArrives(
   arrivals: () => number,

@@ -1,5 +1,5 @@
 /**
- * Replaces a damaged LevelDB folder with a new one that has all its intact values.
+ * Replaces a damaged LevelDB folder with a new folder that has all its intact values.
  *
  * LevelDB opens most damaged folders without an error. It then deletes what it cannot read, and refuses every write once a
  * compaction has met the damage. So a folder is checked before LevelDB opens it.
