@@ -135,12 +135,12 @@ function appends(absent: 0 | null): Upcaster {
 
 /** A number that was zero before there was one. */
 const withZero = appends(0);
-/** An actor, a receipt, templates, limits or route labels, which were absent before. */
+/** An actor, a receipt, templates, limits, route labels or times of points, which were absent before. */
 const withNull = appends(null);
 
 /** Tags are forever: a removed kind keeps its number. */
 const FAMILIES: { readonly [K in CommandKind]: Family } = {
-  observe: { tag: 1, version: 2, schema: observeSchema, upcasters: [withZero] },
+  observe: { tag: 1, version: 4, schema: observeSchema, upcasters: [withZero, withNull, withNull] },
   alerts: { tag: 2, version: 2, schema: pushAlertsSchema, upcasters: [withZero] },
   refresh: { tag: 32, version: 1, schema: refreshAlertsSchema, upcasters: [] },
   config: {

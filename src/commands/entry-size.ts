@@ -61,7 +61,9 @@ function estimatedBytes(command: Command): number {
   switch (command.kind) {
     case 'observe':
       return (
-        command.ids.length * 12 + command.names.reduce((sum, name) => sum + name.length + 3, 64)
+        command.ids.length * 12 +
+        (command.times?.length ?? 0) +
+        command.names.reduce((sum, name) => sum + name.length + 3, 64)
       );
     case 'alerts':
       return command.alerts.reduce(

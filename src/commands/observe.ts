@@ -3,12 +3,12 @@
  *
  * A known series is sent as its id; a new one is sent as a name and gets its id when the command is
  * folded, so that every node gives it the same id. Twelve bytes a reading: an object for each would
- * cost a hundred times as much to code. A reading has no time of its own: it is
- * judged at the `at` of its entry (docs/adr/0002).
+ * cost a hundred times as much to code. The time that the sender gave a point takes at most one more
+ * byte in usual traffic (docs/adr/0014).
  */
 
 import { LIMITS } from './limits.ts';
-import { MalformedCommand, list, text, whole, type Schema } from './schema.ts';
+import { MalformedCommand, flag, list, omittable, text, whole, type Schema } from './schema.ts';
 
 export interface Observe {
   readonly kind: 'observe';
@@ -26,12 +26,80 @@ export interface Observe {
    * ignored. Absent is 0.
    */
   readonly generation?: number | undefined;
+  /**
+   * The time that the sender gave each point, as {@link packTimes} writes it. Read it with {@link timeOfPoint}.
+   * Absent if no point has a time.
+   */
+  readonly times?: Uint8Array | undefined;
+  /**
+   * Set by polls: a point replaces the earlier point of the same series and time. Without it, all points
+   * with equal times count.
+   */
+  readonly replaces?: boolean | undefined;
+}
+
+/** In a column of times: the sender gave the point no time. */
+export const NO_TIME = 0;
+
+/** The latest time that the log can hold, in epoch milliseconds. */
+export const POINT_TIME_MAX = 281_474_976_710_655;
+
+/** A point that is further ahead of its arrival comes from a wrong clock. */
+const AHEAD_MS_MAX = 60_000;
+
+/**
+ * The time of the point at position `i`, in epoch milliseconds, as its sender wrote it. A point without a
+ * time, or with a time over a minute ahead, has the time of its arrival: `at`, the time of its entry.
+ */
+export function timeOfPoint(command: Observe, i: number, at: number): number {
+  const times = sentTimes(command);
+  return times === undefined ? at : timeOrArrival(times[i] as number, at);
+}
+
+/** As {@link timeOfPoint}, for an item of {@link sentTimes}. */
+export function timeOrArrival(sentTime: number, at: number): number {
+  return sentTime === NO_TIME || sentTime > at + AHEAD_MS_MAX ? at : sentTime;
+}
+
+/** The times that were unpacked last. Most readings of plain checks need no time, so times are unpacked on demand. */
+let lastUnpacked: { readonly packed: Uint8Array; readonly times: Float64Array } | undefined;
+
+/** The time that the sender gave each point, or {@link NO_TIME}; undefined if no point has a time. Do not change it. */
+export function sentTimes({ ids, times: packed }: Observe): Float64Array | undefined {
+  if (packed === undefined) return undefined;
+  if (lastUnpacked?.packed !== packed) {
+    const times = new Float64Array(ids.length);
+    unpackTimes(packed, times);
+    lastUnpacked = { packed, times };
+  }
+  return lastUnpacked.times;
+}
+
+/** The field `times` of a command whose points have these times; no field if no point has a time. */
+export function timesField(times: ArrayLike<number>): Pick<Observe, 'times'> {
+  for (let i = 0; i < times.length; i++) {
+    if (times[i] !== NO_TIME) return { times: packTimes(times) };
+  }
+  return {};
+}
+
+/** The fields `times` and `replaces` of a command that has only the points at these positions of `command`. */
+export function timesAt(
+  command: Observe,
+  positions: readonly number[],
+): Pick<Observe, 'times' | 'replaces'> {
+  const times = sentTimes(command);
+  return {
+    ...(times !== undefined && timesField(positions.map((i) => times[i] as number))),
+    ...(command.replaces === true && { replaces: true }),
+  };
 }
 
 /** The number of removals of series. */
 export const seriesGeneration = whole(0, Number.MAX_SAFE_INTEGER);
 
 const source = text(LIMITS.name);
+const replacesFlag = omittable(flag);
 const names = list(text(LIMITS.seriesName), LIMITS.namesPerCommand);
 
 export const observeSchema: Schema<Observe> = {
@@ -44,13 +112,19 @@ export const observeSchema: Schema<Observe> = {
       bytesOf(value.values),
       // Absent while no series was ever removed.
       seriesGeneration.encode(value.generation ?? 0, `${where}.generation`),
+      value.times ?? null,
+      replacesFlag.encode(value.replaces === true ? true : undefined, `${where}.replaces`),
     ];
   },
   decode: (wire, where) => {
-    if (!Array.isArray(wire) || wire.length !== 5) {
-      throw new MalformedCommand(where, 'is not a list of 5 fields');
+    if (!Array.isArray(wire) || wire.length !== 7) {
+      throw new MalformedCommand(where, 'is not a list of 7 fields');
     }
     const generation = seriesGeneration.decode(wire[4], `${where}.generation`);
+    const times: unknown = wire[5];
+    if (times !== null && !(times instanceof Uint8Array)) {
+      throw new MalformedCommand(`${where}.times`, 'is not a column of times');
+    }
     const observe: Observe = {
       kind: 'observe',
       source: source.decode(wire[0], `${where}.source`),
@@ -58,6 +132,9 @@ export const observeSchema: Schema<Observe> = {
       ids: new Int32Array(column(wire[2], 4, `${where}.ids`)),
       values: new Float64Array(column(wire[3], 8, `${where}.values`)),
       ...(generation === 0 ? {} : { generation }),
+      // A copy, because the buffer of the frame may be used again.
+      ...(times !== null && { times: new Uint8Array(times) }),
+      ...(replacesFlag.decode(wire[6], `${where}.replaces`) === true && { replaces: true }),
     };
     checkReadings(observe, where);
     return observe;
@@ -65,12 +142,15 @@ export const observeSchema: Schema<Observe> = {
 };
 
 /** Checks what the types cannot express: columns of equal length, finite values, existing names. */
-function checkReadings({ names: newNames, ids, values }: Observe, where: string): void {
+function checkReadings({ names: newNames, ids, times, values }: Observe, where: string): void {
   if (ids.length !== values.length) {
     throw new MalformedCommand(where, `has ${ids.length} ids for ${values.length} values`);
   }
   if (ids.length > LIMITS.readingsPerCommand) {
     throw new MalformedCommand(where, `has over ${LIMITS.readingsPerCommand} readings`);
+  }
+  if (times !== undefined && unpackTimes(times) !== ids.length) {
+    throw new MalformedCommand(`${where}.times`, 'does not have one valid time for each reading');
   }
   for (let i = 0; i < ids.length; i++) {
     const id = ids[i] as number;
@@ -83,6 +163,105 @@ function checkReadings({ names: newNames, ids, values }: Observe, where: string)
       throw new MalformedCommand(`${where}.values[${i}]`, 'is not a finite number');
     }
   }
+}
+
+/**
+ * The codes of packed times. Each code is one byte, and gives the time of the next point as a difference from
+ * the last time before it, which is 0 at the start.
+ */
+const CODE = {
+  /** The codes 0 to 180 are differences of -90 to 90 whole seconds. */
+  zeroSeconds: 90,
+  /** The codes 181 to 251 are differences of -35 to 35 milliseconds. */
+  zeroMs: 216,
+  /** A number follows: the milliseconds by which the time is later, or earlier. */
+  later: 252,
+  earlier: 253,
+  /** The point has no time. */
+  noTime: 254,
+  /** A number follows: so many further points are like the point before them. */
+  repeat: 255,
+} as const;
+const SHORT_SECONDS_MAX = 90;
+const SHORT_MS_MAX = 35;
+/** A number has seven bits in each byte, the lowest first. The high bit says that another byte follows. */
+const NUMBER_BYTES_MAX = 7;
+
+/** The space in which times are packed: the longest code for each point of the largest command. */
+const packing = new Uint8Array((1 + NUMBER_BYTES_MAX) * LIMITS.readingsPerCommand);
+
+/** Packs whole epoch milliseconds up to {@link POINT_TIME_MAX}, and {@link NO_TIME}. */
+function packTimes(times: ArrayLike<number>): Uint8Array {
+  let length = 0;
+  let lastTime = 0;
+  for (let i = 0; i < times.length;) {
+    const time = times[i] as number;
+    if (time === NO_TIME) {
+      packing[length++] = CODE.noTime;
+    } else {
+      length = packDifference(time - lastTime, length);
+      lastTime = time;
+    }
+    const next = ++i;
+    while (i < times.length && times[i] === time) i++;
+    if (i - next > 1) length = packNumber(CODE.repeat, i - next, length);
+    else if (i > next) packing[length++] = time === NO_TIME ? CODE.noTime : CODE.zeroSeconds;
+  }
+  return packing.slice(0, length);
+}
+
+/** Writes the code of a difference at an offset, and returns the offset after it. */
+function packDifference(ms: number, offset: number): number {
+  const seconds = ms / 1_000;
+  if (Number.isInteger(seconds) && Math.abs(seconds) <= SHORT_SECONDS_MAX) {
+    packing[offset] = CODE.zeroSeconds + seconds;
+  } else if (Math.abs(ms) <= SHORT_MS_MAX) {
+    packing[offset] = CODE.zeroMs + ms;
+  } else {
+    return packNumber(ms > 0 ? CODE.later : CODE.earlier, Math.abs(ms), offset);
+  }
+  return offset + 1;
+}
+
+/** Writes a code and its number at an offset, and returns the offset after them. */
+function packNumber(code: number, number: number, offset: number): number {
+  let end = offset;
+  packing[end++] = code;
+  let rest = number;
+  for (; rest >= 128; rest = Math.floor(rest / 128)) packing[end++] = 128 + (rest % 128);
+  packing[end++] = rest;
+  return end;
+}
+
+/** Returns how many times the bytes hold, or -1 if the bytes are not valid. Writes the times to `into`, if given. */
+export function unpackTimes(packed: Uint8Array, into?: Float64Array): number {
+  let count = 0;
+  let lastTime = 0;
+  let time = NO_TIME;
+  for (let offset = 0; offset < packed.length;) {
+    const code = packed[offset++] as number;
+    let number = 0;
+    if (code >= CODE.later && code !== CODE.noTime) {
+      for (let bytes = 0, byte = 128, weight = 1; byte >= 128; bytes++, weight *= 128) {
+        if (offset === packed.length || bytes === NUMBER_BYTES_MAX) return -1;
+        byte = packed[offset++] as number;
+        number += (byte & 127) * weight;
+      }
+    }
+    if (code === CODE.repeat) {
+      into?.fill(time, count, count + number);
+      count += number;
+      continue;
+    }
+    if (code <= CODE.zeroSeconds + SHORT_SECONDS_MAX) lastTime += 1_000 * (code - CODE.zeroSeconds);
+    else if (code < CODE.later) lastTime += code - CODE.zeroMs;
+    else lastTime += code === CODE.earlier ? -number : number;
+    if (lastTime < 0 || lastTime > POINT_TIME_MAX) return -1;
+    time = code === CODE.noTime ? NO_TIME : lastTime;
+    if (into !== undefined) into[count] = time;
+    count++;
+  }
+  return count;
 }
 
 export function bytesOf(column: Int32Array | Float64Array): Uint8Array {

@@ -270,6 +270,9 @@ export const RULES = {
     wasIgnored: true,
     onlyAffectsViews: true,
   },
+
+  /** Readings carry the times that their senders gave them, and checks order points by these times (ADR 14). */
+  pointTimes: { since: 9, fields: ['times', 'replaces'] },
 } as const satisfies Readonly<Record<string, RuleDefinition>>;
 
 function hasLongList({ routes }: ApplyConfig['config']['route']): boolean {

@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { ACTOR_KINDS } from '../../src/commands/actor.ts';
 import { ADMIN_ACTIONS } from '../../src/commands/admin.ts';
 import type { Batch, Command, CommandKind } from '../../src/commands/command.ts';
+import { timesField } from '../../src/commands/observe.ts';
 import type { Check, Config, Route } from '../../src/commands/config.ts';
 import { NOTIFY_REASONS, WITHHOLD_REASONS } from '../../src/commands/decisions.ts';
 import { DEFINITION_KINDS, type WrittenRoute } from '../../src/commands/definitions.ts';
@@ -162,11 +163,16 @@ const definition = fc.record({
 const observe = fc
   .record({
     names: list(text),
-    readings: fc.array(fc.tuple(fc.nat(2_147_483_647), fc.boolean(), finite), { maxLength: 20 }),
+    readings: fc.array(fc.tuple(fc.nat(2_147_483_647), fc.boolean(), finite, time), {
+      maxLength: 20,
+    }),
+    replaces: fc.boolean(),
     source: text,
     generation: fc.constantFrom(undefined, 1, 2 ** 40),
   })
-  .map(({ generation, names, readings, source }) => ({
+  .map(({ generation, names, readings, replaces, source }) => ({
+    ...timesField(readings.map(([, , , sentAt]) => sentAt)),
+    ...(replaces && { replaces }),
     ...(generation === undefined ? {} : { generation }),
     source,
     names,

@@ -10,6 +10,7 @@
 
 import type { Batch, Command } from '../../src/commands/command.ts';
 import type { Config, StateLimits } from '../../src/commands/config.ts';
+import { NO_TIME, timesField } from '../../src/commands/observe.ts';
 import type { Flush } from '../../src/commands/decisions.ts';
 import { UNREADABLE_STATUS, type Attempt, type Receipt } from '../../src/commands/delivery.ts';
 import { labelPairs, labelsFrom } from '../../src/commands/labels.ts';
@@ -71,6 +72,10 @@ export interface ReceivedNotification {
   /** The receipt of the last notification of the group, which the integration gets. */
   readonly receipt: Receipt | undefined;
 }
+
+/** The time that a sender gives a point: a clock time such as `0:30`, or epoch milliseconds. */
+type PointTime = string | number;
+export type Point = readonly [series: string, value: number, time?: PointTime | undefined];
 
 interface DeskOptions {
   readonly config?: Config | null;
@@ -172,25 +177,38 @@ export class Desk {
     });
   }
 
-  reading(series: string, value: number): this {
-    return this.readings({ [series]: value });
+  reading(series: string, value: number, time?: PointTime): this {
+    return this.points([[series, value, time]]);
   }
 
   /** Readings of one batch; names that are known travel as ids. */
-  readings(values: Readonly<Record<string, number>>): this {
-    const names: string[] = [];
-    const ids = Object.keys(values).map((name) => {
+  readings(values: Readonly<Record<string, number>>, time?: PointTime): this {
+    return this.points(Object.entries(values).map(([series, value]) => [series, value, time]));
+  }
+
+  /** Points of one batch, in this order. A series may have several. A poll sets `replaces`. */
+  points(points: readonly Point[], { replaces = false } = {}): this {
+    const names = new Map<string, number>();
+    const ids = points.map(([name]) => {
       const known = this.#projection.seriesId(name);
-      return known >= 0 ? known : -names.push(name);
+      if (known < 0 && !names.has(name)) names.set(name, -1 - names.size);
+      return names.get(name) ?? known;
     });
+    const times = points.map(([, , time = NO_TIME]) =>
+      typeof time === 'string' ? this.#epochOf(time) : time,
+    );
     const generation = seriesGenerationOf(this.state.facts);
     return this.append({
       kind: 'observe',
       ...(generation === 0 ? {} : { generation }),
       source: 'carbon',
-      names,
+      names: [...names.keys()],
       ids: Int32Array.from(ids),
-      values: Float64Array.from(Object.values(values)),
+      values: Float64Array.from(points, ([, value]) => value),
+      ...(hasRule(this.state, 'pointTimes') && {
+        ...timesField(times),
+        ...(replaces && { replaces }),
+      }),
     });
   }
 
