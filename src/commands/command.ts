@@ -43,6 +43,12 @@ import {
 } from './membership.ts';
 import { observeSchema, type Observe } from './observe.ts';
 import {
+  calendarLinkSchema,
+  revokeCalendarLinkSchema,
+  type CreateCalendarLink,
+  type RevokeCalendarLink,
+} from './on-call.ts';
+import {
   cancelOverrideSchema,
   overrideSchema,
   type CancelOverride,
@@ -87,6 +93,8 @@ export type Command =
   | SetLinkKey
   | SetOverride
   | CancelOverride
+  | CreateCalendarLink
+  | RevokeCalendarLink
   | Ping
   | Schedule
   | SetRoom
@@ -184,6 +192,8 @@ const FAMILIES: { readonly [K in CommandKind]: Family } = {
   cancelOverride: { tag: 29, version: 1, schema: cancelOverrideSchema, upcasters: [] },
   takeOver: { tag: 34, version: 1, schema: takeOverSchema, upcasters: [] },
   define: { tag: 31, version: 1, schema: defineSchema, upcasters: [] },
+  calendarLink: { tag: 35, version: 1, schema: calendarLinkSchema, upcasters: [] },
+  revokeCalendarLink: { tag: 36, version: 1, schema: revokeCalendarLinkSchema, upcasters: [] },
 };
 
 export const COMMAND_KINDS = Object.keys(FAMILIES) as readonly CommandKind[];

@@ -130,6 +130,10 @@ function estimatedBytes(command: Command): number {
       return 18 * command.alerts.length + 8_192;
     case 'override':
       return 512 + mostBytes([command.schedule, command.person, command.author, command.comment]);
+    case 'calendarLink':
+      return (
+        512 + mostBytes([command.schedule, command.person ?? '', command.author, command.comment])
+      );
     case 'sender':
       return 512 + mostBytes([command.sender, ...(command.terms?.shards ?? [])]);
     case 'takeOver':

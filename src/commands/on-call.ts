@@ -1,7 +1,11 @@
-/** The parts of the configuration that say who is on call, and in which order people are notified. */
+/**
+ * The parts of the configuration that say who is on call and in which order people are notified, and the commands that
+ * create and revoke a secret link to the calendar of a schedule.
+ */
 
+import { actorField } from './actor.ts';
 import { LIMITS } from './limits.ts';
-import { list, optional, record, span, text, time, type TypeOf } from './schema.ts';
+import { list, optional, record, span, text, time, type Since2, type TypeOf } from './schema.ts';
 
 export const SCHEDULES_MAX = 4_096;
 export const ROTATIONS_MAX = 256;
@@ -34,6 +38,36 @@ export const onCallScheduleSchema = record({
 });
 
 export type OnCallSchedule = TypeOf<typeof onCallScheduleSchema>;
+
+/** In the whole cluster. */
+export const CALENDAR_LINKS_MAX = 10_000;
+export const CALENDAR_LINK_COMMENT_MAX = 256;
+
+/** A hash of the link's token. The token itself never enters the log. */
+const calendarLinkId = text(64);
+
+export const calendarLinkSchema = record({
+  id: calendarLinkId,
+  schedule: name,
+  /** Null if the calendar has the shifts of all people. */
+  person: optional(name),
+  author: name,
+  comment: text(CALENDAR_LINK_COMMENT_MAX),
+  actor: actorField,
+});
+
+/** The member that gets the request appends this command, and also the revocation. */
+export type CreateCalendarLink = { readonly kind: 'calendarLink' } & Since2<
+  typeof calendarLinkSchema,
+  'actor'
+>;
+
+export const revokeCalendarLinkSchema = record({ id: calendarLinkId, actor: actorField });
+
+export type RevokeCalendarLink = { readonly kind: 'revokeCalendarLink' } & Since2<
+  typeof revokeCalendarLinkSchema,
+  'actor'
+>;
 
 const stepSchema = record({
   /** Schedules, people and receivers. */

@@ -35,6 +35,7 @@ import { notePoll, reloadPolls, reportPolls, setPollers } from './monitors/polls
 import { attempt, notificationDue, outcome } from './notifications/notifications.ts';
 import { evaluate, ruleDue } from './prometheus/evaluations.ts';
 import { ackDue, acknowledge, postponeAcks, setLinkKey, unacknowledge } from './on-call/acks.ts';
+import { createCalendarLink, revokeCalendarLink } from './on-call/calendar-links.ts';
 import { digest } from './on-call/digests.ts';
 import { reviewEscalations } from './on-call/escalation-ends.ts';
 import {
@@ -330,6 +331,12 @@ function* reduce(
       return;
     case 'cancelOverride':
       cancelOverride(tx, command);
+      return;
+    case 'calendarLink':
+      createCalendarLink(tx, command);
+      return;
+    case 'revokeCalendarLink':
+      revokeCalendarLink(tx, command);
       return;
     case 'flush':
       yield* flush(tx, command);

@@ -257,6 +257,10 @@ export const RULES = {
   /** The state names the definitions of the API that the file has replaced with different ones. */
   replacedDefinitions: { since: 9 },
 
+  /** Secret links read the calendars of schedules, and the state has the table `calendarLinks`. */
+  calendarLinks: { since: 9, kind: 'calendarLink' },
+  revokedCalendarLinks: { since: 9, kind: 'revokeCalendarLink' },
+
   /** The state has the coarse time of the last reading of each series, and the time of the last edit of each check. */
   readTimes: { since: 9 },
   /** After an edit of a monitor, its health is unknown until its next result. */

@@ -10,6 +10,7 @@
 import { ACKS } from './tables/acks.ts';
 import { ALERTS } from './tables/alerts.ts';
 import { AUDIT } from './tables/audit.ts';
+import { CALENDAR_LINKS } from './tables/calendar-links.ts';
 import { INSTANCES, TRACKS } from './tables/conditions.ts';
 import { CONFIG } from './tables/config.ts';
 import { DEFINITIONS } from './tables/definitions.ts';
@@ -62,6 +63,7 @@ export const TABLES = {
   alerts: ALERTS,
   acks: ACKS,
   overrides: OVERRIDES,
+  calendarLinks: CALENDAR_LINKS,
   groups: GROUPS,
   silences: SILENCES,
   withheld: WITHHELD,

@@ -72,7 +72,7 @@ export class Transaction {
   readonly at: number;
   readonly transitions: Transition[] = [];
   /** Rows that the entry has created, for the limits: the tables have their sizes only after it. */
-  readonly added = { alerts: 0, groups: 0 };
+  readonly added = { alerts: 0, groups: 0, calendarLinks: 0 };
   /** Keys of `instances` that are evaluated at the end of the entry, each with the reason. */
   readonly instancesToJudge = new Map<string, 'reading' | 'timer' | 'start'>();
   /** Ids of the series that have left a row of `instances` whose check has a `held`, by the key of that row. */

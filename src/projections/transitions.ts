@@ -21,6 +21,7 @@ import type { SetPollers } from '../commands/polls.ts';
 import type { Notification, Silence } from './state.ts';
 import type { Ack } from './tables/acks.ts';
 import type { Escalation } from './tables/groups.ts';
+import type { CalendarLink } from './tables/calendar-links.ts';
 import type { Override } from './tables/overrides.ts';
 
 export type Transition =
@@ -45,6 +46,7 @@ export type Transition =
   | AlertDropped
   | AckChanged
   | OverrideChanged
+  | CalendarLinkChanged
   | EscalationChanged
   | Decided
   | NotificationChanged
@@ -293,6 +295,12 @@ type OverrideChanged = {
   readonly override: Override;
   readonly actor: Actor | null;
 } & ({ readonly kind: 'overridden' } | { readonly kind: 'overrideCancelled' });
+
+type CalendarLinkChanged = {
+  readonly id: string;
+  readonly link: CalendarLink;
+  readonly actor: Actor | null;
+} & ({ readonly kind: 'calendarLinkCreated' } | { readonly kind: 'calendarLinkRevoked' });
 
 /** A step was taken, or the escalation of a group has ended. */
 type EscalationChanged = {

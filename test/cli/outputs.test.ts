@@ -12,6 +12,7 @@ import { evaluationOf, ruleMonitors } from '../support/rule-groups.ts';
 import { Desk } from '../support/scenario.ts';
 import { check, config, heartbeat, interval, receiver, route } from '../support/scenario-config.ts';
 import { define, put } from '../support/scenario-definitions.ts';
+import { calendarLink } from '../support/schedules.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';
 
 /** One receiver is down, another one is notified, and a silence mutes a third alert for an hour. */
@@ -167,6 +168,7 @@ test('every kind of event has its schema', async () => {
     comment: '',
   });
   desk.append({ kind: 'cancelOverride', ...override });
+  desk.append(calendarLink('l1'), { kind: 'revokeCalendarLink', id: 'l1' });
   const terms = {
     cluster: 'c1',
     periodMs: 1_000,

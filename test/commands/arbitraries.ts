@@ -277,6 +277,15 @@ const FIELDS: {
     actor,
   }),
   cancelOverride: fc.record({ schedule: text, id, actor }),
+  calendarLink: fc.record({
+    id,
+    schedule: text,
+    person: fc.option(text),
+    author: text,
+    comment: text,
+    actor,
+  }),
+  revokeCalendarLink: fc.record({ id, actor }),
   sender: fc.record({
     sender: text,
     signal: fc.constantFrom('alive', 'goodbye', 'forget'),

@@ -34,7 +34,7 @@ import {
 } from '../support/scenario-config.ts';
 import { define, ownRoute, put, remove } from '../support/scenario-definitions.ts';
 import { pageBytes } from '../support/scenario-fold.ts';
-import { override } from '../support/schedules.ts';
+import { calendarLink, override } from '../support/schedules.ts';
 import { thorough } from '../support/thorough.ts';
 
 const HOUR = span('1h');
@@ -250,6 +250,8 @@ function eachDay(hour: number, at: number): readonly Command[] {
     { kind: 'config', origin: 'tocsin.yml', source: '', externalUrl: null, config: model },
     { kind: 'polls', node: 'node-1', results },
     { kind: 'linkKey', key: name },
+    { kind: 'revokeCalendarLink', id: `day-${hour / 24 - 1}` },
+    calendarLink(`day-${hour / 24}`),
     // The usual 30 days would outlast the test.
     { ...override(name, 'ana', at, at + HOUR), schedule: name, forgetAt: at + span('3d') },
     { kind: 'imported', group: name, receiver: 'team', expiresAt: at + span('365000d'), notified },

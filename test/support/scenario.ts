@@ -544,6 +544,9 @@ function transitionText(transition: Transition): string {
     case 'overridden':
     case 'overrideCancelled':
       return `${transition.kind} ${transition.schedule} ${transition.override.person}`;
+    case 'calendarLinkCreated':
+    case 'calendarLinkRevoked':
+      return `${transition.kind} ${transition.id}`;
     case 'escalated':
       return `round ${transition.escalation.round} step ${transition.escalation.step}`;
     case 'escalationEnded':

@@ -1,7 +1,7 @@
 /** People, rotations and overrides for tests of schedules. */
 
 import type { Receiver } from '../../src/commands/config.ts';
-import type { Rotation } from '../../src/commands/on-call.ts';
+import type { CreateCalendarLink, Rotation } from '../../src/commands/on-call.ts';
 import { OVERRIDE_KEEP_MS, type SetOverride } from '../../src/commands/overrides.ts';
 import { receiver, span } from './scenario-config.ts';
 
@@ -33,4 +33,8 @@ export function override(
 ): SetOverride {
   const rest = { forgetAt: endsAt + OVERRIDE_KEEP_MS, author: 'ana', comment: '' };
   return { kind: 'override', schedule: 'primary', id, person, startsAt, endsAt, ...rest };
+}
+
+export function calendarLink(id: string, person: string | null = null): CreateCalendarLink {
+  return { kind: 'calendarLink', id, schedule: 'primary', person, author: 'ana', comment: 'phone' };
 }

@@ -230,6 +230,15 @@ const STORY: readonly Batch[] = [
         comment: 'krank',
       },
       { kind: 'cancelOverride', schedule: 'primary', id: 'o0' },
+      {
+        kind: 'calendarLink',
+        id: 'l1',
+        schedule: 'primary',
+        person: 'ana',
+        author: 'ana',
+        comment: '',
+      },
+      { kind: 'revokeCalendarLink', id: 'l0' },
       { kind: 'ping', heartbeat: 'backup', signal: 'fail', exitStatus: 3, output: 'voll' },
       {
         kind: 'sender',

@@ -34,6 +34,8 @@ export type AuditAction =
   | 'unacknowledge'
   | 'createOverride'
   | 'cancelOverride'
+  | 'createCalendarLink'
+  | 'revokeCalendarLink'
   | 'forgetSender'
   | AdminAction;
 

@@ -194,7 +194,7 @@ describe('while members of an earlier build may be in the cluster', () => {
     );
   });
 
-  const KINDS_OF_8 = [
+  const KINDS_SINCE_8 = [
     'refresh',
     'evaluation',
     'ping',
@@ -205,6 +205,8 @@ describe('while members of an earlier build may be in the cluster', () => {
     'unack',
     'override',
     'cancelOverride',
+    'calendarLink',
+    'revokeCalendarLink',
     'linkKey',
     'sender',
     'takeOver',
@@ -225,7 +227,7 @@ describe('while members of an earlier build may be in the cluster', () => {
           routeLabels: undefined,
           updatedAt: undefined,
         };
-        const news = new Set(['imported', 'forgetSeries', 'lost', 'room', ...KINDS_OF_8]);
+        const news = new Set(['imported', 'forgetSeries', 'lost', 'room', ...KINDS_SINCE_8]);
         const known = commands.filter(({ kind }) => !news.has(kind));
         expect(readable.map((each) => ({ ...each, ...later }))).toEqual(
           known.map((each) => ({ ...each, ...later })),
@@ -237,7 +239,7 @@ describe('while members of an earlier build may be in the cluster', () => {
 
   const before8 = (commands: readonly Command[]): readonly Command[] =>
     commands
-      .filter(({ kind }) => !KINDS_OF_8.includes(kind))
+      .filter(({ kind }) => !KINDS_SINCE_8.includes(kind))
       .map((each) => without(each, ['routeLabels', 'updatedAt']));
 
   it('with version 4 nothing is written that needs version 5', () => {

@@ -16,6 +16,7 @@ import {
   type Position,
 } from './event-definition.ts';
 import * as alerts from './events/alerts.ts';
+import { calendarLink } from './events/calendar-links.ts';
 import * as checks from './events/checks.ts';
 import * as cluster from './events/cluster.ts';
 import * as config from './events/config.ts';
@@ -42,6 +43,7 @@ const DEFINITIONS = [
   silences.silence,
   silences.expired,
   onCall.override,
+  calendarLink,
   checks.breach,
   checks.recovered,
   checks.deferred,

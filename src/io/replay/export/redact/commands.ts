@@ -8,7 +8,14 @@ import type { Define } from '../../../../commands/definitions.ts';
 import { fingerprint } from '../../../../commands/labels.ts';
 import type { Words, RedactedConfig } from './words.ts';
 import { defineIn, type DefinitionWords } from './definitions.ts';
-import { ackIn, contentIn, escalationIn, verdictIn, overrideIn } from './on-call.ts';
+import {
+  ackIn,
+  calendarLinkIn,
+  contentIn,
+  escalationIn,
+  verdictIn,
+  overrideIn,
+} from './on-call.ts';
 import { evaluationIn } from './rules.ts';
 import { actorIn, mutedIn, pollersIn } from './state.ts';
 
@@ -101,6 +108,10 @@ export function redactedCommand(command: Command, words: CommandWords): readonly
       const own = command.kind === 'override' ? overrideIn(command, names) : command;
       return [{ ...withoutActor(own, words), schedule: names.of('schedule', command.schedule) }];
     }
+    case 'calendarLink':
+      return [withoutActor(calendarLinkIn(command, names), words)];
+    case 'revokeCalendarLink':
+      return [withoutActor(command, words)];
     case 'attempt':
     case 'lead':
     case 'lost':

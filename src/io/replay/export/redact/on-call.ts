@@ -6,6 +6,7 @@ import { matcherText } from '../../../../commands/matchers.ts';
 import type { EscalationPolicy, OnCallSchedule } from '../../../../commands/on-call.ts';
 import type { SetOverride } from '../../../../commands/overrides.ts';
 import type { Group } from '../../../../projections/state.ts';
+import type { CalendarLink } from '../../../../projections/tables/calendar-links.ts';
 import type { OnCallContext } from '../../../../projections/tables/notifications.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
@@ -72,6 +73,14 @@ export function overrideIn<Override extends Pick<SetOverride, 'author' | 'commen
   names: Pseudonyms,
 ): Override {
   return { ...ackIn(override, names), person: names.of('person', override.person) };
+}
+
+export function calendarLinkIn<Link extends Omit<CalendarLink, 'at'>>(
+  link: Link,
+  names: Pseudonyms,
+): Link {
+  const person = link.person === null ? null : names.of('person', link.person);
+  return { ...ackIn(link, names), schedule: names.of('schedule', link.schedule), person };
 }
 
 function viaIn<Via extends { readonly schedule: string | null }>(via: Via, names: Pseudonyms): Via {

@@ -34,7 +34,14 @@ import { allChecks, isPlain } from '../../../../projections/conditions/check-of-
 import { NotExported } from '../not-exported.ts';
 import { definitionsWith, type DefinitionWords } from './definitions.ts';
 import { instanceNames } from './instances.ts';
-import { ackIn, contextIn, groupPartsIn, verdictIn, overrideIn } from './on-call.ts';
+import {
+  ackIn,
+  calendarLinkIn,
+  contextIn,
+  groupPartsIn,
+  verdictIn,
+  overrideIn,
+} from './on-call.ts';
 import { labelSetIn, ruleRowIn } from './rules.ts';
 import type { RedactedConfig, Words } from './words.ts';
 
@@ -161,6 +168,7 @@ export function redactedState(
       (name) => names.of('schedule', name),
       ({ list }) => ({ list: list.map((each) => overrideIn(each, names)) }),
     ),
+    calendarLinks: mapped(state.calendarLinks, same, (row) => calendarLinkIn(row, names)),
     digests: mapped(
       state.digests,
       (key) => names.integration(key),

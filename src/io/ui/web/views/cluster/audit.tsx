@@ -15,6 +15,8 @@ const WORDS: Readonly<Record<string, string>> = {
   unacknowledge: 'ended the acknowledgement of',
   createOverride: 'overrode a schedule',
   cancelOverride: 'cancelled an override',
+  createCalendarLink: 'created a calendar link',
+  revokeCalendarLink: 'revoked a calendar link',
   forgetSender: 'forgot the sender',
   applyConfig: 'applied a configuration',
   createDefinition: 'created',

@@ -1,0 +1,52 @@
+/** The creation and the revocation of a secret link to a calendar. No event has the token of the link. */
+
+import { z } from 'zod';
+import type { CalendarLink } from '../../../../projections/tables/calendar-links.ts';
+import { defineEvent } from '../event-definition.ts';
+import { actorField, actorSuffix } from '../event-fields.ts';
+
+export const calendarLink = defineEvent(
+  ['link', 'revoke'],
+  {
+    id: z.string(),
+    /** The schedule and the author are empty in a revocation where the state is not known. */
+    schedule: z.string(),
+    author: z.string(),
+    /** Null if the calendar has the shifts of all people. */
+    person: z.string().nullable(),
+    actor: actorField,
+  },
+  {
+    stage: 'input',
+    subject: ({ id, schedule }) => schedule || id,
+    text({ actor, author, id, person, what }) {
+      const by = actorSuffix(actor ?? undefined);
+      if (what === 'revoke') return `calendar link ${id} is revoked${by}`;
+      const shifts = person === null ? 'all shifts' : `the shifts of ${person}`;
+      return `calendar link ${id} of ${author}${by} shows ${shifts}`;
+    },
+    concerns: () => false,
+    fromTransition: {
+      calendarLinkCreated: ({ actor, id, link }, position) => [
+        { ...position, what: 'link', id, ...linkFields(link), actor },
+      ],
+      calendarLinkRevoked: ({ actor, id, link }, position) => [
+        { ...position, what: 'revoke', id, ...linkFields(link), actor },
+      ],
+    },
+    fromCommand: {
+      calendarLink({ actor = null, id, ...link }, position) {
+        return [{ ...position, what: 'link', id, ...linkFields(link), actor }];
+      },
+      revokeCalendarLink({ actor = null, id }, position) {
+        return [{ ...position, what: 'revoke', id, schedule: '', author: '', person: null, actor }];
+      },
+    },
+  },
+);
+
+type LinkFields = Pick<CalendarLink, 'author' | 'person' | 'schedule'>;
+
+function linkFields({ author, person, schedule }: LinkFields): LinkFields {
+  return { schedule, author, person };
+}

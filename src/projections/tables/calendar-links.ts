@@ -1,0 +1,35 @@
+/**
+ * The secret links to calendars, by id. The id is a hash of the link's token, and the token itself is stored nowhere.
+ */
+
+import { entries, type Table } from '../store/table.ts';
+import { keyed, section } from './layout.ts';
+
+export interface CalendarLink {
+  readonly schedule: string;
+  /** Null if the calendar has the shifts of all people. */
+  readonly person: string | null;
+  readonly author: string;
+  readonly comment: string;
+  /** The log time of its creation. */
+  readonly at: number;
+}
+
+export const CALENDAR_LINKS = {
+  ...keyed<CalendarLink>(),
+  counted: 'with rows',
+  section: section('CALENDAR LINKS', allLinks, [
+    { title: 'ID', cell: ([id]) => id },
+    { title: 'SCHEDULE', cell: ([, { schedule }]) => schedule },
+    { title: 'PERSON', cell: ([, { person }]) => person ?? '' },
+    { title: 'CREATED', cell: ([, { at }], timeText) => timeText(at) },
+    { title: 'AUTHOR', cell: ([, { author }]) => author },
+    { title: 'COMMENT', cell: ([, { comment }]) => comment },
+  ]),
+} as const;
+
+function* allLinks(state: {
+  readonly calendarLinks: Table<CalendarLink>;
+}): Generator<readonly [id: string, link: CalendarLink]> {
+  yield* entries(state.calendarLinks);
+}
