@@ -27,14 +27,14 @@ import {
   type ConditionRows,
 } from '../../projections/conditions/named-instances.ts';
 import { evaluationAt, type InstanceView } from '../../projections/conditions/views.ts';
+import { valueOfWindow } from '../../projections/windows/buckets.ts';
 import {
   NEVER,
   READ_AT,
   READ_AT_LOG_TIME,
   READING,
-  valueOfWindow,
   type Samples,
-} from '../../projections/conditions/windows.ts';
+} from '../../projections/windows/samples.ts';
 import { limitReached } from '../../projections/series/deferrals.ts';
 import { endOfWait, listeningTime } from '../../projections/series/gaps.ts';
 import type { State } from '../../projections/state.ts';

@@ -10,7 +10,7 @@ import type { SharedResults } from '../conditions/evaluation.ts';
 import { evaluationOf, instanceKey, seriesOfInputs } from '../conditions/named-instances.ts';
 import { evaluationOfSeries } from '../conditions/tracks.ts';
 import { rowsOfState } from '../conditions/views.ts';
-import { READ_AT_LOG_TIME } from '../conditions/windows.ts';
+import { READ_AT_LOG_TIME } from '../windows/samples.ts';
 import { checksOf, watchingOf, type Checks, type Watching } from '../match/checks.ts';
 import { hasRule } from '../rules.ts';
 import { listeningTime } from '../series/gaps.ts';

@@ -8,7 +8,7 @@
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import type { Evaluation, SeriesOfInput } from '../conditions/evaluation.ts';
 import { resultOfLevel } from '../conditions/levels.ts';
-import { READ_AT_LOG_TIME } from '../conditions/windows.ts';
+import { READ_AT_LOG_TIME } from '../windows/samples.ts';
 import type { CompiledCheck } from '../match/checks.ts';
 import { NOT_READ, readTimeOf, staleAgeOf } from '../series/read-times.ts';
 import { hasRule } from '../rules.ts';

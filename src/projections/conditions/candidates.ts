@@ -30,7 +30,7 @@ import {
 import { evaluationOf, rowsIn, subjectOf } from './named-instances.ts';
 import { continuedLevel, type Orphan } from './orphans.ts';
 import { evaluationOfSeries, startTrack, subjectOfSeries } from './tracks.ts';
-import { NEVER, READ_AT, READING, type Samples } from './windows.ts';
+import { NEVER, READ_AT, READING, type Samples } from '../windows/samples.ts';
 
 export type Result = 'breach' | 'no breach' | 'unknown';
 

@@ -17,7 +17,7 @@ import {
 } from './levels.ts';
 import { subjectOf } from './named-instances.ts';
 import { subjectOfSeries } from './tracks.ts';
-import { NEVER, READ_AT } from './windows.ts';
+import { NEVER, READ_AT } from '../windows/samples.ts';
 
 /** An instance that has had a reading, a value or an alert continues only the alerts that it presumes. */
 export function continueLevels(tx: Transaction, id: number, moved: MovedSeries['alerts']): void {

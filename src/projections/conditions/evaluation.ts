@@ -10,16 +10,16 @@ import type { Steps } from '../store/steps.ts';
 import type { Instance } from '../tables/conditions.ts';
 import { TIME_FUNCTIONS_MAX, type Operator } from './expression.ts';
 import type { Aggregate, Formula, Term } from './formula.ts';
+import { valueOfWindow } from '../windows/buckets.ts';
 import {
   combined,
   NEVER,
   READ_AT,
   READING,
   resultOf,
-  valueOfWindow,
   type Horizon,
   type Samples,
-} from './windows.ts';
+} from '../windows/samples.ts';
 
 /** The series of an input, in the order of their ids. */
 export type SeriesOfInput = (input: number) => Iterable<readonly [id: number, samples: Samples]>;

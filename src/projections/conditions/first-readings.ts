@@ -11,7 +11,8 @@ import { rowsVisited, visitNodes } from '../store/visited.ts';
 import type { Instance } from '../tables/conditions.ts';
 import { expressionChecksOf, type Configured, type Feed } from './compiled-checks.ts';
 import { Evaluation } from './evaluation.ts';
-import { emptySamples, withReading, type Samples } from './windows.ts';
+import { emptySamples, withReading } from '../windows/buckets.ts';
+import type { Samples } from '../windows/samples.ts';
 
 /** Work for one command, in visited rows: a few milliseconds. Names of ordinary checks take under half a row each. */
 const ROWS_MAX = 512;

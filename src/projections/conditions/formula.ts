@@ -16,7 +16,8 @@ import {
   type Operator,
 } from './expression.ts';
 import { namedPattern, singlePattern, type InputPattern } from './input-patterns.ts';
-import { offsetOfWindow, type Window } from './windows.ts';
+import { offsetOfWindow } from '../windows/buckets.ts';
+import type { Window } from '../windows/samples.ts';
 
 /** `input` and `slot` are indexes. */
 export type Term =

@@ -11,7 +11,7 @@ import { expressionChecksOf, labelsOfLevel } from './compiled-checks.ts';
 import { capturedIn } from './input-patterns.ts';
 import { instanceKey, waitsForSharedRow } from './named-instances.ts';
 import { instancesOf, rowsOfState } from './views.ts';
-import { offsetOfWindow } from './windows.ts';
+import { offsetOfWindow } from '../windows/buckets.ts';
 
 export function* faultsOfConditions(state: State): Generator<string> {
   yield* differences('the tracks', tracksOfChecks(state), storedTracks(state));

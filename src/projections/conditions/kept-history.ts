@@ -8,15 +8,8 @@ import type { Instance } from '../tables/conditions.ts';
 import type { CompiledExpressionCheck } from './compiled-checks.ts';
 import { TIME_FUNCTIONS_MAX } from './expression.ts';
 import type { Term } from './formula.ts';
-import {
-  copyWindow,
-  emptySamples,
-  NEVER,
-  READ_AT,
-  startWindow,
-  type Samples,
-  type Window,
-} from './windows.ts';
+import { copyWindow, emptySamples, startWindow } from '../windows/buckets.ts';
+import { NEVER, READ_AT, type Samples, type Window } from '../windows/samples.ts';
 
 /** What a check computes, in a form in which two checks can be compared. */
 export interface Meaning {

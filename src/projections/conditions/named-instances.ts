@@ -31,7 +31,7 @@ import {
   withTimer,
 } from './instance-timers.ts';
 import { alertOfLevel, fireLevel, judged, type Occasion, type Subject } from './levels.ts';
-import { READ_AT, type Samples } from './windows.ts';
+import { READ_AT, type Samples } from '../windows/samples.ts';
 
 const EVALUATION_INTERVAL_MS = 1_000;
 /** About a thousand series. */

@@ -8,15 +8,15 @@
 
 import type { ExpressionCheck } from '../../commands/expression-checks.ts';
 import type { Formula } from './formula.ts';
+import { withinUntil } from '../windows/buckets.ts';
 import {
   NEVER,
   READ_AT,
   READING,
-  withinUntil,
   type Bounds,
   type Samples,
   type Window,
-} from './windows.ts';
+} from '../windows/samples.ts';
 
 /** The values at which no level is in breach. */
 export interface QuietRange extends Bounds {

@@ -50,7 +50,8 @@ import {
 } from './orphans.ts';
 import { Succession, type AllChecks } from './succession.ts';
 import { startTrack, subjectOfSeries } from './tracks.ts';
-import { emptySamples, NEVER, READ_AT, type Samples } from './windows.ts';
+import { emptySamples } from '../windows/buckets.ts';
+import { NEVER, READ_AT, type Samples } from '../windows/samples.ts';
 
 export class ConditionsReload {
   readonly #tx: Transaction;

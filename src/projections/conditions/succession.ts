@@ -34,7 +34,7 @@ import {
 import { instanceKey } from './named-instances.ts';
 import { checksOfNewPolls } from './new-polls.ts';
 import { shapeOf, shapeOfPlain, type CheckShape, type Orphan } from './orphans.ts';
-import type { Samples } from './windows.ts';
+import type { Samples } from '../windows/samples.ts';
 
 /** The checks of both kinds, before or after an edit. */
 export interface AllChecks {

@@ -18,7 +18,7 @@ import {
   type ExpressionChecks,
   type Feed,
 } from './compiled-checks.ts';
-import { offsetOfWindow } from './windows.ts';
+import { offsetOfWindow } from '../windows/buckets.ts';
 
 /** By the lineage of the checks. */
 const largest = new WeakMap<object, number>();

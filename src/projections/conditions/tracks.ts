@@ -31,7 +31,8 @@ import {
 import { alertOfLevel, judged, mayPresume, type Occasion, type Subject } from './levels.ts';
 import { joinInstance, leaveInstance } from './named-instances.ts';
 import { quietUntil } from './quiet-series.ts';
-import { emptySamples, withReading, type Samples } from './windows.ts';
+import { emptySamples, withReading } from '../windows/buckets.ts';
+import type { Samples } from '../windows/samples.ts';
 
 export function subjectOfSeries(
   tx: Transaction,

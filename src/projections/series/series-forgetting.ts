@@ -13,7 +13,7 @@ import {
   type Configured,
 } from '../conditions/compiled-checks.ts';
 import { forgetTracks } from '../conditions/tracks.ts';
-import { READ_AT_LOG_TIME } from '../conditions/windows.ts';
+import { READ_AT_LOG_TIME } from '../windows/samples.ts';
 import { checksOf, checksOfSeries, type CompiledCheck } from '../match/checks.ts';
 import { countsFailures } from '../notifications/failures.ts';
 import { rowAt } from '../store/pages.ts';

@@ -15,7 +15,7 @@ export interface Track {
   readonly checkId: number;
   /** The index of the input. */
   readonly input: number;
-  /** The newest reading and the windows: see `conditions/windows.ts`. */
+  /** The newest reading and the windows: see `windows/samples.ts`. */
   readonly samples: readonly number[];
   /** The instance of a single pattern, or the key of the instance that the series belongs to. */
   readonly instance: Instance | string;

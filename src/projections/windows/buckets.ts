@@ -5,25 +5,21 @@
  * it is one list of numbers, because each reading copies it. Times are listening times unless they say otherwise.
  */
 
-import { TIME_FUNCTIONS_MAX, type WindowFunction } from './expression.ts';
+import { TIME_FUNCTIONS_MAX } from '../conditions/expression.ts';
+import {
+  combined,
+  NEVER,
+  READ_AT,
+  READ_AT_LOG_TIME,
+  READING,
+  resultOf,
+  type Bounds,
+  type Horizon,
+  type Samples,
+  type Window,
+} from './samples.ts';
 
-export type Samples = readonly number[];
-
-export interface Window {
-  readonly name: WindowFunction;
-  readonly ms: number;
-  /** Its position in the samples: the number of the newest bucket, then a total and a weight for each, from the newest. */
-  readonly offset: number;
-}
-
-/** Positions in the samples. */
-export const READ_AT = 0;
-export const READING = 1;
-export const READ_AT_LOG_TIME = 2;
 const HEADER = 3;
-
-/** The time of the newest reading of a series that has had none. */
-export const NEVER = -1;
 
 const BUCKETS = 11;
 const WINDOW_LENGTH = 1 + 2 * BUCKETS;
@@ -116,32 +112,6 @@ export function copyWindow(source: Samples, from: Window, samples: number[], to:
   }
 }
 
-/** A total with one more amount; `weight` is that of the total. */
-export function combined(
-  name: WindowFunction,
-  total: number,
-  weight: number,
-  amount: number,
-): number {
-  if (name === 'min') return weight === 0 ? amount : Math.min(total, amount);
-  if (name === 'max') return weight === 0 ? amount : Math.max(total, amount);
-  return total + amount;
-}
-
-/** The result of a function from its total and weight; NaN for no value. */
-export function resultOf(name: WindowFunction, total: number, weight: number): number {
-  if (name === 'count') return weight;
-  if (weight === 0) return NaN;
-  const result =
-    name === 'avg' ? total / weight : name === 'rate' ? (1_000 * total) / weight : total;
-  return Number.isFinite(result) ? result : NaN;
-}
-
-/** The earliest time at which a result can change without a reading. */
-export interface Horizon {
-  changesAt: number;
-}
-
 /** The value of a window; NaN for none. It lowers `horizon` to the time at which its oldest bucket leaves. */
 export function valueOfWindow(
   samples: Samples,
@@ -164,13 +134,6 @@ export function valueOfWindow(
   if (oldest >= 0)
     horizon.changesAt = Math.min(horizon.changesAt, leavesAt(samples, window, oldest));
   return resultOf(window.name, total, weight);
-}
-
-export interface Bounds {
-  readonly low: number;
-  readonly high: number;
-  /** Whether no value is out of bounds too. */
-  readonly needsValue: boolean;
 }
 
 /** The time at which the value of a window gets out of bounds as its buckets leave; `now` if it is out or absent. */
