@@ -34,6 +34,7 @@ const tools = [
     packages: ['faketime', 'libfaketime'],
     shows: 'leaps of the clock of a real process change nothing',
   },
+  { program: 'crontab', packages: ['cron'], shows: 'heartbeats are due when cron runs a job' },
   {
     program: 'strace',
     anyVersion: true,

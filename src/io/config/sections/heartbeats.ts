@@ -16,7 +16,7 @@ import { annotationsFrom, fingerprint, labelPairs, labelsFrom } from '../../../c
 import { LIMITS } from '../../../commands/limits.ts';
 import { keyHashOf } from '../../lib/key-hash.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
-import { parseCron } from '../../lib/time/cron.ts';
+import { parseCron } from '../../lib/time/cron-expression.ts';
 import { parseDuration, SECOND_MS, YEAR_MS } from '../../lib/time/durations.ts';
 import { duration, fields, leaf, maybe, name, secret, text } from '../../schema/fields.ts';
 import { jsonSchemaOf, writtenAs } from '../../schema/json-schema.ts';
@@ -127,7 +127,9 @@ function readHeartbeat(reader: Reader, given: Given, path: Path, keys: Keys): He
     name: given.name,
     intervalMs: given.interval ?? 0,
     cron:
-      given.cron === undefined ? null : { expression: given.cron, zone: given.location ?? 'UTC' },
+      given.cron === undefined
+        ? null
+        : { expression: given.cron.expression, zone: given.location ?? 'UTC' },
     graceMs: given.grace,
     keyHash: readKey(reader, given, path, keys),
     labels: labelsFrom([...(given.labels ?? []), ...severity, ['alertname', given.name]]),

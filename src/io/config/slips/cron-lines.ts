@@ -1,11 +1,11 @@
 /** Warnings of cron expressions that are legal and are known to mean something other than they seem to. */
 
+import type { CronExpression } from '../../lib/time/cron-expression.ts';
 import type { Path } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
 
-/** `expression` has five fields with single spaces. */
-export function warnOfCron(reader: Reader, expression: string, path: Path): void {
-  const [minute = '', hour = '', day = '', month = '', weekday = ''] = expression.split(' ');
+export function warnOfCron(reader: Reader, cron: CronExpression, path: Path): void {
+  const [minute = '', hour = '', day = '', month = '', weekday = ''] = cron.written;
   const warn = (message: string, hint: string): void => reader.warning(path, message, hint);
   const isOpen = (field: string): boolean => /^[*?]/.test(field);
   // `* 9-17 * * 1-5` is a usual way to say "each minute in office hours".
@@ -28,10 +28,29 @@ export function warnOfCron(reader: Reader, expression: string, path: Path): void
     [hour, 'h', 24, 'day'],
   ] as const) {
     const step = Number(/^\*\/(\d+)$/.exec(field)?.[1]);
+    if (step > size) {
+      warn(
+        `${field} starts again with each ${whole}, so it means 0 and expects a ping in every ${whole}`,
+        `cron does the same; for a job that really runs every ${step}${unit}, write interval: ${step}${unit} in place of cron`,
+      );
+    }
     if (!(step > size / 2 && step < size)) continue;
     warn(
       `${field} starts again with each ${whole}, so the pings are ${step}${unit} and ${size - step}${unit} apart in turn`,
       `for a job that runs every ${step}${unit}, write interval: ${step}${unit} in place of cron`,
+    );
+  }
+  for (const range of cron.backwardRanges) {
+    warn(
+      `${range} selects nothing, because a range of cron cannot wrap around`,
+      'split the range, as in 22-23,0-6, here and in the crontab',
+    );
+  }
+  const [, firstDay] = /\b(mon|tue|wed|thu|fri|sat|[1-6])-sun\b/i.exec(weekday) ?? [];
+  if (firstDay !== undefined) {
+    warn(
+      `expects pings from ${firstDay} to Sunday, but Debian's cron runs no job for this range, because its sun is 0`,
+      `write ${firstDay}-7, here and in the crontab`,
     );
   }
   if (!isOpen(day) && !isOpen(weekday) && !day.includes(',')) {

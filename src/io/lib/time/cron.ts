@@ -1,18 +1,24 @@
 /**
  * The times of cron expressions in a time zone.
  *
- * Promise: a local time that the clocks skip is due at the jump, and one that they show twice is due the first time.
- * croner only walks the calendar here, because it has other rules for expressions with wildcards.
+ * Promise: a schedule is due when Debian's cron would run it, also when the clocks change.
+ * - If its minute or its hour begins with a star, it follows the clock: a skipped time is not due, and a repeated time is due twice.
+ * - Any other schedule has fixed times: a skipped time is due at the jump, and a repeated time is due the first time only.
+ *
+ * croner only walks the calendar here, because it has other rules for a change of the clocks.
  */
 
 import { Cron as Calendar } from 'croner';
 import type { Cron } from '../../../commands/heartbeats.ts';
-import { bad, good, type Parsed } from '../parsed.ts';
-import { DAY_MS, SECOND_MS, YEAR_MS } from './durations.ts';
+import { DAY_MS, HOUR_MS, SECOND_MS, YEAR_MS } from './durations.ts';
 import { findZone, type Zone } from './zone-database.ts';
 import { instantsOf, offsetAt } from './zone.ts';
 
-const HINT = "write minute, hour, day of the month, month and day of the week, such as '0 3 * * *'";
+/** The search for the next time ends here. The rarest day, 29 February on a given weekday, comes within 40 years. */
+const SEARCH_MS_MAX = 41 * YEAR_MS;
+
+/** No zone sets its clocks back by more. */
+const SHIFT_MS_MAX = 3 * HOUR_MS;
 
 /** Expressions whose calendar is kept, and schedules whose last result is. */
 const CACHED_MAX = 4_096;
@@ -22,51 +28,13 @@ const lastResults = new Map<
   { readonly zone: Zone | null; readonly after: number; readonly dueAt: number }
 >();
 
-/** An expression of five fields that occurs, with single spaces. */
-export function parseCron(text: string): Parsed<string> {
-  const fields = text.trim().split(/\s+/);
-  if (fields.length !== 5) return bad(`"${text}" does not have five fields`, hintForFields(fields));
-  const expression = fields.join(' ');
-  if (/[^\w *,/#?-]/.test(expression)) return bad(`"${text}" is not a cron expression`, HINT);
-  try {
-    if (calendars.has(expression) || nextLocal(expression, 0) !== null) return good(expression);
-    calendars.delete(expression);
-    return bad(`"${text}" never occurs`, 'check the day of the month against the month');
-  } catch (error) {
-    calendars.delete(expression);
-    const why = (error as Error).message.replace(/^CronPattern: /, '');
-    return bad(`"${text}" is not a cron expression: ${why}`, hintForValues(fields));
-  }
-}
-
-function hintForValues([minute = '', hour = '', ...days]: readonly string[]): string {
-  const step = Number(/^\*\/(\d+)$/.exec(minute)?.[1]);
-  if (step > 60) return `a step cannot span hours: write interval: ${step}m in place of cron`;
-  if (/\b24\b/.test(hour)) return 'hours go from 0 to 23, and midnight is the hour 0';
-  if (Number(minute) < 24 && Number(hour) > 24 && Number(hour) < 60) {
-    return `the minute comes first: write '${[hour, minute, ...days].join(' ')}'`;
-  }
-  const ranges = [...[minute, hour, ...days].join(' ').matchAll(/(\d+)-(\d+)/g)];
-  if (ranges.some(([, from, to]) => Number(from) > Number(to))) {
-    return 'a range cannot wrap around: split it, as in 22-23,0-6';
-  }
-  return /[a-z]{4}/i.test(days.join(' '))
-    ? 'write three letters for a day or a month, such as mon or jan'
-    : HINT;
-}
-
-function hintForFields(fields: readonly string[]): string {
-  const [, zone] = /^(?:CRON_)?TZ=(.+)$/.exec(fields[0] ?? '') ?? [];
-  if (zone !== undefined) return `remove ${fields[0]}, and write location: ${zone} beside cron`;
-  if (fields.length < 6) return HINT;
-  const joined = fields.join(' ').replace(/ ?([,/-]) ?/g, '$1');
-  if (joined.split(' ').length === 5) return `a space ends a field: write '${joined}'`;
-  // Quartz and Spring begin with the second; a crontab goes on with a user or a command.
-  const sixth = fields[5] ?? '';
-  if (!/^(?:[\d*?,/#L-]|sun|mon|tue|wed|thu|fri|sat)+$/i.test(sixth)) {
-    return `leave the user and the command out: write '${fields.slice(0, 5).join(' ')}'`;
-  }
-  return 'leave out the field of seconds at the start, or of years at the end; Sunday is 0 or 7';
+/** Whether an expression of five fields selects a day that exists. Throws if croner cannot read it. */
+export function hasAnyTime(expression: string): boolean {
+  if (calendars.has(expression)) return true;
+  const calendar = calendarOf(expression);
+  if (calendar.nextRun(new Date(0)) === null) return false;
+  cache(calendars, expression, calendar);
+  return true;
 }
 
 /** The first time of a schedule after an instant, in epoch milliseconds. */
@@ -82,12 +50,25 @@ export function nextCronTime(cron: Cron, after: number): number {
 }
 
 function firstAfter(expression: string, zone: string, after: number): number {
-  let local = nextLocal(expression, zone === 'UTC' ? after : after + offsetAt(after, zone));
-  for (; local !== null; local = nextLocal(expression, local)) {
-    const at = zone === 'UTC' ? local : (instantsOf(local, zone)[0] ?? jumpOver(local, zone));
-    if (at > after) return at;
+  const [minute = '', hour = ''] = expression.split(' ');
+  const followsClock = [minute, hour].some((field) => /^[*?/]/.test(field));
+  // Shortly before the clocks go back, local times that have passed will come again.
+  const offset = Math.min(offsetAt(after, zone), offsetAt(after + SHIFT_MS_MAX, zone));
+  let earliest = Infinity;
+  let local = nextLocal(expression, after + offset);
+  while (local !== null && local < after + SEARCH_MS_MAX) {
+    const [first, second = -Infinity] = instantsOf(local, zone);
+    if (first === undefined) {
+      const jumpAt = jumpOver(local, zone);
+      if (!followsClock && jumpAt > after) return jumpAt;
+      local = nextLocal(expression, jumpAt + offsetAt(jumpAt, zone) - SECOND_MS);
+      continue;
+    }
+    if (first > after) return Math.min(first, earliest);
+    if (followsClock && second > after) earliest = Math.min(second, earliest);
+    local = nextLocal(expression, local);
   }
-  // Only at the end of the calendar.
+  // The clocks skip every time of this schedule, so its job never runs.
   return after + YEAR_MS;
 }
 
