@@ -10,7 +10,7 @@
 
 import { actorField } from './actor.ts';
 import { conditionSchema } from './conditions.ts';
-import { expressionCheckSchema } from './expression-checks.ts';
+import { excludeSchema, expressionCheckSchema } from './expression-checks.ts';
 import { heartbeatSchema, HEARTBEATS_MAX } from './heartbeats.ts';
 import { annotationsSchema, labelsSchema } from './labels.ts';
 import { LIMITS } from './limits.ts';
@@ -170,6 +170,7 @@ export const checkSchema = record(
   {
     /** Only views use it; absent for the default. */
     staleAfterMs: span,
+    exclude: excludeSchema,
   },
 );
 

@@ -277,6 +277,15 @@ export const RULES = {
 
   /** Readings carry the times that their senders gave them, and checks order points by these times (ADR 14). */
   pointTimes: { since: 9, fields: ['times', 'replaces'] },
+  /** Checks leave series out. An earlier member cannot decode such a check. */
+  exclusions: {
+    since: 9,
+    setting: 'exclude of a check',
+    usedBy: ({ config }) =>
+      [...config.checks, ...(config.expressionChecks ?? [])].some(
+        ({ exclude }) => exclude !== undefined,
+      ),
+  },
 } as const satisfies Readonly<Record<string, RuleDefinition>>;
 
 function hasLongList({ routes }: ApplyConfig['config']['route']): boolean {

@@ -43,6 +43,11 @@ monitors:
 `;
 
 describe('the place of a check', () => {
+  it('passes exclude on to the shards', () => {
+    const shared = `${BASE}checks: [{name: C, series: 'a.*', exclude: [a.b], above: 1}]`;
+    expect(partOf(shared, SHARD).checks).toMatchObject([{ exclude: ['a.b'] }]);
+  });
+
   it.each([
     ['servers.*.cpu', null],
     ["{t: 'rooms.<room>.celsius'}", null],

@@ -151,6 +151,17 @@ const CHECKS = {
   ),
 };
 
+it('a preview leaves excluded series out', async () => {
+  const desk = deskWith()
+    .at('0:10')
+    .readings({ 'servers.a.cpu': 95, 'servers.b.cpu': 95 })
+    .at('1:00');
+  for (const each of [check(), expressionCheck({ value: 'series + 1', above: 90 })]) {
+    const { alerts, series } = await previewOf(desk, put({ ...each, exclude: ['servers.a.*'] }));
+    expect([series, alerts.map(({ labels }) => labels['series'])]).toEqual([1, ['servers.b.cpu']]);
+  }
+});
+
 describe('the preview of a check that ran', () => {
   it.each(Object.entries(CHECKS))('with %s gives what happened', async (_, change) => {
     let notified = 0;

@@ -15,6 +15,10 @@ const unmatchedSchema = z.object({
     .array(z.string())
     .readonly()
     .describe('Up to 3 similar series names; in a list only for the first 20 such patterns.'),
+  isExcluded: z
+    .literal(true)
+    .optional()
+    .describe('The pattern has series, and `exclude` leaves all of them out.'),
 });
 
 export type UnmatchedInput = z.infer<typeof unmatchedSchema>;

@@ -3,7 +3,8 @@
 import type { Config, StateLimits } from '../../commands/config.ts';
 import type { Definition, DefinitionChange } from '../../commands/definitions.ts';
 import { compileFormula } from '../../projections/conditions/formula.ts';
-import { parseGlob, type Glob } from '../../projections/match/glob.ts';
+import { globOfCheck } from '../../projections/match/exclusions.ts';
+import type { Glob } from '../../projections/match/glob.ts';
 
 export const PREVIEW_LIMITS = {
   /** Series that the check selects. */
@@ -62,8 +63,7 @@ export interface PreviewQuery extends Omit<PreviewedCheck, 'others'> {
 
 /** The patterns of a valid check. */
 export function patternsOf({ model: { checks, expressionChecks } }: Definition): readonly Glob[] {
-  const plain = checks && parseGlob(checks.series);
-  if (plain?.ok === true) return [plain.glob];
+  if (checks !== undefined) return [globOfCheck(checks)];
   const compiled = expressionChecks && compileFormula(expressionChecks);
   return compiled?.ok === true ? compiled.formula.inputs.map(({ glob }) => glob) : [];
 }

@@ -17,6 +17,8 @@ import {
   type UnknownInstances,
   type UnknownTally,
 } from '../../projections/census/unknown.ts';
+import { withoutExclusions } from '../../projections/match/exclusions.ts';
+import type { Glob } from '../../projections/match/glob.ts';
 import { seriesTotal } from '../../projections/series/series-ids.ts';
 import type { State } from '../../projections/state.ts';
 import { rowAt } from '../../projections/store/pages.ts';
@@ -25,7 +27,7 @@ import type { CheckStatus, UnmatchedInput } from '../api/definitions.ts';
 import type { EvaluationAnswer } from '../api/evaluations.ts';
 import { Evaluator } from './evaluations.ts';
 import { plainInstance } from './instances.ts';
-import { nearestSeries } from './series-search.ts';
+import { firstSeries, nearestSeries } from './series-search.ts';
 import { notEvaluatedText } from './unknown-reasons.ts';
 
 /** The searches of similar names for one answer, and the names that they may compare together; the first is always made. */
@@ -63,8 +65,8 @@ export function* checkStatuses(
     const counts = { series: series(check.id).all, pending, firing };
     const unmatched: UnmatchedInput[] = [];
     for (const { glob, name, pattern } of unmatchedInputs(state, check, series)) {
-      const nearest = searchesLeft-- > 0 ? yield* nearestSeries(state, glob) : [];
-      unmatched.push({ input: name, pattern, nearest });
+      const reason = searchesLeft-- > 0 ? yield* whyUnmatched(state, glob) : { nearest: [] };
+      unmatched.push({ input: name, pattern, ...reason });
     }
     const tally =
       own === null
@@ -77,6 +79,18 @@ export function* checkStatuses(
       ...(found && { unknown: yield* unknownStatus(state, check, counts.series, found, at) }),
     };
   };
+}
+
+function* whyUnmatched(
+  state: State,
+  glob: Glob,
+): Steps<Pick<UnmatchedInput, 'isExcluded' | 'nearest'>> {
+  if (glob.excluded.length > 0) {
+    const selector = { glob: withoutExclusions(glob), text: '' };
+    const { count } = yield* firstSeries(state, selector, 1);
+    if (count > 0) return { nearest: [], isExcluded: true };
+  }
+  return { nearest: yield* nearestSeries(state, glob) };
 }
 
 function* unknownStatus(

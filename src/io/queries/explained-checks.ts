@@ -1,8 +1,9 @@
 /** What an explanation says of a name that has no alert: the checks with that name and their instances, or that nothing has it. */
 
 import type { Matcher } from '../../commands/matchers.ts';
-import { checksByName } from '../../projections/census/checks.ts';
+import { checksByName, inputsOf, type AnyCheck } from '../../projections/census/checks.ts';
 import { heartbeatsOf } from '../../projections/heartbeats/definitions.ts';
+import { exclusionOf } from '../../projections/match/exclusions.ts';
 import { matchesAll } from '../../projections/match/matching.ts';
 import { ruleIndexOf } from '../../projections/prometheus/definitions.ts';
 import type { State } from '../../projections/state.ts';
@@ -17,6 +18,7 @@ import { heartbeatText, ruleText } from './origins.ts';
 
 const CHECKS_MAX = 10;
 const INSTANCES_MAX = 10;
+const EXCLUSIONS_SHOWN = 10;
 /** Names that are compared with an unknown one between two pauses. */
 const NAMES_PER_STEP = 64;
 
@@ -26,14 +28,14 @@ export interface ExplainedChecks {
   readonly hint: string;
 }
 
-/** Without a matcher `alertname="…"` both parts are empty. `now` is a log time. */
+/** Without a matcher `alertname="…"`, only checks that exclude the series of the question are named. `now` is a log time. */
 export function* explainedChecks(
   state: State,
   matchers: readonly Matcher[],
   now: number,
 ): Steps<ExplainedChecks> {
   const name = exactValue(matchers, 'alertname');
-  if (name === undefined) return { checks: [], hint: '' };
+  if (name === undefined) return { checks: [], hint: yield* excludingChecksText(state, matchers) };
   const named = checksByName(state).get(name)?.slice(0, CHECKS_MAX);
   const others = yield* otherDefinitions(state, name);
   if (named === undefined) {
@@ -58,9 +60,44 @@ export function* explainedChecks(
       : '';
     const rest = unknown === undefined ? '' : `; ${unknownInstancesText(unknown)}`;
     const text = unmatched === undefined ? watches + rest + shown : unmatchedText(status);
-    checks.push({ name, status, text: `The check ${name} ${text}`, instances });
+    const excluded = excludedText(check, exactValue(matchers, 'series'));
+    checks.push({ name, status, text: `The check ${name} ${text}${excluded}`, instances });
   }
   return { checks, hint: [...checks.map(({ text }) => text), ...others].join('\n') };
+}
+
+/** Says that the series of the question is excluded. For a question without a series, it lists the patterns of `exclude`. */
+function excludedText(compiled: AnyCheck, series: string | undefined): string {
+  const { exclude } = compiled.check;
+  if (exclude === undefined) return '';
+  if (series === undefined) {
+    const more = exclude.length - EXCLUSIONS_SHOWN;
+    const shown = exclude.slice(0, EXCLUSIONS_SHOWN).join(', ');
+    return `; series that match ${shown}${more > 0 ? ` or ${counted(more, 'other pattern', 'other patterns')}` : ''} are excluded`;
+  }
+  const pattern = excludingPattern(compiled, series);
+  return pattern === undefined
+    ? ''
+    : `; the series ${series} is excluded by the pattern ${pattern}`;
+}
+
+/** One line for each check that excludes the series of the question. */
+function* excludingChecksText(state: State, matchers: readonly Matcher[]): Steps<string> {
+  const series = exactValue(matchers, 'series');
+  if (series === undefined) return '';
+  const lines: string[] = [];
+  for (const [name, checks] of checksByName(state)) {
+    const [pattern] = checks.flatMap((each) => excludingPattern(each, series) ?? []);
+    if (pattern !== undefined)
+      lines.push(`The check ${name} excludes the series ${series} by the pattern ${pattern}`);
+    if (lines.length === CHECKS_MAX) break;
+    yield;
+  }
+  return lines.join('\n');
+}
+
+function excludingPattern(check: AnyCheck, series: string): string | undefined {
+  return inputsOf(check).flatMap(({ glob }) => exclusionOf(glob, series) ?? [])[0];
 }
 
 function exactValue(matchers: readonly Matcher[], label: string): string | undefined {

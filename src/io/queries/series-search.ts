@@ -50,7 +50,7 @@ const USUAL_PATTERN_MAX = 128;
 
 /** A long pattern can take milliseconds for one name. */
 function namesPerStep(glob: Glob | null): number {
-  return (glob?.text.length ?? 0) > USUAL_PATTERN_MAX ? 1 : NAMES_PER_STEP;
+  return (glob?.key.length ?? 0) > USUAL_PATTERN_MAX ? 1 : NAMES_PER_STEP;
 }
 
 export function isSelected({ glob, text }: SeriesSelector, name: string): boolean {
@@ -66,7 +66,7 @@ export function* firstSeries(
   countMax: number,
   wants: (id: number) => boolean = () => true,
 ): Steps<First<FoundSeries>> {
-  const known = matching.of(`${selector.glob?.text ?? ''} ${selector.text}`);
+  const known = matching.of(`${selector.glob?.key ?? ''} ${selector.text}`);
   const first = new Leading<FoundSeries>(countMax, (a, b) => byText(a.name, b.name));
   let count = 0;
   for (const [position, page] of pagesIn(series)) {

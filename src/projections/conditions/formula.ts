@@ -6,6 +6,7 @@
  */
 
 import type { ExpressionCheck } from '../../commands/expression-checks.ts';
+import { excluding } from '../match/exclusions.ts';
 import {
   Mistake,
   parseExpression,
@@ -72,7 +73,10 @@ export interface Formula {
   readonly unused: readonly string[];
 }
 
-export type FormulaSource = Pick<ExpressionCheck, 'inputs' | 'isNamed' | 'value' | 'when'>;
+export type FormulaSource = Pick<
+  ExpressionCheck,
+  'exclude' | 'inputs' | 'isNamed' | 'value' | 'when'
+>;
 
 /** The key of a check that has a mistake; an input is named by its index. */
 export type FormulaPart = 'value' | 'when' | number;
@@ -116,11 +120,13 @@ class Compiler {
   }
 
   compile(): Formula {
-    const { inputs, isNamed } = this.#source;
+    const { exclude, inputs, isNamed } = this.#source;
     for (const [i, { name, pattern }] of inputs.entries()) {
       this.part = i;
+      const input = (isNamed ? namedPattern : singlePattern)(pattern);
       this.#inputs.push({
-        ...(isNamed ? namedPattern : singlePattern)(pattern),
+        ...input,
+        glob: excluding(input.glob, exclude),
         name,
         windows: [],
       });

@@ -37,6 +37,7 @@ import {
   type ExpressionChecks,
   type Feed,
 } from './compiled-checks.ts';
+import { endAlertsOfExcludedInputs } from './excluded-inputs.ts';
 import { clearTimerOf, instanceTimer, trackTimer } from './instance-timers.ts';
 import { keptInstance, keptSamples, meaningOf, type EarlierInstance } from './kept-history.ts';
 import { fireLevel, labelsOf, type Subject } from './levels.ts';
@@ -286,6 +287,7 @@ export class ConditionsReload {
       if (row === undefined || this.#isUnchanged(row.checkId)) continue;
       const compiled = checkWithId(this.#after, row.checkId);
       if (row.captures.length < compiled.formula.captures.length) continue;
+      yield* endAlertsOfExcludedInputs(tx, compiled, key, this.#orphans);
       const earlier = this.#pastOf(compiled, row);
       tx.put('instances', key, this.#continued(subjectOf(compiled, row), row, earlier));
       // Without a series there is no reading to wait for.

@@ -2,7 +2,8 @@
  * Records when a check was created, or was changed in what it evaluates. Its earlier results say nothing about it then.
  *
  * Promise: a change that means the same is no edit: another spelling or order, or a move between the file and the API.
- * Neither is a change of annotations, routes, `for`, `keep_firing_for` or `cooldown`. No series is read or written.
+ * Neither is a change of annotations, routes, `for`, `keep_firing_for` or `cooldown`, nor a further pattern in `exclude`.
+ * No series is read or written.
  */
 
 import type { Condition } from '../../commands/config.ts';
@@ -42,7 +43,8 @@ export function* withCheckEdits(tx: Transaction, change: Steps<void>): Steps<voi
     yield;
     const old = replaced.get(each.id);
     replaced.delete(each.id);
-    if (old !== undefined && breachKeyOf(old) === breachKeyOf(each)) continue;
+    if (old !== undefined && breachKeyOf(old) === breachKeyOf(each) && !dropsExclusion(old, each))
+      continue;
     tx.setRow('checkEdits', each.id, { at: tx.at, readTime, isNew: !names.has(each.check.name) });
     hasPlainEdit ||= 'glob' in each;
   }
@@ -54,7 +56,13 @@ export function* withCheckEdits(tx: Transaction, change: Steps<void>): Steps<voi
   if (hasPlainEdit) tx.facts = { ...tx.facts, editReadTime: readTime };
 }
 
-/** Equal for two checks that find the same breaches in the same readings. */
+/** Whether a pattern has left `exclude`, so that the check may have series that it has never evaluated. */
+function dropsExclusion(before: AnyCheck, after: AnyCheck): boolean {
+  const kept = new Set(after.check.exclude);
+  return before.check.exclude?.some((pattern) => !kept.has(pattern)) === true;
+}
+
+/** Equal for two checks that find the same breaches in the same readings, apart from `exclude`. */
 function breachKeyOf(compiled: AnyCheck): string {
   if ('glob' in compiled) {
     const { check, glob } = compiled;

@@ -20,6 +20,7 @@ import { definitionsOf, withDefinitions } from '../definitions/take-over.ts';
 import { heartbeatsOf } from '../heartbeats/definitions.ts';
 import { endHeartbeats, reloadHeartbeats } from '../heartbeats/heartbeats.ts';
 import { checkKey, checksOf, recompileChecks, type Checks } from '../match/checks.ts';
+import { patternKey } from '../match/exclusions.ts';
 import { forgetFailures } from '../notifications/failures.ts';
 import { ruleIndexOf } from '../prometheus/definitions.ts';
 import { reloadRules } from '../prometheus/evaluations.ts';
@@ -113,7 +114,7 @@ export function setsMissingTimers(
 function missingOf(checks: readonly Check[]): string {
   const missing = checks.filter(({ condition }) => condition.kind === 'missing');
   return JSON.stringify(
-    missing.map((each) => [checkKey(each), each.series, each.condition.missingMs]),
+    missing.map((each) => [checkKey(each), patternKey(each), each.condition.missingMs]),
   );
 }
 

@@ -16,8 +16,9 @@ import { NO_BREACHES, type WorstBytes } from '../series/breach-bytes.ts';
 import { trackGrowthBy } from '../conditions/track-bytes.ts';
 import { breachBytes } from '../match/checks.ts';
 import { setsMissingTimers } from './config.ts';
+import { globOfCheck, patternKey, patternsProblem } from '../match/exclusions.ts';
 import { GlobIndex } from '../match/glob-index.ts';
-import { parseGlob, type Glob } from '../match/glob.ts';
+import type { Glob } from '../match/glob.ts';
 import { IdSet } from '../store/id-set.ts';
 import { isGrouped } from '../alerts/regroup.ts';
 import {
@@ -83,7 +84,7 @@ function* growthWith(
   by: ChangedBy,
 ): Steps<Growth> {
   const { after: timers, before } = setsMissingTimers(state, old, next)
-    ? yield* timersOf(state, missingPatterns(old), missingPatterns(next))
+    ? yield* timersOf(state, missingChecks(old), missingChecks(next))
     : NO_TIMERS;
   const plain = yield* breachesBy(old, next, state);
   const tracks = yield* trackGrowthBy(config, state, by);
@@ -106,19 +107,21 @@ function* breachesBy(
   state: State,
 ): Steps<WorstBytes> {
   if (seriesTotal(state.facts) === 0) return NO_BREACHES;
-  const byPattern = new Map<string, number>();
+  const byPattern = new Map<string, readonly [Check, bytes: number]>();
   for (const [checks, sign] of [
     [before, -1],
     [after, 1],
   ] as const) {
-    for (const { forMs, series } of checks) {
+    for (const check of checks) {
       yield;
-      byPattern.set(series, (byPattern.get(series) ?? 0) + sign * breachBytes(forMs > 0));
+      const key = patternKey(check);
+      const [, bytes = 0] = byPattern.get(key) ?? [];
+      byPattern.set(key, [check, bytes + sign * breachBytes(check.forMs > 0)]);
     }
   }
-  const changed = [...byPattern].filter(([, bytes]) => bytes !== 0);
+  const changed = [...byPattern.values()].filter(([, bytes]) => bytes !== 0);
   if (changed.every(([, bytes]) => bytes < 0)) return NO_BREACHES;
-  const { globs, index } = yield* indexOf(changed.map(([pattern]) => pattern));
+  const { globs, index } = yield* indexOf(changed.map(([check]) => check));
   let [worst, largest] = [0, 0];
   yield* forCandidates(state.series, globs, (name) => {
     const bytes = index
@@ -173,8 +176,8 @@ function* groupsBy(config: Config, state: State): Steps<GroupGrowth> {
   return { groups, bytes, foldBytes };
 }
 
-function missingPatterns(checks: readonly Check[]): readonly string[] {
-  return checks.filter(({ condition }) => condition.kind === 'missing').map(({ series }) => series);
+function missingChecks(checks: readonly Check[]): readonly Check[] {
+  return checks.filter(({ condition }) => condition.kind === 'missing');
 }
 
 const NO_TIMERS = { before: 0, after: 0 };
@@ -182,8 +185,8 @@ const NO_TIMERS = { before: 0, after: 0 };
 /** A series has one timer for each `missing` check that watches it. */
 function* timersOf(
   state: State,
-  before: readonly string[],
-  after: readonly string[],
+  before: readonly Check[],
+  after: readonly Check[],
 ): Steps<typeof NO_TIMERS> {
   if (after.length === 0) return NO_TIMERS;
   const [old, next] = [yield* indexOf(before), yield* indexOf(after)];
@@ -196,15 +199,15 @@ function* timersOf(
 }
 
 function* indexOf(
-  patterns: readonly string[],
+  checks: readonly Check[],
 ): Steps<{ readonly globs: readonly Glob[]; readonly index: GlobIndex }> {
   const [globs, index] = [[] as Glob[], new GlobIndex()];
-  for (const [position, pattern] of patterns.entries()) {
+  for (const [position, check] of checks.entries()) {
     yield;
-    const parsed = parseGlob(pattern);
-    if (!parsed.ok) continue;
-    globs.push(parsed.glob);
-    index.add(parsed.glob, position);
+    if (patternsProblem(check) !== null) continue;
+    const glob = globOfCheck(check);
+    globs.push(glob);
+    index.add(glob, position);
   }
   return { globs, index };
 }

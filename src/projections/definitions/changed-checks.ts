@@ -110,8 +110,8 @@ function* watchMissing(
   come: readonly CompiledCheck[],
 ): Steps<void> {
   if (gone.length + come.length === 0) return;
-  const timingOf = ({ check, id }: CompiledCheck): string =>
-    JSON.stringify([id, check.series, check.condition.missingMs]);
+  const timingOf = ({ check, glob, id }: CompiledCheck): string =>
+    JSON.stringify([id, glob.key, check.condition.missingMs]);
   const running = new Set(gone.map(timingOf));
   const started = come.filter((each) => !running.has(timingOf(each)));
   const only = new Set(started.map(({ id }) => id));

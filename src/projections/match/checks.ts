@@ -9,8 +9,9 @@
 
 import type { Check, Condition } from '../../commands/config.ts';
 import { labelPairs, labelsFrom, labelsText, type Labels } from '../../commands/labels.ts';
+import { globOfCheck, patternKey } from './exclusions.ts';
 import { GlobList } from './glob-list.ts';
-import { parseGlob, type Glob } from './glob.ts';
+import type { Glob } from './glob.ts';
 import { ROW_BYTES } from '../row-bytes.ts';
 import type { AppliedConfig, Facts } from '../state.ts';
 import { positionsIn } from '../store/list-changes.ts';
@@ -132,7 +133,7 @@ function* areCompiledIn({ all }: Checks, checks: readonly Check[]): Steps<boolea
 
 /** Reuses the parsed patterns of `known`, which are most of the work. */
 function* compileAll(config: AppliedConfig, facts: Facts, known: Checks): Steps<Checks> {
-  const globs = new Map(known.all.map(({ glob }) => [glob.text, glob]));
+  const globs = new Map(known.all.map(({ glob }) => [glob.key, glob]));
   const unchanged = new Map(known.all.map((each) => [each.check, each]));
   const all: CompiledCheck[] = [];
   for (const check of config.command.config.checks) {
@@ -141,7 +142,7 @@ function* compileAll(config: AppliedConfig, facts: Facts, known: Checks): Steps<
       all.push(same);
       continue;
     }
-    all.push(compiledCheck(check, facts, globs.get(check.series)));
+    all.push(compiledCheck(check, facts, globs.get(patternKey(check))));
     if (all.length % CHECKS_PER_STEP === 0) yield;
   }
   const checks = yield* checksWith(all, null);
@@ -149,7 +150,11 @@ function* compileAll(config: AppliedConfig, facts: Facts, known: Checks): Steps<
   return checks;
 }
 
-function compiledCheck(check: Check, { checkIds }: Facts, glob = globOf(check)): CompiledCheck {
+function compiledCheck(
+  check: Check,
+  { checkIds }: Facts,
+  glob = globOfCheck(check),
+): CompiledCheck {
   const id = checkIds[checkKey(check)];
   if (id === undefined) throw new Error(`check ${check.name} has no id: the fold gives one first`);
   return { id, check, glob };
@@ -166,12 +171,6 @@ export function byIdOf<Item extends { readonly id: number }>(
   const byId = new Map<number, Item>();
   for (const each of all) byId.set(each.id, each);
   return byId;
-}
-
-function globOf({ name, series }: Check): Glob {
-  const parsed = parseGlob(series);
-  if (!parsed.ok) throw new Error(`check ${name}: ${parsed.message}: refused before it gets here`);
-  return parsed.glob;
 }
 
 /** The checks that watch a series, in the order of the configuration. */

@@ -53,7 +53,7 @@ const PARTS_MAX = 64;
 export class GlobIndex {
   readonly #root = pathNode();
   readonly #joined = new Map<string, readonly number[]>();
-  /** The globs that the trie has only as outlines or not at all, by their indexes. */
+  /** The globs that the trie has only as outlines, without their exclusions, or not at all, by their indexes. */
   readonly #inexact = new Map<number, Glob>();
   /** The indexes of the globs that the trie does not have. */
   readonly #unindexed: number[] = [];
@@ -98,6 +98,7 @@ export class GlobIndex {
       this.#unindexed.push(position);
       return;
     }
+    if (glob.excluded.length > 0) this.#inexact.set(position, glob);
     let nodesLeft = GLOB_NODES_MAX;
     const fitted = (part: Part): Part => {
       const nodes = part.isExpanded ? sizeOf(part, LITERAL_NODES) : Infinity;

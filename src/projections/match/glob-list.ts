@@ -98,11 +98,11 @@ function placeFrom(
   for (let position = first; position < globs.length; position++) {
     if (slots[position] !== -1) continue;
     const glob = globs[position] as Glob;
-    let slot = patterns.slots.get(glob.text);
+    let slot = patterns.slots.get(glob.key);
     if (slot === undefined) {
       if (added++ === ADDED_PER_STEP) return position;
       slot = patterns.slots.size;
-      patterns.slots.set(glob.text, slot);
+      patterns.slots.set(glob.key, slot);
       patterns.index.add(glob, slot);
     }
     slots[position] = slot;

@@ -36,6 +36,10 @@ type Alternatives = readonly (readonly Step[])[];
 export interface Glob {
   /** The pattern as it was written. */
   readonly text: string;
+  /** The text together with the texts of `excluded`: two globs with the same key match the same series. */
+  readonly key: string;
+  /** The glob matches no series that one of these globs matches. They come from `exclude` of a check. */
+  readonly excluded: readonly Glob[];
   /** The series that a pattern without wildcards names, its tags sorted; else null. */
   readonly literal: string | null;
   /** The characters of all alternatives of all parts, if every pair of braces were expanded. */
@@ -110,7 +114,12 @@ export function globMatches(glob: Glob, series: string): boolean {
     if (part === undefined || !partMatches(part, path, start, end)) return false;
     start = end + 1;
   }
-  return tagsAt < 0 || tagsMatch(glob, series.slice(tagsAt + 1));
+  if (tagsAt >= 0 && !tagsMatch(glob, series.slice(tagsAt + 1))) return false;
+  for (const exclusion of glob.excluded) {
+    visitNodes(1 + exclusion.text.length / 8);
+    if (globMatches(exclusion, series)) return false;
+  }
+  return true;
 }
 
 /** The tags of a series by their names; `text` is the part after the first semicolon. */
@@ -238,6 +247,7 @@ class GlobError extends Error {
   }
 }
 
+const NO_GLOBS: readonly Glob[] = [];
 const STAR: Step = { kind: 'star', char: '*', class: [], negated: false };
 const ANY: Step = { kind: 'any', char: '?', class: [], negated: false };
 /** All patterns share the steps of ASCII characters. */
@@ -293,7 +303,8 @@ class Parser {
     }
     const tags = this.#tags();
     const expandedLength = this.#expandedLength;
-    return { text, literal: literalOf(parts, tags), expandedLength, parts, tags };
+    const literal = literalOf(parts, tags);
+    return { text, key: text, excluded: NO_GLOBS, literal, expandedLength, parts, tags };
   }
 
   #tags(): Glob['tags'] {

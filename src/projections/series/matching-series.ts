@@ -83,7 +83,7 @@ export function* forCandidates(
 }
 
 function distinct(globs: readonly Glob[]): readonly Glob[] {
-  return [...new Map(globs.map((each) => [each.text, each])).values()];
+  return [...new Map(globs.map((each) => [each.key, each])).values()];
 }
 
 function united(a: ArrayLike<number>, b: ArrayLike<number>): ArrayLike<number> {
@@ -107,15 +107,15 @@ const lastSearches = new Map<string, Search>();
 
 function searchOf(glob: Glob): Search {
   const parts = [...glob.parts, ...glob.tags.map(({ value }) => value)];
-  const search = lastSearches.get(glob.text) ?? {
+  const search = lastSearches.get(glob.key) ?? {
     glob,
     bits: neededBitsOf(glob),
     texts: literalTextsOf(glob),
     cost: parts.reduce((sum, { alternatives }) => sum + alternatives.length, 0),
     found: new WeakMap(),
   };
-  lastSearches.delete(glob.text);
-  lastSearches.set(glob.text, search);
+  lastSearches.delete(glob.key);
+  lastSearches.set(glob.key, search);
   const [oldest = ''] = lastSearches.keys();
   if (lastSearches.size > SEARCHED_MAX) lastSearches.delete(oldest);
   return search;

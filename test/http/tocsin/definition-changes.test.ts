@@ -74,6 +74,22 @@ describe('PUT and DELETE', () => {
     expect([early.status, early.json()]).toEqual([409, expect.stringContaining('finalize')]);
   });
 
+  test('exclude is refused until the upgrade is finalized', async () => {
+    const excluding = { ...LOAD, exclude: ['load.b'] };
+    const { put } = await open(RULES.exclusions.since - 1);
+    for (const body of [excluding, { ...excluding, value: 'avg(series, 1m)' }]) {
+      const early = await put('checks/Load', body);
+      expect([early.status, early.json()]).toEqual([
+        409,
+        expect.stringMatching(/^exclude of a check: .*finalize/),
+      ]);
+    }
+    expect((await put('checks/Load', { ...LOAD, exclude: [] })).status).toBe(201);
+    expect((await (await open()).put('checks/Load', excluding)).json()).toMatchObject({
+      definition: excluding,
+    });
+  });
+
   test('400 names the key and changes nothing', async () => {
     const { desk, put } = await open();
     const key = 'k'.repeat(20);

@@ -19,7 +19,8 @@ import type { GivenCheck } from './fields.ts';
 export function readExpressionCheck(
   reader: Reader,
   given: GivenCheck,
-  read: Pick<Check, 'name' | 'labels' | 'annotations' | 'forMs'> & Pick<ExpressionCheck, 'levels'>,
+  read: Pick<Check, 'name' | 'labels' | 'annotations' | 'forMs' | 'exclude'> &
+    Pick<ExpressionCheck, 'levels'>,
   path: Path,
 ): { readonly check: ExpressionCheck; readonly captures: readonly string[] } | undefined {
   const { series, missing } = given;
@@ -46,6 +47,7 @@ export function readExpressionCheck(
     noData: given.no_data ?? 'keep',
     labels: read.labels,
     annotations: read.annotations,
+    ...(read.exclude && { exclude: read.exclude }),
   };
   const misuses = [...misusesOf(given, check)];
   for (const [at, message, hint] of misuses) reader.problem([...path, ...at], message, hint);

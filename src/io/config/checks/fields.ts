@@ -94,6 +94,7 @@ export function checkFields(labels: LabelFields) {
   return fields({
     name: name(LIMITS.labelValue),
     series: mapOr(pairs(series), series),
+    exclude: maybe(list(series)),
     value: maybe(name(EXPRESSION_LENGTH_MAX)),
     above: levelled(number),
     below: levelled(number),

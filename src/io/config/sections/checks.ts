@@ -7,12 +7,11 @@
 import type { Check, Config, Shard } from '../../../commands/config.ts';
 import { STALE_AFTER_MS, type ExpressionCheck } from '../../../commands/expression-checks.ts';
 import { annotationsFrom, labelPairs, labelsFrom } from '../../../commands/labels.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import { EXPANSION_HINT, expansionFault, parseGlob } from '../../../projections/match/glob.ts';
 import { SPREAD_HINT, whySpread } from '../../../projections/shards/check-placement.ts';
 import type { Path } from '../../schema/tree.ts';
 import { readExpressionCheck } from '../checks/expression-checks.ts';
 import { checkFields, type GivenCheck } from '../checks/fields.ts';
+import { readExclude } from '../checks/patterns.ts';
 import { readLevels } from '../checks/thresholds.ts';
 import type { Reader } from '../reader.ts';
 import { checkAnnotations } from './templates.ts';
@@ -39,7 +38,7 @@ export function readChecks(
     if (given === undefined) continue;
     const levels = readLevels(reader, given, path);
     checkOwnLabels(reader, given, levels ?? [], path);
-    checkPatterns(reader, given, path);
+    const excluded = readExclude(reader, given, path);
     if (levels === undefined) continue;
     const { name, series } = given;
     const severity = given.severity === undefined ? [] : [['severity', given.severity] as const];
@@ -51,13 +50,13 @@ export function readChecks(
     let captures: readonly string[] = ['series'];
     if (typeof series === 'string' && condition !== null && isPlain(given)) {
       const { stale_after: staleAfterMs = STALE_AFTER_MS } = given;
-      const check = { name, series, condition, forMs, labels, annotations };
+      const check = { name, series, condition, forMs, labels, annotations, ...excluded };
       checks.push(staleAfterMs === STALE_AFTER_MS ? check : { ...check, staleAfterMs });
     } else {
       const read = readExpressionCheck(
         reader,
         given,
-        { name, labels, annotations, forMs, levels },
+        { name, labels, annotations, forMs, levels, ...excluded },
         path,
       );
       if (read === undefined) continue;
@@ -94,15 +93,6 @@ function isPlain(given: GivenCheck): boolean {
     given.value === undefined &&
     given.when === undefined
   );
-}
-
-/** All patterns of a check share one budget. */
-function checkPatterns(reader: Reader, { series }: GivenCheck, path: Path): void {
-  const patterns = typeof series === 'string' ? [series] : series.map(([, pattern]) => pattern);
-  if (patterns.every((each) => each.length < LIMITS.patternParts && !each.includes('{'))) return;
-  const globs = patterns.map(parseGlob).flatMap((parsed) => (parsed.ok ? [parsed.glob] : []));
-  const excess = expansionFault(globs);
-  if (excess !== null) reader.overBudget([...path, 'series'], excess, EXPANSION_HINT);
 }
 
 function checkOwnLabels(

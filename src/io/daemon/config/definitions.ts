@@ -43,6 +43,7 @@ import type {
 import type { NodeHandle } from '../../ports/node.ts';
 import type { Clock, Random } from '../../ports/system.ts';
 import type { GlobalSettings } from '../../schema/global.ts';
+import { definitionRefusal } from './versioned-settings.ts';
 
 /** Far below the requests whose outcome the fold remembers for all members. */
 const OPEN_MAX = 16;
@@ -156,6 +157,8 @@ export class DefinitionChanges implements Definitions {
     const command: Define = { kind: 'define', request: random.uuid(), readWith, changes, actor };
     const refusal = await finishedInTurns(clock, refusalOfDefine(definitionsIn(before), command));
     if (refusal !== null) return { ok: false, ...refusal };
+    const tooEarly = definitionRefusal(changes, before);
+    if (tooEarly !== null) return { ok: false, code: 'too-early', message: tooEarly };
     const proposed = await node.propose([command]);
     if (!proposed.ok) return proposed;
     const { state } = node.view();

@@ -7,7 +7,10 @@
  */
 
 import type { ApplyConfig } from '../../../commands/config.ts';
+import type { DefinitionChange } from '../../../commands/definitions.ts';
+import { changedLists, withLists } from '../../../projections/definitions/lists.ts';
 import { withoutRule } from '../../../projections/readable-commands.ts';
+import { REDUCERS_MAX } from '../../../projections/reducers.ts';
 import {
   FINALIZE_COMMAND,
   hasRule,
@@ -85,6 +88,17 @@ function sentences(settings: readonly Setting[], state: State): readonly string[
 export function heldBackBy(command: ApplyConfig, state: State): readonly string[] {
   const settings = missingSettings(command, state).filter(({ wasIgnored }) => !wasIgnored);
   return sentences(settings, state);
+}
+
+/** Why a change of definitions is refused before the switch, or null. */
+export function definitionRefusal(
+  changes: readonly DefinitionChange[],
+  state: State,
+): string | null {
+  if (state.config === null || state.reducers.version >= REDUCERS_MAX) return null;
+  const { command } = state.config;
+  const config = withLists(command.config, changedLists(command.config, changes));
+  return heldBackBy({ ...command, kind: 'config', config }, state).join('\n') || null;
 }
 
 /** Why a reload is refused, or null. An ignored setting may stay if the file had it `before`. */

@@ -30,6 +30,7 @@ interface Status {
         readonly input: string;
         readonly pattern: string;
         readonly nearest: readonly string[];
+        readonly isExcluded?: true | undefined;
       }[]
     | undefined;
 }
@@ -80,8 +81,9 @@ export function unknownInstancesText({ count, instance, of, reason }: Unknown): 
 /** Continues a sentence whose subject is the check; empty if all its patterns match. */
 export function unmatchedText({ series, unmatched = [] }: Status): string {
   if (unmatched.length === 0) return '';
-  const parts = unmatched.map(({ input, nearest, pattern }) => {
+  const parts = unmatched.map(({ input, isExcluded, nearest, pattern }) => {
     const named = series === 0 ? pattern : `${pattern} (input ${input})`;
+    if (isExcluded === true) return `${named}: exclude leaves out all its series`;
     return nearest.length === 0 ? named : `${named}; nearest series: ${nearest.join(', ')}`;
   });
   return `matches nothing with ${parts.join('; and with ')}`;

@@ -85,6 +85,8 @@ function longPatternBytes(checks: readonly (Check | ExpressionCheck)[]): number 
   let sum = 0;
   for (const check of checks) {
     const patterns = 'series' in check ? [check.series] : check.inputs.map((each) => each.pattern);
+    // The patterns of `exclude` count as one long pattern, because a check can have hundreds.
+    if (check.exclude !== undefined) patterns.push(check.exclude.join('.'));
     const bytes =
       bytesByCheck.get(check) ?? patterns.reduce((all, each) => all + unusualBytesOf(each), 0);
     bytesByCheck.set(check, bytes);

@@ -19,8 +19,8 @@ import {
 import { matcherText, type Matcher } from '../../../commands/matchers.ts';
 import { MalformedCommand } from '../../../commands/schema.ts';
 import { compileFormula } from '../../../projections/conditions/formula.ts';
+import { patternsProblem } from '../../../projections/match/exclusions.ts';
 import { compiledExpression } from '../../../projections/match/expressions.ts';
-import { globProblem } from '../../../projections/match/glob.ts';
 import type { Build } from '../../../projections/reducers.ts';
 
 /** Throws {@link MalformedCommand} for the first command that this build cannot fold. */
@@ -53,10 +53,10 @@ export function requireFoldable(
   }
 }
 
-function requireConfig({ checks, inhibitRules, route }: Config): void {
-  for (const { name, series } of checks) {
-    const problem = globProblem(series);
-    if (problem !== null) throw new MalformedCommand(`config, check ${name}`, problem);
+function requireConfig({ checks, expressionChecks = [], inhibitRules, route }: Config): void {
+  for (const check of [...checks, ...expressionChecks]) {
+    const problem = patternsProblem(check);
+    if (problem !== null) throw new MalformedCommand(`config, check ${check.name}`, problem);
   }
   for (const { sourceMatchers, targetMatchers } of inhibitRules) {
     requireMatchers('config, inhibition rule', sourceMatchers);
@@ -89,7 +89,8 @@ function problemOfDefinition({ definition, kind, name }: DefinitionChange): stri
   if (withChildren(routes).length > routesMax) return `has over ${routesMax} routes`;
   if (model.receivers?.isPerson !== undefined) return 'is a person';
   if (model.monitors?.ruleGroups !== undefined) return 'has rule groups';
-  if (model.checks !== undefined) return globProblem(model.checks.series);
+  const problem = patternsProblem(model.checks ?? model.expressionChecks ?? {});
+  if (problem !== null) return problem;
   const compiled = model.expressionChecks && compileFormula(model.expressionChecks);
   return compiled?.ok === false ? compiled.mistake.message : null;
 }

@@ -233,6 +233,7 @@ function keysOf(check: AnyCheck): object {
       : check.inputs
           .map(({ name, pattern }) => (check.isNamed ? `${name}: ${pattern}` : pattern))
           .join(', '),
+    exclude: check.exclude?.join(', '),
     value: own?.value ?? undefined,
     condition: levelsOf(check),
     when: own?.when ?? undefined,

@@ -20,6 +20,7 @@ export function checkOf(check: AnyCheck, words: Words): object {
           ...(check.staleAfterMs && { stale_after: durationText(check.staleAfterMs) }),
         }
       : expressionKeysOf(check, words)),
+    ...(check.exclude && { exclude: check.exclude.map((pattern) => patterns.glob(pattern)) }),
     labels: Object.fromEntries(own.map(([label, value]) => [label, names.value(label, value)])),
   };
 }
@@ -50,7 +51,7 @@ function expressionKeysOf(check: ExpressionCheck, words: Words): object {
       )
     : patterns.glob(inputs[0]?.pattern ?? '');
   // A new field of a check does not compile until it is written here.
-  const keys: Record<Exclude<keyof ExpressionCheck, 'name' | 'labels'>, object> = {
+  const keys: Record<Exclude<keyof ExpressionCheck, 'name' | 'labels' | 'exclude'>, object> = {
     inputs: { series },
     isNamed: {},
     value: { value: expression(check.value) },

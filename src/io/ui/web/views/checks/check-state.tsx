@@ -59,12 +59,13 @@ export function seriesLink(text: string): string {
 export function Unmatched({ editor, unmatched = [] }: CheckStatus & { readonly editor: string }) {
   return (
     <>
-      {unmatched.map(({ input, nearest, pattern }) => (
+      {unmatched.map(({ input, isExcluded, nearest, pattern }) => (
         <div key={input} class="unmatched">
           <Icon name="warning" />
           <div>
             <p>
-              No series matches <code>{pattern}</code>
+              {isExcluded === true ? 'The check excludes every series of' : 'No series matches'}{' '}
+              <code>{pattern}</code>
               {input !== 'series' && ` (input ${input})`}. <a href={editor}>Correct the pattern</a>
             </p>
             <Nearest names={nearest} />

@@ -95,7 +95,8 @@ export function CheckEditor(subject: Subject) {
           problems={named.filter(({ key }) => editing.isTyped || !fielded.includes(key))}
         >
           The form and this text are the same check. Keys without a field, such as{' '}
-          <code>recover</code>, named inputs or nested routes, are edited here.
+          <code>recover</code>, <code>exclude</code>, named inputs or nested routes, are edited
+          here.
         </TextPanel>
       </div>
     </Frame>

@@ -1,0 +1,90 @@
+/** The patterns of a check taken together: its `exclude`, and the budget that all its patterns share. */
+
+import { EXCLUSIONS_MAX } from '../../../commands/expression-checks.ts';
+import { LIMITS } from '../../../commands/limits.ts';
+import {
+  EXPANSION_HINT,
+  expansionFault,
+  parseGlob,
+  type Glob,
+} from '../../../projections/match/glob.ts';
+import type { Path } from '../../schema/tree.ts';
+import type { Reader } from '../reader.ts';
+import type { GivenCheck } from './fields.ts';
+
+/** A capture that is a whole part or tag value. */
+const CAPTURE = /(?<=^|[.=])<[A-Za-z_]\w*>(?=$|[.;])/g;
+
+/** The field `exclude` of the model. It is sorted, and absent if empty, so that two lists that mean the same are equal. */
+export function readExclude(
+  reader: Reader,
+  given: GivenCheck,
+  path: Path,
+): { readonly exclude?: readonly string[] } {
+  const written = given.exclude ?? [];
+  if (written.length > EXCLUSIONS_MAX) {
+    const message = `has ${written.length} patterns; the limit is ${EXCLUSIONS_MAX}`;
+    reader.problem([...path, 'exclude'], message, "join some, as in 'servers.{db1,db2}.load'");
+    return {};
+  }
+  const exclude = written.map((pattern) => withoutCaptures(given, pattern));
+  const inputs = globsOf(exclude.length === 0 ? [] : inputPatterns(given));
+  checkBudget(reader, given, exclude, path);
+  for (const [i, glob] of globsOf(exclude).entries()) {
+    const slip = slipOfExclusion(glob, inputs);
+    if (slip !== null) reader.warning([...path, 'exclude', i], ...slip);
+  }
+  return exclude.length === 0 ? {} : { exclude: [...new Set(exclude)].sort() };
+}
+
+function inputPatterns({ series }: GivenCheck): readonly string[] {
+  return typeof series === 'string' ? [series] : series.map(([, pattern]) => pattern);
+}
+
+/** Beside named inputs, a capture in `exclude` matches every value. */
+function withoutCaptures({ series }: GivenCheck, pattern: string): string {
+  return typeof series === 'string' ? pattern : pattern.replace(CAPTURE, '*');
+}
+
+function globsOf(patterns: readonly string[]): readonly Glob[] {
+  return patterns.map(parseGlob).flatMap((parsed) => (parsed.ok ? [parsed.glob] : []));
+}
+
+function checkBudget(
+  reader: Reader,
+  given: GivenCheck,
+  exclude: readonly string[],
+  path: Path,
+): void {
+  const inputs = inputPatterns(given);
+  const isSmall = (pattern: string): boolean =>
+    pattern.length < LIMITS.patternParts && !pattern.includes('{');
+  if (inputs.every(isSmall) && exclude.every(isSmall)) return;
+  const ofInputs = expansionFault(globsOf(inputs));
+  const ofAll = exclude.length === 0 ? null : expansionFault(globsOf([...inputs, ...exclude]));
+  if (ofInputs !== null) reader.overBudget([...path, 'series'], ofInputs, EXPANSION_HINT);
+  else if (ofAll !== null) reader.overBudget([...path, 'exclude'], ofAll, EXPANSION_HINT);
+}
+
+/** Why a pattern of `exclude` can match no series of the inputs, and what to write; null if it may match one. */
+function slipOfExclusion(
+  exclusion: Glob,
+  inputs: readonly Glob[],
+): readonly [message: string, hint: string] | null {
+  const equallyLong = inputs.filter(({ parts }) => parts.length === exclusion.parts.length);
+  if (equallyLong.length === 0) {
+    const lengths = [...new Set(inputs.map(({ parts }) => parts.length))].join(' or ');
+    return [
+      `excludes nothing: the names of the check's series have ${lengths} parts, and this pattern has ${exclusion.parts.length}`,
+      `write a pattern for the whole name, like ${inputs[0]?.text}: a * does not match a dot`,
+    ];
+  }
+  const hasTags = exclusion.tags.length > 0;
+  if (equallyLong.some(({ tags }) => tags.length > 0 === hasTags)) return null;
+  return hasTags
+    ? ['excludes nothing: it has tags, and the series of the check have none', 'remove the tags']
+    : [
+        'excludes nothing: a pattern without tags matches no tagged series',
+        `write '${exclusion.text};${equallyLong[0]?.tags[0]?.name}=*'`,
+      ];
+}

@@ -1,0 +1,55 @@
+/**
+ * Ends the alerts of an instance of named inputs when `exclude` takes all series of one input away.
+ *
+ * The instance lives on through its other inputs, but it never has a value again, and `no_data: keep` would let it fire for ever.
+ */
+
+import { fingerprint } from '../../commands/labels.ts';
+import { endAlert } from '../life-cycle/life-cycle.ts';
+import { exclusionOf } from '../match/exclusions.ts';
+import { seriesName } from '../series/series-ids.ts';
+import type { LargeMap } from '../store/large-map.ts';
+import { itemsOf } from '../store/sorted-list.ts';
+import type { Steps } from '../store/steps.ts';
+import type { Transaction } from '../transaction.ts';
+import { namedCandidate } from './candidates.ts';
+import type { CompiledExpressionCheck } from './compiled-checks.ts';
+import type { Orphan } from './orphans.ts';
+
+/** `key` is the instance after the edit. An orphan that ends is removed from `orphans`, which has them by fingerprint. */
+export function* endAlertsOfExcludedInputs(
+  tx: Transaction,
+  compiled: CompiledExpressionCheck,
+  key: string,
+  orphans: LargeMap<string, Orphan>,
+): Steps<void> {
+  if (compiled.check.exclude === undefined || orphans.size === 0) return;
+  const candidate = namedCandidate(tx, compiled, key);
+  for (const [level, labels] of candidate.levels.entries()) {
+    const orphan = orphans.get(fingerprint(labels)) ?? null;
+    if (orphan === null || !(yield* hasExcludedInput(tx, compiled, orphan))) continue;
+    // With `default` or `||`, the other inputs can still decide.
+    if ((yield* candidate.results(orphan))[level] !== 'unknown') continue;
+    orphans.set(fingerprint(labels), null);
+    endAlert(tx, orphan.source, orphan.alert.phase, 'check changed', orphan.alert.value);
+  }
+}
+
+/** Whether some input of the orphan had series, and the check now excludes all of them. */
+function* hasExcludedInput(
+  tx: Transaction,
+  { formula }: CompiledExpressionCheck,
+  orphan: Orphan,
+): Steps<boolean> {
+  for (const series of orphan.series) {
+    let isExcluded = false;
+    for (const id of itemsOf(series)) {
+      yield;
+      const name = seriesName(tx, id);
+      isExcluded = formula.inputs.some(({ glob }) => exclusionOf(glob, name) !== undefined);
+      if (!isExcluded) break;
+    }
+    if (isExcluded) return true;
+  }
+  return false;
+}
