@@ -15,6 +15,7 @@ import { InstantNode } from '../support/instant-node.ts';
 import { check, config, heartbeat, receiver, route } from '../support/scenario-config.ts';
 import { define, ownRoute, put, remove } from '../support/scenario-definitions.ts';
 import { Desk } from '../support/scenario.ts';
+import { calendarLink } from '../support/schedules.ts';
 
 const DOWN = { alertname: 'Down' };
 const LONG = { until: '999:00:00' };
@@ -304,4 +305,16 @@ test('overrides come in their order, unless they were cancelled or replaced here
     errors: [{ override: 'cancelled' }, { override: 'replaced' }],
   });
   expect(overridesOf(present.state, 'ops').map(({ id }) => id)).toEqual(['later', 'b', 'a']);
+});
+
+test('calendar links are carried over, and a link that either side has revoked stays revoked', async () => {
+  const history = () => desk().append(calendarLink('revoked-here'), calendarLink('revoked-there'));
+  const [old, present] = [history().at('1:00'), history().at('1:00')];
+  old.append(calendarLink('new', 'ben'), { kind: 'revokeCalendarLink', id: 'revoked-there' });
+  present.append({ kind: 'revokeCalendarLink', id: 'revoked-here' });
+  expect(await merge(old, present)).toMatchObject({
+    calendarLinks: { carried: 1, stale: 1 },
+    revokedCalendarLinks: { carried: 1 },
+  });
+  expect([...entries(present.state.calendarLinks)]).toMatchObject([['new', { person: 'ben' }]]);
 });

@@ -92,7 +92,7 @@ describe('a member that is behind', () => {
     const desk = await openDesk({}, { heartbeats: [heartbeat()] });
     const asked = vi.spyOn(desk.node, 'linearizableRead');
     const reads = requestsOf(desk, (method) => method === 'GET').map(([, path]) => path);
-    for (const path of reads.filter((each) => !/^\/(ping|ack)\/|\/events$/.test(each))) {
+    for (const path of reads.filter((each) => !/^\/(ping|ack|calendar)\/|\/events$/.test(each))) {
       await desk.get(path);
     }
     await desk.post('/api/v2/alerts', [{ labels: { alertname: 'New' } }]);

@@ -163,6 +163,22 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
     await expect.poll(() => page.getByText('cleo', { exact: true }).count()).toBe(0);
   });
 
+  longIt('creates a secret link to a calendar, and revokes it', async () => {
+    await open('#/on-call/second', 360);
+    await button('Subscribe').click();
+    await page.getByLabel('Shifts of').selectOption('ben');
+    await button('Create link').click();
+    const link = await page.getByLabel('Secret link').inputValue();
+    expect(await (await fetch(link)).text()).toContain('X-WR-CALNAME:On call: second (ben)');
+    await button('Revoke').waitFor();
+    await expectUsable(page);
+    await button('Revoke').click();
+    await button('Revoke link').click();
+    await expect.poll(() => button('Revoke').count()).toBe(0);
+    expect((await fetch(link)).status).toBe(404);
+    await button('Close').click();
+  });
+
   longIt('shows who had an alert in the past, without a control', async () => {
     await open(`?at=${new Date().toISOString()}#/alerts`, 1280);
     await page.getByText('omar has it').waitFor();

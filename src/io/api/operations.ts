@@ -9,6 +9,7 @@ import { z } from 'zod';
 import { ACK_OPERATIONS } from './acks.ts';
 import { ADMINISTRATION_OPERATIONS } from './administration.ts';
 import { ALERT_OPERATIONS } from './alertmanager.ts';
+import { CALENDAR_LINK_OPERATIONS } from './calendar-links.ts';
 import { DEFINITION_OPERATIONS } from './definitions.ts';
 import { EVENT_OPERATIONS } from './events.ts';
 import { HISTORY_OPERATIONS } from './history.ts';
@@ -37,6 +38,7 @@ export const OPERATIONS: readonly Operation[] = [
   ...RECEIVER_OPERATIONS,
   ...RULE_OPERATIONS,
   ...SCHEDULE_OPERATIONS,
+  ...CALENDAR_LINK_OPERATIONS,
   ...SENDER_OPERATIONS,
   ...SILENCE_OPERATIONS,
   ...STATUS_OPERATIONS,

@@ -110,8 +110,17 @@ export const SCHEDULE_OPERATIONS: readonly Operation[] = [
     method: 'GET',
     path: '/schedules/{name}/calendar.ics',
     scope: 'read',
-    summary: 'The shifts that have a person, as iCalendar.',
-    parameters: [NAME, ...RANGE, inQuery('person', 'Only the shifts of this person.')],
+    summary:
+      'The shifts that have a person, as iCalendar. Without `from` and `to`: the whole shifts of the last four weeks and the next year.',
+    parameters: [
+      NAME,
+      inQuery('from', 'RFC 3339. Cuts the shifts. Default if `to` is given: now.'),
+      inQuery(
+        'to',
+        'Cuts the shifts. Default if `from` is given: 4 weeks later. At most 400 days and 10,000 shifts.',
+      ),
+      inQuery('person', 'Only the shifts of this person.'),
+    ],
     answer: { 'text/calendar': null },
   },
   {

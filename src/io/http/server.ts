@@ -8,6 +8,7 @@
  */
 
 import { Hono } from 'hono';
+import { CALENDAR_PATH } from '../api/calendar-links.ts';
 import { TOCSIN_API } from '../api/operation.ts';
 import { ACK_PATH } from '../lib/ack-links.ts';
 import { ackLinkRoutes } from './ack-link/routes.ts';
@@ -35,6 +36,7 @@ import { ReadLimit } from './server/read-limit.ts';
 import { RequestWork } from './server/request-work.ts';
 import { requestWork } from './server/work-middleware.ts';
 import { nameNotifyingCluster } from './shard-hints.ts';
+import { calendarFeedRoutes } from './tocsin/calendar-links.ts';
 import { EventStreams } from './tocsin/events.ts';
 import { tocsinRoutes } from './tocsin/routes.ts';
 import { webAppRoutes } from './web-app.ts';
@@ -134,6 +136,7 @@ function routesOf(
   const apiRoot = `${prefix}/api/v2`;
   const pingRoot = `${prefix}/ping`;
   const ackRoot = `${prefix}${ACK_PATH}`;
+  const calendarRoot = `${prefix}${CALENDAR_PATH}`;
   const hostedRoot = `${prefix}${HOSTED_GRAPHITE_API}`;
   const app = new Hono<HttpEnv>({ getPath: pathReader([apiRoot, pingRoot, ackRoot, hostedRoot]) });
   app.use(access.headers);
@@ -149,7 +152,8 @@ function routesOf(
     const { method } = c.req;
     // The path of a ping may have a key, and that of a link has a token.
     const path =
-      [pingRoot, ackRoot].find((root) => c.req.path.startsWith(`${root}/`)) ?? c.req.path;
+      [pingRoot, ackRoot, calendarRoot].find((root) => c.req.path.startsWith(`${root}/`)) ??
+      c.req.path;
     logger.error('request failed', { method, path, error: error.stack ?? error.message });
     return problem(c, 500, 'internal error: see the server log');
   });
@@ -163,6 +167,7 @@ function routesOf(
   app.route(hostedRoot, hostedGraphiteRoutes(modules, reads));
   app.route(pingRoot, pingRoutes(modules));
   app.route(ackRoot, ackLinkRoutes(modules));
+  app.route(calendarRoot, calendarFeedRoutes(modules, reads));
   app.route(`${prefix}/`, lifecycleRoutes(modules, scrapes));
   app.route(`${prefix}/`, webAppRoutes(modules));
   app.route(`${prefix}/`, pageRoutes(modules, reads));

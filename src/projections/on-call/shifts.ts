@@ -52,7 +52,7 @@ export function* listShifts(
   const shifts: Shift[] = [];
   for (const part of partsOf(roster, from, to)) {
     const last = shifts.at(-1);
-    if (last !== undefined && isSame(last, part)) {
+    if (last !== undefined && isSameShift(last, part)) {
       shifts[shifts.length - 1] = { ...last, endsAt: part.endsAt };
     } else if (shifts.push(part) > SHIFTS_MAX) return null;
     yield;
@@ -68,7 +68,7 @@ export function* uncutStart(roster: Roster, shift: Shift): Steps<number> {
     const middle = Math.floor((low + high) / 2);
     for (const part of partsOf(roster, middle, high)) {
       yield;
-      if (isSame(part, shift)) continue;
+      if (isSameShift(part, shift)) continue;
       low = part.endsAt - 1;
       break;
     }
@@ -89,7 +89,8 @@ export function* partsOf(roster: Roster, from: number, to: number): Generator<Sh
   }
 }
 
-function isSame(a: Shift, b: Shift): boolean {
+/** Whether two adjacent parts belong to one shift. */
+export function isSameShift(a: Shift, b: Shift): boolean {
   return a.person === b.person && a.override === b.override;
 }
 

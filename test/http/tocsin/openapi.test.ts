@@ -16,7 +16,7 @@ import { OPERATIONS } from '../../../src/io/api/operations.ts';
 import { PREVIEW_PATH } from '../../../src/io/api/preview.ts';
 import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { check, heartbeat, receiver } from '../../support/scenario-config.ts';
-import { override, PEOPLE, rotation } from '../../support/schedules.ts';
+import { calendarLink, override, PEOPLE, rotation } from '../../support/schedules.ts';
 import { NOON, openDesk, type Answer, type Desk } from '../harness.ts';
 
 type Json = Readonly<Record<string, unknown>>;
@@ -80,7 +80,7 @@ async function busyDesk(): Promise<Desk> {
   const notification = `${desk.node.view().index}.0`;
   desk.node.fold([{ kind: 'attempt', notification, try: 1, node: 'n1' }]);
   await desk.post('/tocsin/v1/acks', { alerts: [LOUD], author: 'ann' });
-  desk.node.fold([override('o1', 'cy', NOON, NOON + 600_000)]);
+  desk.node.fold([override('o1', 'cy', NOON, NOON + 600_000), calendarLink('l1')]);
   const terms = { cluster: '', periodMs: 15_000, refreshMs: 1, settleMs: 1, shards: ['b'] };
   desk.node.fold([{ kind: 'sender', sender: 'b', signal: 'alive', terms }]);
   return desk;
@@ -119,6 +119,11 @@ const REQUESTS: Readonly<Record<string, { readonly path: string; readonly body?:
     body: { person: 'ben', endsAt: new Date(NOON + 600_000).toISOString(), author: 'ann' },
   },
   'DELETE /schedules/{name}/overrides/{id}': { path: '/schedules/primary/overrides/o1' },
+  'POST /calendar-links': {
+    path: '/calendar-links',
+    body: { schedule: 'primary', person: 'ben', author: 'ann' },
+  },
+  'DELETE /calendar-links/{id}': { path: '/calendar-links/l1' },
   ...Object.fromEntries(
     Object.entries(DEFINED).flatMap(([kind, body]) => [
       [`PUT /${kind}/{name}`, { path: `/${kind}/own`, body }],

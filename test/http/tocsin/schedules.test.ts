@@ -5,9 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Writable } from 'node:stream';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import type { Rotation } from '../../../src/commands/on-call.ts';
 import type { ListedShift, OnCallAnswer } from '../../../src/io/api/schedules.ts';
 import { oncallCommand } from '../../../src/io/cli/client/oncall.ts';
-import { span } from '../../support/scenario-config.ts';
+import { FUTURE_SHIFTS_MAX } from '../../../src/io/queries/calendar-shifts.ts';
+import { longIt } from '../../support/long.ts';
+import { interval, span } from '../../support/scenario-config.ts';
 import { override, PEOPLE, rotation } from '../../support/schedules.ts';
 import { NOON, openDesk, type Desk } from '../harness.ts';
 
@@ -81,7 +84,7 @@ describe('the routes of schedules', () => {
       ['primary/calendar.ics?person=team', 400, 'unknown person'],
       [`primary/shifts?to=${hours(9_600)}`, 200, 'ana'],
       [`primary/shifts?to=${hours(9_601)}`, 400, 'over 400 days'],
-      ['fast/calendar.ics', 400, 'over 10000 shifts'],
+      [`fast/calendar.ics?to=${hours(3)}`, 400, 'over 10000 shifts'],
       [`primary/shifts?to=${hours(0)}`, 400, 'give an end after'],
       ['primary/shifts?from=2027-02-30T00:00:00Z', 400, 'from is not'],
       ['primary/shifts?from=2027-02-01T00:00:00', 400, 'with its zone'],
@@ -144,6 +147,77 @@ describe('a calendar', () => {
     );
   });
 
+  const events = (text: string): readonly string[] => {
+    const ends = values(text, 'DTEND');
+    return ends.length === 0
+      ? []
+      : values(text, 'DTSTART').map((start, i) => `${start} ${ends[i]}`);
+  };
+  const feedOf = async (rotations: readonly Rotation[], query = '') => {
+    const schedules = [{ name: 'primary', zone: 'Europe/Berlin', rotations }];
+    const timeIntervals = [interval('always', { times: [[0, 1_440]] })];
+    const desk = await openDesk({}, { receivers: PEOPLE, schedules, timeIntervals });
+    const fetchFeed = async () => (await desk.get(`${BASE}/primary/calendar.ics${query}`)).text;
+    return { desk, fetchFeed, text: await fetchFeed() };
+  };
+  const local = (time: string): number => Date.parse(`${time}Z`);
+
+  it('without a range has the whole shifts of four weeks and a year, the same at each refresh', async () => {
+    const { desk, fetchFeed, text } = await feedOf([
+      rotation({ start: local('2023-01-02T09:00') }),
+    ]);
+    const all = events(text);
+    expect(all[0]).toBe('20240205T080000Z 20240212T080000Z');
+    expect(all).toContain('20240304T080000Z 20240311T080000Z');
+    expect(all).toContain('20240325T080000Z 20240401T070000Z');
+    expect(all.at(-1)).toBe('20250303T080000Z 20250310T080000Z');
+    desk.clock.advance(span('2d'));
+    const later = await fetchFeed();
+    expect([events(later), values(later, 'UID')]).toEqual([all, values(text, 'UID')]);
+  });
+
+  it.each([
+    ['a distant end', { end: local('2050-01-03T09:00') }, '20500103T080000Z', []],
+    ['no end', {}, '20340101T000000Z', ['The schedule gives this shift no end.']],
+    [
+      'time intervals',
+      { activeIntervals: ['always'], end: local('2026-01-05T09:00') },
+      '20260105T080000Z',
+      [],
+    ],
+  ])(
+    'has one event for a person who has been on call for decades, with %s',
+    async (_, more, end, notes) => {
+      const { text } = await feedOf([
+        rotation({ people: ['cy'], start: local('2001-01-01T09:00'), ...more }),
+      ]);
+      expect(events(text)).toEqual([`20010101T080000Z ${end}`]);
+      expect(values(text, 'DESCRIPTION')).toEqual(notes);
+    },
+  );
+
+  it('has the whole year although that is over 10,000 shifts', async () => {
+    const { text } = await feedOf(
+      [rotation({ start: local('2024-01-01T00:00'), shiftMs: span('45m') })],
+      '?person=ana',
+    );
+    expect(events(text)[0]).toMatch(/^20240206T/);
+    expect(events(text).at(-1)).toMatch(/^20250306T/);
+  });
+
+  longIt('keeps the shifts nearest to now if there are too many', async () => {
+    const { text } = await feedOf([rotation({ start: local('2024-01-01T00:00'), shiftMs: 1_000 })]);
+    const all = events(text);
+    expect(all.length - all.indexOf('20240305T120001Z 20240305T120002Z')).toBe(FUTURE_SHIFTS_MAX);
+    expect(all).toContain('20240305T113000Z 20240305T113001Z');
+    expect(all.length).toBeLessThanOrEqual(60_000);
+  });
+
+  it('without shifts still has a component, as RFC 5545 requires', async () => {
+    const { text } = await feedOf([rotation({ start: local('2024-01-01T00:00') })], '?person=cy');
+    expect(values(text, 'BEGIN')).toEqual(['VCALENDAR', 'VTIMEZONE', 'STANDARD']);
+  });
+
   it('keeps names and comments as text, in lines of at most 75 bytes', async () => {
     const desk = await open();
     const path = `${BASE}/${encodeURIComponent(ODD)}`;
@@ -200,6 +274,26 @@ describe('tocsin oncall', () => {
       'shifts none',
       'override primary dee -d 1h',
     ]) {
+      expect(await run(line)).toMatchObject({ exit: 1, stdout: '' });
+    }
+  });
+
+  it('creates and lists calendar links, and revokes them by id or by URL', async () => {
+    const { url } = await open();
+    const run = (line: string) => oncall(...line.split(' '), '--url', url, '--timeout', '1m');
+    const link = (await run('link primary ben -a ana -c phone')).stdout;
+    expect(link).toMatch(/^http.*\/calendar\/\w+\.ics\n$/);
+    await run('link berlin');
+    const listed = async (line: string) =>
+      (JSON.parse((await run(`${line} -o json`)).stdout) as { links: { id: string }[] }).links;
+    expect(await listed('links primary')).toMatchObject([
+      { person: 'ben', author: 'ana', comment: 'phone' },
+    ]);
+    expect((await run(`revoke ${link.trim()}`)).exit).toBe(0);
+    const left = await listed('links');
+    expect(left).toMatchObject([{ schedule: 'berlin', person: null }]);
+    expect((await run(`revoke ${left[0]?.id}`)).exit).toBe(0);
+    for (const line of [`revoke ${left[0]?.id}`, 'link none', 'link primary dee']) {
       expect(await run(line)).toMatchObject({ exit: 1, stdout: '' });
     }
   });

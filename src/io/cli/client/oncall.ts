@@ -1,4 +1,4 @@
-/** `tocsin oncall`: who is on call, by a running cluster or by a file, and overrides. */
+/** `tocsin oncall`: who is on call, by a running cluster or by a file; overrides; and links to calendars. */
 
 import { Command, Option } from 'commander';
 import { z } from 'zod';
@@ -24,6 +24,13 @@ import { nodeOptions } from '../shared/client.ts';
 import type { CommandIo } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
+import {
+  createLink,
+  listLinks,
+  revokeLink,
+  type LinkFlags,
+  type LinksFlags,
+} from './calendar-links.ts';
 import { durationOf, userName } from './change-flags.ts';
 import { parseTime, type WrittenTime } from './oncall-times.ts';
 
@@ -46,7 +53,7 @@ type Lines = NodeResponse<readonly string[]>;
 
 export function oncallCommand(io: CommandIo): Command {
   const command = new Command('oncall')
-    .description('show who is on call, and override schedules')
+    .description('show who is on call, override schedules, and create links to their calendars')
     .addHelpText('after', HELP);
   listing('who', 'show who is on call now, and until when')
     .argument('[schedule]', 'show only this schedule')
@@ -81,6 +88,24 @@ export function oncallCommand(io: CommandIo): Command {
       const path = pathOf(name, `overrides/${encodeURIComponent(id)}`);
       return print(idOf(askNode({ method: 'DELETE', path }, overrideIdSchema, flags)));
     });
+  sub(
+    'link',
+    'create a secret link to the calendar of a schedule; prints the URL, which is not shown again',
+  )
+    .argument('<schedule>', 'name of the schedule')
+    .argument('[person]', 'show only the shifts of this person')
+    .option('-a, --author <name>', 'author of the link', userName())
+    .option('-c, --comment <text>', 'where the link is used')
+    .action((name: string, person: string | undefined, flags: LinkFlags) =>
+      print(createLink(name, person, flags)),
+    );
+  sub('links', 'list the secret links to calendars, without their URLs')
+    .argument('[schedule]', 'list only the links to this schedule')
+    .addOption(outputOption())
+    .action((name: string | undefined, flags: LinksFlags) => print(listLinks(name, flags)));
+  sub('revoke', 'revoke a secret link to a calendar')
+    .argument('<link>', 'id or URL of the link')
+    .action((link: string, flags: NodeFlags) => print(revokeLink(link, flags)));
   return command;
 
   function sub(name: string, description: string): Command {
@@ -109,7 +134,8 @@ Exit codes: 0 done; 1 rejected; 2 wrong usage; 4 node unreachable or unavailable
 Examples:
   tocsin oncall who
   tocsin oncall shifts primary --from 2027-03-22 --to 2027-04-05 --config tocsin.yml
-  tocsin oncall override primary ben --start 18:00 --end 09:00 --comment "ana is ill"`;
+  tocsin oncall override primary ben --start 18:00 --end 09:00 --comment "ana is ill"
+  tocsin oncall link primary ana --comment "her phone"`;
 
 const WHO_COLUMNS: readonly Column<OnCallNow>[] = [
   { title: 'SCHEDULE', text: ({ name }) => name },

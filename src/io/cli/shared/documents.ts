@@ -15,6 +15,7 @@ import { noiseRow } from '../../api/noise.ts';
 import { previewSchema } from '../../api/preview.ts';
 import { definitionChangeSchema, reportSchema } from '../../api/report.ts';
 import { messageSchema } from '../../api/notifications.ts';
+import { calendarLinkSchema } from '../../api/calendar-links.ts';
 import { onCallNowSchema, shiftSchema } from '../../api/schedules.ts';
 import { memberSchema } from '../../api/status.ts';
 import { storiesSchema } from '../../api/stories.ts';
@@ -36,6 +37,7 @@ const ROWS = {
   silences: silenceSchema,
   schedules: onCallNowSchema,
   shifts: shiftSchema,
+  links: calendarLinkSchema,
   definitions: listedDefinitionSchema,
   members: memberSchema.omit({ fitness: true }),
   deliveries: receiverTestedSchema.shape.sent.unwrap().element,

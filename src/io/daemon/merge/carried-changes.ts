@@ -1,5 +1,5 @@
 /**
- * Which definitions, overrides and acknowledgements from before a merge are carried over.
+ * Which definitions, overrides, calendar links and acknowledgements from before a merge are carried over.
  *
  * Promise: pure. What the present cluster has stays as it is, and what it has removed does not return. These rows
  * leave nothing behind when they are removed, so the audit is the evidence of that.
@@ -17,6 +17,7 @@ import {
 } from '../../../commands/definitions.ts';
 import { labelsText } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
+import type { CreateCalendarLink } from '../../../commands/on-call.ts';
 import type { SetOverride } from '../../../commands/overrides.ts';
 import { logTimeOf } from '../../../projections/client-time.ts';
 import { auditEvents, oldestAudited } from '../../../projections/cluster/audit.ts';
@@ -25,6 +26,7 @@ import { overridesOf } from '../../../projections/on-call/overrides.ts';
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import type { Ack } from '../../../projections/tables/acks.ts';
+import type { CalendarLink } from '../../../projections/tables/calendar-links.ts';
 import type { DefinitionRow } from '../../../projections/tables/definitions.ts';
 import type { Override } from '../../../projections/tables/overrides.ts';
 import type { Carried, Sides } from './carried-rows.ts';
@@ -84,6 +86,22 @@ export function carriedOverride(
   );
   if (isOvertaken || mayBeRemoved([id], at, sides)) return 'stale';
   return { kind: 'override', schedule, ...content, actor };
+}
+
+export function carriedCalendarLink(
+  [id, { at, ...link }]: readonly [string, CalendarLink],
+  sides: Sides,
+  actor: Actor,
+): Carried<CreateCalendarLink> {
+  if (get(sides.present.calendarLinks, id) !== undefined) return 'known';
+  return mayBeRemoved([id], at, sides) ? 'stale' : { kind: 'calendarLink', id, ...link, actor };
+}
+
+/** The ids of the calendar links that a cluster has revoked, as far as its audit goes back. */
+export function revokedCalendarLinks(state: State): readonly string[] {
+  return auditEvents(state, { before: Infinity, limit: LIMITS.auditEvents })
+    .filter(({ action }) => action === 'revokeCalendarLink')
+    .map(({ subject }) => subject);
 }
 
 /** Only for an alert that has fired here since before it was acknowledged. */

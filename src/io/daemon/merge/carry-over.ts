@@ -1,6 +1,6 @@
 /**
- * Imports the state from before a merge into the present cluster: silences, sent notifications and
- * overrides, then the definitions and pushed alerts to which they apply, and last acknowledgements.
+ * Imports the state from before a merge into the present cluster: silences, sent notifications, overrides
+ * and calendar links, then the definitions and pushed alerts to which they apply, and last acknowledgements.
  *
  * Promise: the old data is only read. A carry-over that is interrupted may be repeated. What cannot be
  * read or stored is logged, and does not prevent the start.
@@ -13,6 +13,7 @@ import { auditText } from '../../../commands/admin.ts';
 import type { Command } from '../../../commands/command.ts';
 import { bytesOf, ENTRY_BYTES, ENTRY_COMMANDS } from '../../../commands/entry-size.ts';
 import { LIMITS } from '../../../commands/limits.ts';
+import { CALENDAR_LINKS_MAX } from '../../../commands/on-call.ts';
 import { OVERRIDES_PER_SCHEDULE_MAX } from '../../../commands/overrides.ts';
 import { epochOf } from '../../../log/epoch.ts';
 import { auditEvents } from '../../../projections/cluster/audit.ts';
@@ -23,7 +24,7 @@ import { hasRule } from '../../../projections/rules.ts';
 import { readableCommands } from '../../../projections/readable-commands.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
-import { entries } from '../../../projections/store/table.ts';
+import { entries, get } from '../../../projections/store/table.ts';
 import { clientTime } from '../../http/modules.ts';
 import { finishedInTurns } from '../../lib/turns.ts';
 import type { Proposed } from '../../ports/ingest.ts';
@@ -31,9 +32,11 @@ import type { NodeHandle } from '../../ports/node.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
 import {
   carriedAck,
+  carriedCalendarLink,
   carriedDefinition,
   carriedOverride,
   definitionsToCarry,
+  revokedCalendarLinks,
 } from './carried-changes.ts';
 import {
   carriedAlert,
@@ -66,6 +69,8 @@ type TableName =
   | 'silences'
   | 'notifiedGroups'
   | 'overrides'
+  | 'calendarLinks'
+  | 'revokedCalendarLinks'
   | 'definitions'
   | 'alerts'
   | 'acknowledgements';
@@ -171,6 +176,23 @@ export async function carryState(
     onLeftOut: ([schedule, { id }], problem = 'this cluster may have cancelled or replaced it') =>
       logger.error('override not carried over', { schedule, override: id, problem }),
   });
+  const revoked = await carryRows(revokedCalendarLinks(old), modules, {
+    *judge(id) {
+      yield;
+      const isValidHere = get(node.view().state.calendarLinks, id) !== undefined;
+      return isValidHere ? ({ kind: 'revokeCalendarLink', id, actor } as const) : 'known';
+    },
+    commands: (items) => items,
+  });
+  const calendarLinks = await carryRows(entries(old.calendarLinks), modules, {
+    *judge(entry) {
+      yield;
+      return carriedCalendarLink(entry, sides(), actor);
+    },
+    commands: (items) => items,
+    onLeftOut: ([link], problem = 'this cluster may have revoked it') =>
+      logger.error('calendar link not carried over', { link, problem }),
+  });
   const definitions = await carryRows(definitionsToCarry(old), modules, {
     *judge(entry) {
       yield;
@@ -196,7 +218,16 @@ export async function carryState(
     },
     commands: (items) => items,
   });
-  return { silences, notifiedGroups, overrides, definitions, alerts, acknowledgements };
+  return {
+    silences,
+    notifiedGroups,
+    overrides,
+    definitions,
+    alerts,
+    acknowledgements,
+    calendarLinks,
+    revokedCalendarLinks: revoked,
+  };
 }
 
 interface Table<Row, Item> {
@@ -285,6 +316,10 @@ function* refusalOfFold(state: State, commands: readonly Command[]): Steps<strin
   for (const command of commands) {
     if (command.kind === 'define') {
       return (yield* refusalOfDefine(definitionsIn(state), command))?.message ?? null;
+    }
+    const linksAfter = state.calendarLinks.size + commands.length;
+    if (command.kind === 'calendarLink' && linksAfter > CALENDAR_LINKS_MAX) {
+      return `the cluster has ${CALENDAR_LINKS_MAX} calendar links`;
     }
     const othersMax = OVERRIDES_PER_SCHEDULE_MAX - commands.length;
     if (command.kind === 'override' && overridesOf(state, command.schedule).length > othersMax) {

@@ -32,6 +32,7 @@ export const ROUTE_SCOPES: Readonly<Record<string, Scope | 'public' | 'page'>> =
   // The token is the credential.
   'GET /ack/:token': 'public',
   'POST /ack/:token': 'public',
+  'GET /calendar/:file': 'public',
   'GET /api/v2/status': 'read',
   'GET /api/v2/receivers': 'read',
   'GET /api/v2/alerts': 'read',

@@ -11,6 +11,7 @@
 import { isIP } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import type { Context, MiddlewareHandler } from 'hono';
+import { CALENDAR_PATH } from '../../api/calendar-links.ts';
 import { ACK_PATH } from '../../lib/ack-links.ts';
 import { problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
@@ -45,6 +46,7 @@ export function origins(
     needsCredentials() ||
     c.get('ping')?.isKey === true ||
     c.req.path.startsWith(`${prefix}${ACK_PATH}/`) ||
+    c.req.path.startsWith(`${prefix}${CALENDAR_PATH}/`) ||
     (c.env.incoming.socket as Partial<TLSSocket>).authorized === true;
   // Cached, because nearly every request has the same host as the one before it.
   let last = { name: 'localhost', asked: readHost('localhost') };

@@ -4,45 +4,68 @@
  * Promise: names and comments stay text, and the UID of a shift does not depend on the range that was asked for.
  */
 
-import { uncutStart, type Roster, type Shift } from '../../../projections/on-call/shifts.ts';
+import type { Roster } from '../../../projections/on-call/shifts.ts';
+import type { CalendarShifts } from '../../queries/calendar-shifts.ts';
 
 const LINE_BYTES_MAX = 75;
 
-/** One event for each shift that has a person, or that person; undefined is a pause. */
+/** RFC 5545 requires at least one component, so a calendar without events gets this time zone, which no app shows. */
+const UTC_ZONE = [
+  'BEGIN:VTIMEZONE',
+  'TZID:UTC',
+  'BEGIN:STANDARD',
+  'DTSTART:19700101T000000',
+  'TZOFFSETFROM:+0000',
+  'TZOFFSETTO:+0000',
+  'END:STANDARD',
+  'END:VTIMEZONE',
+];
+
+/** One event for each shift; undefined is a pause. `person` is for the title of the calendar. */
 export function* calendarText(
   roster: Roster,
-  shifts: readonly Shift[],
-  { now, person }: { readonly now: number; readonly person: string | undefined },
+  shifts: CalendarShifts,
+  { now, person }: { readonly now: number; readonly person: string | null },
 ): Generator<string | void> {
   const { name } = roster.schedule;
   const overrides = new Map(roster.overrides.map((each) => [each.id, each]));
-  const title = `On call: ${name}${person === undefined ? '' : ` (${person})`}`;
+  const title = `On call: ${name}${person === null ? '' : ` (${person})`}`;
   yield lines([
     'BEGIN:VCALENDAR',
     'VERSION:2.0',
     'PRODID:-//Tocsin//On-call//EN',
     `X-WR-CALNAME:${escaped(title)}`,
+    // How often an app should fetch the calendar: the property of RFC 7986, and the property that Outlook reads.
+    'REFRESH-INTERVAL;VALUE=DURATION:PT1H',
+    'X-PUBLISHED-TTL:PT1H',
   ]);
-  for (const [i, shift] of shifts.entries()) {
-    if (shift.person === null || shift.person !== (person ?? shift.person)) continue;
-    const began = i === 0 ? yield* uncutStart(roster, shift) : shift.startsAt;
+  let isEmpty = true;
+  for (const shift of shifts) {
+    if (shift === undefined) {
+      yield;
+      continue;
+    }
+    isEmpty = false;
     const override = overrides.get(shift.override ?? '');
-    const about = [`Override by ${override?.author}`, override?.comment].filter(Boolean).join(': ');
+    const notes = [
+      override && [`Override by ${override.author}`, override.comment].filter(Boolean).join(': '),
+      shift.isEndless && 'The schedule gives this shift no end.',
+    ].filter(Boolean);
     yield lines([
       'BEGIN:VEVENT',
-      `UID:${began}-${encodeURIComponent(name)}@tocsin`,
+      `UID:${shift.wholeStartsAt}-${encodeURIComponent(name)}@tocsin`,
       `DTSTAMP:${dateTime(now)}`,
       `DTSTART:${dateTime(shift.startsAt)}`,
       // The format has whole seconds, and an event must end after its start.
       `DTEND:${dateTime(Math.max(shift.endsAt, shift.startsAt - (shift.startsAt % 1_000) + 1_000))}`,
       `SUMMARY:${escaped(`${shift.person} on call (${name})`)}`,
-      ...(override === undefined ? [] : [`DESCRIPTION:${escaped(about)}`]),
+      ...(notes.length === 0 ? [] : [`DESCRIPTION:${escaped(notes.join('\n'))}`]),
       // A week on call must not block a week of meetings.
       'TRANSP:TRANSPARENT',
       'END:VEVENT',
     ]);
   }
-  yield lines(['END:VCALENDAR']);
+  yield lines([...(isEmpty ? UTC_ZONE : []), 'END:VCALENDAR']);
 }
 
 function dateTime(epochMs: number): string {

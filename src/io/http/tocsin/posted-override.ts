@@ -1,5 +1,6 @@
 /** Reads the body of `POST /schedules/{name}/overrides`, and the times of the routes of schedules. */
 
+import type { ZodError } from 'zod';
 import { LIMITS } from '../../../commands/limits.ts';
 import {
   OVERRIDE_COMMENT_MAX,
@@ -21,16 +22,7 @@ const TIME_MAX = Date.UTC(9999, 11, 1);
 export function readPostedOverride(body: unknown, now: number): Parsed<Content> {
   // With a misspelt `startsAt`, the override would begin at once.
   const parsed = postedOverrideSchema.strict().safeParse(body);
-  if (!parsed.success) {
-    const [issue] = parsed.error.issues;
-    if (issue?.code === 'unrecognized_keys')
-      return bad(`unknown key "${issue.keys[0]?.slice(0, 64)}"`, FORM);
-    const [key] = issue?.path ?? [];
-    return bad(
-      key === undefined ? 'the body is not an object' : `${String(key)} must be a text`,
-      FORM,
-    );
-  }
+  if (!parsed.success) return bad(bodyProblem(parsed.error), FORM);
   const { author, person } = parsed.data;
   const comment = parsed.data.comment ?? '';
   if (author.trim() === '') return bad('author is empty', 'say who makes the override');
@@ -60,6 +52,13 @@ export function readPostedOverride(body: unknown, now: number): Parsed<Content> 
     author: author.toWellFormed(),
     comment: comment.toWellFormed(),
   });
+}
+
+/** What is wrong with a body that should be an object of texts. */
+export function bodyProblem({ issues: [issue] }: ZodError): string {
+  if (issue?.code === 'unrecognized_keys') return `unknown key "${issue.keys[0]?.slice(0, 64)}"`;
+  const [key] = issue?.path ?? [];
+  return key === undefined ? 'the body is not an object' : `${String(key)} must be a text`;
 }
 
 /** A time without a zone is refused: it could be meant in UTC or in the zone of the schedule. */

@@ -52,6 +52,7 @@ import { attention } from './monitor-status.ts';
 import { watchedRoutes } from './watched.ts';
 import { diskOf } from './disk.ts';
 import { backupRoute } from './backup.ts';
+import { calendarLinkRoutes } from './calendar-links.ts';
 import type { EventStreams } from './events.ts';
 import { postImport } from './import.ts';
 import type { AlertSelector } from '../../queries/alert-selector.ts';
@@ -92,6 +93,7 @@ export function tocsinRoutes(
     '/attention',
     '/on-call',
     '/schedules/*',
+    '/calendar-links',
     '/senders/*',
   ];
   // The routes that name the leader do not wait for long reads.
@@ -163,6 +165,7 @@ export function tocsinRoutes(
   app.post('/import', (c) => postImport(c, options, modules));
   silenceRoutes(app, modules);
   scheduleRoutes(app, modules);
+  calendarLinkRoutes(app, modules);
   senderRoutes(app, modules);
   ackRoutes(app, modules);
   app.get('/notifications', (c) => getNotifications(c, modules));

@@ -13,6 +13,7 @@ import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import type { Parsed } from '../../lib/parsed.ts';
 import { timeText } from '../../lib/time/time-text.ts';
+import { shiftsOfFeed, shiftsOfRange } from '../../queries/calendar-shifts.ts';
 import {
   onCallNow,
   scheduleDetails,
@@ -20,7 +21,7 @@ import {
   shiftsBetween,
   unknownName,
 } from '../../queries/schedules.ts';
-import { chunksOf, jsonList, jsonText, problem, refused } from '../body/answers.ts';
+import { chunksOf, jsonList, jsonText, problem, refused, type TextParts } from '../body/answers.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
@@ -35,7 +36,7 @@ export function scheduleRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
   });
   app.get('/on-call', (c) => getOnCall(c, modules));
   app.get('/schedules/:name/shifts', (c) =>
-    withShifts(c, modules, (_, shifts) => jsonList(c, shifts.map(shiftJson))),
+    withShifts(c, modules, (shifts) => jsonList(c, shifts.map(shiftJson))),
   );
   app.get('/schedules/:name/calendar.ics', (c) => getCalendar(c, modules));
   app.post('/schedules/:name/overrides', (c) => postOverride(c, modules));
@@ -43,7 +44,7 @@ export function scheduleRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
 }
 
 /** All schedules, or the one with a name. */
-function rostersOf({ localTimeIn, node }: HttpModules, name?: string): readonly Roster[] {
+export function rostersOf({ localTimeIn, node }: HttpModules, name?: string): readonly Roster[] {
   const { state } = node.view();
   const config = state.config?.command.config;
   if (config?.schedules === undefined) return [];
@@ -57,7 +58,7 @@ function rostersOf({ localTimeIn, node }: HttpModules, name?: string): readonly 
     }));
 }
 
-function peopleOf({ config }: State): readonly string[] {
+export function peopleOf({ config }: State): readonly string[] {
   const receivers = config?.command.config.receivers ?? [];
   return receivers.filter(({ isPerson }) => isPerson === true).map(({ name }) => name);
 }
@@ -91,7 +92,7 @@ async function getOnCall(c: Context<HttpEnv>, modules: HttpModules): Promise<Res
 async function withShifts(
   c: Context<HttpEnv>,
   modules: HttpModules,
-  answer: (roster: Roster, shifts: readonly Shift[]) => Response | Promise<Response>,
+  answer: (shifts: readonly Shift[]) => Response | Promise<Response>,
 ): Promise<Response> {
   const name = c.req.param('name') ?? '';
   const [roster] = rostersOf(modules, name);
@@ -102,20 +103,45 @@ async function withShifts(
   const to = end === '' ? undefined : readInstant('to', end);
   if (to?.ok === false) return badRequest(c, to);
   const shifts = await c.get('work').steps(shiftsBetween(roster, from.value, to?.value));
-  return shifts.ok ? answer(roster, shifts.value) : badRequest(c, shifts);
+  return shifts.ok ? answer(shifts.value) : badRequest(c, shifts);
 }
 
-function getCalendar(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
-  const person = c.req.query('person') || undefined;
+function getCalendar(c: Context<HttpEnv>, modules: HttpModules): Response | Promise<Response> {
+  const name = c.req.param('name') ?? '';
+  const [roster] = rostersOf(modules, name);
+  if (roster === undefined) return noSchedule(c, modules, name);
+  const person = c.req.query('person') || null;
   const people = peopleOf(modules.node.view().state);
-  return withShifts(c, modules, (roster, shifts) => {
-    if (person !== undefined && !people.includes(person)) {
-      return problem(c, 400, unknownName('person', person, people));
-    }
-    const text = calendarText(roster, shifts, { now: clientTime(modules.node), person });
-    c.header('Content-Type', 'text/calendar; charset=utf-8');
-    return c.body(ReadableStream.from(chunksOf(c.get('work'), text)) as globalThis.ReadableStream);
+  if (person !== null && !people.includes(person)) {
+    return problem(c, 400, unknownName('person', person, people));
+  }
+  if (!c.req.query('from') && !c.req.query('to')) return feedAnswer(c, modules, roster, person);
+  return withShifts(c, modules, (shifts) => {
+    const now = clientTime(modules.node);
+    return calendarAnswer(
+      c,
+      calendarText(roster, shiftsOfRange(roster, shifts, person), { now, person }),
+    );
   });
+}
+
+/** The calendar that people subscribe to. A null `person` selects all people. */
+export function feedAnswer(
+  c: Context<HttpEnv>,
+  { node }: HttpModules,
+  roster: Roster,
+  person: string | null,
+): Response {
+  const now = clientTime(node);
+  return calendarAnswer(
+    c,
+    calendarText(roster, shiftsOfFeed(roster, now, person), { now, person }),
+  );
+}
+
+function calendarAnswer(c: Context<HttpEnv>, text: TextParts): Response {
+  c.header('Content-Type', 'text/calendar; charset=utf-8');
+  return c.body(ReadableStream.from(chunksOf(c.get('work'), text)) as globalThis.ReadableStream);
 }
 
 async function postOverride(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
@@ -160,7 +186,7 @@ function hasOverride({ node }: HttpModules, schedule: string, id: string): boole
   return overridesOf(node.view().state, schedule).some((each) => each.id === id);
 }
 
-function noSchedule(c: Context<HttpEnv>, modules: HttpModules, name: string): Response {
+export function noSchedule(c: Context<HttpEnv>, modules: HttpModules, name: string): Response {
   const known = rostersOf(modules).map(({ schedule }) => schedule.name);
   return problem(c, 404, unknownName('schedule', name, known));
 }

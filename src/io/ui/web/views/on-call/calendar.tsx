@@ -17,6 +17,7 @@ import { answered } from '../../core/request.ts';
 import { now, zoneName } from '../../core/time.ts';
 import { dayOf, daysAfter, dayText, hourText, momentText, mondayOf, startOf } from './days.ts';
 import { OverrideDialog, Overrides, pathOf, type Draft } from './overrides.tsx';
+import { SubscribeDialog } from './subscribe.tsx';
 
 const DAYS = 35;
 /** Days read before and after those shown, so that the shifts at the edges are whole. */
@@ -37,6 +38,7 @@ interface CalendarProps {
 export function Calendar({ schedule, people, isAsked }: CalendarProps) {
   const [page, setPage] = useState(0);
   const [draft, setDraft] = useState<Draft | null>(null);
+  const [isSubscribing, setSubscribing] = useState(false);
   const heading = useRef<HTMLHeadingElement>(null);
   const present = minute.value;
   const today = dayOf(present);
@@ -131,11 +133,14 @@ export function Calendar({ schedule, people, isAsked }: CalendarProps) {
             class="button plain"
             href={serverUrl(feed)}
             download={`${schedule.name}.ics`}
-            title="Download it, or copy this link into a calendar"
+            title="Download the shifts as a file"
             onClick={(event) => void downloadWithToken(event, feed, `${schedule.name}.ics`)}
           >
             iCalendar
           </a>
+          <span class="changes">
+            <Button onClick={() => setSubscribing(true)}>Subscribe</Button>
+          </span>
           <span class="changes">
             <Button needs="silence" onClick={editFreely}>
               Override
@@ -148,6 +153,13 @@ export function Calendar({ schedule, people, isAsked }: CalendarProps) {
         {Array.from({ length: DAYS }, (_, offset) => dayItem(daysAfter(first, offset)))}
       </ol>
       <Overrides schedule={schedule} present={present} />
+      {isSubscribing && (
+        <SubscribeDialog
+          schedule={schedule}
+          people={people}
+          onClose={() => setSubscribing(false)}
+        />
+      )}
       {draft && (
         <OverrideDialog
           {...draft}

@@ -1,0 +1,63 @@
+/** Secret links to the calendars of schedules. */
+
+import { z } from 'zod';
+import { inPath, inQuery, json, type Operation } from './operation.ts';
+import { time } from './words.ts';
+
+/** Below the prefix of the server. A link is `EXTERNAL_URL/calendar/TOKEN.ics`. */
+export const CALENDAR_PATH = '/calendar';
+
+export const postedCalendarLinkSchema = z.object({
+  schedule: z.string(),
+  person: z.string().nullish().describe('Only the shifts of this person. Default: all shifts.'),
+  author: z.string(),
+  comment: z.string().nullish(),
+});
+
+export type PostedCalendarLink = z.infer<typeof postedCalendarLinkSchema>;
+
+export const calendarLinkIdSchema = z.object({ id: z.string() });
+
+export const createdCalendarLinkSchema = calendarLinkIdSchema.extend({
+  url: z.string().describe('The secret link. No later answer has it.'),
+});
+
+export type CreatedCalendarLink = z.infer<typeof createdCalendarLinkSchema>;
+
+export const calendarLinkSchema = calendarLinkIdSchema.extend({
+  schedule: z.string(),
+  person: z.string().nullable().describe('Null if the calendar has the shifts of all people.'),
+  author: z.string(),
+  comment: z.string(),
+  createdAt: time,
+});
+
+export type ListedCalendarLink = z.infer<typeof calendarLinkSchema>;
+
+export const CALENDAR_LINK_OPERATIONS: readonly Operation[] = [
+  {
+    method: 'GET',
+    path: '/calendar-links',
+    scope: 'read',
+    summary: 'The secret links to calendars, the oldest first, without their URLs.',
+    parameters: [inQuery('schedule', 'Only the links to this schedule.')],
+    answer: json(z.array(calendarLinkSchema)),
+  },
+  {
+    method: 'POST',
+    path: '/calendar-links',
+    scope: 'silence',
+    summary:
+      'Creates a secret link that reads one calendar without a credential. Also needs the scope `read`.',
+    body: json(postedCalendarLinkSchema),
+    answer: json(createdCalendarLinkSchema),
+  },
+  {
+    method: 'DELETE',
+    path: '/calendar-links/{id}',
+    scope: 'silence',
+    summary: 'Revokes a secret link to a calendar.',
+    parameters: [inPath('id', 'The id of the link.')],
+    answer: json(calendarLinkIdSchema),
+  },
+];

@@ -1,0 +1,70 @@
+/** `tocsin oncall link`, `links` and `revoke`: secret links to the calendars of schedules. */
+
+import { z } from 'zod';
+import {
+  calendarLinkIdSchema,
+  calendarLinkSchema,
+  createdCalendarLinkSchema,
+  type ListedCalendarLink,
+  type PostedCalendarLink,
+} from '../../api/calendar-links.ts';
+import { TOCSIN_API } from '../../api/operation.ts';
+import { calendarLinkId, tokenOfFileName } from '../../lib/calendar-tokens.ts';
+import { askNode, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
+import { listLines, type Column, type Format } from '../shared/render-table.ts';
+
+const PATH = `${TOCSIN_API}/calendar-links`;
+
+type Lines = NodeResponse<readonly string[]>;
+
+export interface LinkFlags extends NodeFlags {
+  readonly author: string;
+  readonly comment?: string;
+}
+
+export interface LinksFlags extends NodeFlags {
+  readonly output: Format;
+}
+
+const COLUMNS: readonly Column<ListedCalendarLink>[] = [
+  { title: 'ID', text: ({ id }) => id },
+  { title: 'SCHEDULE', text: ({ schedule }) => schedule },
+  { title: 'PERSON', text: ({ person }) => person ?? '' },
+  { title: 'CREATED', text: ({ createdAt }) => createdAt },
+  { title: 'AUTHOR', text: ({ author }) => author },
+  { title: 'COMMENT', text: ({ comment }) => comment },
+];
+
+export async function createLink(
+  schedule: string,
+  person: string | undefined,
+  flags: LinkFlags,
+): Promise<Lines> {
+  const { author, comment } = flags;
+  const body: PostedCalendarLink = { schedule, person, author, comment };
+  const asked = await askNode(
+    { method: 'POST', path: PATH, body },
+    createdCalendarLinkSchema,
+    flags,
+  );
+  return asked.ok ? { ok: true, value: [asked.value.url] } : asked;
+}
+
+export async function listLinks(schedule: string | undefined, flags: LinksFlags): Promise<Lines> {
+  const query = new URLSearchParams(schedule === undefined ? {} : { schedule });
+  const asked = await askNode(
+    { method: 'GET', path: PATH, query },
+    z.array(calendarLinkSchema),
+    flags,
+  );
+  if (!asked.ok) return asked;
+  return { ok: true, value: listLines('links', COLUMNS, asked.value, flags.output) };
+}
+
+/** A URL is turned into its id here, so that the token is not sent again. */
+export async function revokeLink(idOrUrl: string, flags: NodeFlags): Promise<Lines> {
+  const token = tokenOfFileName(idOrUrl.slice(idOrUrl.lastIndexOf('/') + 1));
+  const path = `${PATH}/${encodeURIComponent(token === null ? idOrUrl : calendarLinkId(token))}`;
+  const asked = await askNode({ method: 'DELETE', path }, calendarLinkIdSchema, flags);
+  return asked.ok ? { ok: true, value: [asked.value.id] } : asked;
+}

@@ -1,0 +1,174 @@
+/**
+ * Secret links to calendars: the routes that create, list and revoke them, and the route of the link itself.
+ *
+ * Promise: a link reads one calendar and nothing else. Its token is only in the answer that creates the link.
+ */
+
+import { Hono, type Context } from 'hono';
+import { LIMITS } from '../../../commands/limits.ts';
+import {
+  CALENDAR_LINK_COMMENT_MAX,
+  CALENDAR_LINKS_MAX,
+  type CreateCalendarLink,
+} from '../../../commands/on-call.ts';
+import { ruleRefusal } from '../../../projections/rules.ts';
+import type { State } from '../../../projections/state.ts';
+import { sorted, type Steps } from '../../../projections/store/steps.ts';
+import { entries, get } from '../../../projections/store/table.ts';
+import {
+  CALENDAR_PATH,
+  postedCalendarLinkSchema,
+  type CreatedCalendarLink,
+  type ListedCalendarLink,
+} from '../../api/calendar-links.ts';
+import { calendarLinkId, tokenOfFileName } from '../../lib/calendar-tokens.ts';
+import { bad, good, type Parsed } from '../../lib/parsed.ts';
+import { timeText } from '../../lib/time/time-text.ts';
+import { unknownName } from '../../queries/schedules.ts';
+import { jsonList, onlyMethods, problem, refused } from '../body/answers.ts';
+import { jsonBody, refusedBody } from '../body/request-body.ts';
+import type { HttpEnv } from '../env.ts';
+import type { HttpModules } from '../modules.ts';
+import { requireReady } from '../require-ready.ts';
+import type { ReadLimit } from '../server/read-limit.ts';
+import { bodyProblem } from './posted-override.ts';
+import { feedAnswer, noSchedule, peopleOf, rostersOf } from './schedules.ts';
+
+const FORM = 'write {"schedule": NAME, "person"?: NAME, "author": TEXT, "comment"?: TEXT}';
+
+/** The routes below `/tocsin/v1`. */
+export function calendarLinkRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
+  app.get('/calendar-links', async (c) => {
+    const links = listLinks(modules.node.view().state, c.req.query('schedule') || undefined);
+    return jsonList(c, await c.get('work').steps(links));
+  });
+  app.post('/calendar-links', (c) => postLink(c, modules));
+  app.delete('/calendar-links/:id', (c) => deleteLink(c, modules));
+}
+
+/** The route of the links, below {@link CALENDAR_PATH}. The token is the credential. */
+export function calendarFeedRoutes(
+  modules: HttpModules,
+  reads: Pick<ReadLimit, 'limit'>,
+): Hono<HttpEnv> {
+  const app = new Hono<HttpEnv>();
+  app.use((c, next) => {
+    c.header('Cache-Control', 'no-store');
+    c.header('X-Robots-Tag', 'noindex');
+    return next();
+  });
+  app.use(requireReady(modules));
+  app.get('/:file', (c) => getFeed(c, modules, reads));
+  onlyMethods(app, { '/:file': 'GET, HEAD' });
+  app.all('/*', invalidLink);
+  return app;
+}
+
+async function getFeed(
+  c: Context<HttpEnv>,
+  modules: HttpModules,
+  reads: Pick<ReadLimit, 'limit'>,
+): Promise<Response> {
+  const token = tokenOfFileName(c.req.param('file') ?? '');
+  if (token === null) return invalidLink(c);
+  // Another member may have created or revoked the link just now. Without a leader, this member serves the links that
+  // it knows: if it has missed a revocation, it has also missed every later change of the schedule.
+  const behind = await modules.node.linearizableRead();
+  const link = get(modules.node.view().state.calendarLinks, calendarLinkId(token));
+  const [roster] = link === undefined ? [] : rostersOf(modules, link.schedule);
+  if (roster === undefined && behind !== null) return refused(c, behind);
+  if (link === undefined) return invalidLink(c);
+  if (roster === undefined) {
+    return problem(c, 404, 'the schedule of this link is no longer in the configuration');
+  }
+  // Only a valid link takes one of the slots for reads, and not while it waits for the leader.
+  const overLimit = await reads.limit(c, () => Promise.resolve());
+  return overLimit ?? feedAnswer(c, modules, roster, link.person);
+}
+
+function invalidLink(c: Context<HttpEnv>): Response {
+  return problem(c, 404, 'this calendar link is not valid: it was revoked, or not copied whole');
+}
+
+function* listLinks(
+  state: State,
+  schedule: string | undefined,
+): Steps<readonly ListedCalendarLink[]> {
+  const links: ListedCalendarLink[] = [];
+  for (const [id, { at, ...link }] of entries(state.calendarLinks)) {
+    yield;
+    if (link.schedule !== (schedule ?? link.schedule)) continue;
+    links.push({ id, ...link, createdAt: timeText(at) });
+  }
+  return yield* sorted(links, (a, b) => (a.createdAt + a.id < b.createdAt + b.id ? -1 : 1));
+}
+
+async function postLink(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const { node, random } = modules;
+  const body = await jsonBody(c);
+  if (!body.ok) return refusedBody(c, body);
+  const posted = readPostedLink(body.value);
+  if (!posted.ok) return problem(c, 400, `${posted.message}; ${posted.hint}`);
+  if (!c.get('scopes').some((scope) => scope === 'read' || scope === 'admin')) {
+    return problem(
+      c,
+      403,
+      'not authorized: a link reads a calendar, so scope read is required too',
+    );
+  }
+  const { state } = node.view();
+  const tooEarly = ruleRefusal(state, 'calendarLinks', 'a calendar link');
+  if (tooEarly !== null) return problem(c, 409, tooEarly);
+  const { person, schedule } = posted.value;
+  if (rostersOf(modules, schedule).length === 0) return noSchedule(c, modules, schedule);
+  const people = peopleOf(state);
+  if (person !== null && !people.includes(person)) {
+    return problem(c, 400, unknownName('person', person, people));
+  }
+  if (state.calendarLinks.size >= CALENDAR_LINKS_MAX) return tooMany(c);
+  const token = (random.uuid() + random.uuid()).replaceAll('-', '');
+  const [id, actor] = [calendarLinkId(token), c.get('actor')];
+  const proposed = await node.propose([{ kind: 'calendarLink', id, ...posted.value, actor }]);
+  if (!proposed.ok) return refused(c, proposed);
+  // Another request may have reached the limit first.
+  if (!hasLink(modules, id)) return tooMany(c);
+  const externalUrl = state.config?.command.externalUrl ?? modules.externalUrl();
+  const url = `${externalUrl.replace(/\/+$/, '')}${CALENDAR_PATH}/${token}.ics`;
+  return c.json({ id, url } satisfies CreatedCalendarLink);
+}
+
+function readPostedLink(
+  body: unknown,
+): Parsed<Pick<CreateCalendarLink, 'author' | 'comment' | 'person' | 'schedule'>> {
+  // With a misspelt `person`, the link would show the shifts of all people.
+  const parsed = postedCalendarLinkSchema.strict().safeParse(body);
+  if (!parsed.success) return bad(bodyProblem(parsed.error), FORM);
+  const { author, person = null, schedule } = parsed.data;
+  const comment = parsed.data.comment ?? '';
+  if (author.trim() === '') return bad('author is empty', 'say who creates the link');
+  if (author.length > LIMITS.name) {
+    return bad('author is too long', `use at most ${LIMITS.name} characters`);
+  }
+  if (comment.length > CALENDAR_LINK_COMMENT_MAX) {
+    return bad('comment is too long', `use at most ${CALENDAR_LINK_COMMENT_MAX} characters`);
+  }
+  return good({ schedule, person, author: author.toWellFormed(), comment: comment.toWellFormed() });
+}
+
+async function deleteLink(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const id = c.req.param('id') ?? '';
+  // The answer does not repeat the id, because a client may have sent the token in its place.
+  if (!hasLink(modules, id)) return problem(c, 404, 'there is no calendar link with this id');
+  const actor = c.get('actor');
+  const proposed = await modules.node.propose([{ kind: 'revokeCalendarLink', id, actor }]);
+  return proposed.ok ? c.json({ id }) : refused(c, proposed);
+}
+
+function hasLink({ node }: HttpModules, id: string): boolean {
+  return get(node.view().state.calendarLinks, id) !== undefined;
+}
+
+function tooMany(c: Context<HttpEnv>): Response {
+  const message = `not accepted: the cluster has ${CALENDAR_LINKS_MAX} calendar links; revoke some`;
+  return problem(c, 429, message);
+}

@@ -1,0 +1,118 @@
+/**
+ * The shifts that a calendar shows.
+ *
+ * Promise: a shift has the same start in every request, so its event keeps its UID. The shifts come one at a time, and
+ * their number is limited.
+ */
+
+import { firstShowing } from '../../projections/on-call/schedules.ts';
+import {
+  isSameShift,
+  partsOf,
+  uncutStart,
+  type Roster,
+  type Shift,
+} from '../../projections/on-call/shifts.ts';
+import type { Steps } from '../../projections/store/steps.ts';
+import { DAY_MS } from '../lib/time/durations.ts';
+
+const PAST_MS = 28 * DAY_MS;
+const FUTURE_MS = 366 * DAY_MS;
+/** These two limits allow for the whole range if shifts last 10 minutes. */
+const PAST_SHIFTS_MAX = 5_000;
+export const FUTURE_SHIFTS_MAX = 55_000;
+/** A shift that is still running after so many years is taken to have no end. */
+const ENDLESS_YEARS = 10;
+/** iCalendar has no later year. */
+const TIME_MAX = Date.UTC(9999, 11, 1);
+
+export interface CalendarShift extends Shift {
+  readonly person: string;
+  /** When the shift begins. It is earlier than `startsAt` if a range has cut the shift. */
+  readonly wholeStartsAt: number;
+  /** The schedule gives the shift no end, and `endsAt` is only a date in the far future. */
+  readonly isEndless?: true;
+}
+
+/** Undefined is a pause in long work. */
+export type CalendarShifts = Generator<CalendarShift | void>;
+
+/** The shifts of a range, which are cut to that range. A null `person` selects all people. */
+export function* shiftsOfRange(
+  roster: Roster,
+  shifts: readonly Shift[],
+  person: string | null,
+): CalendarShifts {
+  for (const [i, shift] of shifts.entries()) {
+    if (!isShown(shift, person)) continue;
+    yield { ...shift, wholeStartsAt: i === 0 ? yield* wholeStart(roster, shift) : shift.startsAt };
+  }
+}
+
+/**
+ * The shifts of the last four weeks and of the next year, each with its whole times. If they are too many, the shifts
+ * nearest to `now` are kept. A null `person` selects all people.
+ */
+export function* shiftsOfFeed(roster: Roster, now: number, person: string | null): CalendarShifts {
+  const from = yield* feedStart(roster, now);
+  // The start of a year, so that an endless event stays the same from one request to the next.
+  const farFuture = Date.UTC(new Date(now).getUTCFullYear() + ENDLESS_YEARS, 0);
+  let futureShifts = 0;
+  let shift: Shift | undefined;
+  for (const part of partsOf(roster, from, TIME_MAX)) {
+    yield;
+    const isContinued = shift !== undefined && isSameShift(shift, part);
+    if (shift !== undefined && !isContinued && isShown(shift, person)) {
+      yield { ...shift, endsAt: part.startsAt, wholeStartsAt: shift.startsAt };
+    }
+    const isAfterRange = part.startsAt >= now + FUTURE_MS;
+    if (isAfterRange && !(isContinued && isShown(part, person))) return;
+    if (isContinued && part.startsAt >= farFuture) break;
+    if (isContinued) continue;
+    if (part.startsAt > now && ++futureShifts > FUTURE_SHIFTS_MAX) return;
+    const isCut = shift === undefined && isShown(part, person);
+    shift = isCut ? { ...part, startsAt: yield* wholeStart(roster, part) } : part;
+  }
+  if (shift !== undefined && isShown(shift, person)) {
+    yield { ...shift, endsAt: farFuture, wholeStartsAt: shift.startsAt, isEndless: true };
+  }
+}
+
+function isShown(
+  shift: Shift,
+  person: string | null,
+): shift is Shift & { readonly person: string } {
+  return shift.person !== null && shift.person === (person ?? shift.person);
+}
+
+/** Four weeks before `now`, or a later time if these weeks have more than {@link PAST_SHIFTS_MAX} shifts. */
+function* feedStart(roster: Roster, now: number): Steps<number> {
+  let spanMs = PAST_MS;
+  while (yield* hasTooManyShifts(roster, now - spanMs, now)) spanMs = Math.floor(spanMs / 4);
+  return now - spanMs;
+}
+
+function* hasTooManyShifts(roster: Roster, from: number, to: number): Steps<boolean> {
+  let count = 0;
+  let last: Shift | undefined;
+  for (const part of partsOf(roster, from, to)) {
+    yield;
+    const isNew = last === undefined || !isSameShift(last, part);
+    if (isNew && ++count > PAST_SHIFTS_MAX) return true;
+    last = part;
+  }
+  return false;
+}
+
+/** When a shift began. A shift that is older than the search goes back is taken to begin with its override or rotation. */
+function* wholeStart(roster: Roster, shift: Shift): Steps<number> {
+  const found = yield* uncutStart(roster, shift);
+  if (found > 0) return found;
+  const { localTimeIn, overrides, schedule } = roster;
+  const override = overrides.find(({ id }) => id === shift.override);
+  if (override !== undefined) return override.startsAt;
+  const starts = schedule.rotations
+    .filter(({ people }) => people.includes(shift.person ?? ''))
+    .map(({ start }) => start);
+  return Math.max(0, firstShowing(Math.min(...starts), schedule.zone, localTimeIn));
+}
