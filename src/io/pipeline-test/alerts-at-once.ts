@@ -34,6 +34,7 @@ export function firstNotifications(
     alerts: alerts.map((labels) => ({ atMs: 0, forMs: null, labels, annotations: [] })),
     pings: [],
     results: [],
+    overrides: [],
     people: [],
     receivers: [],
     expect: { pages: [], none: [], withheld: [] },

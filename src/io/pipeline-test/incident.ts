@@ -1,6 +1,6 @@
 /**
  * The inputs of the pipeline in a range of a recorded log, as far as they matter for notifications:
- * the series that crossed a condition, pushed alerts, silences, failed attempts; and the sent
+ * the series that crossed a condition, pushed alerts, silences, overrides, failed attempts; and the sent
  * notifications.
  *
  * Promise: for a range with missing data it returns a message and no incident.
@@ -19,6 +19,7 @@ import { silenceStatus } from '../../projections/suppressors/silences.ts';
 import type { Alert, State } from '../../projections/state.ts';
 import { entries, get } from '../../projections/store/table.ts';
 import type { Ack } from '../../projections/tables/acks.ts';
+import type { Override } from '../../projections/tables/overrides.ts';
 import type { Transition } from '../../projections/transitions.ts';
 import { bad, good, type Parsed } from '../lib/parsed.ts';
 import { definitionIn, definitionsIn, type Put } from '../replay/recording/definitions.ts';
@@ -42,6 +43,8 @@ export interface Incident {
   readonly pings: readonly { readonly at: number; readonly ping: Ping }[];
   readonly silences: readonly RecordedSilence[];
   readonly acks: readonly RecordedAck[];
+  /** The oldest first. Some may lie outside of the range. */
+  readonly overrides: readonly RecordedOverride[];
   readonly tries: readonly RecordedAttempt[];
   /** Inputs that a test cannot reproduce, as sentences. */
   readonly remarks: readonly string[];
@@ -77,6 +80,11 @@ export interface RecordedAck {
   readonly ack: Ack | null;
 }
 
+export interface RecordedOverride extends Override {
+  readonly schedule: string;
+  cancelledAt: number | null;
+}
+
 export interface RecordedAttempt {
   readonly at: number;
   readonly receiver: string;
@@ -91,7 +99,6 @@ const ITEMS_MAX = 2_000;
 const READINGS_MAX = 2_000_000;
 /** How far before the range the last reading of a series is looked for. */
 const LOOK_BACK_MS = 10 * 60_000;
-const NO_OVERRIDES = 'a test has no overrides: rotations alone say who is on call';
 const SHORTER = 'take a shorter range';
 
 export async function readIncident(
@@ -163,6 +170,8 @@ class IncidentNotes {
   readonly #silences = new Map<string, RecordedSilence>();
   readonly #pings: Incident['pings'][number][] = [];
   readonly #acks: RecordedAck[] = [];
+  /** By id. */
+  readonly #overrides = new Map<string, RecordedOverride>();
   readonly #tries: RecordedAttempt[] = [];
   /** By notification: its alerts are forgotten when it is final. */
   readonly #sent = new Map<string, readonly Labels[]>();
@@ -180,7 +189,9 @@ class IncidentNotes {
         'windows, counts of readings and cooldowns are empty at the start of the test',
       );
     }
-    if (begin.overrides.size > 0) this.#remarks.add(NO_OVERRIDES);
+    for (const [schedule, { list }] of entries(begin.overrides)) {
+      for (const override of list) this.#overridden(schedule, override);
+    }
     if (begin.heartbeats.size > 0) {
       this.#remarks.add('heartbeats count from the start of the test, not from an earlier ping');
     }
@@ -207,12 +218,13 @@ class IncidentNotes {
 
   inputs(): Pick<
     Incident,
-    'acks' | 'alerts' | 'definitions' | 'pings' | 'silences' | 'tries' | 'remarks'
+    'acks' | 'alerts' | 'definitions' | 'overrides' | 'pings' | 'silences' | 'tries' | 'remarks'
   > {
     return {
       alerts: this.#alerts,
       definitions: [...this.#definitions.values()],
       acks: this.#acks,
+      overrides: [...this.#overrides.values()],
       pings: this.#pings,
       silences: [...this.#silences.values()],
       tries: this.#tries,
@@ -279,8 +291,13 @@ class IncidentNotes {
         this.#defined(fact, after);
         return;
       case 'overridden':
-        this.#remarks.add(NO_OVERRIDES);
+        this.#overridden(fact.schedule, fact.override);
         return;
+      case 'overrideCancelled': {
+        const override = this.#overrides.get(fact.override.id);
+        if (override !== undefined) override.cancelledAt = at;
+        return;
+      }
       case 'gap':
         this.#remarks.add('for a while nobody listened');
         return;
@@ -316,6 +333,10 @@ class IncidentNotes {
     const alert: RecordedAlert = { labels, from, to: null };
     this.#alerts.push(alert);
     this.#firing.set(fingerprint, alert);
+  }
+
+  #overridden(schedule: string, override: Override): void {
+    this.#overrides.set(override.id, { ...override, schedule, cancelledAt: null });
   }
 
   #expires(id: string | null, at: number): void {

@@ -5,13 +5,14 @@ import type { PushAlerts } from '../../commands/alerts.ts';
 import type { Command } from '../../commands/command.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import type { Observe } from '../../commands/observe.ts';
+import { OVERRIDE_KEEP_MS } from '../../commands/overrides.ts';
 import { matchesAll } from '../../projections/match/matching.ts';
 import type { State } from '../../projections/state.ts';
 import { entries } from '../../projections/store/table.ts';
 import { matchersText } from './matchers-text.ts';
-import type { UserAction, PipelineTest, TestAlert } from './pipeline-test.ts';
+import type { UserAction, PipelineTest, TestAlert, TestOverride } from './pipeline-test.ts';
 
-/** The inputs at one time. Readings come first, then alerts, pings, and actions of users. */
+/** The inputs at one time. Readings come first, then alerts, pings, actions of users, and overrides. */
 export interface Input {
   /** Milliseconds since the start of the test. */
   readonly atMs: number;
@@ -49,8 +50,37 @@ function eventsOf(test: PipelineTest): readonly Input[] {
     return { atMs: action.atMs, commands: actionCommands(people, action, i, startAt, endAt) };
   });
   const pinged = test.pings.map(({ atMs, ping }): Input => ({ atMs, commands: [ping] }));
+  const overridden = test.overrides.flatMap((override, i) =>
+    overrideInputs(override, `#${i + 1}`, startAt, endAt),
+  );
   // The sort is stable: alerts remain before actions of users.
-  return together([...pushed, ...pinged, ...done].sort((a, b) => a.atMs - b.atMs));
+  return together([...pushed, ...pinged, ...done, ...overridden].sort((a, b) => a.atMs - b.atMs));
+}
+
+/** The creation of an override, and its cancellation if it has one. */
+function overrideInputs(
+  override: TestOverride,
+  id: string,
+  startAt: number,
+  endAt: number,
+): readonly Input[] {
+  const { atMs, cancelledMs, createdMs, forMs, person, schedule } = override;
+  const startsAt = startAt + atMs;
+  const endsAt = forMs === null ? endAt : startsAt + forMs;
+  const content = {
+    person,
+    startsAt,
+    endsAt,
+    forgetAt: endsAt + OVERRIDE_KEEP_MS,
+    author: 'test',
+    comment: '',
+  };
+  const created: Input = {
+    atMs: createdMs,
+    commands: [{ kind: 'override', schedule, id, ...content }],
+  };
+  if (cancelledMs === null) return [created];
+  return [created, { atMs: cancelledMs, commands: [{ kind: 'cancelOverride', schedule, id }] }];
 }
 
 /** All inputs at one time are one entry, because thousands of alerts may start together. */

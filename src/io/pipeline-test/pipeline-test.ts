@@ -34,6 +34,7 @@ export interface PipelineTest {
   readonly pings: readonly TestPing[];
   readonly results: readonly TestResult[];
   readonly people: readonly UserAction[];
+  readonly overrides: readonly TestOverride[];
   readonly receivers: readonly TestReceiver[];
   readonly expect: Expectations;
 }
@@ -82,6 +83,18 @@ export type UserAction =
       readonly atMs: number;
       readonly matchers: readonly Matcher[];
     };
+
+/** An override of a schedule. Where two overlap, the override that was created later applies. */
+export interface TestOverride {
+  readonly schedule: string;
+  readonly person: string;
+  /** When it begins. */
+  readonly atMs: number;
+  /** When null, it lasts to the end of the test. */
+  readonly forMs: number | null;
+  readonly createdMs: number;
+  readonly cancelledMs: number | null;
+}
 
 /** How a receiver behaves; one that a test does not name accepts every notification at once. */
 export interface TestReceiver {

@@ -8,6 +8,7 @@
 import { dirname, resolve } from 'node:path';
 import { integrationKey, type Config } from '../../commands/config.ts';
 import { outputOf } from '../../commands/heartbeats.ts';
+import { OVERRIDES_PER_SCHEDULE_MAX } from '../../commands/overrides.ts';
 import { MalformedCommand } from '../../commands/schema.ts';
 import { encodeBatch } from '../../log/codec.ts';
 import { routingOf } from '../../projections/match/routing.ts';
@@ -124,6 +125,7 @@ class TestReader {
       pings: this.#pings(written),
       results: this.#results(written),
       people: this.#people(written),
+      overrides: this.#overrides(written),
       receivers: Object.entries(receivers).map(([name, { down = [], latency = 0 }]) => {
         this.#requireReceiver(name, ['receivers', name]);
         return { name, down, latencyMs: latency };
@@ -207,6 +209,38 @@ class TestReader {
     });
   }
 
+  #overrides({ overrides = [] }: WrittenTest): PipelineTest['overrides'] {
+    const known = {
+      schedule: (this.#config.schedules ?? []).map(({ name }) => name),
+      person: this.#config.receivers.filter(({ isPerson }) => isPerson).map(({ name }) => name),
+    };
+    const counts = new Map<string, number>();
+    return overrides.map((override, i) => {
+      const {
+        at: atMs = 0,
+        cancelled = null,
+        created = 0,
+        for: forMs = null,
+        person,
+        schedule,
+      } = override;
+      for (const key of ['schedule', 'person'] as const) {
+        if (known[key].includes(override[key])) continue;
+        const { hint, message } = missingName(key, override[key], known[key]);
+        this.#problem(['overrides', i, key], message, hint);
+      }
+      counts.set(schedule, (counts.get(schedule) ?? 0) + 1);
+      if (counts.get(schedule) === OVERRIDES_PER_SCHEDULE_MAX + 1) {
+        this.#problem(
+          ['overrides', i],
+          `a schedule has over ${OVERRIDES_PER_SCHEDULE_MAX} overrides`,
+          'split the test',
+        );
+      }
+      return { schedule, person, atMs, forMs, createdMs: created, cancelledMs: cancelled };
+    });
+  }
+
   #notifications(
     written: WrittenTest['expect']['pages'],
     key: string,
@@ -269,6 +303,10 @@ function endOf(test: Omit<PipelineTest, 'endMs'>, config: Config): number {
       return ends(at) + waitMs + 2 * group.intervalMs;
     }),
     ...people.map((action) => action.atMs + ('forMs' in action ? (action.forMs ?? 0) : 0)),
+    ...test.overrides.map(
+      ({ atMs, cancelledMs, createdMs, forMs }) =>
+        cancelledMs ?? Math.max(createdMs, atMs + (forMs ?? 0)),
+    ),
     ...receivers.flatMap(({ down }) => down.map(ends)),
     ...[...expect.pages, ...expect.none, ...expect.withheld].map(({ at }) => ends(at)),
   ];

@@ -8,7 +8,7 @@
 import { labelPairs } from '../../commands/labels.ts';
 import { MINUTE_MS, SECOND_MS } from '../lib/time/durations.ts';
 import type { Incident, Reading, RecordedAttempt } from './incident.ts';
-import type { UserAction, PipelineTest, TestReceiver } from './pipeline-test.ts';
+import type { UserAction, PipelineTest, TestOverride, TestReceiver } from './pipeline-test.ts';
 import type { Samples } from './series-notation.ts';
 import type { Span } from './test-times.ts';
 
@@ -45,6 +45,7 @@ export function testOfIncident(name: string, incident: Incident): PipelineTest {
     people: [...silencesOf(incident, startAt), ...acksOf(incident, startAt)].sort(
       (a, b) => a.atMs - b.atMs,
     ),
+    overrides: overridesOf(incident, startAt),
     receivers: receiversOf(incident, startAt),
     expect: { pages: [], none: [], withheld: [] },
   };
@@ -102,6 +103,26 @@ function silencesOf({ silences }: Incident, startAt: number): readonly UserActio
     const endsMs = Math.max(atMs, wholeSeconds(expiredAt - startAt));
     return [silence, { kind: 'expire', atMs: endsMs, matchers }];
   });
+}
+
+/** The overrides that cover a part of the range. An override that began before the range begins with the test. */
+function overridesOf({ overrides, to }: Incident, startAt: number): readonly TestOverride[] {
+  return overrides
+    .filter(({ endsAt, startsAt }) => endsAt > startAt && startsAt <= to)
+    .map(({ at, cancelledAt, endsAt, person, schedule, startsAt }) => {
+      const atMs = wholeSeconds(startsAt - startAt);
+      return {
+        schedule,
+        person,
+        atMs,
+        forMs:
+          endsAt > to + SECOND_MS
+            ? null
+            : Math.max(SECOND_MS, wholeSeconds(endsAt - startAt) - atMs),
+        createdMs: wholeSeconds(at - startAt),
+        cancelledMs: cancelledAt === null ? null : wholeSeconds(cancelledAt - startAt),
+      };
+    });
 }
 
 function receiversOf({ tries }: Incident, startAt: number): readonly TestReceiver[] {

@@ -169,6 +169,32 @@ const action = fields({
   }
 });
 
+const override = fields({
+  schedule: name(LIMITS.name),
+  person: name(LIMITS.name),
+  at: maybe(duration),
+  for: maybe(duration),
+  created: maybe(duration),
+  cancelled: maybe(duration),
+}).superRefine(({ cancelled = Infinity, created = 0, for: forMs }, context) => {
+  if (forMs === 0) {
+    refuse(
+      context,
+      ['for'],
+      'must be longer than 0s',
+      'leave it out to last to the end of the test',
+    );
+  }
+  if (cancelled < created) {
+    refuse(
+      context,
+      ['cancelled'],
+      'is earlier than created',
+      'both times count from the start of the test',
+    );
+  }
+});
+
 const notification = fields({
   to: maybe(name(LIMITS.integrationKey)),
   at: maybe(span),
@@ -211,6 +237,7 @@ const test = fields({
   pings: maybe(list(ping)),
   results: maybe(list(result)),
   people: maybe(list(action)),
+  overrides: maybe(list(override)),
   receivers: maybe(record(fields({ down: maybe(outages), latency: maybe(duration) }))),
   expect: expectations,
 });

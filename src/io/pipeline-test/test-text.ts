@@ -10,6 +10,7 @@ import type {
   UserAction,
   PipelineTest,
   TestAlert,
+  TestOverride,
   TestPing,
   TestReceiver,
 } from './pipeline-test.ts';
@@ -34,6 +35,7 @@ export function testText(
     ...some('alerts', alerts.map(alertOf)),
     ...some('pings', test.pings.map(pingOf)),
     ...some('people', people.map(actionOf)),
+    ...some('overrides', test.overrides.map(overrideOf)),
     ...some('receivers', Object.fromEntries(receivers.map(receiverOf))),
     expect: {
       ...some('pages', expect.pages.map(notificationOf)),
@@ -44,7 +46,7 @@ export function testText(
   const document = new Document({ config, tests: [written] });
   document.commentBefore = remarks.map((remark) => ` ${remark}`).join('\n');
   const [first] = listIn(document.contents, 'tests');
-  for (const key of ['alerts', 'pings', 'people']) onOneLine(listIn(first, key));
+  for (const key of ['alerts', 'pings', 'people', 'overrides']) onOneLine(listIn(first, key));
   for (const key of ['pages', 'none', 'withheld']) onOneLine(listIn(valueIn(first, 'expect'), key));
   const failing = valueIn(first, 'receivers');
   if (isMap(failing)) onOneLine(failing.items.map(({ value }) => value));
@@ -81,6 +83,24 @@ function actionOf(action: UserAction): object {
   const { by, forMs } = action;
   const span = forMs === null ? {} : { for: durationText(forMs) };
   return { ...done, ...span, by };
+}
+
+function overrideOf({
+  atMs,
+  cancelledMs,
+  createdMs,
+  forMs,
+  person,
+  schedule,
+}: TestOverride): object {
+  return {
+    schedule,
+    person,
+    at: durationText(atMs),
+    ...(forMs === null ? {} : { for: durationText(forMs) }),
+    ...(createdMs === 0 ? {} : { created: durationText(createdMs) }),
+    ...(cancelledMs === null ? {} : { cancelled: durationText(cancelledMs) }),
+  };
 }
 
 function receiverOf({ down, latencyMs, name }: TestReceiver): readonly [string, object] {

@@ -9,6 +9,8 @@
 import { open } from 'node:fs/promises';
 import path from 'node:path';
 import type { ApplyConfig } from '../../../commands/config.ts';
+import { directoryOf } from '../../../projections/on-call/directory.ts';
+import { isHonoured } from '../../../projections/on-call/schedules.ts';
 import { readConfigFile } from '../../config/files/file.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { problemText } from '../../config/problems.ts';
@@ -123,11 +125,21 @@ async function writeTest(
 }
 
 function textOf(incident: Incident, name: string, config: string, command: ApplyConfig) {
-  const inputs = testOfIncident(name, incident);
+  const recorded = testOfIncident(name, incident);
+  const { schedules } = directoryOf(command.config);
+  const overrides = recorded.overrides.filter(
+    (each) => schedules.has(each.schedule) && isHonoured(command.config, each),
+  );
+  const inputs = { ...recorded, overrides };
   const run = play(inputs, command, { localTimeIn });
   const test = { ...inputs, expect: expectationsOf(run, command.config) };
   const range = `Recorded from ${timeText(incident.from)} to ${timeText(incident.to)}.`;
   const remarks = [likenessOf(incident, test, run), ...incident.remarks];
+  if (overrides.length < recorded.overrides.length) {
+    remarks.push(
+      'overrides are left out if the configuration of the test lacks their schedule or their person',
+    );
+  }
   return { remarks, text: testText(test, { config, remarks: [range, ...remarks] }) };
 }
 
