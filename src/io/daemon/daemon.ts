@@ -30,6 +30,7 @@ import { filesStamp, fileStamp, startAutoReload } from './config/auto-reload.ts'
 import { ConfigFile } from './config/config-file.ts';
 import { ConfigThread } from './config/config-thread.ts';
 import { startDefinitions } from './config/follow-global.ts';
+import { warnOfMemberLinks } from './config/member-links.ts';
 import { SignalReloads } from './config/signal-reloads.ts';
 import { WebAccess } from './config/web-access.ts';
 import { createNode } from './create-node.ts';
@@ -202,6 +203,12 @@ class Daemon {
       await this.#node?.stop();
     });
     await this.#startInputs(slot, config);
+    warnOfMemberLinks(this.#options, config.config, {
+      node: slot,
+      clock: realClock,
+      logger: this.#logger,
+      ...untilEnd,
+    });
     reloads.start({
       reloadOwnFiles: () => Promise.all([this.#web?.reload(), this.#secretFile?.look()]),
       isReady: () => slot.ready(),

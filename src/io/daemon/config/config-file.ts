@@ -102,11 +102,16 @@ export class ConfigFile implements NodeConfiguration {
     return file;
   }
 
-  /** Null once a later one has succeeded. */
+  /** The content of the file at the start, or when a reload last applied it. */
+  get config(): Config {
+    return this.#command.config;
+  }
+
   get metricPrefix(): MetricPrefix | undefined {
     return this.#command.config.hostedGraphite?.prefix;
   }
 
+  /** Null once a later reload has succeeded. */
   get failedReload(): FailedReload | null {
     return this.#failedReload;
   }
