@@ -56,17 +56,28 @@ describe('the first gap of a schedule', () => {
     expect(await warningsOf(rotations)).toEqual([expect.stringContaining(`(2026-${expected}Z)`)]);
   });
 
+  it('is found months ahead, where it follows a change of the clocks', async () => {
+    const rotations = ['early', 'late'].map(
+      (name) => `${ALWAYS}, active_time_intervals: [${name}]`,
+    );
+    expect(await warningsOf(rotations, '2026-10-26T00:00:00Z')).toEqual([
+      expect.stringMatching(
+        /2027-03-28T05:00:00Z.*clocks in Europe\/Berlin moves .* in UTC; add a rotation/,
+      ),
+    ]);
+  });
+
   it('is at the first of two equal local times', async () => {
     const found = await warningsOf([`${ALWAYS}, end: 2026-10-25T02:30`], '2026-10-20T00:00:00Z');
     expect(found).toEqual([expect.stringContaining('(2026-10-25T00:30:00Z)')]);
   });
 
   it.each([
-    [[`${ALWAYS}, end: 2026-04-26T14:00`]],
+    [[`${ALWAYS}, end: 2027-03-02T14:00`]],
     [[`${ALWAYS}, end: 2026-03-29T02:10`, 'start: 2026-03-29T02:50']],
     [[`${ALWAYS}, active_time_intervals: [early]`, `${ALWAYS}, mute_time_intervals: [early]`]],
   ])(
-    'is not found within 8 weeks in %j, with few conversions for millions of shifts',
+    'is not found within a year in %j, with few conversions for millions of shifts',
     async (rotations) => {
       let conversions = 0;
       const found = await warningsOf(rotations, MARCH, (at, zone) => {
@@ -74,7 +85,7 @@ describe('the first gap of a schedule', () => {
         return localTimeIn(at, zone);
       });
       expect(found).toEqual([]);
-      expect(conversions).toBeLessThan(1_000);
+      expect(conversions).toBeLessThan(5_000);
     },
   );
 });

@@ -39,6 +39,7 @@ import { countRoutes, placedLabels, readRoute } from './sections/routes.ts';
 import { ALERTMANAGER_SECTIONS, IGNORED_SECTIONS, SECTIONS } from './sections.ts';
 import { readShard, warnOfRepeatedSources } from './sections/shard.ts';
 import { readStateLimits } from './sections/state-limits.ts';
+import { warnOfEscalations } from './slips/escalations.ts';
 import type { TextPosition } from './files/yaml.ts';
 
 export interface ReadConfigOptions {
@@ -182,6 +183,7 @@ function readSections(
     { ...config, route: withOwnRoutes(tree, sources) },
     names,
   );
+  if (reader.problems.length === 0) warnOfEscalations(reader, whole, tree, sources);
   if (tree.labels.size === 0) return { config: whole };
   return { config: whole, routeLabels: placedLabels(tree, whole.route) };
 }

@@ -1,5 +1,5 @@
 /**
- * The warning `nobody is on call`: the first gap of each schedule in the coming weeks.
+ * The warning `nobody is on call`: the first gap of each schedule in the coming year.
  *
  * Promise: the work does not depend on the number of shifts. Every shift has a person, so a gap can only begin where a
  * rotation ends, a time interval begins or ends, or the clocks change.
@@ -14,9 +14,12 @@ import { DAY_MS, MINUTE_MS, SECOND_MS } from '../lib/time/durations.ts';
 import { localTimeIn } from '../lib/time/zone.ts';
 import type { Problem } from './problems.ts';
 
-const AHEAD_MS = 8 * 7 * DAY_MS;
-/** Instants that are examined between two turns of the event loop. */
-const INSTANTS_PER_TURN = 200;
+/** A whole year, because schedules in several zones may have gaps only while the clocks of one zone have changed. */
+const AHEAD_MS = 366 * DAY_MS;
+/** A step is one rotation, examined at one instant. After so many steps in a file, only the next 8 weeks are searched. */
+const STEPS_MAX = 500_000;
+const AHEAD_MS_MIN = 8 * 7 * DAY_MS;
+const STEPS_PER_TURN = 500;
 const LOCAL_TIMES_MAX = 100_000;
 
 /** Where a schedule is in its file. */
@@ -37,15 +40,51 @@ export async function warnOfGaps(
     if (gap === null || place === undefined) continue;
     const when = timeText(gap, offsetAt(gap, schedule.zone, timeIn));
     const message = `nobody is on call in the schedule "${schedule.name}" at ${when}`;
-    warnings.push({ ...place, message, hint: 'add a rotation that covers this time' });
+    const hint = 'add a rotation that covers this time';
+    const moved = movedZones(config, schedule, [now, gap], timeIn);
+    const cause =
+      moved === null
+        ? ''
+        : `a change of the clocks in ${moved[0]} moves its time intervals against the time intervals in ${moved[1]}; `;
+    warnings.push({ ...place, message, hint: cause + hint });
   }
   return warnings;
+}
+
+/** Two zones of a schedule's time intervals: the clocks of the first zone change between two instants, unlike the clocks of the second. */
+function movedZones(
+  config: Config,
+  schedule: OnCallSchedule,
+  [from, to]: readonly [number, number],
+  timeIn: LocalTimeIn,
+): readonly [string, string] | null {
+  const zones = intervalsIn(config, schedule).flatMap(({ parts }) => parts.map(({ zone }) => zone));
+  const change = (zone: string): number =>
+    offsetAt(to, zone, timeIn) - offsetAt(from, zone, timeIn);
+  // The gap must begin soon after the change, or it has another cause.
+  const changed = zones.find(
+    (zone) =>
+      offsetAt(to, zone, timeIn) !== offsetAt(Math.max(from, to - 7 * DAY_MS), zone, timeIn),
+  );
+  const other = changed && zones.find((zone) => change(zone) !== change(changed));
+  return changed === undefined || other === undefined ? null : [changed, other];
+}
+
+function intervalsIn(
+  { timeIntervals }: Config,
+  { rotations }: OnCallSchedule,
+): Config['timeIntervals'] {
+  const named = new Set(rotations.flatMap(intervalsOf));
+  return timeIntervals.filter(({ name }) => named.has(name));
 }
 
 class GapSearch {
   readonly #config: Config;
   readonly #timeIn: LocalTimeIn;
-  #examined = 0;
+  /** The first gap by the times that a schedule covers. Many schedules differ only in their people. */
+  readonly #gaps = new Map<string, number | null>();
+  #steps = 0;
+  #nextTurnAt = STEPS_PER_TURN;
 
   constructor(config: Config, timeIn: LocalTimeIn) {
     this.#config = config;
@@ -61,11 +100,23 @@ class GapSearch {
   }
 
   async first(schedule: OnCallSchedule, from: number): Promise<number | null> {
-    const named = new Set(schedule.rotations.flatMap(intervalsOf));
-    const timeIntervals = this.#config.timeIntervals.filter(({ name }) => named.has(name));
-    const config = { ...this.#config, timeIntervals };
-    for (let at = from; at < from + AHEAD_MS;) {
-      if (++this.#examined % INSTANTS_PER_TURN === 0) await setImmediate();
+    const times = schedule.rotations.map(({ activeIntervals, end, muteIntervals, start }) =>
+      // No zone is a day from UTC, so all earlier starts have passed.
+      [Math.max(start, from - DAY_MS), end, activeIntervals, muteIntervals],
+    );
+    const key = JSON.stringify([schedule.zone, times]);
+    if (!this.#gaps.has(key)) this.#gaps.set(key, await this.#search(schedule, from));
+    return this.#gaps.get(key) ?? null;
+  }
+
+  async #search(schedule: OnCallSchedule, from: number): Promise<number | null> {
+    const config = { ...this.#config, timeIntervals: intervalsIn(this.#config, schedule) };
+    for (let at = from; at < from + (this.#steps < STEPS_MAX ? AHEAD_MS : AHEAD_MS_MIN);) {
+      this.#steps += schedule.rotations.length;
+      if (this.#steps >= this.#nextTurnAt) {
+        this.#nextTurnAt = this.#steps + STEPS_PER_TURN;
+        await setImmediate();
+      }
       const covering = schedule.rotations.findLast(
         (each) =>
           personOfRotations(config, { ...schedule, rotations: [each] }, at, this.#timeIn) !== null,
@@ -79,6 +130,8 @@ class GapSearch {
   /** An instant after `at`, before which a rotation that has somebody at `at` keeps having somebody. */
   #nextChange({ timeIntervals }: Config, rotation: Rotation, zone: string, at: number): number {
     const names = intervalsOf(rotation);
+    const dayBeforeEnd = (rotation.end ?? Infinity) - DAY_MS;
+    if (names.length === 0 && at < dayBeforeEnd) return dayBeforeEnd;
     const parts = timeIntervals.flatMap((each) => (names.includes(each.name) ? each.parts : []));
     const offset = offsetAt(at, zone, this.#timeIn);
     let next = Math.min(at + DAY_MS, (rotation.end ?? Infinity) - offset);

@@ -57,10 +57,18 @@ const DEFAULTS: Inherited = {
   repeatIntervalMs: 4 * HOUR_MS,
 };
 
+/** Where a route is in the file, and which of the inherited keys it sets itself. */
+interface RouteInFile {
+  readonly path: Path;
+  readonly setsReceiver: boolean;
+  readonly setsEscalation: boolean;
+}
+
 export interface RouteTree {
   readonly root: Route;
   /** The labels that routes set themselves. */
   readonly labels: ReadonlyMap<Route, Labels>;
+  readonly written: ReadonlyMap<Route, RouteInFile>;
   /** Reads further children of the root from elsewhere in the file; `adapt` gives each its final form. */
   readonly readChildren: (
     value: Value | undefined,
@@ -89,9 +97,10 @@ export function readRoute(reader: Reader, names: Names): RouteTree | undefined {
       const adapted = adapt(route);
       const labels = routes.labels.get(route);
       if (labels !== undefined) routes.labels.set(adapted, labels);
+      routes.written.set(adapted, routes.written.get(route) as RouteInFile);
       return adapted;
     });
-  return { root: read, labels: routes.labels, readChildren };
+  return { root: read, labels: routes.labels, written: routes.written, readChildren };
 }
 
 /** Children of the root that inherit nothing yet. */
@@ -136,6 +145,7 @@ export function countRoutes(route: Route): number {
 
 class RouteReader {
   readonly labels = new Map<Route, Labels>();
+  readonly written = new Map<Route, RouteInFile>();
   readonly #reader: Reader;
   readonly #names: Names;
   readonly #fields: ReturnType<typeof routeFields>;
@@ -167,6 +177,8 @@ class RouteReader {
       routes,
     };
     this.#givenOf?.set(route, given);
+    const setsReceiver = (given.receiver ?? '') !== '';
+    this.written.set(route, { path, setsReceiver, setsEscalation: given.escalation !== undefined });
     const { labels = [] } = given;
     for (const [name, value] of labels)
       warnOfRouteLabel(this.#reader, value, [...path, 'labels', name]);

@@ -1,0 +1,152 @@
+/**
+ * The warning of two routes that one alert takes through `continue`, and that have the same policy. Each route has its
+ * own group and so its own escalation, which pages the same people a second time.
+ *
+ * Promise: a warning names an alert that the real routing sends to both routes. The work for a file is bounded; routes
+ * that need more work are left without a warning.
+ */
+
+import type { Config, Route } from '../../../commands/config.ts';
+import { labelPairs, labelsFrom, labelsText, type Labels } from '../../../commands/labels.ts';
+import type { Matcher } from '../../../commands/matchers.ts';
+import { matches } from '../../../projections/match/matching.ts';
+import { routesOf, routingOf } from '../../../projections/match/routing.ts';
+import type { Path } from '../../schema/tree.ts';
+import { pathText } from '../problems.ts';
+import type { Reader } from '../reader.ts';
+import type { AlertSource } from '../sections/own-routes.ts';
+import type { RouteTree } from '../sections/routes.ts';
+
+/** A step is one pair of routes, one matcher of that pair, or one route that an example alert is tested against. */
+const STEPS_MAX = 200_000;
+/** Alternatives of one regular expression that are tried as values. */
+const ALTERNATIVES_MAX = 16;
+
+/** A route with a policy. */
+interface PagingRoute {
+  readonly route: Route;
+  readonly path: Path;
+  /** The matchers of the route and of its ancestors. */
+  readonly matchers: readonly Matcher[];
+  /** Whether the route or one of its ancestors has `continue`. */
+  readonly continues: boolean;
+  /** The check or heartbeat in whose `routes` the route is written. */
+  readonly source: AlertSource | undefined;
+}
+
+export function warnOfDoublePages(
+  reader: Reader,
+  config: Config,
+  written: RouteTree['written'],
+  sources: readonly AlertSource[],
+): void {
+  const continuingByPolicy = new Map<string | undefined, PagingRoute[]>();
+  let steps = 0;
+  for (const later of pagingRoutes(config.route, written, sources)) {
+    const { escalation } = later.route;
+    const continuing = continuingByPolicy.get(escalation) ?? [];
+    for (const earlier of continuing) {
+      steps += 1 + earlier.matchers.length + later.matchers.length;
+      if (steps > STEPS_MAX) return;
+      const labels = mayPageTogether(earlier.route, later.route)
+        ? exampleAlert(earlier, later)
+        : null;
+      if (labels === null) continue;
+      const routing = routingOf(config);
+      steps += routing.nodes.length;
+      const taken = routesOf(routing, labels).map(({ route }) => route);
+      if (!taken.includes(earlier.route) || !taken.includes(later.route)) continue;
+      const alert =
+        labels.length === 0
+          ? 'an alert that takes both routes'
+          : `an alert such as ${labelsText(labels)}`;
+      reader.warning(
+        later.path,
+        `${alert} pages twice through the escalation "${escalation}": by ${pathText(earlier.path)} and, because of continue, by this route`,
+        "write escalation: '' on one of the two routes",
+      );
+      break;
+    }
+    if (later.continues) continuing.push(later);
+    continuingByPolicy.set(escalation, continuing);
+  }
+}
+
+/** The routes below the root that have a policy, in the order in which an alert meets them. */
+function pagingRoutes(
+  root: Route,
+  written: RouteTree['written'],
+  sources: readonly AlertSource[],
+): readonly PagingRoute[] {
+  const sourceAt = new Map(sources.map((source) => [pathText(source.path), source]));
+  const below = (parent: Omit<PagingRoute, 'path'>): readonly PagingRoute[] =>
+    parent.route.routes.flatMap((route) => {
+      const path = written.get(route)?.path ?? [];
+      const own = {
+        route,
+        path,
+        matchers: [...parent.matchers, ...route.matchers],
+        continues: parent.continues || route.continue,
+        source: parent.source ?? sourceAt.get(pathText(path.slice(0, -2))),
+      };
+      return [...(route.escalation === undefined ? [] : [own]), ...below(own)];
+    });
+  return below({ route: root, matchers: [], continues: false, source: undefined });
+}
+
+/** Two routes with different time intervals are taken to share the day between them, such as office hours and nights. */
+function mayPageTogether(a: Route, b: Route): boolean {
+  const [first, second] = [a, b].map(({ activeIntervals, muteIntervals }) =>
+    activeIntervals.length + muteIntervals.length === 0
+      ? null
+      : JSON.stringify([activeIntervals.toSorted(), muteIntervals.toSorted()]),
+  );
+  return first === null || second === null || first === second;
+}
+
+/** Labels that meet the matchers of both routes; null if none are found. */
+function exampleAlert(earlier: PagingRoute, later: PagingRoute): Labels | null {
+  const { source } = earlier;
+  const fixed = new Map(source === undefined ? [] : labelPairs(source.labels));
+  const byName = new Map<string, Matcher[]>();
+  for (const matcher of [...earlier.matchers, ...later.matchers]) {
+    byName.set(matcher.name, [...(byName.get(matcher.name) ?? []), matcher]);
+  }
+  const labels = new Map(fixed);
+  for (const [name, matchers] of byName) {
+    const candidates = valuesInSource(source, name, fixed) ?? [
+      '',
+      ...matchers.flatMap(likelyValues),
+      'x',
+    ];
+    const value = candidates.find((each) => matchers.every((matcher) => matches(matcher, each)));
+    if (value === undefined) return null;
+    labels.set(name, value);
+  }
+  return labelsFrom(labels);
+}
+
+/** The values that a label can have in the alerts of a check or a heartbeat; undefined if it can have any value. */
+function valuesInSource(
+  source: AlertSource | undefined,
+  name: string,
+  fixed: ReadonlyMap<string, string>,
+): readonly string[] | undefined {
+  if (source === undefined || source.captures.includes(name)) return undefined;
+  return name === 'severity' && source.levels.length > 0 ? source.levels : [fixed.get(name) ?? ''];
+}
+
+/** Values that probably meet a matcher. For `db-.*|web-\d+` they are `db-x` and `web-1`. */
+function likelyValues({ op, value }: Matcher): readonly string[] {
+  if (op === '=') return [value];
+  if (op !== '=~') return [];
+  const plain = value
+    .replaceAll(/\(\?[a-z]+\)|^\^|\$$/g, '')
+    .replaceAll(/\.[*+]/g, 'x')
+    .replaceAll(/\\d[*+]?/g, '1')
+    .replaceAll(/\[(\w)[^\]]*\][*+]?/g, '$1')
+    .replaceAll(/\\(\W)/g, '$1');
+  const [, before = '', choices = plain, after = ''] =
+    /^([^(]*)\((?:\?:)?([^()]*)\)([^(]*)$/.exec(plain) ?? [];
+  return choices.split('|', ALTERNATIVES_MAX).map((choice) => before + choice + after);
+}

@@ -1,0 +1,135 @@
+/** Warnings of policies, and of routes with a policy, that are legal and would page other people than their author meant. */
+
+import type { Config, Route } from '../../../commands/config.ts';
+import { matcherText } from '../../../commands/matchers.ts';
+import type { OnCallSchedule } from '../../../commands/on-call.ts';
+import { pathText } from '../problems.ts';
+import type { Reader } from '../reader.ts';
+import type { AlertSource } from '../sections/own-routes.ts';
+import type { RouteTree } from '../sections/routes.ts';
+import { warnOfDoublePages } from './double-pages.ts';
+
+/** Earlier siblings of a route that are compared with that route. */
+const SIBLINGS_MAX = 100;
+
+/** The file must have no problems. */
+export function warnOfEscalations(
+  reader: Reader,
+  config: Config,
+  { written }: RouteTree,
+  sources: readonly AlertSource[],
+): void {
+  if (config.escalations === undefined) return;
+  const silent = new Set(
+    config.receivers
+      .filter(({ integrations }) => integrations.length === 0)
+      .map(({ name }) => name),
+  );
+  const visit = ({ routes }: Route): void => {
+    for (const [position, route] of routes.entries()) {
+      warnOfSilentReceiver(reader, route, written, silent);
+      if (written.get(route)?.setsEscalation === true) {
+        warnOfUnreachable(
+          reader,
+          route,
+          routes.slice(Math.max(0, position - SIBLINGS_MAX), position),
+          written,
+        );
+      }
+      visit(route);
+    }
+  };
+  visit(config.route);
+  warnOfDoublePages(reader, config, written, sources);
+  warnOfSteps(reader, config, silent);
+}
+
+/** A route to a receiver without integrations is meant to drop alerts, but an inherited policy still pages. */
+function warnOfSilentReceiver(
+  reader: Reader,
+  route: Route,
+  written: RouteTree['written'],
+  silent: ReadonlySet<string>,
+): void {
+  const { escalation, receiver, routes } = route;
+  const own = written.get(route);
+  if (escalation === undefined || !silent.has(receiver)) return;
+  if (own === undefined || !own.setsReceiver || own.setsEscalation) return;
+  // A child without matchers takes every alert, so none stays with this route.
+  if (routes.some(({ matchers }) => matchers.length === 0)) return;
+  reader.warning(
+    [...own.path, 'receiver'],
+    `the receiver "${receiver}" has no integrations, but this route inherits the escalation "${escalation}", which still pages people`,
+    `write escalation: '' on this route to page nobody, or escalation: ${escalation} if the pages are meant`,
+  );
+}
+
+/** An earlier sibling takes all alerts of a route if it does not continue, and has no matcher that the route lacks. */
+function warnOfUnreachable(
+  reader: Reader,
+  route: Route,
+  earlier: readonly Route[],
+  written: RouteTree['written'],
+): void {
+  const { escalation, matchers } = route;
+  if (escalation === undefined) return;
+  const own = new Set(matchers.map(matcherText));
+  const taker = earlier.find(
+    (each) =>
+      !each.continue &&
+      each.isOfDefinition === route.isOfDefinition &&
+      each.matchers.every((matcher) => own.has(matcherText(matcher))),
+  );
+  const [takerPath, path] = [taker && written.get(taker)?.path, written.get(route)?.path];
+  if (takerPath === undefined || path === undefined) return;
+  reader.warning(
+    [...path, 'escalation'],
+    `no alert reaches this route and its escalation "${escalation}", because ${pathText(takerPath)} takes them all first`,
+    `move this route above ${pathText(takerPath)}, or write continue: true there`,
+  );
+}
+
+function warnOfSteps(reader: Reader, config: Config, silent: ReadonlySet<string>): void {
+  const items = reader.presentItems(reader.sections['escalations'], ['escalations']);
+  const originals = originalsOf(config.schedules ?? []);
+  for (const [i, { steps }] of (config.escalations ?? []).entries()) {
+    /** The schedules that the policy has named so far, by the names of their originals. */
+    const named = new Map<string, string>();
+    for (const [position, { notify }] of steps.entries()) {
+      const path = [...(items[i]?.[1] ?? []), 'steps', position, 'notify'];
+      if (notify.every((name) => silent.has(name))) {
+        reader.warning(
+          path,
+          `this step notifies nobody, because the receiver "${notify[0]}" has no integrations`,
+          'name a person or a schedule; to delay the first step, use group_wait on the route',
+        );
+      }
+      for (const name of notify) {
+        const original = originals.get(name);
+        if (original === undefined) continue;
+        const twin = named.get(original) ?? name;
+        named.set(original, twin);
+        if (twin === name) continue;
+        reader.warning(
+          path,
+          `the schedules "${twin}" and "${name}" have the same rotations, so both page the same person`,
+          `in "${name}", move the first of the people to the end of the list`,
+        );
+      }
+    }
+  }
+}
+
+/** For each schedule in which people take turns, the name of the first schedule that has the same zone and rotations. */
+function originalsOf(schedules: readonly OnCallSchedule[]): ReadonlyMap<string, string> {
+  const byContent = new Map<string, string>();
+  const originals = new Map<string, string>();
+  for (const { name, rotations, zone } of schedules) {
+    if (rotations.every(({ people }) => new Set(people).size === 1)) continue;
+    const content = JSON.stringify([zone, rotations]);
+    const original = byContent.get(content) ?? name;
+    byContent.set(content, original);
+    originals.set(name, original);
+  }
+  return originals;
+}
