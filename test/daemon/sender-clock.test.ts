@@ -8,7 +8,7 @@ import { senderClock } from '../../src/io/daemon/sender-clock.ts';
 import { CarbonLines } from '../../src/io/monitors/carbon/carbon-lines.ts';
 import { IngestCounters } from '../../src/io/monitors/ingest-counters.ts';
 import { NewestPoints } from '../../src/io/monitors/graphite/newest-points.ts';
-import { lateness } from '../../src/io/monitors/point-time.ts';
+import { lateness } from '../../src/io/lib/time/point-time.ts';
 import { ReadingBatch } from '../../src/io/monitors/reading-batch.ts';
 import { SeriesTable } from '../../src/io/monitors/carbon/series-table.ts';
 import { KeepingIngest, KeepingLogger } from '../monitors/world.ts';

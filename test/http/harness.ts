@@ -29,7 +29,7 @@ import type {
 import { createHttpServer, routeList } from '../../src/io/http/server.ts';
 import { createMetrics, type Metrics } from '../../src/io/metrics/metrics.ts';
 import type { History } from '../../src/io/http/history-port.ts';
-import { lateness } from '../../src/io/monitors/point-time.ts';
+import { lateness } from '../../src/io/lib/time/point-time.ts';
 import { normalSeriesName } from '../../src/io/monitors/series-name.ts';
 import type { MonitorReport } from '../../src/io/ports/status.ts';
 import { createStatusPage } from '../../src/io/ui/status/page.ts';

@@ -9,7 +9,7 @@ import type { Actor } from '../../commands/actor.ts';
 import { clientTime, type BackupKey, type FailedReload, type Reloaded } from '../http/modules.ts';
 import { createHttpServer, type HttpServer } from '../http/server.ts';
 import type { Metrics } from '../metrics/metrics.ts';
-import { lateness } from '../monitors/point-time.ts';
+import { lateness } from '../lib/time/point-time.ts';
 import type { Notifiers } from '../notify/notifiers.ts';
 import { previewMessage } from '../notify/message-preview.ts';
 import { sendTest } from '../notify/test-notification.ts';

@@ -14,7 +14,7 @@ import type { Clock } from '../../ports/system.ts';
 import { readDecimal, type Cursor } from './decimal.ts';
 import type { DropReason, IngestCounters } from '../ingest-counters.ts';
 import type { ReadingBatch } from '../reading-batch.ts';
-import { lateBeforeSeconds, NOW_SECONDS, pointSeconds } from '../point-time.ts';
+import { lateBeforeSeconds, NOW_SECONDS, pointSeconds } from '../../lib/time/point-time.ts';
 import { normalSeriesName } from '../series-name.ts';
 import type { PrefixCutter } from './metric-prefix.ts';
 import { bytesOf, type Bytes, type SeriesTable } from './series-table.ts';

@@ -9,7 +9,7 @@
 
 import type { Condition } from '../../../commands/config.ts';
 import type { DropReason } from '../ingest-counters.ts';
-import { lateBeforeSeconds } from '../point-time.ts';
+import { lateBeforeSeconds } from '../../lib/time/point-time.ts';
 import type { Fault, Reading } from '../polling.ts';
 import { describe, type RawPoint, type Rendered, type RenderedSeries } from './rendered-json.ts';
 import {
