@@ -76,7 +76,8 @@ export function sentTimes({ ids, times: packed }: Observe): Float64Array | undef
 }
 
 /** The field `times` of a command whose points have these times; no field if no point has a time. */
-export function timesField(times: ArrayLike<number>): Pick<Observe, 'times'> {
+export function timesField(given: Float64Array | readonly number[]): Pick<Observe, 'times'> {
+  const times = given instanceof Float64Array ? given : Float64Array.from(given);
   for (let i = 0; i < times.length; i++) {
     if (times[i] !== NO_TIME) return { times: packTimes(times) };
   }
@@ -90,7 +91,8 @@ export function timesAt(
 ): Pick<Observe, 'times' | 'replaces'> {
   const times = sentTimes(command);
   return {
-    ...(times !== undefined && timesField(positions.map((i) => times[i] as number))),
+    // Packed also if none of these points has a time, so that the field overwrites the times of `command` in a copy.
+    ...(times && { times: packTimes(Float64Array.from(positions, (i) => times[i] as number)) }),
     ...(command.replaces === true && { replaces: true }),
   };
 }
@@ -191,7 +193,7 @@ const NUMBER_BYTES_MAX = 7;
 const packing = new Uint8Array((1 + NUMBER_BYTES_MAX) * LIMITS.readingsPerCommand);
 
 /** Packs whole epoch milliseconds up to {@link POINT_TIME_MAX}, and {@link NO_TIME}. */
-function packTimes(times: ArrayLike<number>): Uint8Array {
+function packTimes(times: Float64Array): Uint8Array {
   let length = 0;
   let lastTime = 0;
   for (let i = 0; i < times.length;) {

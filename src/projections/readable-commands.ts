@@ -4,7 +4,8 @@
  */
 
 import type { Command } from '../commands/command.ts';
-import { RULES, type RuleDefinition } from './rules.ts';
+import type { Observe } from '../commands/observe.ts';
+import { hasRule, RULES, type RuleDefinition } from './rules.ts';
 import type { State } from './state.ts';
 
 const DEFINITIONS: readonly RuleDefinition[] = Object.values(RULES);
@@ -23,6 +24,11 @@ export function readableCommands(
       command.kind === kind ? [] : [withoutRule(command, rule)],
     );
   }, commands);
+}
+
+/** The readings without the times of their points, while a member may not be able to read times. */
+export function readableReadings(state: Pick<State, 'reducers'>, readings: Observe): Observe {
+  return hasRule(state, 'pointTimes') ? readings : withoutRule(readings, RULES.pointTimes);
 }
 
 /** A command without the fields that came with a rule; the same object if it has none. */

@@ -229,10 +229,10 @@ export class Monitors {
     if (MONITOR_TYPES[monitor.type].usesCarbon && carbon !== null) {
       return new CarbonWriter(carbon, this.#modules);
     }
-    const batch = new ReadingBatch({ source: monitor.name }, this.#modules);
+    const batch = new ReadingBatch({ source: monitor.name, isPoll: true }, this.#modules);
     return {
       write: (readings, mentions) => {
-        for (const [name, value] of readings) batch.addNamed(name, value);
+        batch.addBySeries(readings);
         for (const name of mentions) batch.mention(name);
         batch.flush();
       },

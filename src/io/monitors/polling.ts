@@ -25,13 +25,14 @@ import {
 import type { Random } from '../ports/system.ts';
 import type { DropReason } from './ingest-counters.ts';
 
-/** A series name and its value. */
-export type Reading = readonly [name: string, value: number];
+/** A series name, its value, and the time of the point in seconds since 1970 if the source has one. */
+export type Reading = readonly [name: string, value: number, seconds?: number];
 
 /**
  * The result of a poll. A failed poll has readings, too: a target that is down is an observation.
  */
 export interface PollResult {
+  /** The points of one series follow each other, oldest first. */
   readonly readings: readonly Reading[];
   /** The error of the whole poll as a message, or null. */
   readonly problem: string | null;

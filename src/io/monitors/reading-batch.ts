@@ -2,17 +2,21 @@
  * Collects readings into `observe` commands: as many as fit, or those of a few milliseconds.
  *
  * Promise: each reading is offered to the node once, or counted as dropped. A reading costs only
- * two array writes here.
+ * three array writes here.
  */
 
-import type { Observe } from '../../commands/observe.ts';
+import { NO_TIME, timesField, type Observe } from '../../commands/observe.ts';
 import type { Ingest, OnReadingsLost } from '../ports/ingest.ts';
 import type { Clock } from '../ports/system.ts';
 import type { IngestCounters } from './ingest-counters.ts';
+import { loggedTime, NOW_SECONDS } from '../lib/time/point-time.ts';
+import type { Reading } from './polling.ts';
 
 export interface ReadingBatchOptions {
   /** The source in the command. */
   readonly source: string;
+  /** The source polls: a point replaces the earlier point of the same series and time. */
+  readonly isPoll?: boolean;
 }
 
 export interface ReadingBatchModules {
@@ -23,10 +27,13 @@ export interface ReadingBatchModules {
 
 export class ReadingBatch {
   readonly #source: string;
+  readonly #isPoll: boolean;
   readonly #modules: ReadingBatchModules;
   /** The arrays grow when needed, because there may be thousands of small sources. */
   #ids = new Int32Array(READINGS_MIN);
   #values = new Float64Array(READINGS_MIN);
+  /** The time of each point in seconds since 1970. */
+  #seconds = new Float64Array(READINGS_MIN);
   #count = 0;
   /** Positions of new names in the command: a repeated name has one position. */
   readonly #positions = new Map<string, number>();
@@ -39,6 +46,7 @@ export class ReadingBatch {
 
   constructor(options: ReadingBatchOptions, modules: ReadingBatchModules) {
     this.#source = options.source;
+    this.#isPoll = options.isPoll ?? false;
     this.#modules = modules;
   }
 
@@ -56,19 +64,35 @@ export class ReadingBatch {
   }
 
   /** Adds a reading of the series with this id, or with the position `-1 - i` of a new name. */
-  add(id: number, value: number): void {
+  add(id: number, value: number, seconds: number): void {
     this.#ids[this.#count] = id;
     this.#values[this.#count] = value;
+    this.#seconds[this.#count] = seconds;
     this.#count++;
     if (this.#count === 1 && this.#cancelFlush === null) this.#flushSoon();
     if (this.#count === this.#ids.length) this.#growOrFlush();
   }
 
   /** Adds a reading of a series by its name; returns its id, or -1 when it has none yet. */
-  addNamed(name: string, value: number): number {
+  addNamed(name: string, value: number, seconds: number): number {
     const id = this.#idOf(name);
-    this.add(id >= 0 ? id : -1 - this.#placeOf(name), value);
+    this.add(id >= 0 ? id : -1 - this.#placeOf(name), value, seconds);
     return id;
+  }
+
+  /**
+   * Adds readings in which the points of one series follow each other. Up to {@link READINGS_MAX} points of a series stay
+   * in one command, because only the last polled point of a series in a command can begin a breach of a plain check.
+   */
+  addBySeries(readings: readonly Reading[]): void {
+    let seriesEnd = 0;
+    for (const [i, [name, value, seconds = NOW_SECONDS]] of readings.entries()) {
+      if (i === seriesEnd) {
+        while (readings[seriesEnd]?.[0] === name) seriesEnd++;
+        if (this.#count + seriesEnd - i > READINGS_MAX) this.flush();
+      }
+      this.addNamed(name, value, seconds);
+    }
   }
 
   /** Hands over the collected readings. */
@@ -104,9 +128,11 @@ export class ReadingBatch {
 
   #growOrFlush(): void {
     if (this.#count === READINGS_MAX) return this.flush();
-    const [ids, values] = [this.#ids, this.#values];
+    const [ids, values, seconds] = [this.#ids, this.#values, this.#seconds];
     this.#ids = new Int32Array(2 * this.#count);
     this.#values = new Float64Array(2 * this.#count);
+    this.#seconds = new Float64Array(2 * this.#count);
+    this.#seconds.set(seconds);
     this.#ids.set(ids);
     this.#values.set(values);
   }
@@ -126,13 +152,17 @@ export class ReadingBatch {
   }
 
   #takeAll(): Observe {
+    const columns = {
+      ids: this.#ids.slice(0, this.#count),
+      values: this.#values.slice(0, this.#count),
+      times: toLoggedTimes(this.#seconds.subarray(0, this.#count)),
+    };
     const observe: Observe = {
       kind: 'observe',
       ...(this.#generation === 0 ? {} : { generation: this.#generation }),
       source: this.#source,
       names: [...this.#positions.keys()],
-      ids: this.#ids.slice(0, this.#count),
-      values: this.#values.slice(0, this.#count),
+      ...(this.#isPoll ? polledColumns(columns) : pushedColumns(columns)),
     };
     this.#delayMs = this.#count >= MANY_READINGS ? DELAY_MS.many : DELAY_MS.few;
     this.#count = 0;
@@ -142,8 +172,52 @@ export class ReadingBatch {
   }
 }
 
+interface Columns {
+  readonly ids: Int32Array;
+  readonly values: Float64Array;
+  readonly times: Float64Array;
+}
+
+type CommandColumns = Pick<Observe, 'ids' | 'values' | 'times' | 'replaces'>;
+
+/** Converts seconds in place. Most points have the same time as the point before them. */
+function toLoggedTimes(column: Float64Array): Float64Array {
+  let lastSeconds = NOW_SECONDS;
+  let lastTime = NO_TIME;
+  for (let i = 0; i < column.length; i++) {
+    const seconds = column[i] as number;
+    if (seconds !== lastSeconds) {
+      lastSeconds = seconds;
+      lastTime = loggedTime(seconds);
+    }
+    column[i] = lastTime;
+  }
+  return column;
+}
+
+function pushedColumns({ ids, times, values }: Columns): CommandColumns {
+  return { ids, values, ...timesField(times) };
+}
+
+/**
+ * Sorts polled points by time, so that a check with several inputs gets them step by step. Readings without a time
+ * come last.
+ */
+function polledColumns({ ids, times, values }: Columns): CommandColumns {
+  if (times.every((time) => time === NO_TIME)) return { ids, values };
+  const rank = (i: number): number =>
+    times[i] === NO_TIME ? Number.MAX_VALUE : (times[i] as number);
+  const order = [...ids.keys()].sort((a, b) => rank(a) - rank(b));
+  return {
+    ids: Int32Array.from(order, (i) => ids[i] as number),
+    values: Float64Array.from(order, (i) => values[i] as number),
+    ...timesField(order.map((i) => times[i] as number)),
+    replaces: true,
+  };
+}
+
 /** Readings in one command: enough to spread its cost, and an eighth of the limit. */
-const READINGS_MAX = 8_192;
+export const READINGS_MAX = 8_192;
 const READINGS_MIN = 32;
 
 /** Characters of new names in one command: with 3 bytes each they stay far below a batch's bytes. */

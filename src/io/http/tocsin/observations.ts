@@ -9,10 +9,11 @@
  * Graphite answer.
  */
 
-import type { Observe } from '../../../commands/observe.ts';
+import { NO_TIME, timesField, type Observe } from '../../../commands/observe.ts';
 import { foreignText, owns, shardOf } from '../../../projections/shards/ownership.ts';
 import { LogLimiter } from '../../lib/log-limiter.ts';
 import { printable } from '../../lib/text/characters.ts';
+import { loggedTime, pointSeconds } from '../../lib/time/point-time.ts';
 import type { Ingest } from '../../ports/ingest.ts';
 import { Problems } from '../body/answers.ts';
 import { BodyFault, Oversized } from '../body/json-slices.ts';
@@ -22,6 +23,8 @@ import type { HttpModules } from '../modules.ts';
 export interface Reading {
   readonly series: string;
   readonly value: number;
+  /** The time that the sender gave it, in epoch milliseconds; absent or `NO_TIME` without one. */
+  readonly time?: number;
   /** Its own time is too far back: it is not judged (docs/adr/0014). */
   readonly isLate: boolean;
 }
@@ -151,7 +154,7 @@ function ofLine(line: string, names: Names): Reading | string {
   return named(series, Number(value), { time: Number(time), text: time }, names);
 }
 
-/** A reading is judged when it arrives (docs/adr/0002), unless its time is too far back. */
+/** A reading keeps its time, and is late if that time is too far back (docs/adr/0014). */
 function named(
   series: string,
   value: number,
@@ -165,20 +168,22 @@ function named(
     const given = JSON.stringify(typeof text === 'string' ? text.slice(0, 40) : text);
     return `time ${given} is invalid: use seconds since 1970, or -1 for now`;
   }
-  return { series: name, value, isLate: judged === 'late' };
+  return { series: name, value, time: loggedTime(pointSeconds(time)), isLate: judged === 'late' };
 }
 
 function observe(ingest: Ingest, readings: readonly Reading[], source: string): Observe {
   const places = new Map<string, number>();
   const ids: number[] = [];
   const values: number[] = [];
-  for (const { isLate, series, value } of readings) {
+  const times: number[] = [];
+  for (const { isLate, series, time = NO_TIME, value } of readings) {
     const id = ingest.seriesId(series);
     const place = places.get(series) ?? places.size;
     if (id < 0) places.set(series, place);
     if (isLate) continue;
     ids.push(id >= 0 ? id : -1 - place);
     values.push(value);
+    times.push(time);
   }
   const generation = ingest.seriesGeneration();
   return {
@@ -188,6 +193,7 @@ function observe(ingest: Ingest, readings: readonly Reading[], source: string): 
     names: [...places.keys()],
     ids: Int32Array.from(ids),
     values: Float64Array.from(values),
+    ...timesField(times),
   };
 }
 

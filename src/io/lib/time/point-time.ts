@@ -1,9 +1,11 @@
 /**
  * The time of a point, and whether the point is recent enough to be evaluated.
  *
- * Promise: a point is evaluated when it arrives (docs/adr/0002), unless its own time is further
- * back than a limit (docs/adr/0014). A time in the future means a wrong clock, not a late point.
+ * Promise: a point goes into the log with its own time, unless that time is further back than a
+ * limit (docs/adr/0014). A time in the future means a wrong clock, not a late point.
  */
+
+import { NO_TIME } from '../../../commands/observe.ts';
 
 /** The end of what the log can hold as a time, in seconds: the year 10889. */
 const TIME_SECONDS_MAX = 281_474_976_710;
@@ -23,6 +25,11 @@ export function pointSeconds(time: number): number {
   if (time === -1) return NOW_SECONDS;
   const seconds = time / 1_000;
   return seconds > 0 && seconds <= TIME_SECONDS_MAX ? seconds : NaN;
+}
+
+/** The time of a point as the log holds it, from seconds since 1970 or {@link NOW_SECONDS}. */
+export function loggedTime(seconds: number): number {
+  return seconds > 0 && seconds <= TIME_SECONDS_MAX ? Math.round(seconds * 1_000) : NO_TIME;
 }
 
 /** Whether a point with this received time can be evaluated at `nowMs`. */

@@ -3,8 +3,7 @@
  *
  * Promise: the same bytes give the same readings however they are cut into chunks; memory is one
  * line; an invalid line does not affect other lines. A known name never becomes a string: see
- * {@link SeriesTable}. The time of a reading is checked and then ignored, because a reading is
- * evaluated when it arrives (docs/adr/0002), unless it arrives too late (docs/adr/0014).
+ * {@link SeriesTable}. A reading keeps its time, and is dropped if it arrives too late (docs/adr/0014).
  */
 
 import type { Shard } from '../../../commands/config.ts';
@@ -103,7 +102,7 @@ export class CarbonLines {
     }
     const isLate = seconds < this.#lateBefore;
     if (isLate) this.#drop('late', line, 0, cursor.at);
-    this.#takeUnknown(line, 0, nameEnd, isLate ? null : value);
+    this.#takeUnknown(line, 0, nameEnd, isLate ? null : value, seconds);
     return 1;
   }
 
@@ -203,8 +202,8 @@ export class CarbonLines {
       const isLate = seconds < this.#lateBefore;
       if (isLate) this.#drop('late', bytes, lineAt, cursor.at);
       cursor.at++;
-      if (id < 0) this.#takeUnknown(bytes, nameAt, nameEnd, isLate ? null : value);
-      else if (!isLate) this.#batch.add(id, value);
+      if (id < 0) this.#takeUnknown(bytes, nameAt, nameEnd, isLate ? null : value, seconds);
+      else if (!isLate) this.#batch.add(id, value, seconds);
     }
   }
 
@@ -213,7 +212,13 @@ export class CarbonLines {
    * A late reading has no value, but still makes the series known, because a check for missing
    * readings may need it.
    */
-  #takeUnknown(bytes: Buffer, start: number, end: number, value: number | null): void {
+  #takeUnknown(
+    bytes: Buffer,
+    start: number,
+    end: number,
+    value: number | null,
+    seconds: number,
+  ): void {
     this.#slow++;
     const spelling = bytes.subarray(start, end);
     const text = decoded(spelling);
@@ -227,7 +232,8 @@ export class CarbonLines {
       if (value !== null) this.#dropForeign(shard, name);
       return;
     }
-    const id = value === null ? this.#batch.mention(name) : this.#batch.addNamed(name, value);
+    const id =
+      value === null ? this.#batch.mention(name) : this.#batch.addNamed(name, value, seconds);
     // In the table, the name `a 1` would match the beginning of the line `a 1 -1`.
     if (id >= 0 && !spelling.includes(SPACE)) this.#table.add(spelling, id);
   }

@@ -1,7 +1,7 @@
 /** Creates the parts that keep the state within its limits. */
 
 import { namesInBreach } from '../../../projections/conditions/first-readings.ts';
-import { readableCommands } from '../../../projections/readable-commands.ts';
+import { readableCommands, readableReadings } from '../../../projections/readable-commands.ts';
 import type { NodeParts, PartsContext } from '../parts.ts';
 import { Pushes } from '../proposals/pushes.ts';
 import { WaitingNames } from '../proposals/waiting-names.ts';
@@ -70,7 +70,7 @@ export function createAdmission(
       const readable = readableCommands(machine.state, commands);
       return waitingNames.propose(readable, () => proposer.propose(readable));
     },
-    offer: (readings, lost) => waitingNames.offer(readings, lost),
+    offer: (readings, lost) => waitingNames.offer(readableReadings(machine.state, readings), lost),
   });
   const alertCapacity = new AlertCapacity({ clock, logger, budget, state, propose: proposeOwn });
   const seriesExpiry = new SeriesExpiry({

@@ -6,7 +6,7 @@
  */
 
 import type { Command } from '../../../commands/command.ts';
-import type { Observe } from '../../../commands/observe.ts';
+import { timesAt, type Observe } from '../../../commands/observe.ts';
 
 /** New names in one part, and at least as many in one entry: a few milliseconds of work for each member. */
 export const NAMES_PER_PART = 512;
@@ -83,5 +83,10 @@ function partOf(readings: Observe, positions: readonly number[], firstName: numb
     part.ids[i] = id >= 0 ? id : id + firstName;
     part.values[i] = values[position] as number;
   }
-  return { ...readings, ...part, names: names.slice(firstName, firstName + NAMES_PER_PART) };
+  return {
+    ...readings,
+    ...part,
+    ...timesAt(readings, positions),
+    names: names.slice(firstName, firstName + NAMES_PER_PART),
+  };
 }

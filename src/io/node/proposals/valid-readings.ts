@@ -5,7 +5,7 @@
  */
 
 import { LIMITS } from '../../../commands/limits.ts';
-import type { Observe } from '../../../commands/observe.ts';
+import { timesAt, type Observe } from '../../../commands/observe.ts';
 
 export interface SeparatedReadings {
   /**
@@ -52,10 +52,8 @@ export function separateInvalid(readings: Observe): SeparatedReadings {
 }
 
 /** These readings, with the names that they need. */
-export function onlyReadings(
-  { generation, ids, names, source, values }: Observe,
-  positions: readonly number[],
-): Observe {
+export function onlyReadings(readings: Observe, positions: readonly number[]): Observe {
+  const { generation, ids, names, source, values } = readings;
   const positionOf = new Map<number, number>();
   const newIds = Int32Array.from(positions, (i) => {
     const id = ids[i] as number;
@@ -71,6 +69,7 @@ export function onlyReadings(
     names: [...positionOf.keys()].map((id) => names[-1 - id] ?? ''),
     ids: newIds,
     values: Float64Array.from(positions, (i) => values[i] as number),
+    ...timesAt(readings, positions),
   };
 }
 

@@ -9,7 +9,7 @@
  */
 
 import type { Command } from '../../../commands/command.ts';
-import type { Observe } from '../../../commands/observe.ts';
+import { NO_TIME, sentTimes, timesField, type Observe } from '../../../commands/observe.ts';
 import type { OnReadingsLost, Proposed } from '../../ports/ingest.ts';
 import { inParts } from './reading-parts.ts';
 import { onlyReadings } from './valid-readings.ts';
@@ -26,7 +26,7 @@ export interface WaitingNamesModules {
   readonly advance: (readings: Observe) => void;
 }
 
-/** Readings that may wait for their names, at some 20 bytes each; all may be released in one turn. */
+/** Readings that may wait for their names, at some 30 bytes each; all may be released in one turn. */
 export const LATER_READINGS_MAX = 300_000;
 /** Readings of a run: as many as a source offers at once. */
 const RUN_READINGS_MAX = 8_192;
@@ -46,11 +46,17 @@ interface Part {
 }
 
 /** Consecutive readings of one source, with ids as in {@link Observe} for the names of their part. */
-interface Run {
-  readonly source: string;
+interface Run extends Pick<Observe, 'replaces' | 'source'> {
   readonly lost: OnReadingsLost;
   readonly ids: number[];
   readonly values: number[];
+  readonly times: number[];
+}
+
+type Sender = Pick<Run, 'lost' | 'replaces' | 'source'>;
+
+function emptyRun(sender: Sender): Run {
+  return { ...sender, ids: [], values: [], times: [] };
 }
 
 export class WaitingNames {
@@ -96,18 +102,22 @@ export class WaitingNames {
     }
     const first: number[] = [];
     const rest: number[] = [];
-    const known = { ids: [] as number[], values: [] as number[] };
+    const sender = { source: readings.source, replaces: readings.replaces, lost };
+    const known = emptyRun(sender);
+    const times = sentTimes(readings);
     let [held, dropped] = [0, 0];
     for (let i = 0; i < ids.length; i++) {
       const position = -1 - (ids[i] as number);
       const [partOrId = -1, value] = [found[position], readings.values[i] as number];
+      const time = times?.[i] ?? NO_TIME;
       if (partOrId === -1) {
         (inBreach.has(position) ? first : rest).push(i);
       } else if (typeof partOrId === 'number') {
         known.ids.push(partOrId);
         known.values.push(value);
+        known.times.push(time);
       } else if (this.#laterCount < LATER_READINGS_MAX) {
-        this.#hold(partOrId, names[position] as string, value, { source: readings.source, lost });
+        this.#hold(partOrId, names[position] as string, { value, time }, sender);
         held++;
       } else {
         dropped++;
@@ -128,11 +138,7 @@ export class WaitingNames {
     ]);
     const breaches = onlyReadings(readings, first);
     if (!this.#hasAny(breaches.names)) this.#modules.advance(breaches);
-    const taken = [
-      this.#observe(readings.source, [], known),
-      breaches,
-      { ...others, names: [...fresh] },
-    ]
+    const taken = [this.#observe([], known), breaches, { ...others, names: [...fresh] }]
       .filter((each) => each.ids.length > 0 || each.names.length > 0)
       .map((each) => this.#queue(each, lost));
     return held > 0 || taken.includes(true);
@@ -164,20 +170,27 @@ export class WaitingNames {
     return true;
   }
 
-  #hold(part: Part, name: string, value: number, from: Pick<Run, 'lost' | 'source'>): void {
+  #hold(
+    part: Part,
+    name: string,
+    point: { readonly value: number; readonly time: number },
+    from: Sender,
+  ): void {
     let run = part.later.at(-1);
     if (
       run?.lost !== from.lost ||
       run.source !== from.source ||
+      run.replaces !== from.replaces ||
       run.ids.length === RUN_READINGS_MAX
     ) {
-      run = { ...from, ids: [], values: [] };
+      run = emptyRun(from);
       part.later.push(run);
       this.#laterCount += RUN_WEIGHT;
     }
     part.positions ??= new Map(part.readings.names.map((each, i) => [each, i]));
     run.ids.push(-1 - (part.positions.get(name) as number));
-    run.values.push(value);
+    run.values.push(point.value);
+    run.times.push(point.time);
     this.#laterCount++;
   }
 
@@ -192,26 +205,29 @@ export class WaitingNames {
     if (later.length === 0) return;
     const learnt = names.map((name) => this.#modules.seriesId(name));
     const idOf = learnt.map((id, position) => (id >= 0 ? id : -1 - position));
-    for (const { ids: held, lost, source, values } of later) {
+    for (const run of later) {
+      const { ids: held, lost } = run;
       this.#laterCount -= RUN_WEIGHT + held.length;
       const ids = held.map((id) => idOf[-1 - id] as number);
       const readings = ids.every((id) => id >= 0)
-        ? this.#observe(source, [], { ids, values })
-        : onlyReadings(this.#observe(source, names, { ids, values }), [...ids.keys()]);
+        ? this.#observe([], { ...run, ids })
+        : onlyReadings(this.#observe(names, { ...run, ids }), [...ids.keys()]);
       for (const each of inParts(readings)) this.#queue(each, lost, false);
     }
   }
 
-  #observe(source: string, names: readonly string[], run: Pick<Run, 'ids' | 'values'>): Observe {
+  #observe(names: readonly string[], run: Run): Observe {
     const generation = this.#modules.seriesGeneration();
     const [ids, values] = [Int32Array.from(run.ids), Float64Array.from(run.values)];
     return {
       kind: 'observe',
       ...(generation === 0 ? {} : { generation }),
-      source,
+      source: run.source,
       names,
       ids,
       values,
+      ...timesField(run.times),
+      ...(run.replaces === true && { replaces: true }),
     };
   }
 }

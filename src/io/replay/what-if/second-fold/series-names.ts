@@ -6,7 +6,7 @@
  * concerns none in either.
  */
 
-import type { Observe } from '../../../../commands/observe.ts';
+import { timesAt, type Observe } from '../../../../commands/observe.ts';
 import type { ForgetSeries } from '../../../../commands/series.ts';
 import { rowAt } from '../../../../projections/store/pages.ts';
 import type { Projection } from '../../../../projections/projection.ts';
@@ -53,7 +53,7 @@ export class SeriesNames {
     const { a, b } = sides;
     const names = [...command.names];
     const ids: number[] = [];
-    const values: number[] = [];
+    const positions: number[] = [];
     const generation = seriesGenerationOf(b.state.facts);
     for (const [i, id] of command.ids.entries()) {
       let own = id;
@@ -68,14 +68,15 @@ export class SeriesNames {
         }
       }
       ids.push(own);
-      values.push(command.values[i] as number);
+      positions.push(i);
     }
     return {
       kind: 'observe',
       source: command.source,
       names,
       ids: Int32Array.from(ids),
-      values: Float64Array.from(values),
+      values: Float64Array.from(positions, (i) => command.values[i] as number),
+      ...timesAt(command, positions),
       ...(generation === 0 ? {} : { generation }),
     };
   }
