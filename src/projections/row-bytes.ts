@@ -7,7 +7,7 @@ export const ROW_BYTES = {
   /** A series with a short name. */
   series: 100,
   /**
-   * A breach takes 104 bytes, its timer 100, and the list of a series 60, or 90 with its value. These
+   * A breach takes 104 bytes, its timer 100, and the list of a series 60, or 90 with its value and 150 with the time of its newest point. These
    * two figures lie between the cases.
    */
   breach: 150,

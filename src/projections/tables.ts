@@ -28,6 +28,7 @@ import { ALERTING_RULES, LABEL_SETS, RULE_GROUPS } from './tables/prometheus.ts'
 import { OVERRIDES } from './tables/overrides.ts';
 import { POLLS } from './tables/polls.ts';
 import { CHECK_EDITS, READ_TIMES } from './tables/read-times.ts';
+import { NEWEST_POINTS } from './tables/newest-points.ts';
 import { UNDECIDED } from './tables/undecided.ts';
 import { REDUCERS } from './tables/reducers.ts';
 import { REQUESTS } from './tables/requests.ts';
@@ -51,6 +52,7 @@ export const TABLES = {
   seen: SEEN,
   readTimes: READ_TIMES,
   undecided: UNDECIDED,
+  newestPoints: NEWEST_POINTS,
   checkEdits: CHECK_EDITS,
   tracks: TRACKS,
   instances: INSTANCES,

@@ -43,7 +43,7 @@ const TIMER_CHANGES_MAX = 32_768;
 export interface SeriesIndex {
   readonly ids: NameIndex;
   readonly watchers: WeakMap<Checks, Watchers>;
-  /** Series that certainly have no breach and no undecided check, as nearly all. The set may lack some such series. */
+  /** Series that certainly have no breach, no undecided check and no row of `newestPoints`, as nearly all. The set may lack some such series. */
   readonly withoutBreach: IdSet;
   /** Series that certainly have this read time already, with a bit for each: see `series/read-times.ts`. */
   readonly recorded: { readTime: number; bits: Int32Array };
@@ -232,13 +232,16 @@ export class Transaction {
     // Only the state before the entry adds to the set, which thus stays true if the fold is interrupted.
     if (row !== undefined) return row;
     const undecided = rowAt(this.base.undecided, id) ?? this.rowAt('undecided', id);
-    if (undecided === undefined) withoutBreach.add(id);
+    const newest = rowAt(this.base.newestPoints, id) ?? this.rowAt('newestPoints', id);
+    if (undecided === undefined && newest === undefined) withoutBreach.add(id);
     return undefined;
   }
 
   setRow<Name extends NumberedName>(pages: Name, id: number, row: NumberedRow<Name>): void {
     visitRow();
-    if (pages === 'breaches' || pages === 'undecided') this.series.withoutBreach.delete(id);
+    if (pages === 'breaches' || pages === 'undecided' || pages === 'newestPoints') {
+      this.series.withoutBreach.delete(id);
+    }
     this.#writtenIn(pages).set(id, row);
   }
 

@@ -55,6 +55,7 @@ export function removeSeries(tx: Transaction, id: number, name: string, cause: R
   tx.removeRow('seen', id);
   forgetReadTime(tx, id);
   if (tx.rowAt('undecided', id) !== undefined) tx.removeRow('undecided', id);
+  if (tx.rowAt('newestPoints', id) !== undefined) tx.removeRow('newestPoints', id);
   tx.removeRow('series', id);
   tx.series.ids.delete(name);
   unwatch(tx, id);

@@ -2,10 +2,10 @@
  * The projection of series and of the results of checks: names, breaches, missing readings.
  *
  * Promise: a reading that changes nothing writes nothing; only the begin and the end of a breach,
- * another value during it, and coarse times of the last reading (see also `read-times.ts`) are written.
+ * another value or time during it, and coarse times of the last reading (see also `read-times.ts`) are written.
  */
 
-import type { Observe } from '../../commands/observe.ts';
+import { NO_TIME, type Observe } from '../../commands/observe.ts';
 import { expressionChecksOf } from '../conditions/compiled-checks.ts';
 import { trackReading, trackSeries } from '../conditions/tracks.ts';
 import {
@@ -22,13 +22,22 @@ import { missingAt } from './gaps.ts';
 import type { IdSet } from '../store/id-set.ts';
 import { hasRule } from '../rules.ts';
 import { alertsPerStep } from '../match/routing.ts';
+import {
+  isOlderPoint,
+  laterValueOfPoll,
+  newestPointOf,
+  noteNewestPoint,
+  noteOlderPoint,
+  ownTimeOf,
+  showsNewBreach,
+} from './point-order.ts';
 import { noteReading, noteReadings } from './read-times.ts';
 import { decideBy, markUndecided } from './undecided.ts';
 import { isFreedSince, seriesGenerationOf, seriesTotal, takeSeriesId } from './series-ids.ts';
 import { owns, refusesFrom, shardOf } from '../shards/ownership.ts';
 import { stateLimitsOf } from '../state-limits.ts';
 import type { Steps } from '../store/steps.ts';
-import { breachOf } from '../tables/series.ts';
+import { breachOf, type SeriesBreaches } from '../tables/series.ts';
 import type { Transaction } from '../transaction.ts';
 import { rowsVisited } from '../store/visited.ts';
 
@@ -103,7 +112,8 @@ function judgeFrom(
     if (known === undefined && rowsVisited() >= workMax) return i;
     const watching = known?.checks ?? watchers(tx, id);
     if (watching.length === 0) continue;
-    judge(tx, id, values[i] as number, watching);
+    const time = ownTimeOf(command, i, tx.at);
+    judgePoint(tx, id, values[i] as number, time, watching, laterValueOfPoll(command, i));
     // Only readings that begin or end a breach take long.
     if (tx.transitions.length >= pauseAt) return i + 1;
   }
@@ -136,7 +146,7 @@ function nextToJudge(
 export function observeOwn(tx: Transaction, name: string, value: number): void {
   const id = intern(tx, name);
   noteReading(tx, id);
-  judge(tx, id, value, watchers(tx, id));
+  judgePoint(tx, id, value, NO_TIME, watchers(tx, id));
   trackReading(tx, expressionChecksOf(tx), id, value);
 }
 
@@ -238,31 +248,85 @@ function watchFrom(
   tx.setTimer('foldTimers', missingTimer(check, id), dueAt);
 }
 
+/** Judges a point according to its own time, which may be `NO_TIME`. For `laterValue` see {@link laterValueOfPoll}. */
+function judgePoint(
+  tx: Transaction,
+  id: number,
+  value: number,
+  time: number,
+  watching: readonly CompiledCheck[],
+  laterValue?: number,
+): void {
+  const breaches = tx.breachesAt(id);
+  const newest = tx.series.withoutBreach.has(id)
+    ? undefined
+    : newestPointOf(tx, id, time, breaches, watching);
+  if (newest === undefined || !isOlderPoint(tx, newest, time)) {
+    const hasRecovered = judge(tx, id, value, breaches, watching, laterValue);
+    return noteNewestPoint(tx, id, newest, time, hasRecovered);
+  }
+  noteOlderPoint(tx, id, newest);
+  if (laterValue === undefined && showsNewBreach({ time, value }, newest, breaches, watching)) {
+    judge(tx, id, value, breaches, watching);
+    return;
+  }
+  // Every point shows that its sender is alive.
+  for (const compiled of watching) {
+    if (compiled.check.condition.kind === 'missing') endMissing(tx, id, compiled, watching);
+  }
+}
+
+/** Begins and ends the breaches of a series by a value. Returns whether the breach of a threshold has ended. */
 function judge(
   tx: Transaction,
   id: number,
   value: number,
+  breaches: SeriesBreaches | undefined,
   watching: readonly CompiledCheck[],
-): void {
-  const breaches = tx.breachesAt(id);
-  if (!tx.series.withoutBreach.has(id)) decideBy(tx, id, value, watching);
+  laterValue?: number,
+): boolean {
+  const isPast = laterValue !== undefined;
+  if (!isPast && !tx.series.withoutBreach.has(id)) decideBy(tx, id, value, watching);
   let isOtherValue = false;
+  let hasRecovered = false;
   for (const compiled of watching) {
-    const breach = breachOf(breaches, compiled.id);
     const condition = compiled.check.condition;
-    if (condition.kind === 'missing') markSeen(tx, id, watching);
+    if (condition.kind === 'missing') {
+      endMissing(tx, id, compiled, watching);
+      continue;
+    }
+    const breach = breachOf(breaches, compiled.id);
     const isInBreach = inBreach(condition, value, breach !== undefined);
     isOtherValue ||= isInBreach && breach !== undefined && breach.value !== value;
     if (isInBreach === (breach !== undefined)) continue;
-    if (isInBreach) beginBreach(tx, id, compiled, value);
-    else endBreach(tx, id, compiled, 'recovered');
-    // During a breach there was no timer, so it is set again for the next missing reading.
-    if (condition.kind === 'missing') watchFrom(tx, id, compiled, watching);
+    if (breach === undefined) {
+      if (!isPast) beginBreach(tx, id, compiled, value);
+      continue;
+    }
+    // A dip in the past of a poll restarts `for`, but does not resolve an alert that is in breach again.
+    if (isPast && breach.firesAt <= 0 && inBreach(condition, laterValue, false)) continue;
+    endBreach(tx, id, compiled, 'recovered');
+    hasRecovered = true;
   }
-  if (breaches === undefined || !hasRule(tx, 'newestValues')) return;
+  if (breaches === undefined || !hasRule(tx, 'newestValues')) return hasRecovered;
   // This comes last, because an alert that the reading resolves keeps the reading before it.
   const newest = tx.rowAt('values', id);
   if (newest === undefined ? isOtherValue : newest !== value) tx.setRow('values', id, value);
+  return hasRecovered;
+}
+
+/** A reading has come for a `missing` check. */
+function endMissing(
+  tx: Transaction,
+  id: number,
+  compiled: CompiledCheck,
+  watching: readonly CompiledCheck[],
+): void {
+  markSeen(tx, id, watching);
+  if (breachOf(tx.breachesAt(id), compiled.id) === undefined) return;
+  endBreach(tx, id, compiled, 'recovered');
+  // During a breach there was no timer, so it is set again for the next missing reading.
+  watchFrom(tx, id, compiled, watching);
 }
 
 function markSeen(tx: Transaction, id: number, watching: readonly CompiledCheck[]): void {
