@@ -34,6 +34,9 @@ async function intakes() {
     windowMs: 0,
     skipsOpenStep: false,
     conditionsOf: () => [],
+    bucketMs: 0,
+    pastMsOf: () => 0,
+    logsTimes: () => true,
   });
   let points = 0;
   /** Whether a point with the present time of its sender is judged. */

@@ -1,11 +1,12 @@
 /** Successive answers of Graphite for one series, and the readings that they give. */
 
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { Condition } from '../../src/commands/config.ts';
 import {
   NewestPoints,
   type NewestPointsOptions,
 } from '../../src/io/monitors/graphite/newest-points.ts';
+import { longestBucketMs } from '../../src/io/monitors/graphite/spans.ts';
 
 const T = 1_700_000_000;
 const STEP = 15;
@@ -20,7 +21,7 @@ interface Story extends Partial<NewestPointsOptions> {
   readonly age?: number;
 }
 
-/** `answers` are separated by `|` and `-` is null; the result has `-` for a poll without a reading. */
+/** `answers` are separated by `|` and `-` is null; the result has `-` for a poll without a reading. With `logsTimes`, a reading is shown with the number of its step. */
 function readingsOf(answers: string, { age = 1, shift = 0, ...options }: Story = {}): string {
   const newest = new NewestPoints({
     ownName: 'g.up',
@@ -29,6 +30,9 @@ function readingsOf(answers: string, { age = 1, shift = 0, ...options }: Story =
     windowMs: 300_000,
     skipsOpenStep: false,
     conditionsOf: () => [ABOVE],
+    bucketMs: 0,
+    pastMsOf: () => 0,
+    logsTimes: () => false,
     ...options,
   });
   const polls = answers.split(' | ').map((answer, poll) => {
@@ -38,7 +42,10 @@ function readingsOf(answers: string, { age = 1, shift = 0, ...options }: Story =
     }));
     const nowMs = ((points.at(-1)?.seconds ?? T) + age) * 1_000;
     const { readings } = newest.take({ series: [{ target: 'errors', points }], odd: [] }, nowMs);
-    return readings.map(([, value]) => value).join('+') || '-';
+    const shown = readings.map(([, value, seconds = NaN]) =>
+      options.logsTimes === undefined ? value : `${value}@${(seconds - T) / STEP}`,
+    );
+    return shown.join('+') || '-';
   });
   return polls.join(' | ');
 }
@@ -87,4 +94,58 @@ it.each([
   ['keeps a last point that is long closed', 2 * STEP, '150 10', '10'],
 ])('skip_open_step %s', (_, age, answers, readings) => {
   expect(readingsOf(answers, { skipsOpenStep: true, age })).toBe(readings);
+});
+
+describe('the only point of an answer, 45 minutes after the start of its bucket', () => {
+  const age = 45 * 60;
+
+  it('is evaluated if the target asks for buckets of an hour', () => {
+    const bucketMs = longestBucketMs(['a.b', 'alias(summarize(app.errors, "1h", "sum"), "e")']);
+    expect(readingsOf('501 | 501', { age, bucketMs })).toBe('501 | -');
+    expect(longestBucketMs(['timeShift(app.errors, "1d")'])).toBe(0);
+  });
+
+  it('is otherwise late until its value changes', () => {
+    expect(readingsOf('501 | 501 | 502', { age })).toBe('- | - | 502');
+  });
+});
+
+describe('once the log takes the times of points', () => {
+  const logsTimes = (): boolean => true;
+
+  it.each([
+    ['every new point, oldest first', '1 | 1 2 - 4 | 1 2 - 4', '1@0 | 2@1+4@3 | -'],
+    ['a bucket that fills', '10 | 20 | 30 5', '10@0 | 20@0 | 30@0+5@1'],
+    ['a changed point, and the newest again', '1 2 3 | 9 2 3 | 9 2 3', '3@2 | 9@0+3@2 | -'],
+    [
+      'a breach between two polls',
+      '1 | 1 2 150 3 4 | 1 2 150 3 5 6',
+      '1@0 | 2@1+150@2 | 3@3+5@4+6@5',
+    ],
+    [
+      'an older bucket that grows into a breach',
+      '90 10 | 150 10 | 160 10',
+      '10@1 | 150@0 | 160@0+10@1',
+    ],
+    ['a series that was absent from an answer', '1 | - | 1 2 3', '1@0 | - | 2@1+3@2'],
+    ['a replica that is behind', '1 2 3 | 1 - - | 1 2 3 4', '3@2 | - | 4@3'],
+  ])('a poll gives %s', (_, answers, readings) => {
+    expect(readingsOf(answers, { logsTimes })).toBe(readings);
+  });
+
+  it('the first poll gives the past that the longest window needs', () => {
+    const story = { logsTimes, pastMsOf: () => 2_000 * STEP };
+    expect(readingsOf('1 2 150 4 5 | 1 2 150 4 5', story)).toBe('150@2+4@3+5@4 | -');
+    expect(readingsOf('1 2 150 4 5', { ...story, age: 3_600 })).toBe('-');
+  });
+
+  it('steps that move with the window are not added twice', () => {
+    expect(readingsOf('1 2 3 | 1 2 4', { logsTimes, shift: STEP / 5 })).toBe('3@2 | 4@2.2');
+  });
+
+  it('a series gives no more points than fit into one command', () => {
+    const [, second = ''] = readingsOf(`1 | ${'2 '.repeat(9_000)}3`, { logsTimes }).split(' | ');
+    expect(second.split('+')).toHaveLength(8_192);
+    expect(second).toMatch(/\+3@9000$/);
+  });
 });

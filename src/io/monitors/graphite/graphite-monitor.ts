@@ -1,6 +1,6 @@
 /**
- * Polls Graphite's render API: it observes the newest point with a value of each series that its
- * targets return. `<name>.up` is whether Graphite answered.
+ * Polls Graphite's render API: it observes each new point of the series that its targets return, with
+ * the time of the point. `<name>.up` is whether Graphite answered.
  *
  * Promise: a point is observed again only when its value has changed; a failed poll changes
  * only `<name>.up`; an invalid part of an answer is reported and does not affect the rest. A series
@@ -11,7 +11,10 @@
 import { map, type Observable } from 'rxjs';
 import type { z } from 'zod';
 import type { Monitor } from '../../../commands/config.ts';
+import { expressionChecksOf } from '../../../projections/conditions/compiled-checks.ts';
 import { asOnePart } from '../../../projections/match/one-part.ts';
+import { hasRule } from '../../../projections/rules.ts';
+import type { State } from '../../../projections/state.ts';
 import { sendPoll, type HttpAnswer, type HttpPoll } from '../http-poll.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
 import { abortable, polling, type PollResult } from '../polling.ts';
@@ -19,6 +22,7 @@ import { NewestPoints } from './newest-points.ts';
 import { readRendered, type Rendered } from './rendered-json.ts';
 import { monitorSeriesName } from '../series-name.ts';
 import { graphiteSchema, storedSettings } from './schema.ts';
+import { longestBucketMs, spanMsOf } from './spans.ts';
 
 export const graphiteMonitor: MonitorType = { schema: graphiteSchema, run };
 
@@ -42,7 +46,10 @@ function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> 
     lateAfterMs: lateAfterMs === 0 ? LATE_AFTER_MS : lateAfterMs,
     windowMs: windowMsOf(settings.from),
     skipsOpenStep: settings.skip_open_step,
+    bucketMs: longestBucketMs(settings.targets),
     conditionsOf,
+    pastMsOf: (series) => longestWindowMs(context.node.view().state, series),
+    logsTimes: () => hasRule(context.node.view().state, 'pointTimes'),
   });
   const attempt = (): Observable<PollResult> =>
     abortable(send).pipe(
@@ -71,14 +78,16 @@ function renamed(rendered: Rendered, prefix: string | undefined): Rendered {
 const NO_POINTS =
   'Graphite returns no points to evaluate: check the targets, and that from spans three steps or more';
 
-/** Graphite knows a unit by its first letters. */
-const UNIT_SECONDS = { s: 1, min: 60, h: 3_600, d: 86_400, w: 604_800 } as const;
-
 /** The length of a window such as `-5min`; 0 for any other form. */
 function windowMsOf(from: string): number {
-  const [, count, unit] = /^(?:now)?-(\d+)(s|min|h|d|w)[a-z]*$/.exec(from) ?? [];
-  if (unit === undefined) return 0;
-  return Number(count) * UNIT_SECONDS[unit as keyof typeof UNIT_SECONDS] * 1_000;
+  return spanMsOf(/^(?:now)?-(.*)$/.exec(from)?.[1] ?? '');
+}
+
+/** The longest window over a series among the checks; 0 if no check has a window over it. */
+function longestWindowMs(state: State, series: string): number {
+  return expressionChecksOf(state)
+    .feedsOf(series)
+    .reduce((longestMs, [{ formula }]) => Math.max(longestMs, formula.windowMs), 0);
 }
 
 /**

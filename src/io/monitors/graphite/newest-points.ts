@@ -1,7 +1,7 @@
 /**
- * Returns the newest point with a value of each series that Graphite returns, when it is new or its
- * value has changed; and each invalid part of an answer, once. The time of a point is the start of
- * its step, not the time of its last change. revised-points.ts has the rule for older points.
+ * Returns the points of Graphite's answers that are new or have changed their value, oldest first; and
+ * each invalid part of an answer, once. The time of a point is the start of its step, not the time of
+ * its last change. revised-points.ts has the rule for a breach that the newest point does not show.
  *
  * Promise: series do not affect each other. Memory is bounded by the size of the answers, also when
  * series appear and disappear.
@@ -11,13 +11,16 @@ import type { Condition } from '../../../commands/config.ts';
 import type { DropReason } from '../ingest-counters.ts';
 import { lateBeforeSeconds } from '../../lib/time/point-time.ts';
 import type { Fault, Reading } from '../polling.ts';
+import { READINGS_MAX } from '../reading-batch.ts';
 import { describe, type RawPoint, type Rendered, type RenderedSeries } from './rendered-json.ts';
 import {
+  merged,
   missedBreach,
   packed,
   revisionsOf,
   type GoodPoint,
   type PackedPoints,
+  type Revision,
 } from './revised-points.ts';
 import { monitorSeriesName } from '../series-name.ts';
 
@@ -33,7 +36,16 @@ export interface NewestPointsOptions {
   readonly skipsOpenStep: boolean;
   /** The conditions of the checks that watch a series. */
   readonly conditionsOf: (series: string) => readonly Condition[];
+  /** The step to assume for a series with a single point; 0 if that is not known. */
+  readonly bucketMs: number;
+  /** How much of its past a series needs at its first poll, to fill the windows of checks. */
+  readonly pastMsOf: (series: string) => number;
+  /** Whether the log takes the times of points. Until then a poll gives only one reading of a series. */
+  readonly logsTimes: () => boolean;
 }
+
+/** The points that one poll gives of all its series, each of which has an equal share. */
+const POINTS_PER_POLL_MAX = 200_000;
 
 export interface Taken {
   readonly readings: readonly Reading[];
@@ -49,9 +61,22 @@ interface Seen {
   observed: number;
   /** The value that was observed last; NaN after an older point was judged in place of the newest. */
   value: number;
+  /** Points that wait for the next poll, because they follow a breach that would otherwise end at once. */
+  held: readonly GoodPoint[];
   bad: number;
   /** A point of another series with the same name. */
   duplicate: number;
+}
+
+/** A series in the present answer. */
+interface Polled {
+  readonly name: string;
+  readonly rendered: RenderedSeries;
+  /** Its points with a value, oldest first. */
+  readonly points: readonly GoodPoint[];
+  readonly newest: GoodPoint;
+  /** In milliseconds; 0 for a single point. */
+  readonly step: number;
 }
 
 /** A series in the answer before. */
@@ -77,6 +102,7 @@ export class NewestPoints {
     const mentions: string[] = [];
     const inAnswer = new Map<string, GoodPoint | null>([[this.#options.ownName, null]]);
     const current = new Map<string, Earlier>();
+    const pointsMax = Math.min(READINGS_MAX, Math.ceil(POINTS_PER_POLL_MAX / series.length));
     let isEmpty = true;
     for (const rendered of series) {
       const name = monitorSeriesName(rendered.target);
@@ -109,22 +135,17 @@ export class NewestPoints {
         continue;
       }
       inAnswer.set(name, newest);
-      const lateBefore = this.#lateBefore(step, nowMs);
-      const isCurrent = newest.seconds >= seen.observed;
-      const isNew = newest.seconds > seen.observed || (isCurrent && newest.value !== seen.value);
-      if (isCurrent) [seen.observed, seen.value] = [newest.seconds, newest.value];
-      const missed = isCurrent
-        ? this.#missedBreach(name, rendered, points, lateBefore, nowMs)
-        : undefined;
-      if (missed !== undefined) {
-        // Both in one command would start and end the alert at one instant, and notify nobody.
-        readings.push([name, missed.value]);
-        seen.value = NaN;
-      } else if (isNew && newest.seconds < lateBefore) {
+      // The answer of a replica that is behind has nothing new.
+      if (newest.seconds < seen.observed) continue;
+      const due = this.#duePoints({ name, rendered, points, newest, step }, seen, nowMs);
+      if (due === 'late') {
         faults.add('late', `${name} ${newest.value} ${newest.seconds}`);
         mentions.push(name);
-      } else if (isNew) {
-        readings.push([name, newest.value]);
+        continue;
+      }
+      for (const [i, { seconds, value }] of due.entries()) {
+        if (due.length - i <= pointsMax) readings.push([name, value, seconds]);
+        else faults.add('queue-full', `${name} has over ${pointsMax} new points in one poll`);
       }
     }
     this.#earlier = current;
@@ -132,31 +153,72 @@ export class NewestPoints {
     return { readings, mentions, faults: faults.all, isEmpty };
   }
 
-  #missedBreach(
-    name: string,
-    { points: all }: RenderedSeries,
-    points: readonly GoodPoint[],
-    lateBefore: number,
+  /** The points to observe of a series, oldest first. Plain checks take the last of them as the present value. */
+  #duePoints(polled: Polled, seen: Seen, nowMs: number): readonly GoodPoint[] | 'late' {
+    const { name, newest, step } = polled;
+    const { held, observed, value } = seen;
+    const hasChanged = newest.seconds === observed && newest.value !== value;
+    const isNew = newest.seconds > observed || hasChanged;
+    [seen.observed, seen.value, seen.held] = [newest.seconds, newest.value, []];
+    const lateBefore = this.#lateBefore(step || this.#options.bucketMs, nowMs);
+    // The only point of an answer may be a long bucket. While its value changes, it is still being filled.
+    const isFilling = step === 0 && hasChanged;
+    if (newest.seconds < lateBefore && !isFilling) return isNew ? 'late' : [];
+
+    const revisions = this.#revisions(polled, nowMs);
+    const recent = revisions?.filter(({ seconds }) => seconds >= lateBefore) ?? [];
+    const missed =
+      recent.length === 0
+        ? undefined
+        : missedBreach(recent, newest.value, this.#options.conditionsOf(name));
+    // With the newest point in the same poll, the alert would start and end at one instant, and notify nobody.
+    if (missed !== undefined) seen.value = NaN;
+    if (!this.#options.logsTimes())
+      return missed === undefined ? (isNew ? [newest] : []) : [missed];
+
+    const older = revisions ?? this.#unseenPast(polled, observed);
+    if (older.length === 0 && held.length === 0) return isNew ? [newest] : [];
+    // The newest point is given again after older points, so that no older point stands for the present.
+    const due = merged(held, older, [newest]);
+    if (missed === undefined) return due;
+    seen.held = due.filter(({ seconds }) => seconds > missed.seconds);
+    return due.filter(({ seconds }) => seconds <= missed.seconds);
+  }
+
+  /** The points before the newest point, for a series that cannot be compared with the answer before. */
+  #unseenPast({ name, newest, points, step }: Polled, observed: number): readonly GoodPoint[] {
+    if (points.length === 1) return [];
+    let after = observed;
+    if (observed === -Infinity) {
+      const pastMs = this.#options.pastMsOf(name);
+      if (pastMs === 0) return [];
+      // One more step shows that the window is full.
+      after = newest.seconds - (pastMs + step) / 1_000;
+    }
+    return points.filter(({ seconds }) => seconds > after && seconds < newest.seconds);
+  }
+
+  /** The points before the newest point that differ from the answer before; null if the answers cannot be compared. */
+  #revisions(
+    { name, newest, points, rendered }: Polled,
     nowMs: number,
-  ): GoodPoint | undefined {
+  ): readonly Revision[] | null {
     const earlier = this.#earlier.get(name);
-    const newest = points.at(-1);
-    if (earlier === undefined || newest === undefined) return undefined;
-    const { conditionsOf, windowMs } = this.#options;
+    if (earlier === undefined) return null;
+    const { points: all } = rendered;
+    const { windowMs } = this.#options;
     // Steps that are aligned to the start of the window have other times in each answer.
     const { lastSeconds } = earlier;
     const firstSeconds = all[0]?.seconds ?? NaN;
     const isPast = lastSeconds < firstSeconds;
-    if (!isPast && !all.some(({ seconds }) => seconds === lastSeconds)) return undefined;
+    if (!isPast && !all.some(({ seconds }) => seconds === lastSeconds)) return null;
     // The first bucket loses values as the window moves on; it counts only as it closes.
     const isCut =
       firstSeconds < (nowMs - windowMs) / 1_000 && firstSeconds !== earlier.points.at(-2);
     const cutSeconds = isCut ? firstSeconds : NaN;
-    const revisions = revisionsOf(points, earlier.points).filter(
-      ({ seconds }) => seconds < newest.seconds && seconds >= lateBefore && seconds !== cutSeconds,
+    return revisionsOf(points, earlier.points).filter(
+      ({ seconds }) => seconds < newest.seconds && seconds !== cutSeconds,
     );
-    if (revisions.length === 0) return undefined;
-    return missedBreach(revisions, newest.value, conditionsOf(name));
   }
 
   /**
@@ -172,7 +234,13 @@ export class NewestPoints {
   #seenOf(key: string): Seen {
     const entry = this.#seen.get(key);
     if (entry !== undefined) return entry;
-    const seen = { observed: -Infinity, value: NaN, bad: -Infinity, duplicate: -Infinity };
+    const seen = {
+      observed: -Infinity,
+      value: NaN,
+      held: [],
+      bad: -Infinity,
+      duplicate: -Infinity,
+    };
     this.#seen.set(key, seen);
     return seen;
   }

@@ -2,9 +2,9 @@
  * Points of Graphite that got or changed their value behind the newest one: a bucket that was
  * filled after the last poll, or the late line of a host.
  *
- * Promise: such a point is judged only if it shows a breach that no other reading shows, and never
- * if it would end a breach of the newest point. A series has one state for each check, so an older
- * value would otherwise resolve an alert, or restart its `for` (docs/adr/0014).
+ * Promise: a breach that only such a point shows is found, unless the point would end a breach of the
+ * newest point. The poll then ends with that point, so that the alert lasts until the next poll and
+ * is notified (docs/adr/0014).
  */
 
 import type { Condition } from '../../../commands/config.ts';
@@ -44,7 +44,7 @@ export function revisionsOf(points: readonly GoodPoint[], earlier: PackedPoints)
   return revisions;
 }
 
-/** The latest revision that is to be judged before the newest value. */
+/** The latest revision that is in a breach which neither its value before nor the newest value shows. */
 export function missedBreach(
   revisions: readonly Revision[],
   newest: number,
@@ -59,4 +59,11 @@ export function missedBreach(
           !inBreach(each, newest, false),
       ) && !conditions.some((each) => inBreach(each, newest, true) && !inBreach(each, value, true)),
   );
+}
+
+/** The points of all lists, oldest first. Of several points with one time, the point of the last list counts. */
+export function merged(...lists: readonly (readonly GoodPoint[])[]): readonly GoodPoint[] {
+  const byTime = new Map<number, GoodPoint>();
+  for (const list of lists) for (const point of list) byTime.set(point.seconds, point);
+  return [...byTime.values()].sort((a, b) => a.seconds - b.seconds);
 }
