@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { PushedAlert } from '../../src/commands/alerts.ts';
 import type { Command } from '../../src/commands/command.ts';
 import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
+import { timesField } from '../../src/commands/observe.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { SeriesExpiry } from '../../src/io/node/admission/series-expiry.ts';
 import type { Outcomes } from '../../src/io/replay/what-if/outcome-models.ts';
@@ -132,7 +133,8 @@ class Cluster {
       Float64Array.from(series, value),
       seriesGenerationOf(this.state.facts),
     ];
-    return { kind: 'observe', source: 'carbon', generation, names, ids, values };
+    const times = timesField(series.map(() => this.now));
+    return { kind: 'observe', source: 'carbon', generation, names, ids, values, ...times };
   }
 }
 
