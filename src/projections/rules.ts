@@ -228,6 +228,9 @@ export const RULES = {
   /** A composite alert of Hosted Graphite's API has the metric and the value of the series that triggered it. */
   compositeCauses: { since: 9 },
 
+  /** With on-call keys, what was notified follows a moved or renamed integration, and overrides follow a renamed schedule or person. */
+  pairedReloads: { since: 9 },
+
   /** The state knows which replicas lack each label set of a rule, and which replicas fail. */
   ruleReplicas: { since: 9 },
   /** Stale alerts of rules are not repeated. An earlier member cannot decode the reason. */

@@ -117,7 +117,7 @@ export async function createNode(
         ...metrics,
         applied: (entry) => {
           metrics.applied(entry);
-          if (entry.index > storedIndex) config.applied(entry);
+          if (entry.index > storedIndex) config.applied(entry, node.view().state);
           if (node.isServing()) warnOfFailedAttempts(entry, logger);
         },
         refused: (limit, count) => instruments.refused(limit, count),

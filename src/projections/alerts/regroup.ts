@@ -24,6 +24,7 @@ import {
   type RouteNode,
   type Routing,
 } from '../match/routing.ts';
+import { newName, type Pairing, type Renames } from '../reload/pairing.ts';
 import { hasRule } from '../rules.ts';
 import { awaitedOf, awaitsEnds, countAwaited, withOwedEnds } from '../on-call/departed.ts';
 import { listHeld, unlistHeld } from '../on-call/digest-windows.ts';
@@ -39,7 +40,7 @@ import type { GivenUp } from '../transitions.ts';
 export const RELOAD: GivenUp = { cause: 'reload', replacedBy: null };
 
 /** Routes every alert that fires, or whose end is not notified yet, by the new tree. */
-export function* regroup(tx: Transaction, routing: Routing): Steps<void> {
+export function* regroup(tx: Transaction, routing: Routing, pairing: Pairing): Steps<void> {
   tx.isRegroupDue = false;
   const previous = new PreviousGroups();
   /** The groups that there were, then those that alerts join. */
@@ -62,7 +63,7 @@ export function* regroup(tx: Transaction, routing: Routing): Steps<void> {
     const [fingerprint, alert] = row;
     if (!isGrouped(alert)) continue;
     const ungrouped = { ...alert, groups: [] };
-    const joined = placesOf(tx, routing, alert, previous).map(([node, identity]) => {
+    const joined = placesOf(tx, routing, alert, previous, pairing).map(([node, identity]) => {
       keys.set(identity.key, true);
       return joinGroup(tx, node, fingerprint, ungrouped, identity);
     });
@@ -148,6 +149,7 @@ function placesOf(
   routing: Routing,
   alert: Alert,
   previous: PreviousGroups,
+  { receivers }: Pairing,
 ): readonly Place[] {
   const places: Place[] = [];
   for (const key of alert.resolved ? alert.groups : []) {
@@ -164,14 +166,22 @@ function placesOf(
     .filter((node) => !places.some(([kept]) => kept === node))
     .map((node): Place => [node, sharedIdentity(node, alert, previous)])
     // The groups that had it stay for its resolution, and no other group was told of it.
-    .filter(([{ route }, { text }]) => !joinsNoGroup || wasIn(tx, alert, route.receiver, text));
+    .filter(
+      ([{ route }, { text }]) => !joinsNoGroup || wasIn(tx, alert, receivers, route.receiver, text),
+    );
   return places.concat(others);
 }
 
-function wasIn(tx: Transaction, { groups }: Alert, receiver: string, text: string): boolean {
+function wasIn(
+  tx: Transaction,
+  { groups }: Alert,
+  renames: Renames,
+  receiver: string,
+  text: string,
+): boolean {
   return groups.some((key) => {
     const group = get(tx.base.groups, key);
-    return group?.receiver === receiver && group.text === text;
+    return group?.text === text && newName(renames, group.receiver) === receiver;
   });
 }
 

@@ -24,6 +24,7 @@ import { patternKey } from '../match/exclusions.ts';
 import { forgetFailures } from '../notifications/failures.ts';
 import { ruleIndexOf } from '../prometheus/definitions.ts';
 import { reloadRules } from '../prometheus/evaluations.ts';
+import { followRenames } from '../reload/renames.ts';
 import { hasRule } from '../rules.ts';
 import { regroup } from '../alerts/regroup.ts';
 import { routingInSteps } from '../match/routing.ts';
@@ -64,18 +65,19 @@ export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void>
   tx.isRegroupDue = hasRule(tx, 'successors');
   const checks = yield* recompileChecks(last, tx.config, tx.facts);
   const routing = yield* routingInSteps(config);
+  const pairing = yield* followRenames(tx, last?.command.config);
   yield* endHeartbeats(tx, heartbeatsBefore);
   yield* reloadRules(tx, rulesBefore);
   yield* compileExpressionChecks(tx, expressionsBefore);
   const conditions = new ConditionsReload(tx, { plain: before, expressions: expressionsBefore });
   // It may fold readings, for which the rows of expression checks must match the configuration.
-  if (!conditions.hasChanges) yield* forgetFailures(tx, config);
+  if (!conditions.hasChanges) yield* forgetFailures(tx, config, pairing);
   yield* conditions.run();
-  if (conditions.hasChanges) yield* forgetFailures(tx, config);
+  if (conditions.hasChanges) yield* forgetFailures(tx, config, pairing);
   if (isResharded) yield* requireOwnSeries(tx);
   if (isResharded || setsMissingTimers(tx, last?.command.config.checks ?? [], config.checks))
     yield* watchMissing(tx, checks);
-  yield* regroup(tx, routing);
+  yield* regroup(tx, routing, pairing);
   yield* reloadHeartbeats(tx, heartbeatsBefore);
 }
 

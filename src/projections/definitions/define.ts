@@ -18,6 +18,7 @@ import { endHeartbeats, reloadHeartbeats } from '../heartbeats/heartbeats.ts';
 import { configOf } from '../match/routing.ts';
 import { reloadPolls } from '../monitors/polls.ts';
 import { forgetFailures } from '../notifications/failures.ts';
+import { followRenames } from '../reload/renames.ts';
 import type { State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Defined, MergedConfig } from '../tables/config.ts';
@@ -68,7 +69,8 @@ export function* define(tx: Transaction, command: Define): Steps<void> {
   const { config, rerouted } = yield* changedConfig(tx, last.command.config, changes);
   yield* changeChecks(tx, { ...last, command: { ...last.command, config } }, namesOf('checks'));
   yield* endHeartbeats(tx, heartbeatsBefore, changedHeartbeats());
-  if (namesOf('receivers').size > 0) yield* forgetFailures(tx, config);
+  if (namesOf('receivers').size > 0)
+    yield* forgetFailures(tx, config, yield* followRenames(tx, last.command.config));
   if (rerouted.size > 0) yield* reroute(tx, rerouted);
   yield* reloadHeartbeats(tx, heartbeatsBefore, changedHeartbeats());
   if (namesOf('monitors').size > 0) yield* reloadPolls(tx);

@@ -10,6 +10,7 @@ import { integrationKey, type Config } from '../../commands/config.ts';
 import type { Outcome } from '../../commands/delivery.ts';
 import { expressionChecksOf } from '../conditions/compiled-checks.ts';
 import { checksOf, checksOfSeries } from '../match/checks.ts';
+import type { Pairing } from '../reload/pairing.ts';
 import { hasRule } from '../rules.ts';
 import { integrationsOf, routingOf } from '../match/routing.ts';
 import { observeOwn } from '../series/series.ts';
@@ -46,9 +47,14 @@ export function noteAttempt(
   read(tx, integration, count);
 }
 
-/** Removes the integrations that a new configuration does not have. Call when it is applied. */
-export function* forgetFailures(tx: Transaction, { receivers }: Config): Steps<void> {
+/** Moves the failures of paired integrations, and removes the integrations that a new configuration does not have. Call when it is applied. */
+export function* forgetFailures(
+  tx: Transaction,
+  { receivers }: Config,
+  pairing: Pairing,
+): Steps<void> {
   if (tx.base.failures.size === 0) return;
+  yield* moveFailures(tx, pairing);
   const known = new Set(
     receivers.flatMap(({ name, integrations }) =>
       integrations.map((each) => integrationKey(name, each)),
@@ -60,6 +66,25 @@ export function* forgetFailures(tx: Transaction, { receivers }: Config): Steps<v
     tx.remove('failures', integration);
     read(tx, integration, 0);
   }
+}
+
+/** A failure follows its integration. All rows are removed before any is stored, because two integrations may have swapped their keys. */
+function* moveFailures(tx: Transaction, { integrations }: Pairing): Steps<void> {
+  const counts = new Map<string, number>();
+  const moved: (readonly [key: string, failure: Failure])[] = [];
+  for (const [former, paired] of integrations) {
+    yield;
+    const failure = tx.get('failures', former);
+    if (failure === undefined || paired?.key === former) continue;
+    tx.remove('failures', former);
+    counts.set(former, 0);
+    if (paired !== null) moved.push([paired.key, failure]);
+  }
+  for (const [key, failure] of moved) {
+    yield tx.put('failures', key, failure);
+    counts.set(key, failure.count);
+  }
+  for (const [key, count] of counts) yield read(tx, key, count);
 }
 
 /**

@@ -2,7 +2,7 @@
  * The projection of overrides.
  *
  * Promise: the fold does not compare one with the configuration, so it outlasts a reload that drops its schedule or its
- * person for a while.
+ * person for a while. An override follows a schedule or a person that a reload renames.
  */
 
 import {
@@ -11,6 +11,7 @@ import {
   type SetOverride,
 } from '../../commands/overrides.ts';
 import { audit } from '../cluster/audit.ts';
+import { newName, type Renames } from '../reload/pairing.ts';
 import type { State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
@@ -62,6 +63,28 @@ export function* postponeOverrides(tx: Transaction, stepMs: number): Steps<void>
     yield;
     const moved = list.map((each) => ({ ...each, forgetAt: each.forgetAt + stepMs }));
     store(tx, schedule, moved);
+  }
+}
+
+/** Called when a reload has renamed schedules or people. All rows are removed before any is stored, because names may be swapped. */
+export function* renameOverrides(
+  tx: Transaction,
+  schedules: Renames,
+  people: Renames,
+): Steps<void> {
+  const moved: (readonly [schedule: string, list: readonly Override[]])[] = [];
+  for (const [schedule, { list }] of tx.entries('overrides')) {
+    yield;
+    if (!schedules.has(schedule) && !list.some(({ person }) => people.has(person))) continue;
+    const renamed = list.map((each) => ({ ...each, person: newName(people, each.person) }));
+    moved.push([newName(schedules, schedule), renamed]);
+    store(tx, schedule, []);
+  }
+  for (const [schedule, list] of moved) {
+    yield;
+    // A removed schedule may have left overrides under the new name.
+    const all = [...listOf(tx, schedule), ...list].sort((a, b) => a.at - b.at);
+    store(tx, schedule, all.slice(-OVERRIDES_PER_SCHEDULE_MAX));
   }
 }
 

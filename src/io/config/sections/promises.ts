@@ -2,14 +2,12 @@
 
 import type { Integration, Receiver } from '../../../commands/config.ts';
 import { isForward } from '../../../projections/notifications/forwards.ts';
+import { INCIDENT_TYPES } from '../../../projections/reload/destinations.ts';
 import type { Fields, Path } from '../../schema/tree.ts';
 import { sortedMatchers } from '../matcher-text.ts';
 import type { Reader } from '../reader.ts';
 import type { Names } from './names.ts';
 import type { promiseFields } from './on-call-fields.ts';
-
-/** These services keep one incident for each group key. */
-const INCIDENT_TYPES = ['incidentio', 'jira', 'opsgenie', 'pagerduty', 'victorops'];
 
 export interface PromiseContext {
   readonly reader: Reader;

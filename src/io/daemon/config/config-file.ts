@@ -34,6 +34,7 @@ import {
   type ReadDetails,
 } from './configuration.ts';
 import { refusalOfGlobal, refusalOfMasks } from './file-refusals.ts';
+import { strandedOverrideWarnings } from './stranded-overrides.ts';
 import { heldBackBy, ignoredWarnings, versionRefusal } from './versioned-settings.ts';
 import { StartupError } from '../process/startup-error.ts';
 
@@ -189,13 +190,19 @@ export class ConfigFile implements NodeConfiguration {
     }
   }
 
-  /** Called with each new entry. Every member warns of what a file has replaced, however that file was applied. */
-  applied({ batch, index, transitions }: AppliedEntry): void {
+  /**
+   * Called with each new entry and the state after it. Every member warns of the definitions that a file has replaced and
+   * of the overrides that it has stranded, however that file was applied.
+   */
+  applied({ batch, index, transitions }: AppliedEntry, state: State): void {
     if (!batch.commands.some(({ kind }) => kind === 'config')) return;
     const replaced = transitions.flatMap((each) =>
       each.kind === 'definition' && each.isReplaced ? { kind: each.of, name: each.name } : [],
     );
-    const warnings = replacementWarnings(replaced.slice(0, REPLACED_NAMED_MAX), replaced.length);
+    const warnings = [
+      ...replacementWarnings(replaced.slice(0, REPLACED_NAMED_MAX), replaced.length),
+      ...strandedOverrideWarnings(state, batch.at),
+    ];
     this.#warn(warnings);
     // A change of a definition may have overtaken the file, and made it invalid.
     const [message] = transitions.flatMap((each) =>

@@ -25,7 +25,8 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
   const isSame =
     byId !== undefined &&
     nameHash(byId.groupText) === link.group &&
-    nameHash(byId.receiver) === link.addressee;
+    // Not the name of the addressee, which a reload may have changed.
+    Math.ceil(byId.decidedAt / 1_000) * 1_000 === link.decidedAt;
   const row = isSame ? byId : undefined;
   const known = row === undefined ? undefined : get(state.groups, row.group);
   const groups =

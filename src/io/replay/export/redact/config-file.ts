@@ -19,6 +19,7 @@ import { labelPairs } from '../../../../commands/labels.ts';
 import { matcherText } from '../../../../commands/matchers.ts';
 import type { RuleGroup } from '../../../../commands/rule-groups.ts';
 import { dataSourceOf } from '../../../../projections/prometheus/definitions.ts';
+import { destinationOf } from '../../../../projections/reload/destinations.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import { allChecks } from '../../../../projections/conditions/check-of-alert.ts';
 import { checkOf } from './checks.ts';
@@ -28,40 +29,47 @@ import type { Words } from './words.ts';
 
 const URL = 'http://redacted.invalid/';
 
-/** The keys without which the type is refused. */
-const LEAST: Readonly<Record<string, object>> = {
-  discord: { webhook_url: URL },
-  email: {
-    to: 'to@redacted.invalid',
+/**
+ * The keys without which the type is refused. `to` is the pseudonym of the destination, such as `destination-7`: a reload
+ * pairs integrations by their destinations.
+ */
+const LEAST: Readonly<Record<string, (to: string) => object>> = {
+  discord: (to) => ({ webhook_url: URL + to }),
+  email: (to) => ({
+    to: `${to}@redacted.invalid`,
     from: 'from@redacted.invalid',
     smarthost: 'redacted.invalid:25',
-  },
-  forward: { urls: [URL] },
-  incidentio: { url: URL, alert_source_token: 'redacted' },
-  jira: { api_url: URL, project: 'redacted', issue_type: 'redacted' },
-  mattermost: { webhook_url: URL },
-  msteams: { webhook_url: URL },
-  msteamsv2: { webhook_url: URL },
-  ntfy: { api_url: URL, topic: 'redacted' },
-  opsgenie: { api_key: 'redacted' },
-  pagerduty: { routing_key: 'redacted' },
-  pushover: { user_key: 'redacted', token: 'redacted' },
-  rocketchat: { token: 'redacted', token_id: 'redacted' },
-  slack: { api_url: URL },
-  sns: { topic_arn: 'redacted' },
-  telegram: { bot_token: 'redacted', chat_id: 1 },
-  twilio: {
+  }),
+  forward: (to) => ({ urls: [`http://${to}.redacted.invalid/`] }),
+  incidentio: (to) => ({ url: URL + to, alert_source_token: 'redacted' }),
+  jira: (to) => ({ api_url: URL, project: to, issue_type: 'redacted' }),
+  mattermost: (to) => ({ webhook_url: URL + to }),
+  msteams: (to) => ({ webhook_url: URL + to }),
+  msteamsv2: (to) => ({ webhook_url: URL + to }),
+  ntfy: (to) => ({ api_url: URL, topic: to }),
+  opsgenie: (to) => ({ api_key: to }),
+  pagerduty: (to) => ({ routing_key: to }),
+  pushover: (to) => ({ user_key: to, token: 'redacted' }),
+  rocketchat: (to) => ({ channel: to, token: 'redacted', token_id: 'redacted' }),
+  slack: (to) => ({ api_url: URL + to }),
+  sns: (to) => ({ topic_arn: to }),
+  telegram: (to) => ({ bot_token: 'redacted', chat_id: numberIn(to) }),
+  twilio: (to) => ({
     api_url: URL,
     account_sid: `AC${'0'.repeat(32)}`,
     auth_token: 'redacted',
     from: 'redacted',
-    to: '+15550100',
-  },
-  victorops: { api_key: 'redacted', routing_key: 'redacted' },
-  webex: { room_id: 'redacted', http_config: { authorization: { credentials: 'redacted' } } },
-  webhook: { url: URL },
-  wechat: { api_secret: 'redacted', corp_id: 'redacted' },
+    to: `+1555${String(numberIn(to)).padStart(7, '0')}`,
+  }),
+  victorops: (to) => ({ api_key: 'redacted', routing_key: to }),
+  webex: (to) => ({ room_id: to, http_config: { authorization: { credentials: 'redacted' } } }),
+  webhook: (to) => ({ url: URL + to }),
+  wechat: (to) => ({ api_secret: 'redacted', corp_id: to }),
 };
+
+function numberIn(pseudonym: string): number {
+  return Number(pseudonym.slice(pseudonym.lastIndexOf('-') + 1));
+}
 
 export function configFileOf(config: Config, words: Words): string {
   const { names } = words;
@@ -209,9 +217,11 @@ function ruleOf(
 export function receiverOf(receiver: Receiver, words: Words): object {
   const { integrations, isPerson, name } = receiver;
   const lists: Record<string, object[]> = {};
-  for (const { afterMs, sendResolved, type } of integrations) {
+  for (const integration of integrations) {
+    const { afterMs, sendResolved, type } = integration;
+    const destination = words.names.of('destination', destinationOf(integration));
     const after = afterMs === undefined ? undefined : durationText(afterMs);
-    const settings = { ...LEAST[type], send_resolved: sendResolved, after };
+    const settings = { ...LEAST[type]?.(destination), send_resolved: sendResolved, after };
     (lists[`${type}_configs`] ??= []).push(settings);
   }
   const pseudonym = words.names.of(isPerson === true ? 'person' : 'receiver', name);

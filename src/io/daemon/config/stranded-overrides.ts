@@ -1,0 +1,35 @@
+/** The warnings about overrides that have not ended, and whose schedule or person is missing from the configuration. */
+
+import { routingOf } from '../../../projections/match/routing.ts';
+import { directoryOf } from '../../../projections/on-call/directory.ts';
+import type { State } from '../../../projections/state.ts';
+import { entries } from '../../../projections/store/table.ts';
+
+/** The overrides that get a warning of their own. */
+const NAMED_MAX = 20;
+
+export function strandedOverrideWarnings(state: State, now: number): readonly string[] {
+  if (state.config === null) return [];
+  const { config } = state.config.command;
+  const [{ schedules }, { receivers }] = [directoryOf(config), routingOf(config)];
+  const warnings: string[] = [];
+  let count = 0;
+  // oxlint-disable-next-line walks/in-steps -- one row for each schedule, and two look-ups for each override
+  for (const [schedule, { list }] of entries(state.overrides)) {
+    const hasSchedule = schedules.has(schedule);
+    for (const { endsAt, id, person } of list) {
+      if (endsAt <= now || (hasSchedule && receivers.get(person)?.isPerson === true)) continue;
+      if (++count > NAMED_MAX) continue;
+      const missing = hasSchedule ? `person "${person}"` : `schedule "${schedule}"`;
+      warnings.push(
+        `the override ${id}, which puts "${person}" on call for "${schedule}" until ${new Date(endsAt).toISOString()}, ` +
+          `has no effect, because the configuration has no ${missing}; restore that name, or create the override again with the new name`,
+      );
+    }
+  }
+  if (count > NAMED_MAX)
+    warnings.push(
+      `${count - NAMED_MAX} more overrides have no effect, because the configuration lacks their schedule or their person`,
+    );
+  return warnings;
+}

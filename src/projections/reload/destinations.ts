@@ -1,0 +1,51 @@
+/**
+ * Where an integration sends: the settings that select a phone, a mailbox, a channel or a service. Texts, time-outs and
+ * credentials that only authenticate are not part of the destination. A secret in a file is known only by its path.
+ *
+ * The fold depends on these lists, so a change of the list of a released type needs a rule.
+ */
+
+import type { Integration } from '../../commands/config.ts';
+
+/** Each key also stands for its `_file` form. */
+const DESTINATION_KEYS: Readonly<Record<string, readonly string[]>> = {
+  discord: ['webhook_url'],
+  email: ['to'],
+  forward: ['urls'],
+  incidentio: ['url'],
+  jira: ['api_url', 'project'],
+  mattermost: ['webhook_url', 'channel'],
+  msteams: ['webhook_url'],
+  msteamsv2: ['webhook_url'],
+  ntfy: ['api_url', 'topic'],
+  opsgenie: ['api_url', 'api_key', 'responders'],
+  pagerduty: ['url', 'routing_key', 'service_key'],
+  pushover: ['user_key', 'device'],
+  rocketchat: ['api_url', 'channel'],
+  slack: ['api_url', 'channel'],
+  sns: ['topic_arn', 'target_arn', 'phone_number'],
+  telegram: ['chat_id', 'message_thread_id'],
+  twilio: ['to', 'type'],
+  victorops: ['api_url', 'api_key', 'routing_key'],
+  webex: ['room_id'],
+  // Behind one URL of a gateway, the payload names the recipient.
+  webhook: ['url', 'payload'],
+  wechat: ['corp_id', 'to_user', 'to_party', 'to_tag'],
+};
+
+/** The type and the destination as one text, which may contain secrets. All settings count for a type without a list. */
+export function destinationOf({ settings, type }: Integration): string {
+  const keys = DESTINATION_KEYS[type];
+  if (keys === undefined) return `${type} ${settings}`;
+  const values = JSON.parse(settings) as Readonly<Record<string, unknown>>;
+  return `${type} ${JSON.stringify(keys.flatMap((key) => [values[key], values[`${key}_file`]]))}`;
+}
+
+/** These services keep one incident for each group key. */
+export const INCIDENT_TYPES: readonly string[] = [
+  'incidentio',
+  'jira',
+  'opsgenie',
+  'pagerduty',
+  'victorops',
+];

@@ -1,0 +1,229 @@
+/**
+ * Rewrites the rows that name an integration, a receiver, a person, a schedule or a policy, after a reload or a definition
+ * has moved, renamed or removed it. See `pairing.ts` for how they are recognised.
+ *
+ * Promise: what was notified stays with the destination that got it. Configurations without on-call keys are not paired:
+ * there an integration is identified by its receiver's name and its position, as in Alertmanager.
+ */
+
+import type { Config } from '../../commands/config.ts';
+import type { Reach, Verdict } from '../../commands/decisions.ts';
+import { configOf } from '../match/routing.ts';
+import { replaceNotification } from '../notifications/notifications.ts';
+import { digestTimer } from '../on-call/digest-windows.ts';
+import { directoryOf, receiverOfKey } from '../on-call/directory.ts';
+import { withPart } from '../on-call/group-parts.ts';
+import { moveOffTick } from '../on-call/off-ticks.ts';
+import { renameOverrides } from '../on-call/overrides.ts';
+import { hasRule } from '../rules.ts';
+import type { Group, Notification } from '../state.ts';
+import type { Steps } from '../store/steps.ts';
+import type { DigestWindow } from '../tables/digests.ts';
+import type { OnCallContext } from '../tables/notifications.ts';
+import type { Transaction } from '../transaction.ts';
+import type { GivenUp } from '../transitions.ts';
+import { disown, owedSteps, withDoubts, withOpenAlertsDue, withStepsDue } from './notified.ts';
+import { newKey, newName, NOTHING_CHANGED, pairingOf, type Pairing } from './pairing.ts';
+
+const INTEGRATION_GONE: GivenUp = { cause: 'integration gone', replacedBy: null };
+
+/** Call when the new configuration is applied and the groups are still those of `before`. */
+export function* followRenames(tx: Transaction, before: Config | undefined): Steps<Pairing> {
+  const { config } = configOf(tx).command;
+  if (before === undefined || !hasRule(tx, 'pairedReloads')) return NOTHING_CHANGED;
+  if (!directoryOf(before).isInUse && !directoryOf(config).isInUse) return NOTHING_CHANGED;
+  const pairing = yield* pairingOf(before, config);
+  const { integrations, policies, receivers, schedules } = pairing;
+  if (integrations.size + policies.size + receivers.size + schedules.size === 0) return pairing;
+  for (const row of tx.walk('groups')) {
+    yield* tx.pauseAmong('flushTimers');
+    if (row !== undefined) renameGroup(tx, pairing, ...row);
+  }
+  yield* renameDigests(tx, pairing);
+  for (const row of tx.walk('notifications')) {
+    yield* tx.pauseAmong('attemptTimers');
+    if (row !== undefined) renameNotification(tx, pairing, ...row);
+  }
+  if (receivers.size + schedules.size === 0) return pairing;
+  yield* renameOverrides(tx, schedules, receivers);
+  yield* renameCalendarLinks(tx, pairing);
+  return pairing;
+}
+
+function keepsDestination({ integrations }: Pairing, key: string): boolean {
+  const paired = integrations.get(key);
+  return paired !== null && paired?.hasNewDestination !== true;
+}
+
+/** A record by integration key under the new keys. It has no removed integration, and only what `keeps` selects. */
+function rekeyed<Value>(
+  pairing: Pairing,
+  record: Readonly<Record<string, Value>> = {},
+  keeps: (key: string) => boolean = () => true,
+): Record<string, Value> {
+  return Object.fromEntries(
+    Object.entries(record).flatMap(([former, value]) => {
+      const key = newKey(pairing, former);
+      return key === null || !keeps(former) ? [] : [[key, value] as const];
+    }),
+  );
+}
+
+function renameGroup(tx: Transaction, pairing: Pairing, key: string, group: Group): void {
+  if (!isConcerned(pairing, group)) return;
+  const isSame = (integration: string): boolean => keepsDestination(pairing, integration);
+  const owed = rekeyed(pairing, group.owed, isSame);
+  const kept = new Set(Object.values(owed));
+  const dropped = Object.entries(group.owed).filter(([, id]) => !kept.has(id));
+  const droppedSteps = owedSteps(tx, Object.fromEntries(dropped));
+  for (const [, id] of dropped) disown(tx, id, INTEGRATION_GONE);
+  const fallbacks = Object.entries(rekeyed(pairing, group.fallbacks)).map(
+    ([integration, each]) =>
+      [
+        integration,
+        { ...each, standsFor: newKey(pairing, each.standsFor) ?? each.standsFor },
+      ] as const,
+  );
+  let after: Group = {
+    ...withDoubts(group, rekeyed(pairing, group.doubts, isSame)),
+    receiver: newName(pairing.receivers, group.receiver),
+    told: rekeyed(pairing, group.told, isSame),
+    owed,
+    // A dropped notification may have had ends, which the next tick decides again.
+    leaving: dropped.length === 0 ? group.leaving : [],
+    last: group.last && {
+      ...group.last,
+      verdicts: group.last.verdicts.flatMap((each) => renamedVerdict(pairing, each) ?? []),
+    },
+  };
+  after = withPart(after, 'deadlines', rekeyed(pairing, group.deadlines));
+  after = withPart(after, 'fallbacks', Object.fromEntries(fallbacks));
+  after = withPart(after, 'held', rekeyed(pairing, group.held));
+  if (group.escalation !== undefined) {
+    const { name, reached } = group.escalation;
+    const escalation = {
+      ...group.escalation,
+      name: newName(pairing.policies, name),
+      reached: reached.flatMap((each) => renamedReach(pairing, each) ?? []),
+      // The new index makes the fold ignore a decision that has the former names.
+      index: tx.index,
+    };
+    const redirected = reached.map((each) => each.integration).filter((each) => !isSame(each));
+    const newKeys = (keys: readonly string[]): readonly string[] =>
+      keys.flatMap((each) => newKey(pairing, each) ?? []);
+    after = withOpenAlertsDue(tx, { ...after, escalation }, newKeys(redirected));
+    after = withStepsDue(tx, after, newKeys(droppedSteps));
+  }
+  moveOffTick(tx, key, group, after);
+  tx.put('groups', key, after);
+}
+
+/** Whether a group names anything that has changed. */
+function isConcerned(pairing: Pairing, group: Group): boolean {
+  const { deadlines, doubts, escalation, fallbacks, held, last, owed, receiver, told } = group;
+  const { integrations, policies, receivers, schedules } = pairing;
+  const isChanged = ({ integration }: Pick<Reach, 'integration'>): boolean =>
+    integrations.has(integration);
+  return (
+    receivers.has(receiver) ||
+    policies.has(escalation?.name ?? '') ||
+    escalation?.reached.some((each) => isChanged(each) || schedules.has(each.schedule ?? '')) ===
+      true ||
+    last?.verdicts.some(isChanged) === true ||
+    [told, owed, doubts, deadlines, fallbacks, held].some((record = {}) =>
+      Object.keys(record).some((key) => integrations.has(key)),
+    )
+  );
+}
+
+function renamedSchedule<Via extends Pick<Reach, 'schedule'>>(pairing: Pairing, via: Via): Via {
+  return via.schedule === null
+    ? via
+    : { ...via, schedule: newName(pairing.schedules, via.schedule) };
+}
+
+function renamedReach(pairing: Pairing, reach: Reach): Reach | null {
+  const integration = newKey(pairing, reach.integration);
+  return integration === null ? null : { ...renamedSchedule(pairing, reach), integration };
+}
+
+function renamedVerdict(pairing: Pairing, verdict: Verdict): Verdict | null {
+  const { fallbackFor, reason, via } = verdict;
+  // That verdict names a policy.
+  const integration =
+    reason === 'nobody is on call'
+      ? newName(pairing.policies, verdict.integration)
+      : newKey(pairing, verdict.integration);
+  if (integration === null) return null;
+  return {
+    ...verdict,
+    integration,
+    ...(via && { via: renamedSchedule(pairing, via) }),
+    ...(fallbackFor !== undefined && { fallbackFor: newKey(pairing, fallbackFor) ?? fallbackFor }),
+  };
+}
+
+/** All rows are removed before any is stored, because two integrations may have swapped their keys. */
+function* renameDigests(tx: Transaction, pairing: Pairing): Steps<void> {
+  const moved: (readonly [key: string, row: DigestWindow])[] = [];
+  for (const former of pairing.integrations.keys()) {
+    yield;
+    const [row, key] = [tx.get('digests', former), newKey(pairing, former)];
+    if (row === undefined) continue;
+    if (row.endsAt !== 0) tx.clearTimer('flushTimers', digestTimer(former), row.endsAt);
+    tx.remove('digests', former);
+    if (key !== null) moved.push([key, row]);
+    else if (row.owed !== null) replaceNotification(tx, row.owed, INTEGRATION_GONE);
+  }
+  for (const [key, row] of moved) {
+    yield;
+    if (row.endsAt !== 0) tx.setTimer('flushTimers', digestTimer(key), row.endsAt);
+    tx.put('digests', key, row);
+  }
+}
+
+/** Final notifications are renamed too: their links act in the name of their recipient. */
+function renameNotification(
+  tx: Transaction,
+  pairing: Pairing,
+  id: string,
+  row: Notification,
+): void {
+  const integration = newKey(pairing, row.integration) ?? row.integration;
+  const isWaiting = row.status === 'owed';
+  if (integration === row.integration && !isWaiting) return;
+  // The queue of attempts reads the integration of a notification again only when its timer moves.
+  const wakeAt = isWaiting && integration !== row.integration ? row.wakeAt + 1 : row.wakeAt;
+  if (wakeAt !== row.wakeAt) {
+    tx.clearTimer('attemptTimers', id, row.wakeAt);
+    tx.setTimer('attemptTimers', id, wakeAt);
+  }
+  tx.put('notifications', id, {
+    ...row,
+    integration,
+    receiver: receiverOfKey(integration),
+    wakeAt,
+    ...(row.onCall && { onCall: renamedContext(pairing, row.onCall) }),
+  });
+}
+
+function renamedContext(pairing: Pairing, context: OnCallContext): OnCallContext {
+  const { escalation, fallbackFor, person, schedule } = context;
+  return {
+    ...context,
+    ...(escalation !== undefined && { escalation: newName(pairing.policies, escalation) }),
+    ...(schedule !== undefined && { schedule: newName(pairing.schedules, schedule) }),
+    ...(person !== undefined && { person: newName(pairing.receivers, person) }),
+    ...(fallbackFor !== undefined && { fallbackFor: newKey(pairing, fallbackFor) ?? fallbackFor }),
+  };
+}
+
+function* renameCalendarLinks(tx: Transaction, { receivers, schedules }: Pairing): Steps<void> {
+  for (const [id, link] of tx.entries('calendarLinks')) {
+    yield;
+    const schedule = newName(schedules, link.schedule);
+    const person = link.person === null ? null : newName(receivers, link.person);
+    if (schedule !== link.schedule || person !== link.person)
+      tx.put('calendarLinks', id, { ...link, schedule, person });
+  }
+}

@@ -1,0 +1,234 @@
+/** Reloads that move, rename, insert or remove integrations, people, receivers, schedules and policies. */
+
+import { describe, expect, it } from 'vitest';
+import { strandedOverrideWarnings } from '../../../src/io/daemon/config/stranded-overrides.ts';
+import { overridesOf } from '../../../src/projections/on-call/overrides.ts';
+import { entries, get } from '../../../src/projections/store/table.ts';
+import { define, put } from '../../support/scenario-definitions.ts';
+import {
+  CALL,
+  critical,
+  edited,
+  EVERYTHING,
+  FILE,
+  hook,
+  modelOf,
+  PUSH,
+  renamed,
+  Site,
+} from './site.ts';
+
+const A = critical('A');
+
+/** A fires until 11:00, and the file is reloaded at 1:00. */
+function outage(after: string, before = FILE): Site {
+  return new Site(before).push(A).at('1:00').reload(after).at('11:00').resolve(A).at('12:00');
+}
+
+describe('the same people get the same notifications after', () => {
+  const expected = outage(FILE).ledger();
+
+  it.each([
+    [
+      'an integration is inserted before a due call',
+      edited(FILE, [CALL, `${hook('new', ', after: 2h')}, ${CALL}`]),
+    ],
+    ['the integrations are reordered', edited(FILE, [`${PUSH}, ${CALL}`, `${CALL}, ${PUSH}`])],
+    ['a text of an integration changes', edited(FILE, [PUSH, hook('ana-push', ', max_alerts: 9')])],
+    ['a person is renamed', renamed(FILE, { ana: 'anna' })],
+    ['the receiver is renamed', renamed(FILE, { chat: 'room' })],
+    ['the schedule is renamed', renamed(FILE, { primary: 'first' })],
+    ['the policy is renamed', renamed(FILE, { ops: 'platform' })],
+    ['two people swap names', renamed(FILE, { ana: 'ben', ben: 'ana' })],
+    ['two schedules swap names', renamed(FILE, { primary: 'second', second: 'primary' })],
+    ['two receivers swap names', renamed(FILE, { chat: 'mail', mail: 'chat' })],
+    ['a person takes the former name of another', renamed(FILE, { ana: 'ben', ben: 'bernd' })],
+    ['everything is renamed', renamed(FILE, EVERYTHING)],
+    [
+      'a person is renamed and gets an integration',
+      edited(renamed(FILE, { ana: 'anna' }), [PUSH, `${hook('new', ', after: 2h')}, ${PUSH}`]),
+    ],
+  ])('%s', (_, file) => {
+    expect(outage(file).ledger()).toEqual(expected);
+  });
+});
+
+describe('an integration', () => {
+  it('that is inserted gets no end of an alert that it never knew', () => {
+    const file = edited(FILE, [PUSH, `${hook('new')}, ${PUSH}`]);
+    const site = new Site().push(A).at('1:00').reload(file).at('5:00').resolve(A).at('9:00');
+    expect(site.ledger('new')).toEqual([]);
+    expect(site.ledger('ana-call')).toEqual([
+      '3:00 ana-call escalation step: A',
+      '6:00 ana-call all alerts resolved: -A',
+    ]);
+  });
+
+  it('that is removed leaves nothing to the integration that takes its position', () => {
+    const before = edited(FILE, [PUSH, `${hook('old')}, ${PUSH}`]);
+    const site = new Site(before)
+      .answers('ana/webhook[0]', 'hangs')
+      .push(A)
+      .at('1:00')
+      .reload(FILE);
+    site.answersNow('ana/webhook[0]', 503).at('5:00');
+    expect(site.ledger('ana')).toEqual([
+      '0:00 ana-push escalation step: A',
+      '3:00 ana-call escalation step: A',
+    ]);
+  });
+
+  it('with a new destination gets the open alerts, and a call keeps its time', () => {
+    const file = edited(
+      FILE,
+      ['ana-push', 'new-push'],
+      ['ana-call', 'new-call'],
+      ['chat-room', 'new-room'],
+    );
+    expect(new Site().push(A).at('1:00').reload(file).at('5:00').ledger('new')).toEqual([
+      '1:00 new-push new alerts added: A',
+      '1:00 new-room first notification: A',
+      '3:00 new-call escalation step: A',
+    ]);
+  });
+
+  it.each([
+    [400, 'new alerts added'],
+    [503, 'escalation step'],
+  ])('whose wrong URL answered %i is notified once it is corrected', (status, reason) => {
+    const site = new Site().answers('ana', ...Array.from({ length: 99 }, () => status));
+    site
+      .push(A)
+      .at('0:30')
+      .answers('ana')
+      .reload(edited(FILE, ['ana-push', 'new-push']));
+    expect(site.at('2:00').ledger('new')).toEqual([`0:30 new-push ${reason}: A`]);
+  });
+
+  it('keeps its running attempt, its retries, its failure and its fallback under a new name', () => {
+    const before = edited(FILE, ['name: chat,', 'name: chat, deliver_within: 2m, fallback: mail,']);
+    const down = Array.from({ length: 99 }, () => 503);
+    const site = new Site(before)
+      .answers('ana', 'hangs')
+      .answers('chat', ...down)
+      .answers('room', ...down);
+    site.push(A).at('1:00').reload(renamed(before, EVERYTHING)).at('1:10').answersNow('anna', 'ok');
+    expect(site.at('5:00').ledger()).toEqual([
+      '1:10 ana-push escalation step: A',
+      '2:00 mail-box fallback: A',
+      '3:00 ana-call escalation step: A',
+    ]);
+    expect(
+      [...entries(site.state.failures)].map(([key, { since }]) => [key, site.clock(since)]),
+    ).toEqual([['room/webhook[0]', '0:00']]);
+  });
+
+  it('keeps the window of its digest under a new name', () => {
+    const before = edited(FILE, ['name: chat,', 'name: chat, digest: {limit: 1, per: 5m},']);
+    const site = new Site(before).push({ alertname: 'A' }).push({ alertname: 'B' }).at('1:00');
+    site.reload(renamed(before, { chat: 'mail', mail: 'chat' })).push({ alertname: 'C' });
+    expect(site.at('20:00').ledger()).toEqual([
+      '0:00 chat-room first notification: A',
+      '5:00 chat-room digest: B C',
+    ]);
+  });
+
+  it('of a receiver of the API is paired when its definition changes', () => {
+    const pager = (...hooks: readonly string[]) => {
+      const file = edited(FILE, [hook('chat-room'), hooks.join(', ')]);
+      return define(put({ ...modelOf(file).receivers[0]!, name: 'pager' }));
+    };
+    const site = new Site().append(pager(hook('one')));
+    const { route, ...rest } = modelOf(FILE);
+    site.config({ ...rest, route: { ...route, receiver: 'pager' } }).push({ alertname: 'A' });
+    expect(
+      site
+        .append(pager(hook('two'), hook('one')))
+        .at('2:00')
+        .ledger(),
+    ).toEqual(['0:00 one first notification: A', '1:00 two first notification: A']);
+  });
+});
+
+describe('no rename is seen', () => {
+  it('when a new person takes the shifts of another', () => {
+    const file = edited(
+      renamed(FILE, { ana: 'dora' }),
+      ['ana-push', 'dora-push'],
+      ['ana-call', 'dora-call'],
+    );
+    expect(outage(file).ledger('dora')[0]).toBe('1:00 dora-push hand-over: A');
+  });
+
+  it('when two people swap their phones', () => {
+    const file = edited(FILE, ['ben-push', 'swap'], ['cem-push', 'ben-push'], ['swap', 'cem-push']);
+    const { state } = new Site().override('primary', 'ben').reload(file);
+    expect(overridesOf(state, 'primary')).toMatchObject([{ person: 'ben' }]);
+  });
+
+  it('in a file without on-call keys, as in Alertmanager, or before the upgrade is finalized', () => {
+    const plain = `route: {receiver: chat, group_wait: 0s}\nreceivers: [{name: chat, webhook_configs: [${hook('chat-room')}]}]`;
+    for (const [file, version] of [
+      [plain, undefined],
+      [FILE, 8],
+    ] as const) {
+      const site = new Site(file, version)
+        .push(A)
+        .at('1:00')
+        .reload(renamed(file, { chat: 'room' }));
+      expect(site.ledger('chat')).toEqual([
+        '0:00 chat-room first notification: A',
+        '1:00 chat-room first notification: A',
+      ]);
+    }
+  });
+});
+
+describe('an override', () => {
+  const covered = () => new Site().override('primary', 'cem');
+
+  it.each([
+    ['everything is renamed', renamed(FILE, EVERYTHING)],
+    [
+      'names are swapped',
+      renamed(FILE, { primary: 'second', second: 'primary', ana: 'cem', cem: 'ana' }),
+    ],
+    [
+      'its schedule is renamed and edited',
+      edited(renamed(FILE, { primary: 'first' }), ['shift: 1h', 'shift: 2h']),
+    ],
+  ])('holds when %s', (_, file) => {
+    const site = covered().reload(file).push(A).at('5:00');
+    expect(site.ledger().filter((line) => !line.includes('chat'))).toEqual([
+      '0:00 cem-push escalation step: A',
+    ]);
+    expect(strandedOverrideWarnings(site.state, site.now)).toEqual([]);
+  });
+
+  it('is kept with a warning while its schedule or its person is missing', () => {
+    const withoutCem = edited(
+      FILE,
+      ['[ana, cem]', '[ana]'],
+      [`  - {name: cem, webhook_configs: [${hook('cem-push')}]}\n`, ''],
+    );
+    const withoutSchedule = edited(FILE.replace(/.*name: primary.*\n/, ''), ['[primary]', '[ana]']);
+    const site = covered();
+    const warnings = (file: string) => strandedOverrideWarnings(site.reload(file).state, site.now);
+    expect(warnings(withoutCem)).toEqual([
+      'the override o2, which puts "cem" on call for "primary" until 2026-01-05T01:00:00.000Z, has no effect, because the configuration has no person "cem"; restore that name, or create the override again with the new name',
+    ]);
+    expect(warnings(withoutSchedule)).toEqual([expect.stringContaining('no schedule "primary"')]);
+    expect(warnings(FILE)).toEqual([]);
+    expect(overridesOf(site.state, 'primary')).toHaveLength(1);
+    site.at('1:00:00');
+    expect(warnings(withoutCem)).toEqual([]);
+  });
+});
+
+it('a link to a calendar follows its schedule and its person', () => {
+  const link = { id: 'l1', schedule: 'primary', person: 'ana', author: 'ana', comment: '' };
+  const site = new Site()
+    .append({ kind: 'calendarLink', ...link })
+    .reload(renamed(FILE, EVERYTHING));
+  expect(get(site.state.calendarLinks, 'l1')).toMatchObject({ schedule: 'first', person: 'anna' });
+});
