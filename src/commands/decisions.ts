@@ -55,35 +55,55 @@ const ordinal = whole(1, Number.MAX_SAFE_INTEGER);
 /** The step that named an integration, and the schedule through which it did. Rounds and steps count from 1. */
 const via = { round: ordinal, step: ordinal, schedule: optional(name) };
 
-const reachSchema = record({
-  integration: text(LIMITS.integrationKey),
-  ...via,
-  /** `waiting`: its turn in the ladder has not come yet. `refused`: for good, since it was last notified. */
-  status: oneOf(['waiting', 'notified', 'refused']),
-  /** When its ladder notifies it next; 0 for never. */
-  dueAt: time,
-});
+const reachSchema = record(
+  {
+    integration: text(LIMITS.integrationKey),
+    ...via,
+    /** `waiting`: its turn in the ladder has not come yet. `refused`: for good, since it was last notified. */
+    status: oneOf(['waiting', 'notified', 'refused']),
+    /** When its ladder notifies it next; 0 for never. */
+    dueAt: time,
+  },
+  {
+    /** True if its person is no longer on call, or no longer in the policy. It then gets only resolutions. */
+    isOffCall: flag,
+    /** True if the notification at `dueAt` is no step, and only says that an alert has returned. */
+    isDueForReturn: flag,
+  },
+);
 
 /** An integration that an escalation has reached. */
 export type Reach = TypeOf<typeof reachSchema>;
 
-const escalationChangeSchema = record({
-  /** The `index` of the escalation that the leader saw; 0 for none. */
-  basedOn: time,
-  /** Whether it begins anew, after the end of the one that ran. */
-  isStart: flag,
-  /** The escalation from here on; null for its end. */
-  next: optional(
-    record({
-      name,
-      round: ordinal,
-      /** The last one taken. */
-      step: ordinal,
-      nextAt: time,
-      reached: list(reachSchema, REACHED_MAX),
-    }),
-  ),
-});
+const escalationChangeSchema = record(
+  {
+    /** The `index` of the escalation that the leader saw; 0 for none. */
+    basedOn: time,
+    /** Whether it begins anew, after the end of the one that ran. */
+    isStart: flag,
+    /** The running escalation from here on; null for its end or its pause. */
+    next: optional(
+      record(
+        {
+          name,
+          round: ordinal,
+          /** The last one taken. */
+          step: ordinal,
+          nextAt: time,
+          reached: list(reachSchema, REACHED_MAX),
+        },
+        {
+          /** When a leader must look at the escalation before its next step, as at a change of shifts. */
+          reviewAt: time,
+        },
+      ),
+    ),
+  },
+  {
+    /** True if the escalation pauses, or stays paused. */
+    isPause: flag,
+  },
+);
 
 export type EscalationChange = TypeOf<typeof escalationChangeSchema>;
 

@@ -76,6 +76,14 @@ const stepSchema = record({
   waitMs: optional(span),
 });
 
-export const escalationPolicySchema = record({ name, steps: list(stepSchema, STEPS_MAX) });
+export const RESUME_WITHIN_MS_DEFAULT = 30 * 60_000;
+
+export const escalationPolicySchema = record(
+  { name, steps: list(stepSchema, STEPS_MAX) },
+  {
+    /** How long a paused escalation can resume; absent for {@link RESUME_WITHIN_MS_DEFAULT}. */
+    resumeWithinMs: span,
+  },
+);
 
 export type EscalationPolicy = TypeOf<typeof escalationPolicySchema>;

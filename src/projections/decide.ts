@@ -33,6 +33,7 @@ import { withFallbackVerdicts } from './on-call/fallback-verdicts.ts';
 import { withFurtherVerdicts } from './on-call/further-verdicts.ts';
 import { usesOnCall } from './on-call/group-parts.ts';
 import { groupOfTimer, offTickAt } from './on-call/off-ticks.ts';
+import { OnCallNow } from './on-call/on-call-now.ts';
 import { isAlertStale } from './prometheus/stale.ts';
 import { hasRule } from './rules.ts';
 import type { UncertainDelivery, Group, State, LastNotified } from './state.ts';
@@ -96,7 +97,8 @@ export function* decideGroups(
   if (keys.length === 0) return [];
   const suppressions = yield* Suppressions.at({ state, now, localTimeIn: options.localTimeIn });
   const isEnough = options.startBudget?.();
-  const turn = { suppressions, digests: new DigestCounts(state) };
+  const onCall = new OnCallNow(state, now, options.localTimeIn);
+  const turn = { suppressions, digests: new DigestCounts(state), onCall };
   const flushes: Flush[] = [];
   for (const key of keys) {
     const group = get(state.groups, groupOfTimer(key));
@@ -114,6 +116,7 @@ const REPLACED: Reason = 'every alert was replaced, and its successor still fire
 interface Turn {
   readonly suppressions: Suppressions;
   readonly digests: DigestCounts;
+  readonly onCall: OnCallNow;
 }
 
 function* flushOf(
@@ -121,8 +124,8 @@ function* flushOf(
   now: number,
   timer: string,
   group: Group,
-  { digests, suppressions }: Turn,
-  { localTimeIn, onOmitted, senders }: Pick<DecideOptions, 'localTimeIn' | 'onOmitted' | 'senders'>,
+  { digests, onCall, suppressions }: Turn,
+  { onOmitted, senders }: Pick<DecideOptions, 'onOmitted' | 'senders'>,
 ): Steps<Flush> {
   const { config } = configOf(state).command;
   const key = groupOfTimer(timer);
@@ -168,8 +171,9 @@ function* flushOf(
     const plan = yield* planEscalation({
       state,
       now,
-      localTimeIn,
+      onCall,
       group,
+      muted,
       route: node.route,
       firing: replaced.size === 0 ? firing : firing.filter((each) => !replaced.has(each)),
       isTick,

@@ -30,7 +30,7 @@
  * 16. An alert counts exactly the groups that list it as departed. A held group is listed by the row of its digest, which
  *     has an open window or a digest that is not final.
  * 17. Only a firing alert has an acknowledgement. An escalation belongs to a route with a policy, has a next step, lists
- *     an integration once, and has notified an alert that still fires without an acknowledgement.
+ *     an integration once, and is paused or has notified an alert that still fires without an acknowledgement.
  * 18. The rows of definitions, the ends of the configuration's lists and the own routes name the same definitions. A name has
  *     one owner, what a definition uses exists, each check has an id, and each group has a route.
  * 19. A replaced alert is resolved, and each of its successors lists it and is not over. Only a firing alert has further sources.
@@ -275,7 +275,8 @@ export function checkGroup(
   group: Group,
 ): void {
   const alerts = new Set(group.alerts);
-  hold(5, alerts.size > 0 || group.departed !== undefined, `group ${key} holds nothing`);
+  const waitsFor = group.departed ?? group.escalation?.pause ?? group.pausedDeadlines;
+  hold(5, alerts.size > 0 || waitsFor !== undefined, `group ${key} holds nothing`);
   hold(5, alerts.size === group.alerts.length, `group ${key} has an alert twice`);
   for (const each of alerts) hold(5, get(state.alerts, each) !== undefined, `${key}: no ${each}`);
   // Before that rule, a decision could list an alert that had left since it was made.
@@ -457,14 +458,14 @@ function checkEscalations(state: State): void {
   }
   for (const [key, group] of entries(state.groups)) {
     if (group.escalation === undefined) continue;
-    const { alerts, index, nextAt, reached } = group.escalation;
+    const { alerts, index, nextAt, pause, reached } = group.escalation;
     const hasPolicy = routeOfGroup(state, group).route.escalation !== undefined;
     hold(17, hasPolicy && nextAt > 0, `the escalation of ${key} has no next step`);
     const integrations = new Set(reached.map(({ integration }) => integration));
     hold(17, integrations.size === reached.length, `${key} has reached an integration twice`);
     const isOpen = (each: string): boolean =>
       isOccurrenceBefore(get(state.alerts, each), index) && get(state.acks, each) === undefined;
-    hold(17, alerts.some(isOpen), `${key} escalates without an open alert`);
+    hold(17, pause !== undefined || alerts.some(isOpen), `${key} escalates without an open alert`);
   }
 }
 

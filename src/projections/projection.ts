@@ -44,6 +44,7 @@ import {
   postponeOverrides,
   setOverride,
 } from './on-call/overrides.ts';
+import { wakeAffected } from './on-call/pauses.ts';
 import { IdSet } from './store/id-set.ts';
 import { NameIndex } from './store/name-index.ts';
 import { rowsOf } from './store/pages.ts';
@@ -186,6 +187,7 @@ function* reviewGroups(tx: Transaction): Steps<void> {
   if (tx.endedSuccessors.size + tx.replacedToReview.size > 0) yield* releaseReplaced(tx);
   if (tx.alertsToMove.size > 0) yield* moveAlerts(tx, tx.alertsToMove);
   if (tx.escalationsToReview.size > 0) yield* reviewEscalations(tx);
+  if (tx.changedSchedules.size > 0 || tx.hasEndedInhibition) yield* wakeAffected(tx);
 }
 
 /**

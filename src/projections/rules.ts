@@ -264,6 +264,18 @@ export const RULES = {
   calendarLinks: { since: 9, kind: 'calendarLink' },
   revokedCalendarLinks: { since: 9, kind: 'revokeCalendarLink' },
 
+  /** Escalations and deadlines of delivery pause while their alerts dip, and acknowledgements with a duration outlast dips. */
+  pauses: {
+    since: 9,
+    setting: 'resume_within of an escalation',
+    usedBy: ({ config }) =>
+      config.escalations?.some(({ resumeWithinMs }) => resumeWithinMs !== undefined) === true,
+  },
+  /** A hand-over does not wait for a tick, and a person who is off call gets only resolutions. */
+  promptHandOvers: { since: 9 },
+  /** After an expiry or `unack`, an escalation starts without waiting for `group_interval`. */
+  promptRestarts: { since: 9 },
+
   /** The state has the coarse time of the last reading of each series, and the time of the last edit of each check. */
   readTimes: { since: 9 },
   /** After an edit of a monitor, its health is unknown until its next result. */

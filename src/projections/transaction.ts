@@ -79,6 +79,12 @@ export class Transaction {
   readonly seriesLeft = new Map<string, Set<number>>();
   /** Keys of groups whose escalation may have lost its last open alert; they are reviewed at the end of the entry. */
   readonly escalationsToReview = new Set<string>();
+  /** Alerts that somebody has acknowledged in this entry, and that had no acknowledgement before. */
+  readonly answeredAlerts = new Set<string>();
+  /** Schedules whose overrides this entry has changed. */
+  readonly changedSchedules = new Set<string>();
+  /** Whether an alert has resolved in this entry that had paused an escalation by inhibiting its alerts. */
+  hasEndedInhibition = false;
   /** Alerts that have fired again, perhaps in groups of routes that they no longer take; they leave those at the end of the entry. */
   readonly alertsToMove = new Set<string>();
   /** For each successor that has ended, the replaced alerts that waited for it. */

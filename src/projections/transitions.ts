@@ -20,7 +20,7 @@ import type { Labels } from '../commands/labels.ts';
 import type { SetPollers } from '../commands/polls.ts';
 import type { Notification, Silence } from './state.ts';
 import type { Ack } from './tables/acks.ts';
-import type { Escalation } from './tables/groups.ts';
+import type { Escalation, Pause } from './tables/groups.ts';
 import type { CalendarLink } from './tables/calendar-links.ts';
 import type { Override } from './tables/overrides.ts';
 
@@ -284,11 +284,16 @@ type AckChanged = {
   readonly ack: Ack;
   readonly actor: Actor | null;
 } & (
-  | { readonly kind: 'acknowledged' }
+  | {
+      readonly kind: 'acknowledged';
+      /** Present if nobody has acted: the alert has returned, and its suspended acknowledgement holds again. */
+      readonly isRestored?: true;
+    }
   | { readonly kind: 'unacknowledged'; readonly cause: AckEndCause }
 );
 
-export type AckEndCause = 'by hand' | 'expired' | 'resolved';
+/** `suspended`: the alert has resolved, and the acknowledgement holds again if the alert returns soon. */
+export type AckEndCause = 'by hand' | 'expired' | 'resolved' | 'suspended';
 
 type OverrideChanged = {
   readonly schedule: string;
@@ -302,13 +307,15 @@ type CalendarLinkChanged = {
   readonly actor: Actor | null;
 } & ({ readonly kind: 'calendarLinkCreated' } | { readonly kind: 'calendarLinkRevoked' });
 
-/** A step was taken, or the escalation of a group has ended. */
+/** A step was taken, or the escalation of a group has paused, resumed or ended. */
 type EscalationChanged = {
   readonly group: string;
   readonly groupLabels: Labels;
   readonly escalation: Escalation;
 } & (
   | { readonly kind: 'escalated' }
+  | { readonly kind: 'escalationPaused'; readonly pause: Pause }
+  | { readonly kind: 'escalationResumed' }
   | { readonly kind: 'escalationEnded'; readonly cause: EscalationEndCause }
 );
 
@@ -360,7 +367,11 @@ export type GivenUpCause =
   /** The last alerts of its group were dropped. */
   | 'alerts dropped'
   /** It was owed by an escalation that has ended. */
-  | 'escalation ended';
+  | 'escalation ended'
+  /** It was owed by an escalation that has paused. A step is sent when the escalation resumes. */
+  | 'escalation paused'
+  /** It was owed to a person who is no longer on call. */
+  | 'off call';
 
 /** A command had no effect. */
 interface CommandIgnored {

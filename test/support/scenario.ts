@@ -549,6 +549,10 @@ function transitionText(transition: Transition): string {
       return `${transition.kind} ${transition.id}`;
     case 'escalated':
       return `round ${transition.escalation.round} step ${transition.escalation.step}`;
+    case 'escalationPaused':
+      return `escalation paused: ${transition.pause.cause}`;
+    case 'escalationResumed':
+      return 'escalation resumed';
     case 'escalationEnded':
       return `escalation ended: ${transition.cause}`;
     case 'alertPending':

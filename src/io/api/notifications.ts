@@ -194,12 +194,29 @@ const groupSchema = z.object({
             schedule: z.string().nullable().describe('Through which the step named the person.'),
             status: z.enum(['waiting', 'notified', 'refused']),
             dueAt: optionalTime.describe('When its `after` has passed.'),
+            isOffCall: z
+              .boolean()
+              .optional()
+              .describe(
+                'True if the person is no longer on call or in the policy, and gets only resolutions.',
+              ),
           }),
         )
         .readonly(),
     })
     .optional()
     .describe('Absent while none runs.'),
+  pausedEscalation: z
+    .object({
+      name: z.string(),
+      round: z.number(),
+      step: z.number().describe('The last one taken.'),
+      cause: z.enum(['resolved', 'inhibited']),
+      since: optionalTime,
+      until: optionalTime.describe('It ends unless an alert is open again by then.'),
+    })
+    .optional()
+    .describe('In place of `escalation` while that is paused.'),
 });
 
 export type ExplainedGroup = z.infer<typeof groupSchema>;

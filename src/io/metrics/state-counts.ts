@@ -73,7 +73,8 @@ export function* escalationsInSteps({ config, groups }: State): Steps<number> {
   let count = 0;
   for (const { rows } of pagesOf(groups)) {
     yield;
-    for (const { escalation } of rows) if (escalation !== undefined) count++;
+    for (const { escalation } of rows)
+      if (escalation !== undefined && escalation.pause === undefined) count++;
   }
   return count;
 }

@@ -92,7 +92,8 @@ export function* escalationRows(at: StateAtTime, key?: string): Generator<Escala
   for (const [, group] of entries(at.state.groups)) {
     yield;
     const { escalation } = group;
-    if (escalation === undefined || group.text !== (key ?? group.text)) continue;
+    if (escalation === undefined || escalation.pause !== undefined) continue;
+    if (group.text !== (key ?? group.text)) continue;
     suppressions ??= yield* Suppressions.at(at);
     const countMax = key === undefined ? 1 : Infinity;
     const open = yield* openAlerts(at, suppressions, group.route, escalation, countMax);

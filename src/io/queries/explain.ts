@@ -195,7 +195,14 @@ function alertJson(
       labels: labelsObject(get(state.alerts, key)?.labels ?? []),
     })),
     mutedBy,
-    ...(ack && { ack: { ...ack, at: timeOrNull(ack.at), expiresAt: timeOrNull(ack.expiresAt) } }),
+    ...(ack && {
+      ack: {
+        author: ack.author,
+        comment: ack.comment,
+        at: timeOrNull(ack.at),
+        expiresAt: timeOrNull(ack.expiresAt),
+      },
+    }),
     groups: alert.groups.flatMap((key) => {
       const group = get(state.groups, key);
       if (group === undefined) return [];
@@ -280,14 +287,17 @@ function groupJson(
       notification,
     })),
     ...(node.route.escalation !== undefined && { policy: node.route.escalation }),
-    ...recipientsJson(group),
+    ...recipientsJson(group, now),
   };
 }
 
 /** Those whom a group notifies beside the receiver of its route. */
-function recipientsJson(group: Group): Pick<ExplainedGroup, 'escalation' | 'further'> {
+function recipientsJson(
+  group: Group,
+  now: number,
+): Pick<ExplainedGroup, 'escalation' | 'further' | 'pausedEscalation'> {
   const { escalation } = group;
-  const reached = (escalation?.reached ?? []).map((reach) => ({
+  const reached = (escalation?.reached ?? []).map(({ isDueForReturn: _isDue, ...reach }) => ({
     ...reach,
     receiver: receiverOfKey(reach.integration),
     dueAt: timeOrNull(reach.dueAt),
@@ -296,7 +306,13 @@ function recipientsJson(group: Group): Pick<ExplainedGroup, 'escalation' | 'furt
   const further = [...keys].filter((key) => receiverOfKey(key) !== group.receiver);
   const others = further.length === 0 ? {} : { further };
   if (escalation === undefined) return others;
-  const { name, nextAt, round, step } = escalation;
+  const { name, nextAt, pause, round, step } = escalation;
+  if (pause !== undefined) {
+    const { cause, since, until } = pause;
+    const times = { since: timeOrNull(since), until: timeOrNull(until) };
+    const pausedEscalation = { name, round, step, cause, ...times };
+    return now < until ? { ...others, pausedEscalation } : others;
+  }
   return { ...others, escalation: { name, round, step, nextAt: timeOrNull(nextAt), reached } };
 }
 

@@ -188,10 +188,12 @@ export class Noise {
     if (this.#lives.size > ROWS_MAX) this.#forget(at);
   }
 
-  #acknowledged({ at, author, fingerprint, labels }: EventOf<'ack'>, state: State | null): void {
+  #acknowledged(event: EventOf<'ack'>, state: State | null): void {
+    const { at, author, fingerprint, isRestored, labels } = event;
     const life = this.#lives.get(fingerprint);
     if (state === null || life === undefined || life.isAcknowledged === true) return;
     life.isAcknowledged = true;
+    if (isRestored === true) return;
     this.#hasPeople = true;
     for (const { people, untilAck } of this.#rowsOf(
       [labels],

@@ -30,7 +30,9 @@ import { joinGroups, joinToEnd } from './groups.ts';
 import { isNearEnd, isPushedEnd } from './pushed-ends.ts';
 import { pushOf, takesRefresh } from './refreshes.ts';
 import { endAck } from '../on-call/acks.ts';
+import { dipEndOf, withDip } from '../on-call/dips.ts';
 import { directoryOf } from '../on-call/directory.ts';
+import { afterFiring } from '../on-call/returns.ts';
 import { alertsPerStep } from '../match/routing.ts';
 import type { Alert } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
@@ -154,14 +156,18 @@ function merged(tx: Transaction, before: Alert | undefined, pushed: Alert): Aler
 /** A new row of an alert, with what links the row before it to groups, to further sources and to replaced alerts. */
 export function withLinks(row: Alert, before: Alert | undefined): Alert {
   if (before === undefined) return row;
-  const { awaitedBy, continuedIn, formerOrigins, others, replaces } = before;
-  if ((awaitedBy ?? continuedIn ?? formerOrigins ?? others ?? replaces) === undefined) return row;
+  const { awaitedBy, continuedIn, dip, formerOrigins, hasPausedEscalation, others, replaces } =
+    before;
+  const link = awaitedBy ?? continuedIn ?? formerOrigins ?? others ?? replaces;
+  if ((link ?? dip ?? hasPausedEscalation) === undefined) return row;
   const isNewOccurrence = before.resolved && !row.resolved;
   return {
     ...row,
     ...(awaitedBy !== undefined && { awaitedBy }),
     ...(formerOrigins !== undefined && !isNewOccurrence && { formerOrigins }),
     ...(continuedIn !== undefined && { continuedIn }),
+    ...(dip !== undefined && row.resolved && { dip }),
+    ...(hasPausedEscalation !== undefined && { hasPausedEscalation }),
     ...(others !== undefined && { others }),
     ...(replaces !== undefined && { replaces }),
   };
@@ -204,10 +210,12 @@ export function beginFiring(tx: Transaction, key: string, alert: Alert, source: 
   const { annotations, generatorUrl, labels, startsAt } = alert;
   const about = { fingerprint: key, labels, startsAt, annotations, generatorUrl };
   tx.note({ kind: 'firing', ...about, check, value, pushedBy });
+  const before = tx.get('alerts', key);
   const wakeAt = wakeUpAt(tx, key, alert);
   const row = { ...withPredecessors(tx, key, alert), wakeAt, groups: joinGroups(tx, key, alert) };
   tx.begunAlerts?.set(key, 0);
   tx.put('alerts', key, hasFurtherRecipients(tx) ? { ...row, firedIndex: tx.index } : row);
+  afterFiring(tx, key, before);
 }
 
 function hasFurtherRecipients({ config }: Transaction): boolean {
@@ -222,7 +230,7 @@ export function resolveAlert(
   cause: ResolvedCause,
   pushedBy: string | null = null,
 ): void {
-  const alert = withContinuation(tx, key, ended);
+  const alert = withDip(tx, key, withContinuation(tx, key, ended));
   const { labels, replacedBy } = alert;
   tx.note({
     kind: 'resolved',
@@ -234,7 +242,7 @@ export function resolveAlert(
   });
   tx.put('alerts', key, withWakeUp(tx, key, alert));
   if (alert.replaces !== undefined) tx.endedSuccessors.set(key, alert.replaces);
-  endAck(tx, key, 'resolved');
+  endAck(tx, key, alert.dip?.suspended === undefined ? 'resolved' : 'suspended');
   if (hasFurtherRecipients(tx)) for (const group of alert.groups) tx.escalationsToReview.add(group);
 }
 
@@ -324,7 +332,7 @@ function resolveTimeoutMs(tx: Transaction): number {
 }
 
 function isOld(alert: Alert, now: number): boolean {
-  return alert.updatedAt + RESOLVED_KEEP_MS <= now;
+  return Math.max(alert.updatedAt + RESOLVED_KEEP_MS, dipEndOf(alert)) <= now;
 }
 
 function alertTimer(key: string): string {

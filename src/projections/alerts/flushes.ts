@@ -24,8 +24,9 @@ import { isPromisedEnds, withoutAwaited } from '../on-call/announced.ts';
 import { awaitedOf } from '../on-call/departed.ts';
 import { windowMs, withHeld } from '../on-call/digest-windows.ts';
 import { directoryOf, receiverOfKey, recipientOf, type Recipient } from '../on-call/directory.ts';
+import { withDecided } from '../on-call/escalation-decisions.ts';
 import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
-import { ESCALATION_ENDED, isOvertaken, withDecided } from '../on-call/escalations.ts';
+import { isOvertaken } from '../on-call/escalations.ts';
 import {
   isFallbackOvertaken,
   withDeadline,
@@ -34,6 +35,7 @@ import {
 } from '../on-call/fallbacks.ts';
 import { usesOnCall } from '../on-call/group-parts.ts';
 import { offTickAt } from '../on-call/off-ticks.ts';
+import { ESCALATION_ENDED } from '../on-call/owed-steps.ts';
 import { hasRule } from '../rules.ts';
 import { configOf, integrationsOf, routeOfGroup, routingOf } from '../match/routing.ts';
 import type { Alert, Group, LastNotified } from '../state.ts';
@@ -86,7 +88,7 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
   }
   const escalated = withHeld(
     tx,
-    withFallbacks(tx, withDecided(tx, group, command), command),
+    withFallbacks(tx, yield* withDecided(tx, group, command), command),
     command,
   );
   yield* command.isOffTick === true
@@ -196,7 +198,7 @@ function* tick(tx: Transaction, group: Group, command: Flush): Steps<void> {
   tx.setTimer('flushTimers', key, nextFlush);
   countWithheld(tx, command, group);
   const { muted, verdicts } = command;
-  const flushed = withoutIdleDeadlines(tx, key, {
+  const flushed = withoutIdleDeadlines(tx, command, {
     ...rest,
     told,
     owed,

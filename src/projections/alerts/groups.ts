@@ -25,9 +25,15 @@ import {
   routingOf,
   type RouteNode,
 } from '../match/routing.ts';
-import { announcedTo, withoutAwaited, withUnresolved } from '../on-call/announced.ts';
+import {
+  announcedTo,
+  withLeftUntold,
+  withoutAwaited,
+  withUnresolved,
+} from '../on-call/announced.ts';
 import { countAwaited } from '../on-call/departed.ts';
 import { postponeDigests } from '../on-call/digest-windows.ts';
+import { emptiedRowOf, isEmptied } from '../on-call/emptied-groups.ts';
 import { postponed, withoutEscalation } from '../on-call/escalations.ts';
 import { postponedDeadlines, withDelivery } from '../on-call/fallbacks.ts';
 import { withDeparted } from '../on-call/group-parts.ts';
@@ -132,15 +138,18 @@ export function joinGroup(
   }
   // A group that only waits for ends begins anew.
   const isFirst = group.alerts.length === 0;
+  const wasEmptied = isEmptied(group);
   const alerts = tx.own(group.alerts);
   if (!alert.groups.includes(key)) alerts.push(fingerprint);
   // An entry that adds many alerts to a group has already created its row.
   const holder = alerts === group.alerts ? group : { ...group, alerts };
   const joined = withImported(tx, holder, [[fingerprint, alert]]);
-  if ((isFirst || (!group.flushed && waitedAt <= tx.at)) && group.nextFlush > nextFlush) {
+  const isSooner =
+    (isFirst || (!group.flushed && waitedAt <= tx.at)) && group.nextFlush > nextFlush;
+  if (isSooner || wasEmptied) {
     tx.clearTimer('flushTimers', key, group.nextFlush);
     tx.setTimer('flushTimers', key, nextFlush);
-    tx.put('groups', key, { ...joined, nextFlush });
+    tx.put('groups', key, { ...joined, nextFlush, ...(wasEmptied && { createdAt: tx.at }) });
   } else {
     tx.put('groups', key, joined);
   }
@@ -304,8 +313,12 @@ export function* removeMembers(
     }
   }
   const alerts = group.alerts.filter((fingerprint) => !left.has(fingerprint));
-  if (alerts.length === 0 && group.departed === undefined) return removeGroup(tx, key, group);
-  const rest = alerts.length === 0 ? withoutEscalation(tx, key, group, 'resolved') : group;
+  const isRunning = group.escalation?.pause === undefined;
+  const noted = hasRule(tx, 'pauses') ? withLeftUntold(group, left) : group;
+  if (alerts.length === 0 && group.departed === undefined)
+    return removeUnlessPaused(tx, key, forgotten(noted, left));
+  const rest =
+    alerts.length === 0 && isRunning ? withoutEscalation(tx, key, noted, 'resolved') : noted;
   const leaving = group.leaving.filter((fingerprint) => !left.has(fingerprint));
   tx.put('groups', key, { ...forgotten(rest, left), alerts, leaving });
 }
@@ -320,7 +333,8 @@ export function* removeDeparted(
   yield* countAwaited(tx, done, -1);
   const left = new Set(done);
   const departed = (group.departed ?? []).filter((fingerprint) => !left.has(fingerprint));
-  if (departed.length + group.alerts.length === 0) removeGroup(tx, key, group);
+  if (departed.length + group.alerts.length === 0)
+    removeUnlessPaused(tx, key, forgotten(group, left));
   else tx.put('groups', key, withDeparted(forgotten(group, left), departed));
 }
 
@@ -336,6 +350,17 @@ export function withoutMembers(
     alerts: group.alerts.filter((each) => !left.has(each)),
     leaving: group.leaving.filter((each) => !left.has(each)),
   };
+}
+
+/** Called when the last alert has left a group, and at the tick of an emptied group. */
+export function removeUnlessPaused(tx: Transaction, key: string, group: Group): void {
+  const emptied = emptiedRowOf(tx, group);
+  if (emptied === null) return removeGroup(tx, key, group);
+  tx.clearTimer('flushTimers', key, group.nextFlush);
+  tx.setTimer('flushTimers', key, emptied.nextFlush);
+  moveOffTick(tx, key, group, emptied);
+  tx.put('groups', key, emptied);
+  forgetImported(tx, group);
 }
 
 export function removeGroup(tx: Transaction, key: string, group: Group): void {

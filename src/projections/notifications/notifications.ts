@@ -18,9 +18,10 @@ import { reusableKey, repeatsContent } from './uncertain-deliveries.ts';
 import { markUncertain, markFailed, markNotified } from '../alerts/groups.ts';
 import { noteAttempt } from './failures.ts';
 import { catchUp, hasMissedTick } from '../alerts/missed-ticks.ts';
-import { ESCALATION_ENDED, isOwedByEscalation, noteRefusal } from '../on-call/escalations.ts';
+import { noteRefusal } from '../on-call/escalations.ts';
 import { digestOutcome } from '../on-call/digest-outcomes.ts';
 import { hastenDeadline } from '../on-call/fallbacks.ts';
+import { whyNotOwed, withStepDueAgain } from '../on-call/owed-steps.ts';
 import { hasRule } from '../rules.ts';
 import { configOf, integrationsOf, routeOfGroup, routingOf } from '../match/routing.ts';
 import type {
@@ -175,16 +176,18 @@ export function* outcome(tx: Transaction, command: Outcome): Steps<void> {
   }
   yield* endAttempt(tx, id, row, command);
   if (row.reason === 'digest') return yield* digestOutcome(tx, id, row, command.result);
-  if (row.onCall !== undefined) yield* dropIfEscalationEnded(tx, id, row);
+  if (row.onCall !== undefined) yield* dropUnlessOwed(tx, id, row);
   catchUp(tx, row.group);
 }
 
-/** An attempt that ran when its escalation ended is not repeated. */
-function* dropIfEscalationEnded(tx: Transaction, id: string, row: Notification): Steps<void> {
+/** An attempt is not repeated if, while it ran, its escalation ended or paused, or its person went off call. */
+function* dropUnlessOwed(tx: Transaction, id: string, row: Notification): Steps<void> {
   const group = tx.get('groups', row.group);
-  if (group?.owed[row.integration] !== id || group.escalation !== undefined) return;
-  if (!isOwedByEscalation(row, group)) return;
-  replaceNotification(tx, id, ESCALATION_ENDED);
+  if (group?.owed[row.integration] !== id) return;
+  const givenUp = whyNotOwed(row, group);
+  if (givenUp === null) return;
+  replaceNotification(tx, id, givenUp);
+  tx.put('groups', row.group, withStepDueAgain(tx, group, row));
   yield* markFailed(tx, row.group, row.integration, id);
 }
 

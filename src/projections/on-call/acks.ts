@@ -1,8 +1,8 @@
 /**
  * The projection of acknowledgements.
  *
- * Promise: one belongs to one occurrence of one alert. The first author in the log keeps it, and only that author can
- * change it.
+ * Promise: one belongs to one occurrence of one alert, or outlasts its dips if its author gave it a duration. The first
+ * author in the log keeps it, and only that author can change it.
  */
 
 import type { Acknowledge, SetLinkKey, Unacknowledge } from '../../commands/acks.ts';
@@ -10,12 +10,15 @@ import { labelsText } from '../../commands/labels.ts';
 import { audit } from '../cluster/audit.ts';
 import { hasRule } from '../rules.ts';
 import type { Alert, State } from '../state.ts';
-import type { Steps } from '../store/steps.ts';
+import { sorted, type Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
+import type { Ack } from '../tables/acks.ts';
 import { LINK_KEY } from '../tables/secrets.ts';
 import type { Transaction } from '../transaction.ts';
 import type { AckEndCause } from '../transitions.ts';
+import { isAwaitedBack, withAnswer } from './dips.ts';
 import { directoryOf } from './directory.ts';
+import { startSoon } from './pauses.ts';
 
 /** Alerts that are folded between two pauses. */
 const ALERTS_PER_STEP = 256;
@@ -24,21 +27,30 @@ export function* acknowledge(tx: Transaction, command: Acknowledge): Steps<void>
   const { actor, author, comment } = command;
   const durationMs = command.durationMs ?? tx.config?.command.config.ackTimeoutMs;
   const expiresAt = durationMs === undefined ? 0 : tx.at + durationMs;
+  const outlastsDips = command.durationMs !== null && hasRule(tx, 'pauses');
+  const terms = { author, comment, at: tx.at, expiresAt, ...(outlastsDips && { outlastsDips }) };
   const taken: Alert[] = [];
   for (const [i, fingerprint] of command.alerts.entries()) {
     if (i % ALERTS_PER_STEP === 0) yield;
     const alert = tx.get('alerts', fingerprint);
     const before = tx.get('acks', fingerprint);
+    if (isAnswerableInDip(alert, command.before, tx.at)) {
+      answerInDip(tx, fingerprint, alert, terms, actor ?? null);
+      taken.push(alert);
+      continue;
+    }
     if (!isOccurrenceBefore(alert, command.before) || (before?.author ?? author) !== author)
       continue;
     if (before !== undefined) clearExpiry(tx, fingerprint, before.expiresAt);
-    const ack = { author, comment, at: before?.at ?? tx.at, expiresAt };
+    else tx.answeredAlerts.add(fingerprint);
+    const ack = { ...terms, at: before?.at ?? tx.at };
     tx.put('acks', fingerprint, ack);
     if (expiresAt !== 0) tx.setTimer('foldTimers', ackTimer(fingerprint), expiresAt);
     tx.note({ kind: 'acknowledged', fingerprint, labels: alert.labels, ack, actor: actor ?? null });
     for (const group of alert.groups) tx.escalationsToReview.add(group);
     taken.push(alert);
   }
+  if (taken.some(({ resolved }) => resolved)) yield* reviewAnsweredPauses(tx);
   if (taken.length > 0)
     audit(tx, {
       action: 'acknowledge',
@@ -49,6 +61,44 @@ export function* acknowledge(tx: Transaction, command: Acknowledge): Steps<void>
     });
   else
     ignore(tx, command, 'none of its alerts fires without the acknowledgement of another author');
+}
+
+/** Whether an escalation waits for an alert to return, and the alert began to fire before a log index. */
+export function isAnswerableInDip(
+  alert: Alert | undefined,
+  index: number,
+  now: number,
+): alert is Alert & { readonly resolved: true } {
+  return isAwaitedBack(alert, now) && (alert.firedIndex ?? 0) < index;
+}
+
+/** The acknowledgement ends or is suspended at once, as if it had come just before the alert resolved. */
+function answerInDip(
+  tx: Transaction,
+  fingerprint: string,
+  alert: Alert,
+  ack: Ack,
+  actor: NonNullable<Acknowledge['actor']> | null,
+): void {
+  const about = { fingerprint, labels: alert.labels, ack };
+  tx.put('alerts', fingerprint, withAnswer(tx, alert, ack));
+  tx.answeredAlerts.add(fingerprint);
+  tx.note({ kind: 'acknowledged', ...about, actor });
+  const cause = ack.outlastsDips === true ? 'suspended' : 'resolved';
+  tx.note({ kind: 'unacknowledged', ...about, cause, actor: null });
+}
+
+/** An alert in a dip may have left its groups, so its row does not name the escalations that an answer ends. */
+function* reviewAnsweredPauses(tx: Transaction): Steps<void> {
+  const answered = yield* tx.selected(
+    'groups',
+    ({ escalation }) =>
+      escalation?.pause !== undefined &&
+      escalation.alerts.some((each) => tx.answeredAlerts.has(each)),
+  );
+  // The order of a table differs between members.
+  for (const key of yield* sorted([...answered.keys()], (a, b) => (a < b ? -1 : 1)))
+    tx.escalationsToReview.add(key);
 }
 
 export function* unacknowledge(tx: Transaction, command: Unacknowledge): Steps<void> {
@@ -96,9 +146,18 @@ export function endAck(
   if (ack === undefined) return false;
   if (cause !== 'expired') clearExpiry(tx, fingerprint, ack.expiresAt);
   tx.remove('acks', fingerprint);
-  const labels = tx.get('alerts', fingerprint)?.labels ?? [];
+  const { groups = [], labels = [] } = tx.get('alerts', fingerprint) ?? {};
+  if (cause === 'expired' || cause === 'by hand') for (const key of groups) startSoon(tx, key);
   tx.note({ kind: 'unacknowledged', fingerprint, labels, ack, cause, actor: actor ?? null });
   return true;
+}
+
+/** Called when an alert has returned from a dip that its acknowledgement outlasts. */
+export function restoreAck(tx: Transaction, fingerprint: string, ack: Ack): void {
+  const labels = tx.get('alerts', fingerprint)?.labels ?? [];
+  tx.put('acks', fingerprint, ack);
+  tx.setTimer('foldTimers', ackTimer(fingerprint), ack.expiresAt);
+  tx.note({ kind: 'acknowledged', fingerprint, labels, ack, actor: null, isRestored: true });
 }
 
 /** Gives the successor of a replaced alert the same acknowledgement, with the time that is left of it. */

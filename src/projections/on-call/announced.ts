@@ -6,6 +6,8 @@
  */
 
 import type { Config, Receiver } from '../../commands/config.ts';
+import type { Reach } from '../../commands/decisions.ts';
+import { certainlyNotified } from '../notifications/uncertain-deliveries.ts';
 import type { Group, LastNotified } from '../state.ts';
 import { recipientOf, type Recipient } from './directory.ts';
 import { usesOnCall } from './group-parts.ts';
@@ -79,6 +81,33 @@ export function withUnresolved(
   return unresolved.length === 0 ? told : { ...told, unresolved };
 }
 
+/** Called when resolved alerts leave a group: notes, for each integration of its escalation, those whose end it was not told. */
+export function withLeftUntold(group: Group, left: ReadonlySet<string>): Group {
+  if (group.escalation === undefined || left.size === 0) return group;
+  const awaited = new Set(group.escalation.alerts);
+  const told = { ...group.told };
+  for (const { integration } of group.escalation.reached) {
+    const last = told[integration];
+    const untold = last?.firing.filter((each) => left.has(each)) ?? [];
+    if (last === undefined || untold.length === 0) continue;
+    const leftUntold = [...(last.leftUntold ?? []), ...untold].filter((each) => awaited.has(each));
+    told[integration] = { ...last, leftUntold };
+  }
+  return { ...group, told };
+}
+
+/** The alerts that an integration certainly takes for firing. Without `send_resolved` it does not notice a dip. */
+export function takenForFiring(
+  { doubts, told }: Group,
+  key: string,
+  { integration }: Recipient,
+): readonly string[] {
+  const last = told[key];
+  if (last === undefined) return [];
+  const notified = certainlyNotified(last, doubts?.[key]);
+  return integration.sendResolved ? notified : notified.concat(last.leftUntold ?? []);
+}
+
 /** The keys of all integrations of which a group has a record. */
 export function recordedKeys({ doubts = {}, owed, told }: Group): readonly string[] {
   return [...new Set([...Object.keys(told), ...Object.keys(doubts), ...Object.keys(owed)])].sort();
@@ -100,4 +129,9 @@ export function withoutAwaited(
     const announced = announcedTo(group, key);
     return rest.filter((each) => !announced.has(each));
   }, ends);
+}
+
+/** Whether an integration that an escalation has named is told of the alerts that join its group. */
+export function isToldOfNewAlerts({ isOffCall, status }: Reach): boolean {
+  return status !== 'waiting' && isOffCall !== true;
 }

@@ -1,16 +1,21 @@
-/** The ends of escalations that the fold finds by itself: the last open alert is acknowledged or resolved, or the policy is gone. */
+/**
+ * The ends and pauses of escalations that the fold finds by itself: the last open alert is acknowledged or resolved, or the
+ * policy is gone.
+ */
 
+import { removeUnlessPaused } from '../alerts/groups.ts';
 import { routeOfGroup } from '../match/routing.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
 import type { Group } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
+import type { Pause } from '../tables/groups.ts';
 import type { Transaction } from '../transaction.ts';
-import {
-  ESCALATION_ENDED,
-  hasOpenAlert,
-  isOwedByEscalation,
-  withoutEscalation,
-} from './escalations.ts';
+import type { EscalationEndCause } from '../transitions.ts';
+import { isEmptied } from './emptied-groups.ts';
+import { hasOpenAlert, withoutEscalation } from './escalations.ts';
+import { moveOffTick } from './off-ticks.ts';
+import { whyNotOwed, withStepDueAgain } from './owed-steps.ts';
+import { resumeWithinMsOf, wake } from './pauses.ts';
 
 /** Reviews the groups that this entry has touched, each once. */
 export function* reviewEscalations(tx: Transaction): Steps<void> {
@@ -18,18 +23,30 @@ export function* reviewEscalations(tx: Transaction): Steps<void> {
     yield;
     const group = yield* withSuccessorsEscalated(tx, key);
     if (group?.escalation === undefined) continue;
-    const { alerts, index } = group.escalation;
-    const hasPolicy = routeOfGroup(tx, group).route.escalation !== undefined;
-    if (hasPolicy && (yield* hasOpenAlert(tx, alerts, index))) continue;
-    const isTaken = alerts.some((fingerprint) => tx.get('acks', fingerprint) !== undefined);
-    const ended = withoutEscalation(
-      tx,
-      key,
-      group,
-      hasPolicy ? (isTaken ? 'acknowledged' : 'resolved') : 'reload',
-    );
-    tx.put('groups', key, withoutOwedSteps(tx, ended));
+    const { alerts, index, pause } = group.escalation;
+    const canPause = resumeWithinMsOf(tx, group.escalation) > 0;
+    const isAnswered = alerts.some((each) => tx.answeredAlerts.has(each));
+    if (routeOfGroup(tx, group).route.escalation === undefined) {
+      end(tx, key, group, 'reload');
+    } else if (pause !== undefined) {
+      if (isAnswered || !canPause) end(tx, key, group, isAnswered ? 'acknowledged' : 'reload');
+    } else if (yield* hasOpenAlert(tx, alerts, index)) {
+      continue;
+    } else if (canPause && !isAnswered) {
+      tx.put('groups', key, withPause(tx, key, group, 'resolved'));
+      // The escalation may go on with an alert that has joined the group since the last tick.
+      if (yield* hasOpenAlert(tx, group.alerts, Infinity)) wake(tx, key);
+    } else {
+      const isTaken = alerts.some((each) => tx.get('acks', each) !== undefined);
+      end(tx, key, group, isTaken || (canPause && isAnswered) ? 'acknowledged' : 'resolved');
+    }
   }
+}
+
+function end(tx: Transaction, key: string, group: Group, cause: EscalationEndCause): void {
+  const ended = withoutOwedSteps(tx, withoutEscalation(tx, key, group, cause));
+  if (isEmptied(ended)) removeUnlessPaused(tx, key, ended);
+  else tx.put('groups', key, ended);
 }
 
 /** Alerts that are read between two pauses. */
@@ -55,17 +72,34 @@ function* withSuccessorsEscalated(tx: Transaction, key: string): Steps<Group | u
   return { ...group, escalation };
 }
 
-/** Drops what the ended escalation of a group still owes. A running attempt cannot be recalled. */
+/** The group with its running escalation paused. The steps that the escalation still owes wait for it to resume. */
+export function withPause(
+  tx: Transaction,
+  key: string,
+  group: Group,
+  cause: Pause['cause'],
+): Group {
+  if (group.escalation === undefined) return group;
+  const { reviewAt: _reviewAt, ...running } = group.escalation;
+  const until = tx.at + resumeWithinMsOf(tx, running);
+  const pause = { cause, since: tx.at, until, hasTicked: false };
+  const escalation = { ...running, pause, index: tx.index };
+  tx.note({ kind: 'escalationPaused', group: key, groupLabels: group.labels, escalation, pause });
+  moveOffTick(tx, key, group, { ...group, escalation });
+  return withoutOwedSteps(tx, { ...group, escalation });
+}
+
+/** Drops the notifications that the escalation of a group no longer owes. A running attempt cannot be recalled. */
 export function withoutOwedSteps(tx: Transaction, group: Group): Group {
+  let after = group;
   const kept = Object.entries(group.owed).filter(([, id]) => {
     const row = tx.get('notifications', id);
-    return (
-      row === undefined ||
-      !isOwedByEscalation(row, group) ||
-      !replaceNotification(tx, id, ESCALATION_ENDED)
-    );
+    const givenUp = row === undefined ? null : whyNotOwed(row, group);
+    if (row === undefined || givenUp === null || !replaceNotification(tx, id, givenUp)) return true;
+    after = withStepDueAgain(tx, after, row);
+    return false;
   });
   if (kept.length === Object.keys(group.owed).length) return group;
   // A dropped notification may have had ends, which the next tick decides again.
-  return { ...group, owed: Object.fromEntries(kept), leaving: [] };
+  return { ...after, owed: Object.fromEntries(kept), leaving: [] };
 }

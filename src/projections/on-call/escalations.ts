@@ -2,24 +2,23 @@
  * The projection of escalations, each of which is a part of the row of its group.
  *
  * Promise: a decision takes effect only on the escalation that it was based on, so no step is taken twice. An escalation
- * ends in the entry that acknowledges or resolves the last of its open alerts, and what it still owes is dropped.
+ * ends in the entry that acknowledges the last of its open alerts, and pauses in the entry that resolves the last of them.
  */
 
 import type { Flush } from '../../commands/decisions.ts';
 import { configOf } from '../match/routing.ts';
+import { hasRule } from '../rules.ts';
 import type { Group, Notification } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Escalation } from '../tables/groups.ts';
 import type { Transaction } from '../transaction.ts';
-import type { EscalationEndCause, GivenUp } from '../transitions.ts';
+import type { EscalationEndCause } from '../transitions.ts';
 import { isOccurrenceBefore } from './acks.ts';
 import { directoryOf } from './directory.ts';
 import { moveOffTick } from './off-ticks.ts';
 
 /** Alerts that are read between two pauses. */
 const ALERTS_PER_STEP = 1_024;
-
-export const ESCALATION_ENDED: GivenUp = { cause: 'escalation ended', replacedBy: null };
 
 /** Whether one of these alerts is not acknowledged, and has fired since before a log index. */
 export function* hasOpenAlert(
@@ -47,29 +46,10 @@ export function* isOvertaken(
   if ((escalation?.basedOn ?? 0) !== (running?.index ?? 0)) return true;
   if (escalation === undefined || escalation.next === null) return false;
   const { alerts, index } =
-    escalation.isStart || running === undefined ? { alerts: firing, index: tx.index } : running;
+    escalation.isStart || running === undefined || hasRule(tx, 'pauses')
+      ? { alerts: firing, index: tx.index }
+      : running;
   return !(yield* hasOpenAlert(tx, alerts, index));
-}
-
-/** The group with the escalation of a decision. Between ticks, alerts that have joined reach only those whom it notifies. */
-export function withDecided(tx: Transaction, group: Group, command: Flush): Group {
-  const { escalation: change, firing, group: key, isOffTick } = command;
-  if (change === undefined) return group;
-  const before = group.escalation;
-  const rest =
-    change.isStart || change.next === null ? withoutEscalation(tx, key, group, 'muted') : group;
-  if (change.next === null) return rest;
-  const { name, nextAt, reached, round, step } = change.next;
-  const isSameAlerts =
-    isOffTick === true && !command.verdicts.some(({ notify, via }) => notify && via !== undefined);
-  const alerts = isSameAlerts && before !== undefined ? before.alerts : firing;
-  const escalation = { name, round, step, nextAt, reached, alerts, index: tx.index };
-  if (change.isStart || before?.round !== round || before.step !== step) {
-    tx.note({ kind: 'escalated', group: key, groupLabels: group.labels, escalation });
-  }
-  const after = { ...rest, escalation };
-  moveOffTick(tx, key, rest, after);
-  return after;
 }
 
 /** The group after the end of its escalation, without its timer. */
@@ -86,17 +66,6 @@ export function withoutEscalation(
   return rest;
 }
 
-/** Whether a notification exists only for an escalation. The end of an alert is owed in any case. */
-export function isOwedByEscalation(
-  { onCall, reason, receiver: to }: Notification,
-  { receiver }: Group,
-): boolean {
-  const isStep = reason === 'escalation step' || reason === 'hand-over';
-  return (
-    onCall?.step !== undefined && (isStep || (reason === 'new alerts added' && to !== receiver))
-  );
-}
-
 /** Called when an integration has refused for good: a step whose integrations all have does not wait, except the last. */
 export function noteRefusal(tx: Transaction, { group: key, integration }: Notification): void {
   const group = tx.get('groups', key);
@@ -110,7 +79,8 @@ export function noteRefusal(tx: Transaction, { group: key, integration }: Notifi
     each.integration === integration ? { ...each, status: 'refused' as const } : each,
   );
   const ofStep = reached.filter(
-    ({ round, step }) => round === running.round && step === running.step,
+    ({ isOffCall, round, step }) =>
+      round === running.round && step === running.step && isOffCall !== true,
   );
   const steps =
     directoryOf(configOf(tx).command.config).policies.get(running.name)?.steps.length ?? 0;
@@ -118,16 +88,24 @@ export function noteRefusal(tx: Transaction, { group: key, integration }: Notifi
     running.step < steps &&
     ofStep.length > 0 &&
     ofStep.every(({ dueAt, status }) => status === 'refused' && dueAt === 0);
-  const nextAt = isLost ? Math.min(running.nextAt, tx.at) : running.nextAt;
+  const now = running.pause?.since ?? tx.at;
+  const nextAt = isLost ? Math.min(running.nextAt, now) : running.nextAt;
   const after = { ...group, escalation: { ...running, reached, nextAt, index: tx.index } };
   moveOffTick(tx, key, group, after);
   tx.put('groups', key, after);
 }
 
-/** An escalation after log time was set forward. */
+/** An escalation whose times are later by `stepMs`: after log time was set forward, or after a pause of that length. */
 export function postponed(escalation: Escalation, stepMs: number): Escalation {
+  const { nextAt, pause, reviewAt } = escalation;
   const reached = escalation.reached.map((each) =>
     each.dueAt === 0 ? each : { ...each, dueAt: each.dueAt + stepMs },
   );
-  return { ...escalation, nextAt: escalation.nextAt + stepMs, reached };
+  return {
+    ...escalation,
+    nextAt: nextAt + stepMs,
+    reached,
+    ...(reviewAt !== undefined && { reviewAt: reviewAt + stepMs }),
+    ...(pause && { pause: { ...pause, since: pause.since + stepMs, until: pause.until + stepMs } }),
+  };
 }

@@ -2,20 +2,30 @@
  * The projection of delivery deadlines, and of the fallbacks that stand in for integrations that have missed one.
  *
  * Promise: a deadline counts from the first undelivered decision with a firing alert, whatever replaces that. Once it has
- * passed, it stays passed until the integration delivers or is no longer a recipient of the group.
+ * passed, it stays passed until the integration delivers or is no longer a recipient of the group. While no alert fires it
+ * is paused, so that short occurrences add up.
  */
 
 import { integrationKey, type Config } from '../../commands/config.ts';
 import type { Flush, Reach } from '../../commands/decisions.ts';
+import { logTimeOf } from '../client-time.ts';
 import { configOf, integrationsOf, routingOf } from '../match/routing.ts';
+import { hasRule } from '../rules.ts';
 import type { Group } from '../state.ts';
 import type { Transaction } from '../transaction.ts';
+import { isToldOfNewAlerts } from './announced.ts';
+import { DIP_MS_MAX } from './dips.ts';
 import { receiverOfKey, recipientOf } from './directory.ts';
 import { filtered, withPart } from './group-parts.ts';
 import { moveOffTick } from './off-ticks.ts';
 
 /** In place of a deadline that has passed. */
 export const FALLEN_BACK = 0;
+
+/** After a dip, an integration that had fallen back gets this long to show that it works again. */
+const RECOVERY_MS = 2_000;
+/** The alerts of a group that are read to find when it stopped firing. */
+const ALERTS_READ_MAX = 256;
 
 export interface Recipients {
   /** Whether an integration is told of new alerts: by the route, by a step, or as a fallback. */
@@ -28,12 +38,12 @@ export interface Recipients {
 export function recipientsOf(
   config: Config,
   group: Group,
-  reached: readonly Reach[] = group.escalation?.reached ?? [],
+  reached: readonly Reach[] = group.escalation?.pause === undefined
+    ? (group.escalation?.reached ?? [])
+    : [],
   overdue: readonly string[] = [],
 ): Recipients {
-  const named = new Set(
-    reached.filter(({ status }) => status !== 'waiting').map(({ integration }) => integration),
-  );
+  const named = new Set(reached.filter(isToldOfNewAlerts).map(({ integration }) => integration));
   const standIns = new Map<string, string>();
   const has = (key: string): boolean =>
     receiverOfKey(key) === group.receiver || named.has(key) || standIns.has(key);
@@ -77,8 +87,66 @@ export function withDeadline(
 ): Group {
   const fallback = recipientOf(configOf(tx).command.config, integration)?.receiver.fallback;
   if (fallback === undefined || group.deadlines?.[integration] !== undefined) return group;
-  const deadlines = { ...group.deadlines, [integration]: tx.at + fallback.afterMs };
-  return withDeadlines(tx, key, group, deadlines);
+  const paused = group.pausedDeadlines?.[integration];
+  const leftMs = paused !== undefined && tx.at < paused.until ? paused.leftMs : Infinity;
+  const deadlines = {
+    ...group.deadlines,
+    [integration]: tx.at + Math.min(leftMs, fallback.afterMs),
+  };
+  return withDeadlines(tx, key, withoutPausedDeadline(group, integration), deadlines);
+}
+
+function withoutPausedDeadline(group: Group, integration: string): Group {
+  if (group.pausedDeadlines === undefined) return group;
+  return withPart(
+    group,
+    'pausedDeadlines',
+    filtered(group.pausedDeadlines, (each) => each !== integration),
+  );
+}
+
+/** The group with what is left of the deadlines that are not in `kept`. Its `deadlines` are unchanged. */
+function withPausedDeadlines(
+  tx: Transaction,
+  group: Group,
+  kept: NonNullable<Group['deadlines']>,
+): Group {
+  if ((group.deadlines ?? group.pausedDeadlines) === undefined || !hasRule(tx, 'pauses'))
+    return group;
+  const paused = filtered(group.pausedDeadlines, (_, { until }) => tx.at < until);
+  const stoppedAt = group.escalation?.pause?.since ?? stoppedFiringAt(tx, group);
+  for (const [integration, at] of Object.entries(group.deadlines ?? {})) {
+    if (kept[integration] !== undefined || stoppedAt + DIP_MS_MAX <= tx.at) continue;
+    const leftMs = at === FALLEN_BACK ? RECOVERY_MS : Math.max(1, at - stoppedAt);
+    paused[integration] = { leftMs, until: stoppedAt + DIP_MS_MAX };
+  }
+  return withPart(group, 'pausedDeadlines', paused);
+}
+
+/** When the last alert of a group resolved; the present time if the group has a muted alert that fires, or very many alerts. */
+function stoppedFiringAt(tx: Transaction, { alerts }: Group): number {
+  if (alerts.length === 0 || alerts.length > ALERTS_READ_MAX) return tx.at;
+  const ends = alerts.map((each) => {
+    const alert = tx.get('alerts', each);
+    return alert?.resolved === true ? logTimeOf(alert.endsAt, alert) : tx.at;
+  });
+  return Math.min(tx.at, Math.max(...ends));
+}
+
+/** Called when the last alert leaves a group. */
+export function withAllDeadlinesPaused(tx: Transaction, group: Group): Group {
+  return withPausedDeadlines(tx, group, {});
+}
+
+/** The group with only these deadlines. If the decision has found a dip, the other deadlines are paused. */
+function withKeptDeadlines(
+  tx: Transaction,
+  { firing, group: key }: Flush,
+  group: Group,
+  kept: NonNullable<Group['deadlines']>,
+): Group {
+  const isDip = firing.length === 0 || group.escalation?.pause !== undefined;
+  return withDeadlines(tx, key, isDip ? withPausedDeadlines(tx, group, kept) : group, kept);
 }
 
 /** Called when an integration has refused for good: its deadline is now. */
@@ -96,9 +164,9 @@ export function withDelivery(
   group: Group,
   integration: string,
 ): Group {
-  if ((group.deadlines ?? group.fallbacks) === undefined) return group;
+  if ((group.deadlines ?? group.fallbacks ?? group.pausedDeadlines) === undefined) return group;
   const others = filtered(group.deadlines, (each) => each !== integration);
-  const after = withDeadlines(tx, key, group, others);
+  const after = withDeadlines(tx, key, withoutPausedDeadline(group, integration), others);
   const fallback = group.fallbacks?.[integration];
   if (fallback?.isOwed !== true) return after;
   const fallbacks = { ...group.fallbacks, [integration]: { ...fallback, isOwed: false } };
@@ -125,11 +193,11 @@ export function withFallbacks(tx: Transaction, group: Group, command: Flush): Gr
     const isOwed = overdue.includes(fallbackFor) || fallbacks[integration]?.isOwed === true;
     fallbacks[integration] = { standsFor: fallbackFor, isOwed };
   }
-  return withPart(withDeadlines(tx, command.group, group, deadlines), 'fallbacks', fallbacks);
+  return withPart(withKeptDeadlines(tx, command, group, deadlines), 'fallbacks', fallbacks);
 }
 
 /** The group without the deadlines of integrations that are owed nothing, or are no longer its recipients. */
-export function withoutIdleDeadlines(tx: Transaction, key: string, group: Group): Group {
+export function withoutIdleDeadlines(tx: Transaction, command: Flush, group: Group): Group {
   if (group.deadlines === undefined) return group;
   const { config } = configOf(tx).command;
   const recipients = recipientsOf(config, group);
@@ -138,7 +206,7 @@ export function withoutIdleDeadlines(tx: Transaction, key: string, group: Group)
       ? recipients.has(each) && recipientOf(config, each)?.receiver.fallback !== undefined
       : at <= tx.at || (group.owed[each] ?? group.held?.[each]) !== undefined,
   );
-  return withDeadlines(tx, key, group, deadlines);
+  return withKeptDeadlines(tx, command, group, deadlines);
 }
 
 /** Deadlines after log time was set forward. */

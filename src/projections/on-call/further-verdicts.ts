@@ -12,11 +12,17 @@ import {
 } from '../../commands/decisions.ts';
 import { STILL_SENDING } from '../alerts/missed-ticks.ts';
 import { configOf } from '../match/routing.ts';
-import { certainlyNotified } from '../notifications/uncertain-deliveries.ts';
 import type { Group, State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
-import { recordedKeys, selectionFor, type DecidedAlerts, type Selection } from './announced.ts';
+import {
+  isToldOfNewAlerts,
+  recordedKeys,
+  selectionFor,
+  takenForFiring,
+  type DecidedAlerts,
+  type Selection,
+} from './announced.ts';
 import { recipientOf, type Recipient } from './directory.ts';
 import type { EscalationPlan } from './escalation-plan.ts';
 
@@ -36,7 +42,7 @@ export function* withFurtherVerdicts(
 ): Steps<readonly Verdict[]> {
   const { group, isTick, plan, senders, state } = each;
   const { config } = configOf(state).command;
-  const reached = (plan.change?.next?.reached ?? []).filter(({ status }) => status !== 'waiting');
+  const reached = (plan.change?.next?.reached ?? []).filter(isToldOfNewAlerts);
   const active = new Map(reached.map((reach) => [reach.integration, reach]));
   const verdicts = new Map(own.map((verdict) => [verdict.integration, verdict]));
   for (const key of isTick
@@ -83,26 +89,30 @@ function owedStep({ group, state }: FurtherCase, key: string): Reason | null {
 function reasonAtTick(
   each: FurtherCase,
   key: string,
-  { integration, receiver }: Recipient,
+  recipient: Recipient,
   reach: Reach | undefined,
 ): Reason | null {
+  const { integration, receiver } = recipient;
   const { alerts, group } = each;
   const selection = selectionFor(group, key, receiver, reach !== undefined, alerts);
-  if (reach !== undefined && hasNewAlert(group, key, reach, selection)) return 'new alerts added';
+  if (reach !== undefined && hasNewAlert(group, recipient, reach, selection))
+    return 'new alerts added';
   if (selection.resolved.length === 0 || !integration.sendResolved) return null;
   return selection.firing.length === 0 ? 'all alerts resolved' : 'some alerts resolved';
 }
 
 /** An integration that has refused is tried again only for an alert that joins, or by a later step. */
 function hasNewAlert(
-  { doubts, escalation, told }: Group,
-  key: string,
+  group: Group,
+  recipient: Recipient,
   reach: Reach,
   { firing }: Selection,
 ): boolean {
-  const last = reach.status === 'refused' ? undefined : told[key];
+  const last = reach.status === 'refused' ? undefined : group.told[reach.integration];
   const known = new Set(
-    last === undefined ? escalation?.alerts : certainlyNotified(last, doubts?.[key]),
+    last === undefined
+      ? group.escalation?.alerts
+      : takenForFiring(group, reach.integration, recipient),
   );
   return firing.some((fingerprint) => !known.has(fingerprint));
 }

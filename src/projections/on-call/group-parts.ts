@@ -5,7 +5,7 @@ import type { Group } from '../state.ts';
 import { isEmpty } from '../store/pages.ts';
 import { directoryOf } from './directory.ts';
 
-type Part = 'deadlines' | 'fallbacks' | 'held' | 'departed';
+type Part = 'deadlines' | 'pausedDeadlines' | 'fallbacks' | 'held' | 'departed';
 
 export function withPart<Name extends Part>(
   group: Group,
@@ -30,6 +30,7 @@ export function withDeparted(group: Group, departed: readonly string[]): Group {
 export function usesOnCall(config: Config, group: Group): boolean {
   return (
     directoryOf(config).isInUse ||
+    group.pausedDeadlines !== undefined ||
     (group.deadlines ?? group.fallbacks ?? group.held ?? group.departed ?? group.owesEnds) !==
       undefined
   );

@@ -1,5 +1,5 @@
 /**
- * The second timer of a group, for decisions that do not wait for its tick: steps, ladders and deadlines. It is in
+ * The second timer of a group, for decisions that do not wait for its tick: steps, ladders, hand-overs and deadlines. It is in
  * `flushTimers` too, so a leader finds both alike.
  *
  * Promise: its time is a function of the row, and whoever changes the row calls {@link moveOffTick}.
@@ -23,10 +23,11 @@ export function groupOfTimer(timer: string): string {
 /** 0 for none. */
 export function offTickAt(group: Group | undefined): number {
   if (group === undefined || (group.escalation ?? group.deadlines) === undefined) return 0;
-  const { nextAt = 0, reached = [] } = group.escalation ?? {};
-  return [...reached.map(({ dueAt }) => dueAt), ...Object.values(group.deadlines ?? {})].reduce(
+  const { nextAt = 0, pause, reached = [], reviewAt = 0 } = group.escalation ?? {};
+  const ofSteps = pause === undefined ? [nextAt, ...reached.map(({ dueAt }) => dueAt)] : [];
+  return [...ofSteps, ...Object.values(group.deadlines ?? {})].reduce(
     (first, at) => (first === 0 || (at !== 0 && at < first) ? at : first),
-    nextAt,
+    reviewAt,
   );
 }
 

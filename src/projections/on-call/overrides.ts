@@ -12,6 +12,7 @@ import {
 } from '../../commands/overrides.ts';
 import { audit } from '../cluster/audit.ts';
 import { newName, type Renames } from '../reload/pairing.ts';
+import { hasRule } from '../rules.ts';
 import type { State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
@@ -36,6 +37,7 @@ export function setOverride(tx: Transaction, command: SetOverride): void {
   if (endsAt <= startsAt || forgetAt <= tx.at) return ignore(tx, command, 'it covers no time');
   const override = { id, person, startsAt, endsAt, author, comment, at: tx.at, forgetAt };
   store(tx, schedule, [...list, override]);
+  if (hasRule(tx, 'promptHandOvers')) tx.changedSchedules.add(schedule);
   tx.note({ kind: 'overridden', schedule, override, actor: actor ?? null });
   const detail = detailOf(schedule, override);
   audit(tx, { action: 'createOverride', subject: id, detail, actor, createdBy: author });
@@ -48,6 +50,7 @@ export function cancelOverride(tx: Transaction, command: CancelOverride): void {
   if (override === undefined) return ignore(tx, command, 'there is no such override');
   const others = list.filter((each) => each !== override);
   store(tx, schedule, others);
+  if (hasRule(tx, 'promptHandOvers')) tx.changedSchedules.add(schedule);
   tx.note({ kind: 'overrideCancelled', schedule, override, actor: actor ?? null });
   audit(tx, { action: 'cancelOverride', subject: id, detail: detailOf(schedule, override), actor });
 }

@@ -9,6 +9,8 @@ export interface Ack {
   readonly at: number;
   /** Its time in `foldTimers`; 0 if it lasts until the alert resolves. */
   readonly expiresAt: number;
+  /** Present if its author gave it a duration: see `on-call/dips.ts`. */
+  readonly outlastsDips?: true;
 }
 
 export const ACKS = {

@@ -3,6 +3,7 @@
 import { labelsText, type Labels } from '../../commands/labels.ts';
 import type { ByClientClock } from '../client-time.ts';
 import { entries, type Table } from '../store/table.ts';
+import type { Ack } from './acks.ts';
 import { keyed, section } from './layout.ts';
 
 export interface Alert extends ByClientClock {
@@ -27,6 +28,10 @@ export interface Alert extends ByClientClock {
   readonly groups: readonly string[];
   /** The log index at which this occurrence began; only where steps and links must tell occurrences apart. */
   readonly firedIndex?: number;
+  /** Present on a resolved alert whose escalation or acknowledgement goes on if the alert returns soon. */
+  readonly dip?: Dip;
+  /** Present on a firing alert that has paused an escalation by inhibiting its alerts. */
+  readonly hasPausedEscalation?: true;
   /** How many groups list it as departed; absent for none. */
   readonly awaitedBy?: number;
   /** The further sources that fire these labels: see `life-cycle/shared-alerts.ts`. Absent without any, like all that follow. */
@@ -43,6 +48,14 @@ export interface Alert extends ByClientClock {
   readonly awaitedCheck?: string;
   /** The fingerprints of the replaced alerts that wait for its end. */
   readonly replaces?: readonly string[];
+}
+
+/** See `on-call/dips.ts`. */
+export interface Dip {
+  /** Until this time an escalation waits for the alert to return; 0 if no escalation waits. */
+  readonly awaitedUntil: number;
+  /** The acknowledgement that holds again if the alert returns before `until`. */
+  readonly suspended?: { readonly ack: Ack; readonly until: number };
 }
 
 /** What one source says of an alert. */

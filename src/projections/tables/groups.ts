@@ -33,10 +33,12 @@ export interface Group {
   readonly leaving: readonly string[];
   /** The last decision, for explanations. */
   readonly last: LastFlush | null;
-  /** Absent while none runs. */
+  /** Running or paused; absent without one. A pause keeps the row of a group whose alerts have all left. */
   readonly escalation?: Escalation;
   /** By integration key, when it falls back unless it delivers; 0 once it has. Absent without any, like all that follow. */
   readonly deadlines?: Readonly<Record<string, number>>;
+  /** By integration key, what was left of its deadline when the alerts stopped firing. This too keeps the row of the group. */
+  readonly pausedDeadlines?: Readonly<Record<string, PausedDeadline>>;
   /** The integrations that stand in for another one, or once did. */
   readonly fallbacks?: Readonly<Record<string, StandIn>>;
   /** What waits for the digest of each integration. No resolved alert leaves meanwhile. */
@@ -47,6 +49,12 @@ export interface Group {
   readonly owesEnds?: true;
   /** The `group_interval` of a group that a reload has removed, and that only waits for ends. Its `route` is 0. */
   readonly formerIntervalMs?: number;
+}
+
+interface PausedDeadline {
+  readonly leftMs: number;
+  /** From this time on, the next deadline has its full length again. */
+  readonly until: number;
 }
 
 interface StandIn {
@@ -63,10 +71,21 @@ interface Held {
 }
 
 export interface Escalation extends NonNullable<EscalationChange['next']> {
-  /** The alerts that it has notified. */
+  /** The alerts that it has notified, also those in a dip, which may have left the group. */
   readonly alerts: readonly string[];
   /** The log index of its last change. An alert that has fired again since is not one of `alerts`. */
   readonly index: number;
+  /** Absent while it runs. During a pause, `nextAt` and each `dueAt` stay as they were when the pause began. */
+  readonly pause?: Pause;
+}
+
+export interface Pause {
+  readonly cause: 'resolved' | 'inhibited';
+  readonly since: number;
+  /** The escalation ends unless it has resumed by this time. */
+  readonly until: number;
+  /** Whether the group has had a tick during the pause. Until then, any open alert of the group resumes the escalation. */
+  readonly hasTicked: boolean;
 }
 
 export interface LastNotified {
@@ -75,6 +94,8 @@ export interface LastNotified {
   readonly resolved: readonly string[];
   /** Alerts of earlier notifications whose end it is still owed: see `on-call/announced.ts`. Absent without any. */
   readonly unresolved?: readonly string[];
+  /** Alerts of an escalation that have left the group in a dip, without this integration being told of their end. */
+  readonly leftUntold?: readonly string[];
   /** The id of the notification. */
   readonly notification: string;
   /** The receipt of its receiver, which identifies the message; absent without one. */

@@ -1,65 +1,10 @@
 /** Acknowledgements and escalations in the fold and in decisions. */
 
 import { describe, expect, it } from 'vitest';
-import type { Config, Receiver } from '../../../src/commands/config.ts';
-import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
-import { config, inhibit, interval, receiver, route } from '../../support/scenario-config.ts';
+import { interval, receiver, route } from '../../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../../support/scenario-fold.ts';
-import { Desk } from '../../support/scenario.ts';
-
-const MINUTE = 60_000;
-const START = Date.parse('2026-01-05T00:00:00Z');
-const [A, B] = [{ alertname: 'A' }, { alertname: 'B' }];
-
-function person(name: string, afterMs?: number): Receiver {
-  const { integrations } = receiver(name);
-  const later =
-    afterMs === undefined ? [] : integrations.map((each) => ({ ...each, position: 1, afterMs }));
-  return { name, integrations: [...integrations, ...later], isPerson: true, resolvesAlways: true };
-}
-
-/** Step 1 is the schedule, which changes from ana to cy after an hour. */
-function onCall(more: Partial<Config> = {}): Config {
-  const rotation = {
-    people: ['ana', 'cy'],
-    start: START,
-    end: null,
-    shiftMs: 60 * MINUTE,
-    muteIntervals: [],
-    activeIntervals: [],
-  };
-  const steps = [
-    { notify: ['primary'], waitMs: 10 * MINUTE },
-    { notify: ['ben'], waitMs: 30 * MINUTE },
-  ];
-  return config({
-    resolveTimeoutMs: 24 * 60 * MINUTE,
-    route: {
-      ...route({ wait: '0s', interval: '3m', repeat: '2h' }),
-      groupBy: [],
-      escalation: 'ops',
-    },
-    receivers: [receiver('team'), person('ana'), person('ben'), person('cy')],
-    schedules: [{ name: 'primary', zone: 'UTC', rotations: [rotation] }],
-    escalations: [{ name: 'ops', steps }],
-    ...more,
-  });
-}
-
-const policy = (...steps: readonly (readonly string[])[]): Partial<Config> => ({
-  escalations: [{ name: 'ops', steps: steps.map((notify) => ({ notify, waitMs: 10 * MINUTE })) }],
-});
-
-const deskOf = (model = onCall()) => new Desk({ config: model });
-
-function ack(desk: Desk, labels: object, author = 'ana', durationMs: number | null = null): Desk {
-  const alerts = [fingerprint(labelsFrom(Object.entries(labels)))];
-  return desk.append({ kind: 'ack', alerts, author, comment: '', durationMs, before: 2 ** 40 });
-}
-
-const end = (desk: Desk, labels: Record<string, string>) =>
-  desk.push(labels, { from: '0:00', until: desk.clock() });
-const toPeople = (desk: Desk) => desk.notified().filter((line) => !line.includes(' team '));
+import type { Desk } from '../../support/scenario.ts';
+import { A, ack, B, deskOf, end, MINUTE, onCall, person, policy, START, toPeople } from './desk.ts';
 
 describe('an escalation', () => {
   it('takes its steps between ticks, round after round, and hands over', () => {
@@ -94,7 +39,7 @@ describe('an escalation', () => {
       '11:00 escalation ended: acknowledged',
       '15:00 round 1 step 1',
       '16:00 escalation ended: acknowledged',
-      '33:00 round 1 step 1',
+      '31:00 round 1 step 1',
     ]);
   });
 
@@ -207,7 +152,7 @@ describe('a step', () => {
 
     it('is sent when the escalation starts again', () => {
       const desk = ack(garbled().at('2:00'), A, 'ana', MINUTE);
-      expect(copies(desk.at('9:00'))).toEqual([[1, 1, 1], [4]]);
+      expect(copies(desk.at('9:00'))).toEqual([[1, 1, 1], [3]]);
     });
 
     it('is still tried when a tick has decided it again', () => {
@@ -220,7 +165,7 @@ describe('a step', () => {
     const desk = deskOf(onCall(policy(['primary'], ['cy'])));
     expect(toPeople(desk.at('35:00').push(A).at('1:04:00')).slice(2)).toEqual([
       '55:00 ana | escalation step | firing A',
-      '1:02:00 cy | hand-over | firing A',
+      '1:00:00 cy | hand-over | firing A',
     ]);
   });
 
@@ -250,16 +195,13 @@ describe('a step', () => {
     ]);
   });
 
-  it('is the first again after a silence, an inhibition or a time interval', () => {
+  it('is the first again after a silence or a time interval', () => {
     const silenced = deskOf().push(A).at('9:30').silence('s', ['alertname=A'], { until: '14:00' });
-    const inhibitRules = [inhibit('alertname=B', 'alertname=A')];
-    const inhibited = deskOf(onCall({ inhibitRules })).push(A).at('9:30');
-    ack(inhibited.push(B, { until: '14:00' }), B);
     const timeIntervals = [interval('pause', { times: [[10, 14]] })];
     const paused = deskOf(
       onCall({ timeIntervals, route: { ...onCall().route, muteIntervals: ['pause'] } }),
     ).push(A);
-    for (const desk of [silenced, inhibited, paused]) {
+    for (const desk of [silenced, paused]) {
       expect(desk.at('20:00').timeline('escalated', 'escalationEnded')).toEqual([
         '0:00 round 1 step 1',
         '10:00 escalation ended: muted',

@@ -57,12 +57,12 @@ describe('an override', () => {
     expect(people(desk.config(MODEL), 1)).toEqual(['cy']);
   });
 
-  it('hands a running escalation over at the next tick', () => {
+  it('hands a running escalation over at once', () => {
     const desk = open().push({ alertname: 'A' }).at('7:00');
     desk.append(override('a', 'cy', desk.now, hours(1))).at('20:00');
     expect(desk.notified().filter((line) => !line.includes(' team '))).toEqual([
       expect.stringMatching(/^0:00 ana /),
-      expect.stringMatching(/^10:00 cy .*hand-over/),
+      expect.stringMatching(/^7:00 cy .*hand-over/),
     ]);
   });
 

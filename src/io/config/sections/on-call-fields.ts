@@ -23,6 +23,16 @@ export const period: z.ZodType<number> = duration.superRefine((ms, context) => {
   if (ms < SECOND_MS) refuse(context, [], 'must be at least 1s', 'write for example 30s or 5m');
 });
 
+const periodOrZero: z.ZodType<number> = duration.superRefine((ms, context) => {
+  if (ms > 0 && ms < SECOND_MS)
+    refuse(
+      context,
+      [],
+      'must be 0s or at least 1s',
+      'write for example 30m, or 0s to never resume',
+    );
+});
+
 /** The epoch milliseconds at which a clock in UTC shows this local time. */
 const localTime = leaf(
   (text): Parsed<number> => {
@@ -81,6 +91,7 @@ export function scheduleFields(localZone?: string) {
 
 export const escalationFields = fields({
   name: anyName,
+  resume_within: maybe(periodOrZero),
   steps: oneTo(
     STEPS_MAX,
     fields({ notify: oneTo(NAMES_PER_STEP_MAX, anyName), wait: maybe(period) }),

@@ -86,7 +86,8 @@ function readEscalations(reader: Reader, names: Names): readonly EscalationPolic
       }
       return { notify, waitMs: wait };
     });
-    return [{ name: given.name, steps }];
+    const { name, resume_within: resumeWithinMs } = given;
+    return [{ name, steps, ...(resumeWithinMs !== undefined && { resumeWithinMs }) }];
   });
 }
 

@@ -157,6 +157,8 @@ export class Facts {
       case 'ack':
       case 'unack':
       case 'step':
+      case 'paused':
+      case 'resumed':
       case 'stopped':
         this.onCall.take(event);
         return;

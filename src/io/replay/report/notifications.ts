@@ -171,5 +171,7 @@ const GIVEN_UP: Readonly<Record<EventOf<'replaced'>['cause'], string>> = {
   'group gone': 'its group was gone',
   'alerts dropped': 'all its alerts ended over a day ago',
   'escalation ended': 'its escalation has ended',
+  'escalation paused': 'its escalation has paused',
+  'off call': 'its person is no longer on call',
   'integration gone': 'its receiver no longer has this integration',
 };

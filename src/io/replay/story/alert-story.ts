@@ -213,11 +213,11 @@ export class AlertStory {
   }
 
   onCall(event: OnCallEvent): void {
-    const line = this.#trail.take(event);
-    if (line !== null) this.#lines.add(event, line);
+    for (const line of this.#trail.take(event)) this.#lines.add(event, line);
   }
 
   decided(event: Decision, state: State | null): void {
+    this.#trail.observe(state, this.fingerprint);
     const { at, firing, integration, muted, reason, resolved, what } = event;
     const progress = this.#progressOf(integration, state);
     const by = muted.find(({ fingerprint }) => fingerprint === this.fingerprint)?.by;

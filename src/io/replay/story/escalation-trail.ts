@@ -4,7 +4,14 @@ import type { Config, Route } from '../../../commands/config.ts';
 import { routingOf } from '../../../projections/match/routing.ts';
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
-import { ackText, stepText, stoppedText, unackText } from '../timeline/events/on-call.ts';
+import {
+  ackText,
+  pausedText,
+  resumedText,
+  stepText,
+  stoppedText,
+  unackText,
+} from '../timeline/events/on-call.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import type { Blocker } from '../why-not/blocker.ts';
 import {
@@ -17,7 +24,7 @@ import {
 import { receiverOf } from './names.ts';
 import type { LineContent } from './story-lines.ts';
 
-export type OnCallEvent = EventOf<'ack' | 'unack' | 'step' | 'stopped'>;
+export type OnCallEvent = EventOf<'ack' | 'unack' | 'step' | 'paused' | 'resumed' | 'stopped'>;
 
 export function onCallText(event: OnCallEvent): string {
   switch (event.what) {
@@ -27,6 +34,10 @@ export function onCallText(event: OnCallEvent): string {
       return unackText(event);
     case 'step':
       return `escalation ${event.escalation}: ${stepText(event)}`;
+    case 'paused':
+      return `escalation ${event.escalation} ${pausedText(event)}`;
+    case 'resumed':
+      return `escalation ${event.escalation} ${resumedText(event)}`;
     case 'stopped':
       return `escalation ${event.escalation} ${stoppedText(event)}`;
   }
@@ -36,18 +47,31 @@ export class EscalationTrail {
   #config: Config | undefined;
   #routes: readonly Route[] = [];
   #last: Course['last'] = null;
-  /** By name. */
+  /** By name and schedule. */
   readonly #reached = new Map<string, Reached>();
+  #integrations: Course['integrations'] = [];
   #author: string | undefined;
 
   /** Begins an occurrence of the alert with what a state has of it. */
   begin(state: State, fingerprint: string): void {
-    const groups = get(state.alerts, fingerprint)?.groups ?? [];
-    const running = groups.map((key) => get(state.groups, key)?.escalation).find(Boolean);
-    this.#last = running ?? null;
+    this.#last = null;
     this.#reached.clear();
-    this.#note(reachedOf(running));
+    this.#integrations = [];
     this.#author = get(state.acks, fingerprint)?.author;
+    this.observe(state, fingerprint);
+  }
+
+  /** Reads from a state what no event says: hand-overs, ladders, and who has gone off call. */
+  observe(state: State | null, fingerprint: string): void {
+    const alert = state === null ? undefined : get(state.alerts, fingerprint);
+    if (state === null || alert?.resolved !== false) return;
+    const running = alert.groups
+      .flatMap((key) => get(state.groups, key)?.escalation ?? [])
+      .filter(({ pause }) => pause === undefined);
+    if (running.length === 0) return;
+    this.#last = running[0] ?? null;
+    this.#integrations = running.flatMap(({ reached }) => reached);
+    this.#note(running.flatMap(reachedOf));
   }
 
   /** Called with the routes that the alert takes while it fires. */
@@ -55,20 +79,23 @@ export class EscalationTrail {
     [this.#config, this.#routes] = [config, routes];
   }
 
-  /** The line of an event; null for one that the end of the alert implies. */
-  take(event: OnCallEvent): LineContent | null {
-    if (event.what === 'unack' && event.cause === 'resolved') return null;
+  /** The line of an event; none for an event that the end of the alert implies. */
+  take(event: OnCallEvent): readonly LineContent[] {
+    if (event.what === 'unack' && event.cause === 'resolved') return [];
     if (event.what === 'ack' || event.what === 'unack') {
-      this.#author = event.what === 'ack' ? event.author : undefined;
-      return { what: 'acknowledged', text: onCallText(event) };
+      if (event.what === 'ack') this.#author = event.author;
+      else if (event.cause !== 'suspended') this.#author = undefined;
+      return [{ what: 'acknowledged', text: onCallText(event) }];
     }
     if (event.what === 'step') {
       this.#last = event;
       this.#note(event.reached);
-    } else if (event.cause === 'muted' || event.cause === 'reload') {
+    } else if (event.what === 'resumed') {
+      this.#last = event;
+    } else if (['inhibited', 'muted', 'reload'].includes(event.cause)) {
       this.#last = null;
     }
-    return { what: 'escalation', text: onCallText(event) };
+    return [{ what: 'escalation', text: onCallText(event) }];
   }
 
   /** For a receiver or one of its integrations; null if neither a step nor a fallback leads there. */
@@ -79,6 +106,7 @@ export class EscalationTrail {
     const course = {
       last: this.#last,
       reached: [...this.#reached.values()],
+      integrations: this.#integrations,
       author: this.#author,
       hasResolved,
     };
@@ -97,6 +125,6 @@ export class EscalationTrail {
   }
 
   #note(reached: readonly Reached[]): void {
-    for (const each of reached) this.#reached.set(each.name, each);
+    for (const each of reached) this.#reached.set(`${each.name}/${each.schedule ?? ''}`, each);
   }
 }

@@ -60,5 +60,7 @@ export const GIVEN_UP = {
   'group gone': 'its group was gone',
   'alerts dropped': 'all alerts of its group ended over a day ago',
   'escalation ended': 'the escalation has ended',
+  'escalation paused': 'the escalation has paused',
+  'off call': 'the person is no longer on call',
   'integration gone': 'the receiver no longer has this integration',
 } as const;

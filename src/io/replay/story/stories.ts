@@ -192,6 +192,8 @@ export class StoryTeller {
       case 'ack':
       case 'unack':
       case 'step':
+      case 'paused':
+      case 'resumed':
       case 'stopped':
         if (event.effectUnknown === true) return;
         for (const story of this.#named(

@@ -60,6 +60,7 @@ function blockerIn(receiver: string, lines: readonly Line[], history: AlertHisto
     return { kind: 'notified', at: notifiedAt, detail: 'before the range' };
   if (!isFiring) return breachBlocker(breach);
   const isRouted = receivers.some((name) => receiver === name || receiver.startsWith(`${name}/`));
+  trail.observe(history.end?.state ?? null, history.fingerprint);
   const unreached = isRouted ? null : trail.blocker(receiver, resolvedAt !== null);
   const known = presentBlocker(receiver, own, history) ?? pastBlocker(own, resolvedAt, isRouted);
   if (known !== undefined && known.kind !== 'group wait') return known;

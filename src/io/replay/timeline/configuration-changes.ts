@@ -150,11 +150,11 @@ function schedulesIn({ schedules = [] }: Config): readonly Named[] {
 }
 
 function escalationsIn({ escalations = [] }: Config): readonly Named[] {
-  return escalations.map(({ name, steps }) => {
+  return escalations.map(({ name, resumeWithinMs, steps }) => {
     const texts = steps.map(({ notify, waitMs }) =>
       [...notify, ...(waitMs === null ? [] : [`wait ${durationText(waitMs)}`])].join(', '),
     );
-    return { name, steps: `[${texts.join('; ')}]` };
+    return { name, steps: `[${texts.join('; ')}]`, resumeWithinMs };
   });
 }
 

@@ -62,6 +62,9 @@ const CAUSES = Object.keys({
   'alerts dropped': true,
   'integration gone': true,
   'escalation ended': true,
+  'escalation paused': true,
+  'off call': true,
+  suspended: true,
   'by hand': true,
   acknowledged: true,
   resolved: true,
@@ -117,10 +120,18 @@ function isCause(recorded: string, by: string): boolean {
   return by.includes(':') ? recorded.startsWith(by) : recorded.split(':', 1)[0] === by;
 }
 
+/** Causes for which a notification is replaced although nothing has failed. */
+const NO_FAILURES: readonly Cause[] = [
+  'newer decision',
+  'escalation ended',
+  'escalation paused',
+  'off call',
+];
+
 function hasFailed(event: TimelineEvent): boolean {
   if (event.what === 'outcome') return event.result !== 'delivered';
   if (event.what === 'dropped') return true;
-  return event.what === 'replaced' && !['newer decision', 'escalation ended'].includes(event.cause);
+  return event.what === 'replaced' && !NO_FAILURES.includes(event.cause);
 }
 
 function mayBeTwice(event: TimelineEvent): boolean {

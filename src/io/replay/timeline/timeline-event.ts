@@ -58,6 +58,8 @@ const DEFINITIONS = [
   onCall.ack,
   onCall.unack,
   onCall.step,
+  onCall.paused,
+  onCall.resumed,
   onCall.stopped,
   notifications.decision,
   notifications.attempt,

@@ -150,7 +150,9 @@ function furtherBlocker(
   const integration = query.integration ?? keys[0] ?? name;
   const { escalation } = group;
   const course = {
-    last: escalation ?? null,
+    // The next decision resumes a paused escalation, or starts a new one.
+    last: escalation?.pause === undefined ? (escalation ?? null) : null,
+    integrations: escalation?.reached ?? [],
     reached: reachedOf(escalation),
     author: get(state.acks, queried.fingerprint)?.author,
     hasResolved: queried.resolved,

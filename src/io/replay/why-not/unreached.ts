@@ -1,8 +1,9 @@
 /** Why a person or receiver that only a step or a deadline leads to was not notified: for a state and for a history. */
 
 import type { Config, Route } from '../../../commands/config.ts';
+import type { Reach } from '../../../commands/decisions.ts';
 import { routingOf } from '../../../projections/match/routing.ts';
-import { directoryOf, receiverOfKey } from '../../../projections/on-call/directory.ts';
+import { directoryOf, receiverOfKey, recipientOf } from '../../../projections/on-call/directory.ts';
 import type { Escalation } from '../../../projections/tables/groups.ts';
 import type { Blocker } from './blocker.ts';
 
@@ -11,6 +12,8 @@ export interface Course {
   /** Null before its first step. */
   readonly last: Pick<Escalation, 'round' | 'step' | 'nextAt'> | null;
   readonly reached: readonly Reached[];
+  /** The integrations that the escalation had named when its row was last seen. */
+  readonly integrations: readonly Reach[];
   /** Who has acknowledged the alert. */
   readonly author: string | undefined;
   readonly hasResolved: boolean;
@@ -55,7 +58,7 @@ export function unreachedBlocker(
   config: Config,
   route: Route,
   { asked, name }: { readonly asked: string; readonly name: string },
-  { author, hasResolved, last, reached }: Course,
+  { author, hasResolved, integrations, last, reached }: Course,
 ): Blocker | null {
   const isReached = reached.some((each) => each.name === name);
   const because = (why: string) =>
@@ -75,13 +78,27 @@ export function unreachedBlocker(
   const next = steps.find(({ step }) => step > taken);
   const schedule = steps.find((each) => each.schedule !== null)?.schedule ?? null;
   if (next === undefined && !isReached && schedule !== null) {
-    const person = reached.findLast((each) => each.schedule === schedule)?.name ?? 'nobody';
-    return because(`${person} was on call in ${schedule}`);
+    const person = reached.findLast((each) => each.schedule === schedule)?.name;
+    // A later step that names the person on call hides through which schedule they were first reached.
+    return because(
+      `${person === undefined ? 'they were not' : `${person} was`} on call in ${schedule}`,
+    );
   }
+  const own = integrations.filter(({ integration }) => receiverOfKey(integration) === name);
+  const ofAsked = own.filter(({ integration }) => asked === name || integration === asked);
+  const hasAfter = recipientOf(config, asked)?.integration.afterMs !== undefined;
+  const isOffCall = own.length > 0 && own.every((each) => each.isOffCall === true);
+  if (hasAfter && isOffCall && ofAsked.length === 0)
+    return because(`${name} went off call before its \`after\` had passed`);
+  if (isOffCall) return because(`${name} was no longer on call`);
   if (author !== undefined) return because(`${author} acknowledged first`);
   if (hasResolved) return because('the alert resolved first');
   if (last === null) return { kind: 'group wait' };
-  if (isReached && asked !== name) return because('its `after` has not passed');
+  // It was named for other alerts of the group, and gets this alert at the next tick.
+  if (ofAsked.some(({ status }) => status === 'notified')) return { kind: 'group wait' };
+  const waiting = ofAsked.find(({ status }) => status === 'waiting');
+  if (hasAfter && waiting !== undefined)
+    return { ...because('its `after` has not passed; it is due'), decidesAt: waiting.dueAt };
   const turn = next === undefined ? 'the next round' : `step ${next.step}`;
   return { ...because(`${turn} has not come; the next step is`), decidesAt: last.nextAt };
 }

@@ -28,9 +28,13 @@ export function scheduleOf({ name, rotations, zone }: OnCallSchedule, names: Pse
   };
 }
 
-export function policyOf({ name, steps }: EscalationPolicy, names: Pseudonyms): object {
+export function policyOf(
+  { name, resumeWithinMs, steps }: EscalationPolicy,
+  names: Pseudonyms,
+): object {
   return {
     name: names.of('escalation', name),
+    resume_within: resumeWithinMs === undefined ? undefined : durationText(resumeWithinMs),
     steps: steps.map(({ notify, waitMs }) => ({
       notify: notify.map((each) => names.of('receiver', each)),
       wait: waitMs === null ? undefined : durationText(waitMs),
@@ -126,7 +130,7 @@ export function contentIn<Content extends Pick<Flush, 'firing' | 'resolved'>>(
 
 /** The parts that escalations and promises add to a group. */
 export function groupPartsIn(
-  { deadlines, departed, escalation, fallbacks, held }: Group,
+  { deadlines, departed, escalation, fallbacks, held, pausedDeadlines }: Group,
   names: Pseudonyms,
 ): Partial<Group> {
   const prints = (all: readonly string[]): readonly string[] =>
@@ -140,6 +144,7 @@ export function groupPartsIn(
       escalation: { ...escalationIn(escalation, names), alerts: prints(escalation.alerts) },
     }),
     ...(deadlines && { deadlines: byKey(deadlines, (at) => at) }),
+    ...(pausedDeadlines && { pausedDeadlines: byKey(pausedDeadlines, (row) => row) }),
     ...(fallbacks && {
       fallbacks: byKey(fallbacks, (row) => ({
         ...row,

@@ -74,6 +74,7 @@ export function redactedState(
       ...told,
       firing: prints(told.firing),
       resolved: prints(told.resolved),
+      ...(told.leftUntold && { leftUntold: prints(told.leftUntold) }),
       ...(told.unresolved && { unresolved: prints(told.unresolved) }),
     })),
     ...(row.doubts === undefined
@@ -296,7 +297,7 @@ function originIn(origin: Origin, { names }: Words): Origin {
 
 function alertIn(row: Alert, groupKey: (key: string) => string, words: Words): Alert {
   const { names } = words;
-  const { continuedIn, formerOrigins, origin, others, replacedBy, replaces } = row;
+  const { continuedIn, dip, formerOrigins, origin, others, replacedBy, replaces } = row;
   const claimIn = (claim: Claim): Claim => ({
     origin: originIn(claim.origin, words),
     annotations: [],
@@ -309,6 +310,9 @@ function alertIn(row: Alert, groupKey: (key: string) => string, words: Words): A
     generatorUrl: names.generatorUrl(row.generatorUrl),
     origin: origin === null ? null : originIn(origin, words),
     groups: row.groups.map(groupKey),
+    ...(dip?.suspended && {
+      dip: { ...dip, suspended: { ...dip.suspended, ack: ackIn(dip.suspended.ack, names) } },
+    }),
     ...(others && { others: others.map(claimIn) }),
     ...(formerOrigins && {
       formerOrigins: formerOrigins.map((each) => each && originIn(each, words)),

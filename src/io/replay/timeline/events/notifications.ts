@@ -240,6 +240,8 @@ const GIVEN_UP: Readonly<Record<GivenUpCause, string>> = {
   'group gone': 'its group was gone when the try failed',
   'alerts dropped': 'all its alerts ended over a day ago',
   'escalation ended': 'its escalation has ended',
+  'escalation paused': 'its escalation has paused',
+  'off call': 'its person is no longer on call',
 };
 
 /** A notification was given up before it was delivered. */

@@ -1,11 +1,14 @@
-/** Events of people: an acknowledgement and its end, a step of an escalation and the end of one, and overrides. */
+/** Events of people: an acknowledgement and its end, the steps, pauses and end of an escalation, and overrides. */
 
 import { z } from 'zod';
 import { get } from '../../../../projections/store/table.ts';
 import type { EscalationChange } from '../../../../commands/decisions.ts';
 import type { Labels } from '../../../../commands/labels.ts';
+import { DIP_MS_MAX } from '../../../../projections/on-call/dips.ts';
+import type { Pause } from '../../../../projections/tables/groups.ts';
 import type { Override } from '../../../../projections/tables/overrides.ts';
 import type { AckEndCause, EscalationEndCause } from '../../../../projections/transitions.ts';
+import { durationText } from '../../../lib/time/durations.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
 import { alertName, receiverOf, stepName } from '../../story/names.ts';
 import { anySelected, defineEvent, type SelectedAlerts } from '../event-definition.ts';
@@ -39,16 +42,21 @@ export const ack = defineEvent(
     comment: z.string(),
     /** 0 if it lasts until the alert resolves. */
     expiresAt: timeField,
+    /** Present if nobody has acted: the alert has returned from a dip that its acknowledgement outlasts. */
+    isRestored: z.literal(true).optional(),
   },
   {
     ...ABOUT_ACK,
     text: (event) =>
       `${ackText(event)}${actorSuffix(event.actor ?? undefined)} [${event.fingerprint}]`,
     fromTransition: {
-      acknowledged: (
-        { ack: { author, comment, expiresAt }, actor, fingerprint, labels },
+      acknowledged(
+        { ack: { author, comment, expiresAt }, actor, fingerprint, isRestored, labels },
         position,
-      ) => [{ ...position, what: 'ack', fingerprint, labels, author, comment, expiresAt, actor }],
+      ) {
+        const fields = { fingerprint, labels, author, comment, expiresAt, actor };
+        return [{ ...position, what: 'ack', ...fields, ...(isRestored && { isRestored }) }];
+      },
     },
     fromCommand: {
       ack({ actor = null, alerts, author, comment, durationMs }, position) {
@@ -64,19 +72,22 @@ export function ackText({
   author,
   comment,
   expiresAt,
+  isRestored,
 }: {
   readonly author: string;
   readonly comment: string;
   readonly expiresAt: number;
+  readonly isRestored?: true | undefined;
 }): string {
   const until = expiresAt === 0 ? '' : ` until ${timeText(expiresAt)}`;
-  return `acknowledged by ${author}${until}${comment === '' ? '' : ` (${comment})`}`;
+  return `${isRestored ? 'still ' : ''}acknowledged by ${author}${until}${comment === '' ? '' : ` (${comment})`}`;
 }
 
 const ACK_ENDS: Readonly<Record<AckEndCause, string>> = {
   'by hand': 'was withdrawn',
   expired: 'expired',
   resolved: 'ended with the alert',
+  suspended: `holds again if the alert returns within ${durationText(DIP_MS_MAX)}`,
 };
 
 export const unack = defineEvent(
@@ -183,6 +194,59 @@ export function stepText(event: {
     schedule === null ? name : `${name} (on call in ${schedule})`,
   );
   return `${stepName(event)} reaches ${names.join(', ') || 'nobody'}`;
+}
+
+/** The clock of an escalation has stopped; `step` is the last one that it took. */
+export const paused = defineEvent(
+  'paused',
+  {
+    ...ESCALATION_FIELDS,
+    cause: openEnum<Pause['cause']>(),
+    /** The escalation ends unless it has resumed by this time. */
+    until: timeField,
+  },
+  {
+    ...ABOUT_ESCALATION,
+    text: (event) => `${pausedText(event)}; ${groupText(event.group)}`,
+    fromTransition: {
+      escalationPaused({ escalation: { alerts, name, round, step }, group, pause }, position) {
+        const fields = { group, escalation: name, round, step, alerts };
+        return [{ ...position, what: 'paused', ...fields, cause: pause.cause, until: pause.until }];
+      },
+    },
+  },
+);
+
+export function pausedText(event: {
+  readonly round: number;
+  readonly step: number;
+  readonly cause: Pause['cause'];
+  readonly until: number;
+}): string {
+  const why =
+    event.cause === 'inhibited' ? 'its alerts are inhibited' : 'its open alerts have ended';
+  return `paused after ${stepName(event)}: ${why}; it can resume until ${timeText(event.until)}`;
+}
+
+/** A paused escalation runs again; `step` is the last one that it took before the pause. */
+export const resumed = defineEvent(
+  'resumed',
+  { ...ESCALATION_FIELDS, nextAt: timeField },
+  {
+    ...ABOUT_ESCALATION,
+    text: (event) =>
+      `${resumedText(event)}; next step at ${timeText(event.nextAt)}; ${groupText(event.group)}`,
+    fromTransition: {
+      escalationResumed({ escalation: { alerts, name, nextAt, round, step }, group }, position) {
+        const fields = { group, escalation: name, round, step, alerts, nextAt };
+        return [{ ...position, what: 'resumed', ...fields }];
+      },
+    },
+  },
+);
+
+export function resumedText(event: { readonly round: number; readonly step: number }): string {
+  return `resumed after ${stepName(event)}`;
 }
 
 const ESCALATION_ENDS: Readonly<Record<EscalationEndCause, string>> = {

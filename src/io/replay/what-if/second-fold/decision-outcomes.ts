@@ -156,20 +156,22 @@ function isSameEscalation(
 ): boolean {
   if (a === undefined || b === undefined) return a === b;
   const [one, other] = [a.next, b.next];
-  if (one === null || other === null) return one === other;
+  if (one === null || other === null) return one === other && a.isPause === b.isPause;
   return (
     a.isStart === b.isStart &&
     one.name === other.name &&
     one.round === other.round &&
     one.step === other.step &&
     isSameTick(one.nextAt, other.nextAt) &&
+    isSameTick(one.reviewAt ?? 0, other.reviewAt ?? 0) &&
     one.reached.length === other.reached.length &&
-    one.reached.every(({ dueAt, integration, schedule, status }, i) => {
+    one.reached.every(({ dueAt, integration, isOffCall, schedule, status }, i) => {
       const reach = other.reached[i];
       return (
         integration === reach?.integration &&
         schedule === reach.schedule &&
         status === reach.status &&
+        isOffCall === reach.isOffCall &&
         isSameTick(dueAt, reach.dueAt)
       );
     })

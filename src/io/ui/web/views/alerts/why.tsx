@@ -271,7 +271,8 @@ function OnCall({ first, last }: Run) {
 }
 
 /** Who has the alert, and whom the escalation of its group reaches next. */
-function Escalation({ alert: { ack }, group: { escalation, last, policy } }: GroupStoryProps) {
+function Escalation({ alert: { ack }, group }: GroupStoryProps) {
+  const { escalation, last, pausedEscalation: paused, policy } = group;
   const { name, nextAt = null, reached = [], round, step } = escalation ?? {};
   const notified = reached.filter(({ status }) => status === 'notified');
   const names = [...new Set(notified.map(({ receiver }) => receiver))];
@@ -296,6 +297,13 @@ function Escalation({ alert: { ack }, group: { escalation, last, policy } }: Gro
       {escalation === undefined && policy !== undefined && isEmpty && (
         <Step icon="warning" tone="bad">
           <strong>Nobody is on call</strong> in any step of {link}
+        </Step>
+      )}
+      {paused !== undefined && (
+        <Step icon="pending">
+          <strong>Escalation paused</strong> after step {paused.step} of {link}, because its alerts{' '}
+          {paused.cause === 'inhibited' ? 'are inhibited' : 'have resolved'}. It can resume; it ends{' '}
+          <Time at={paused.until} />
         </Step>
       )}
       {escalation !== undefined && (

@@ -57,6 +57,8 @@ const WORDS: Readonly<Record<string, string>> = {
   ack: 'acknowledged',
   unack: 'unacknowledged',
   step: 'escalated',
+  paused: 'escalation paused',
+  resumed: 'escalation resumed',
   stopped: 'escalation ended',
 };
 

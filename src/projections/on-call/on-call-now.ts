@@ -1,0 +1,65 @@
+/** Who is on call at the time of a leader's decisions, and until when. Each schedule is resolved once for all groups. */
+
+import { configOf } from '../match/routing.ts';
+import type { State } from '../state.ts';
+import type { LocalTimeIn } from '../suppressors/muting.ts';
+import { directoryOf } from './directory.ts';
+import { overridesOf } from './overrides.ts';
+import { personOnCall } from './schedules.ts';
+import { partsOf } from './shifts.ts';
+
+/** The search for the next change of a schedule ends after this time, or after this many parts of a shift. */
+const LOOK_AHEAD_MS = 7 * 86_400_000;
+const PARTS_MAX = 4;
+
+export class OnCallNow {
+  readonly #state: State;
+  readonly #now: number;
+  readonly #localTimeIn: LocalTimeIn;
+  readonly #people = new Map<string, string | null>();
+  readonly #changes = new Map<string, number>();
+
+  constructor(state: State, now: number, localTimeIn: LocalTimeIn) {
+    this.#state = state;
+    this.#now = now;
+    this.#localTimeIn = localTimeIn;
+  }
+
+  /** Null if nobody is on call, or if there is no such schedule. */
+  person(name: string): string | null {
+    const known = this.#people.get(name);
+    if (known !== undefined) return known;
+    const schedule = directoryOf(configOf(this.#state).command.config).schedules.get(name);
+    const person =
+      schedule === undefined
+        ? null
+        : personOnCall(this.#state, schedule, this.#now, this.#localTimeIn);
+    this.#people.set(name, person);
+    return person;
+  }
+
+  /** The log time before which the person on call does not change; Infinity if there is no such schedule. */
+  unchangedUntil(name: string): number {
+    const until = this.#changes.get(name) ?? this.#nextChange(name);
+    this.#changes.set(name, until);
+    return until;
+  }
+
+  #nextChange(name: string): number {
+    const { config } = configOf(this.#state).command;
+    const schedule = directoryOf(config).schedules.get(name);
+    if (schedule === undefined) return Infinity;
+    // Shifts follow the clock, from which log time may differ.
+    const clock = this.#localTimeIn(this.#now, schedule.zone).epochMs;
+    const aheadMs = this.#now - clock;
+    const localTimeIn: LocalTimeIn = (instant, zone) => this.#localTimeIn(instant + aheadMs, zone);
+    const roster = { config, schedule, overrides: overridesOf(this.#state, name), localTimeIn };
+    let [until, count] = [clock + 1, 0];
+    for (const { endsAt, person } of partsOf(roster, clock, clock + LOOK_AHEAD_MS)) {
+      if (person !== this.person(name)) break;
+      until = endsAt;
+      if (++count === PARTS_MAX) break;
+    }
+    return until + aheadMs;
+  }
+}

@@ -1,0 +1,65 @@
+/** A desk with three people, a schedule and a policy, and what people do at it. */
+
+import type { Config, Receiver } from '../../../src/commands/config.ts';
+import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
+import { config, receiver, route } from '../../support/scenario-config.ts';
+import { Desk } from '../../support/scenario.ts';
+
+export const MINUTE = 60_000;
+export const START = Date.parse('2026-01-05T00:00:00Z');
+export const [A, B] = [{ alertname: 'A' }, { alertname: 'B' }];
+
+export function person(name: string, afterMs?: number): Receiver {
+  const { integrations } = receiver(name);
+  const later =
+    afterMs === undefined ? [] : integrations.map((each) => ({ ...each, position: 1, afterMs }));
+  return { name, integrations: [...integrations, ...later], isPerson: true, resolvesAlways: true };
+}
+
+/** Step 1 is the schedule, which changes from ana to cy after an hour. */
+export function onCall(more: Partial<Config> = {}): Config {
+  const rotation = {
+    people: ['ana', 'cy'],
+    start: START,
+    end: null,
+    shiftMs: 60 * MINUTE,
+    muteIntervals: [],
+    activeIntervals: [],
+  };
+  const steps = [
+    { notify: ['primary'], waitMs: 10 * MINUTE },
+    { notify: ['ben'], waitMs: 30 * MINUTE },
+  ];
+  return config({
+    resolveTimeoutMs: 24 * 60 * MINUTE,
+    route: {
+      ...route({ wait: '0s', interval: '3m', repeat: '2h' }),
+      groupBy: [],
+      escalation: 'ops',
+    },
+    receivers: [receiver('team'), person('ana'), person('ben'), person('cy')],
+    schedules: [{ name: 'primary', zone: 'UTC', rotations: [rotation] }],
+    escalations: [{ name: 'ops', steps }],
+    ...more,
+  });
+}
+
+export const policy = (...steps: readonly (readonly string[])[]): Partial<Config> => ({
+  escalations: [{ name: 'ops', steps: steps.map((notify) => ({ notify, waitMs: 10 * MINUTE })) }],
+});
+
+export const deskOf = (model = onCall()) => new Desk({ config: model });
+
+export function ack(
+  desk: Desk,
+  labels: object,
+  author = 'ana',
+  durationMs: number | null = null,
+): Desk {
+  const alerts = [fingerprint(labelsFrom(Object.entries(labels)))];
+  return desk.append({ kind: 'ack', alerts, author, comment: '', durationMs, before: 2 ** 40 });
+}
+
+export const end = (desk: Desk, labels: Record<string, string>) =>
+  desk.push(labels, { from: '0:00', until: desk.clock() });
+export const toPeople = (desk: Desk) => desk.notified().filter((line) => !line.includes(' team '));
