@@ -356,8 +356,8 @@ describe('tocsin test', () => {
       - {to: anabel, at: 0s, reason: escalation step}
       - {to: anabel, at: 2m}
       - {to: anabel, at: 18m}
-      - {to: anabel, at: 20m}
-      - {to: benedict, at: 28m, firing: [Disk]}
+      - {to: anabel, at: 16m}
+      - {to: benedict, at: 26m, firing: [Disk]}
     withheld: [{to: chatroom, by: every alert is acknowledged, alerts: [Disk]}]`);
     expect(code === 0 ? 'passed' : text).toBe('passed');
   });

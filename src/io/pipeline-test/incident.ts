@@ -272,7 +272,7 @@ class IncidentNotes {
         this.#expires(fact.id, at);
         return;
       case 'acknowledged':
-        this.#acks.push({ at, labels: fact.labels, ack: fact.ack });
+        if (fact.isRestored !== true) this.#acks.push({ at, labels: fact.labels, ack: fact.ack });
         return;
       case 'unacknowledged':
         if (fact.cause === 'by hand') this.#acks.push({ at, labels: fact.labels, ack: null });

@@ -17,6 +17,7 @@ import { LawBroken } from './checker.ts';
 const NEXT_STEP = 'an open alert has a next step';
 const NOT_LOST = 'no step is lost';
 const ONCE = 'no step is taken twice';
+const CLIMBS = 'an alert that flaps climbs';
 const ONE_OCCURRENCE = 'an acknowledgement covers one occurrence';
 
 /** In a cluster without faults. */
@@ -31,6 +32,7 @@ interface Running {
   readonly round: number;
   readonly step: number;
   readonly nextAt: number;
+  readonly pausedAt?: number;
   /** By integration, the time of the first step that it has not got. */
   readonly undelivered: Map<string, number>;
 }
@@ -44,6 +46,8 @@ export class EscalationLaws {
   readonly #opened = new Map<string, number>();
   readonly #ticked = new Map<string, number>();
   readonly #acknowledged = new Set<string>();
+  /** Alerts that have resolved without an acknowledgement. */
+  readonly #dipped = new Set<string>();
   /** The time of the last entry. */
   #at = 0;
 
@@ -71,7 +75,8 @@ export class EscalationLaws {
   /** Called when the faults have been over for some time. */
   expectOnTime(state: State | undefined): void {
     const now = this.#at;
-    for (const [key, { undelivered }] of this.#running) {
+    for (const [key, { pausedAt, undelivered }] of this.#running) {
+      if (pausedAt !== undefined) continue;
       if (offTickAt(state && get(state.groups, key)) < now - LATE_MS_MAX)
         throw new LawBroken(NEXT_STEP, `${key} is overdue`);
       for (const [integration, since] of undelivered) {
@@ -83,22 +88,46 @@ export class EscalationLaws {
 
   #follow(fact: Transition, index: number, at: number): void {
     if (fact.kind === 'firing') {
-      this.#fired.set(fact.fingerprint, index);
+      // An alert that returns to its escalation may still be acknowledged as the occurrence before its dip.
+      if (!this.#dipped.delete(fact.fingerprint)) this.#fired.set(fact.fingerprint, index);
       this.#opened.set(fact.fingerprint, index);
     } else if (fact.kind === 'resolved') {
-      this.#acknowledged.delete(fact.fingerprint);
+      if (!this.#acknowledged.delete(fact.fingerprint)) this.#dipped.add(fact.fingerprint);
     } else if (fact.kind === 'acknowledged') {
+      if (fact.isRestored === true) this.#fired.delete(fact.fingerprint);
       if ((this.#fired.get(fact.fingerprint) ?? 0) > Number(fact.ack.comment))
         throw new LawBroken(ONE_OCCURRENCE, `${fact.fingerprint} at ${index}`);
       this.#acknowledged.add(fact.fingerprint);
     } else if (fact.kind === 'unacknowledged') {
       this.#count(`acknowledgement ended: ${fact.cause}`);
+      this.#acknowledged.delete(fact.fingerprint);
       this.#opened.set(fact.fingerprint, index);
     } else if (fact.kind === 'escalationEnded') {
       this.#count(`escalation ended: ${fact.cause}`);
       this.#running.delete(fact.group);
+    } else if (fact.kind === 'escalationPaused' || fact.kind === 'escalationResumed') {
+      this.#onPause(fact, at);
     } else if (fact.kind === 'escalated') this.#onStep(fact, at);
     else if (fact.kind === 'notification') this.#onNotification(fact);
+  }
+
+  /** A pause postpones the next step by its own length and no more, so the times of firing add up to the waits. */
+  #onPause({ escalation, group, kind }: Fact<'escalationPaused' | 'escalationResumed'>, at: number): void {
+    const running = this.#running.get(group);
+    if (running === undefined) throw new LawBroken(ONCE, `${group} pauses or resumes without a start`);
+    const { pausedAt = at, ...rest } = running;
+    if (kind === 'escalationPaused') {
+      this.#count('escalation paused');
+      this.#running.set(group, { ...rest, nextAt: escalation.nextAt, pausedAt: at });
+      return;
+    }
+    this.#count('escalation resumed');
+    const { nextAt, round, step } = escalation;
+    const latest = Math.max(at, running.nextAt + at - pausedAt) + LATE_MS_MAX;
+    if (round !== running.round || step !== running.step || nextAt > latest)
+      throw new LawBroken(CLIMBS, `${group} resumes at step ${step}, with the next at ${nextAt}`);
+    const undelivered = new Map([...running.undelivered.keys()].map((each) => [each, at]));
+    this.#running.set(group, { ...rest, nextAt: running.nextAt, undelivered });
   }
 
   #onStep({ escalation, group }: Fact<'escalated' | 'escalationEnded'>, at: number): void {
@@ -130,7 +159,8 @@ export class EscalationLaws {
       if (row.decidedAt >= (running?.undelivered.get(row.integration) ?? Infinity))
         running?.undelivered.delete(row.integration);
     }
-    const isDropped = row.reason === 'escalation step' && givenUp?.replacedBy === null;
+    const isExcused = givenUp?.cause === 'escalation paused' || givenUp?.cause === 'off call';
+    const isDropped = row.reason === 'escalation step' && givenUp?.replacedBy === null && !isExcused;
     if (isDropped && row.decidedAt >= (running?.startedAt ?? Infinity))
       throw new LawBroken(NOT_LOST, `${id} to ${row.integration}: ${givenUp.cause}`);
   }
@@ -148,7 +178,8 @@ export class EscalationLaws {
     );
     if (open === undefined) return;
     this.#count('tick with an open alert');
-    if (get(state.groups, group)?.escalation === undefined)
+    const escalation = get(state.groups, group)?.escalation;
+    if (escalation === undefined || escalation.pause !== undefined)
       throw new LawBroken(NEXT_STEP, `${open} in ${group} at ${index}`);
   }
 

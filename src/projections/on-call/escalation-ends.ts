@@ -11,6 +11,7 @@ import type { Steps } from '../store/steps.ts';
 import type { Pause } from '../tables/groups.ts';
 import type { Transaction } from '../transaction.ts';
 import type { EscalationEndCause } from '../transitions.ts';
+import { isAwaitedBack } from './dips.ts';
 import { isEmptied } from './emptied-groups.ts';
 import { hasOpenAlert, withoutEscalation } from './escalations.ts';
 import { moveOffTick } from './off-ticks.ts';
@@ -32,7 +33,7 @@ export function* reviewEscalations(tx: Transaction): Steps<void> {
       if (isAnswered || !canPause) end(tx, key, group, isAnswered ? 'acknowledged' : 'reload');
     } else if (yield* hasOpenAlert(tx, alerts, index)) {
       continue;
-    } else if (canPause && !isAnswered) {
+    } else if (canPause && !isAnswered && (yield* hasAlertInDip(tx, alerts))) {
       tx.put('groups', key, withPause(tx, key, group, 'resolved'));
       // The escalation may go on with an alert that has joined the group since the last tick.
       if (yield* hasOpenAlert(tx, group.alerts, Infinity)) wake(tx, key);
@@ -41,6 +42,14 @@ export function* reviewEscalations(tx: Transaction): Steps<void> {
       end(tx, key, group, isTaken || (canPause && isAnswered) ? 'acknowledged' : 'resolved');
     }
   }
+}
+
+function* hasAlertInDip(tx: Transaction, alerts: readonly string[]): Steps<boolean> {
+  for (const [i, fingerprint] of alerts.entries()) {
+    if (i % ALERTS_PER_STEP === ALERTS_PER_STEP - 1) yield;
+    if (isAwaitedBack(tx.get('alerts', fingerprint), tx.at)) return true;
+  }
+  return false;
 }
 
 function end(tx: Transaction, key: string, group: Group, cause: EscalationEndCause): void {

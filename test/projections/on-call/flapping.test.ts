@@ -179,7 +179,7 @@ describe('an escalation whose alert dips', () => {
 });
 
 it('an inhibition pauses an escalation until the inhibitor resolves', () => {
-  const quiet = { ...route({ matchers: ['alertname=B'] }), receiver: 'team' };
+  const quiet = route({ when: ['alertname=B'] });
   const model = onCall({
     inhibitRules: [inhibit('alertname=B', 'alertname=A')],
     route: { ...onCall().route, routes: [quiet] },

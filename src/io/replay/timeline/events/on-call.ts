@@ -203,7 +203,7 @@ export const paused = defineEvent(
     ...ESCALATION_FIELDS,
     cause: openEnum<Pause['cause']>(),
     /** The escalation ends unless it has resumed by this time. */
-    until: timeField,
+    endsAt: timeField,
   },
   {
     ...ABOUT_ESCALATION,
@@ -211,7 +211,7 @@ export const paused = defineEvent(
     fromTransition: {
       escalationPaused({ escalation: { alerts, name, round, step }, group, pause }, position) {
         const fields = { group, escalation: name, round, step, alerts };
-        return [{ ...position, what: 'paused', ...fields, cause: pause.cause, until: pause.until }];
+        return [{ ...position, what: 'paused', ...fields, cause: pause.cause, endsAt: pause.until }];
       },
     },
   },
@@ -221,11 +221,11 @@ export function pausedText(event: {
   readonly round: number;
   readonly step: number;
   readonly cause: Pause['cause'];
-  readonly until: number;
+  readonly endsAt: number;
 }): string {
   const why =
     event.cause === 'inhibited' ? 'its alerts are inhibited' : 'its open alerts have ended';
-  return `paused after ${stepName(event)}: ${why}; it can resume until ${timeText(event.until)}`;
+  return `paused after ${stepName(event)}: ${why}; it can resume until ${timeText(event.endsAt)}`;
 }
 
 /** A paused escalation runs again; `step` is the last one that it took before the pause. */
