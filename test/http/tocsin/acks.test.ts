@@ -170,7 +170,7 @@ describe('a link', () => {
     await push(desk, 'B');
     const headers = { origin: 'https://ntfy.example.com', 'sec-fetch-site': 'cross-site' };
     const page = await desk.request(link, { method: 'POST', headers });
-    expect([page.status, await authors(desk)]).toEqual([200, { A: '<ana>' }]);
+    expect([page.status, await authors(desk)]).toEqual([200, { A: '<ana>', B: '<ana>' }]);
     expect(page.text).toContain('Acknowledged by &#60;ana&#62;');
   });
 
