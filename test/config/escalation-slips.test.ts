@@ -1,7 +1,7 @@
 /** Routes and policies as a person in a hurry writes them: a slip gets one warning, and a sound file gets none. */
 
 import { expect, test } from 'vitest';
-import { warningsOf } from './reading.ts';
+import { problemsOf, warningsOf } from './reading.ts';
 
 const HOOK = "webhook_configs: [{url: 'http://127.0.0.1:1'}]";
 const TURNS = 'start: 2026-01-05T09:00, shift: 1w';
@@ -71,6 +71,11 @@ test.each([
     file('', { steps: '{notify: [primary], wait: 5m}, {notify: [copy]}' }),
     /"primary" and "copy" have the same/,
   ],
+  [
+    'a policy without a value',
+    file(on('a=b', 'escalation: null')),
+    /inherits the escalation "ops"/,
+  ],
 ])('%s: a warning', (_, source, expected) => {
   expect(warningsOf(source)).toEqual([expect.stringMatching(expected)]);
 });
@@ -109,4 +114,10 @@ test.each([
   ],
 ])('%s: no warning', (_, source) => {
   expect(warningsOf(source)).toEqual([]);
+});
+
+test.each(['none', 'false'])('escalation: %s is refused with the way to switch it off', (name) => {
+  expect(problemsOf(file(on('a=b', `escalation: ${name}`)))).toEqual([
+    expect.stringContaining("write escalation: ''"),
+  ]);
 });

@@ -10,6 +10,7 @@ time_intervals:
   - {name: early, time_intervals: [{times: [{start_time: '00:00', end_time: '07:00'}], location: Europe/Berlin}]}
   - {name: late, time_intervals: [{times: [{start_time: '06:00', end_time: '24:00'}]}]}
   - {name: three, time_intervals: [{times: [{start_time: '02:30', end_time: '03:10'}], weekdays: [sunday], days_of_month: ['29'], location: Europe/Berlin}]}
+  - {name: almost, time_intervals: [{times: [{start_time: '00:00', end_time: '23:59'}], location: Europe/Berlin}]}
   - {name: april, time_intervals: [{months: [april], location: Asia/Tokyo}]}
 ${BASE}`;
 
@@ -64,6 +65,12 @@ describe('the first gap of a schedule', () => {
       expect.stringMatching(
         /2027-03-28T05:00:00Z.*clocks in Europe\/Berlin moves .* in UTC; add a rotation/,
       ),
+    ]);
+  });
+
+  it('has the fix for a day that ends at 23:59', async () => {
+    expect(await warningsOf([`${ALWAYS}, active_time_intervals: [almost]`])).toEqual([
+      expect.stringMatching(/03-01T23:59:00 local.*write '24:00' .* "almost"/),
     ]);
   });
 

@@ -133,7 +133,9 @@ time_intervals:
 
   async function warningsFor(rotations: readonly string[]): Promise<readonly string[]> {
     const file = path.join(await scratch(), 'tocsin.yml');
-    const items = rotations.map((each) => `{start: 2026-12-07T00:00, ${each}}`).join();
+    const items = rotations
+      .map((each) => (each.includes('start:') ? `{${each}}` : `{start: 2026-12-07T00:00, ${each}}`))
+      .join();
     await writeFile(
       file,
       `${REST}schedules: [{name: s, location: Europe/Berlin, rotations: [${items}]}]`,
@@ -165,6 +167,7 @@ time_intervals:
     ],
     [['people: [b], shift: 1d, active_time_intervals: [office]', ALWAYS], '"office" is in UTC'],
     [['people: [a, b], shift: 1m'], 'm means minutes'],
+    [['people: [b], shift: 1w, start: 2062-12-07T00:00', ALWAYS], 'no shift before the year 2062'],
   ])('%j gets a warning', async (rotations, part) => {
     expect(await warningsFor(rotations)).toEqual([expect.stringContaining(part)]);
   });

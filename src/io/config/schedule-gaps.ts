@@ -20,6 +20,8 @@ const AHEAD_MS = 366 * DAY_MS;
 const STEPS_MAX = 500_000;
 const AHEAD_MS_MIN = 8 * 7 * DAY_MS;
 const STEPS_PER_TURN = 500;
+/** 23:59, in minutes of the day. */
+const LAST_MINUTE = 1_439;
 const LOCAL_TIMES_MAX = 100_000;
 
 /** Where a schedule is in its file. */
@@ -40,15 +42,30 @@ export async function warnOfGaps(
     if (gap === null || place === undefined) continue;
     const when = timeText(gap, offsetAt(gap, schedule.zone, timeIn));
     const message = `nobody is on call in the schedule "${schedule.name}" at ${when}`;
-    const hint = 'add a rotation that covers this time';
-    const moved = movedZones(config, schedule, [now, gap], timeIn);
-    const cause =
-      moved === null
-        ? ''
-        : `a change of the clocks in ${moved[0]} moves its time intervals against the time intervals in ${moved[1]}; `;
-    warnings.push({ ...place, message, hint: cause + hint });
+    warnings.push({ ...place, message, hint: hintFor(config, schedule, [now, gap], timeIn) });
   }
   return warnings;
+}
+
+function hintFor(
+  config: Config,
+  schedule: OnCallSchedule,
+  [now, gap]: readonly [number, number],
+  timeIn: LocalTimeIn,
+): string {
+  const endsAMinuteEarly = intervalsIn(config, schedule).find(({ parts }) =>
+    parts.some(
+      ({ times, zone }) =>
+        timeIn(gap, zone).minuteOfDay === LAST_MINUTE && times.some(({ to }) => to === LAST_MINUTE),
+    ),
+  );
+  if (endsAMinuteEarly !== undefined) {
+    return `end_time is not included: write '24:00' in place of '23:59' in the time interval "${endsAMinuteEarly.name}"`;
+  }
+  const hint = 'add a rotation that covers this time';
+  const moved = movedZones(config, schedule, [now, gap], timeIn);
+  if (moved === null) return hint;
+  return `a change of the clocks in ${moved[0]} moves its time intervals against the time intervals in ${moved[1]}; ${hint}`;
 }
 
 /** Two zones of a schedule's time intervals: the clocks of the first zone change between two instants, unlike the clocks of the second. */

@@ -33,8 +33,8 @@ export class Names {
     this.#outside = outside;
   }
 
-  /** Notes a problem unless something of one of these kinds has the name. */
-  require(kinds: readonly NameKind[], wanted: string, path: Path): void {
+  /** Notes a problem unless something of one of these kinds has the name. `ownHint` replaces the list of known names. */
+  require(kinds: readonly NameKind[], wanted: string, path: Path, ownHint?: string): void {
     if (kinds.some((kind) => this.#of(kind).has(wanted))) return;
     const what = kinds.join(', ').replace(/, (?!.*, )/, ' or ');
     const isShared = kinds.some((kind) => NOTIFIED.includes(kind));
@@ -42,7 +42,7 @@ export class Names {
     if (other === undefined) {
       const known = kinds.flatMap((kind) => [...this.#of(kind)]);
       const { message, hint } = missingName(what, wanted, known);
-      this.#reader.problem(path, message, hint);
+      this.#reader.problem(path, message, ownHint ?? hint);
       return;
     }
     const hint = `name a ${what} here; the steps of an escalation can notify a ${other}`;

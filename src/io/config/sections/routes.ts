@@ -48,6 +48,8 @@ export function routeFields(labels: LabelFields) {
 
 type Given = z.infer<ReturnType<typeof routeFields>>;
 
+const SWITCH_OFF_HINT = "write escalation: '' to page nobody";
+
 const DEFAULTS: Inherited = {
   receiver: '',
   groupBy: [],
@@ -167,6 +169,10 @@ class RouteReader {
     if (given === undefined) return undefined;
     this.#checkNames(given, path);
     this.#checkGrouping(given, path);
+    if (isFields(value) && value['escalation'] === null && own.escalation !== undefined) {
+      const message = `has no value, so this route inherits the escalation "${own.escalation}"`;
+      this.#reader.warning([...path, 'escalation'], message, SWITCH_OFF_HINT);
+    }
     if (depth === 0) this.#checkRoot(given, path);
     const route = {
       ...own,
@@ -198,7 +204,9 @@ class RouteReader {
   #checkNames(given: Given, path: Path): void {
     for (const key of ['receiver', 'escalation'] as const) {
       const name = given[key] ?? '';
-      if (name !== '') this.#names.require([key], name, [...path, key]);
+      const meansOff = key === 'escalation' && /^(?:none|no|off|false)$/i.test(name);
+      const hint = meansOff ? SWITCH_OFF_HINT : undefined;
+      if (name !== '') this.#names.require([key], name, [...path, key], hint);
     }
     for (const key of ['mute_time_intervals', 'active_time_intervals'] as const) {
       for (const [i, interval] of (given[key] ?? []).entries()) {

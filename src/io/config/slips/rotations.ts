@@ -19,6 +19,7 @@ const STEPS_PER_TURN = 1_000;
 /** Stretches of time with one person. A year of office hours has about 1,100. */
 const STRETCHES_MAX = 10_000;
 const NAMED_PEOPLE_MAX = 10;
+const START_YEARS_MAX = 10;
 
 type Slip = Pick<Problem, 'hint' | 'message'>;
 
@@ -59,6 +60,7 @@ class Review {
     if (this.#steps > STEPS_MAX || (rotation.end ?? Infinity) <= this.#now) return [];
     const slips = [
       shortShift(rotation),
+      distantStart(schedule, rotation, this.#now),
       this.#otherZone(schedule, rotation),
       await this.#idle(schedule, rotation),
     ];
@@ -175,6 +177,19 @@ function shortShift({ people, shiftMs }: Rotation): Slip | null {
   return {
     message: `a shift of ${durationText(shiftMs)} lasts only minutes`,
     hint: 'm means minutes; for about a month, write 4w or 30d',
+  };
+}
+
+/** A wrong year. If the rotation is the only one, the warning of a gap already shows that. */
+function distantStart(
+  { rotations }: OnCallSchedule,
+  { start }: Rotation,
+  now: number,
+): Slip | null {
+  if (rotations.length === 1 || start < now + START_YEARS_MAX * YEAR_MS) return null;
+  return {
+    message: `this rotation has no shift before the year ${new Date(start).getUTCFullYear()}`,
+    hint: 'check the year of start',
   };
 }
 
