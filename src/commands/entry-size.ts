@@ -142,7 +142,7 @@ function estimatedBytes(command: Command): number {
         64,
       );
     case 'ping':
-      return 256 + mostBytes([command.output]);
+      return 256 + mostBytes([command.output, command.outputEnd ?? '', command.runId ?? '']);
     default:
       return 512;
   }

@@ -9,9 +9,10 @@ export const HEARTBEATS_MAX = 65_536;
 export const HEARTBEAT_NAME_MAX = 200;
 export const CRON_LENGTH_MAX = 400;
 export const KEY_LENGTH_MIN = 16;
-/** Characters of a failure's body that are kept. */
+/** Characters that are kept of the beginning of a ping's body, and of its end. */
 const OUTPUT_CHARACTERS_MAX = 1_000;
 export const EXIT_STATUS_MAX = 255;
+export const RUN_ID_LENGTH_MAX = 64;
 
 const name = text(HEARTBEAT_NAME_MAX);
 
@@ -45,14 +46,25 @@ export type Heartbeat = TypeOf<typeof heartbeatSchema>;
 
 export const PING_SIGNALS = ['success', 'fail', 'start', 'log'] as const;
 
-export const pingSchema = record({
-  heartbeat: name,
-  signal: oneOf(PING_SIGNALS),
-  /** Null unless the job has sent one. */
-  exitStatus: optional(whole(0, EXIT_STATUS_MAX)),
-  /** The beginning of a failure's body. A character takes up to two UTF-16 units. */
-  output: text(2 * OUTPUT_CHARACTERS_MAX),
-});
+/** A character takes up to two UTF-16 units. */
+const outputText = text(2 * OUTPUT_CHARACTERS_MAX);
+
+export const pingSchema = record(
+  {
+    heartbeat: name,
+    signal: oneOf(PING_SIGNALS),
+    /** Null unless the job has sent one. */
+    exitStatus: optional(whole(0, EXIT_STATUS_MAX)),
+    /** The beginning of a failure's body; empty for other signals. */
+    output: outputText,
+  },
+  {
+    /** The same in the start and the end of one run of the job. */
+    runId: text(RUN_ID_LENGTH_MAX),
+    /** The end of the body, for any signal; absent if `output` is the whole body. */
+    outputEnd: outputText,
+  },
+);
 
 /** Appended by the member that a job has called. */
 export type Ping = { readonly kind: 'ping' } & TypeOf<typeof pingSchema>;
@@ -68,9 +80,22 @@ export function signalOf(suffix: string): Pick<Ping, 'exitStatus' | 'signal'> | 
   return { signal: exitStatus === 0 ? 'success' : 'fail', exitStatus };
 }
 
-/** What is kept of a failure's body. */
-export function outputOf(body: string): string {
-  return Array.from(body).slice(0, OUTPUT_CHARACTERS_MAX).join('');
+/** What a ping keeps of its body. */
+export function outputsOf(
+  signal: Ping['signal'],
+  body: string,
+): Pick<Ping, 'output' | 'outputEnd'> {
+  const beginning = signal === 'fail' ? body.slice(0, 2 * OUTPUT_CHARACTERS_MAX) : '';
+  const output = Array.from(beginning).slice(0, OUTPUT_CHARACTERS_MAX).join('');
+  if (output === body) return { output };
+  return { output, outputEnd: lastCharacters(body, OUTPUT_CHARACTERS_MAX) };
+}
+
+/** Never splits a character. The result is a copy, so it does not keep the whole text in memory. */
+export function lastCharacters(body: string, count: number): string {
+  return Array.from(body.slice(-2 * count))
+    .slice(-count)
+    .join('');
 }
 
 export const scheduleSchema = record({

@@ -301,6 +301,9 @@ export const RULES = {
         ({ exclude }) => exclude !== undefined,
       ),
   },
+
+  /** Pings carry a run id and the end of their body, and a heartbeat keeps its open runs and its last pings. */
+  pingDetails: { since: 9, fields: ['runId', 'outputEnd'] },
 } as const satisfies Readonly<Record<string, RuleDefinition>>;
 
 function hasLongList({ routes }: ApplyConfig['config']['route']): boolean {

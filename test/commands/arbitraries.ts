@@ -310,12 +310,17 @@ const FIELDS: {
       }),
     ),
   }),
-  ping: fc.record({
-    heartbeat: text,
-    signal: fc.constantFrom('success', 'fail', 'start', 'log'),
-    exitStatus: fc.option(fc.integer({ min: 0, max: 255 })),
-    output: text,
-  }),
+  ping: fc.record(
+    {
+      heartbeat: text,
+      signal: fc.constantFrom('success', 'fail', 'start', 'log'),
+      exitStatus: fc.option(fc.integer({ min: 0, max: 255 })),
+      output: text,
+      runId: fc.uuid(),
+      outputEnd: text,
+    },
+    { requiredKeys: ['heartbeat', 'signal', 'exitStatus', 'output'] },
+  ),
   schedule: fc.record({
     heartbeat: text,
     cron: fc.record({ expression: text, zone: text }),

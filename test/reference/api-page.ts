@@ -32,9 +32,10 @@ const SUMMARIES: Readonly<Record<string, string>> = {
     'The calendar of a [secret link](on-call.md#calendars); `file` is `TOKEN.ics`. The token is the credential.',
   'GET /ping/{heartbeat}':
     'A success of a [heartbeat](heartbeats.md), by name. With its key in place of the name it needs no credential.',
-  'POST /ping/{heartbeat}': 'The same; the body is ignored.',
+  'POST /ping/{heartbeat}':
+    'The same, also with any other method; the heartbeat keeps the end of the body.',
   'GET /ping/{heartbeat}/{signal}':
-    'The signal is `start`, `fail`, `log` or an exit status from 0 to 255.',
+    'The signal is `start`, `fail`, `log` or an exit status from 0 to 255. The query parameter `rid` is a [run id](heartbeats.md#overlapping-runs).',
   'POST /ping/{heartbeat}/{signal}':
     'The same; the body of a failure becomes the annotation `output`.',
   'GET /status': 'A status page without scripts.',

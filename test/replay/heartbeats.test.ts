@@ -27,6 +27,14 @@ heartbeats:
   - {name: mirror, interval: 1h, grace: 1m}
 `;
 
+const SUCCESS_OF_MIRROR = {
+  kind: 'ping',
+  heartbeat: 'mirror',
+  signal: 'success',
+  exitStatus: null,
+  output: '',
+} as const;
+
 function commandOf(source: string): ApplyConfig {
   const read = readConfig(source, { file: 'tocsin.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
@@ -39,7 +47,15 @@ let folder = '';
 beforeEach(async () => {
   const desk = new Desk({ config: null }).append(commandOf(FILE));
   desk.at('10:30').ping('nightly').at('23:00').ping('nightly');
-  desk.at('30:10').ping('nightly', 'fail', 'private {{ output').at('35:00');
+  desk.at('30:10').ping('nightly', 'fail', 'private {{ output');
+  // Two runs of `mirror` overlap, and the later run takes 50 seconds.
+  desk
+    .at('34:00')
+    .ping('mirror', 'start', '', 'run-of-a')
+    .at('34:10')
+    .ping('mirror', 'start', '', 'run-of-b');
+  desk.at('34:20').append({ ...SUCCESS_OF_MIRROR, runId: 'run-of-a', outputEnd: 'private end' });
+  desk.at('35:00').append({ ...SUCCESS_OF_MIRROR, runId: 'run-of-b' });
   const snapshotAt = desk.log.length;
   desk.at('36:00').append(commandOf(FILE.replace(KEY, `${KEY}0`).replace('1h', '2h')));
   folder = await recorded(desk.at('37:00').ping('mirror'), [snapshotAt]);
@@ -56,6 +72,13 @@ test('replay and explain show the pings, and why the alert fired', async () => {
   expect(explained).toContain('fired 2 times');
   expect(explained).toContain(late);
   expect(explained).toContain(failed);
+});
+
+test('replay shows run ids, and a what-if watches the later of two runs', async () => {
+  const replayed = await ask(replayCommand, folder, '--alert', 'mirror', '--what', 'ping');
+  expect(replayed.text).toContain('success, run run-of-a, after 20s: "private end"');
+  const shorter = await ask(replayCommand, folder, '--set', 'heartbeats.mirror.grace=30s');
+  expect(shorter.lines.join('\n')).toMatch(/34:40.*mirror/);
 });
 
 test('a what-if folds the pings again, under another grace or schedule', async () => {
@@ -97,14 +120,15 @@ test.for([[], ['--from', '2026-01-05T00:35:30Z']])('a redacted export %j', async
   const state = await ask(snapshotCommand, 'show', out, '-o', 'json');
   expect(replayed.text).toContain('"ping"');
   expect(state.text).toContain('"failed"');
-  expect(replayed.text + state.text).not.toMatch(/private|nightly|mirror/);
+  expect(replayed.text + state.text).not.toMatch(/private|nightly|mirror|run-of/);
 });
 
 test('tocsin test takes pings, and records them without keys and output', async () => {
   const own = await temporaryFolder();
   expect((await ask(testCommand, '--record', folder, path.join(own, 'all.yml'))).code).toBe(0);
   const texts = (await readdir(own)).map((name) => readFile(path.join(own, name), 'utf8'));
-  expect((await Promise.all(texts)).join()).not.toMatch(/private-key|output/);
+  expect((await Promise.all(texts)).join()).not.toMatch(/private-key|private end|output/);
+  expect((await Promise.all(texts)).join()).toContain('rid: run-of-b');
   const tests = `
 config: all-config.yml
 tests:
@@ -119,12 +143,19 @@ tests:
         - {to: team, at: 11m, firing: [Slow]}
         - {to: team, at: 20m, firing: [mirror]}
         - {to: team, at: 42m, firing: [nightly]}
+  - name: the later of two runs hangs
+    pings:
+      - {heartbeat: mirror, at: 1m, signal: start, rid: A}
+      - {heartbeat: mirror, at: 1m10s, signal: start, rid: B}
+      - {heartbeat: mirror, at: 1m20s, rid: A}
+    expect:
+      pages: [{to: team, at: 2m10s, firing: [mirror]}]
 `;
   const [good, bad] = [path.join(own, 'good.yml'), path.join(own, 'bad.yml')];
   await writeFile(good, tests);
   await writeFile(bad, tests.replace('heartbeat: mirror', 'heartbeat: miror'));
   const passed = await ask(testCommand, path.join(own, 'all.yml'), good);
-  expect(passed.text).toMatch(/\n2 passed\n$/);
+  expect(passed.text).toMatch(/\n3 passed\n$/);
   expect((await ask(testCommand, bad)).talk).toMatch(/bad.yml:9:.*miror.*mirror/);
 });
 

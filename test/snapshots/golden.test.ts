@@ -244,7 +244,10 @@ function editsDuringAnIncident(reducers: number, onHalf: (desk: Desk) => void): 
   return desk
     .append(...evaluationOf(desk.state, desk.now, { a: 1 }))
     .push({ alertname: 'Load', series: 'hosts.a.load' }, { until: '1:00:00' })
+    .ping('backup', 'start', '', 'earlier-run')
+    .ping('backup', 'start')
     .at('3:00')
+    .ping('backup')
     .dies()
     .at('10:00')
     .leads('node-2')

@@ -281,8 +281,9 @@ export class Desk {
     return this.append(...decisions);
   }
 
-  ping(heartbeat: string, signal: Ping['signal'] = 'success', output = ''): this {
-    return this.append({ kind: 'ping', heartbeat, signal, exitStatus: null, output });
+  ping(heartbeat: string, signal: Ping['signal'] = 'success', output = '', runId?: string): this {
+    const run = runId === undefined ? {} : { runId };
+    return this.append({ kind: 'ping', heartbeat, signal, exitStatus: null, output, ...run });
   }
 
   /** The leader crashes: time passes, and nothing is appended. */

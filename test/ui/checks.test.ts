@@ -127,6 +127,7 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
   it('says how a job pings, and never its key', async () => {
     await page.locator('.detail').getByRole('link', { name: 'backup' }).click();
     await textOf(row('backup')).toMatch(/^down .*the job reported a failure.*\/ping\/KEY\/start/);
+    await textOf(row('backup')).toMatch(/Last pings failure .*no space left on <b>\/backup<\/b>/);
     expect(await page.content()).not.toContain(PING_KEY);
     await open('#/checks?show=heartbeats&open=sync');
     await textOf(row('sync')).toMatch(

@@ -48,13 +48,31 @@ export const checkStatusSchema = z.object({
 
 export type CheckStatus = z.infer<typeof checkStatusSchema>;
 
+const pingSchema = z.object({
+  at: z.string().describe('RFC 3339.'),
+  kind: z.enum(['success', 'fail', 'start', 'log']),
+  exitStatus: z.number().nullable(),
+  runId: z.string().nullable().describe('The query parameter `rid`.'),
+  durationMs: z.number().nullable().describe('For a success or a failure whose start is known.'),
+  output: z.string().describe('The end of the body.'),
+});
+
+export type PingAnswer = z.infer<typeof pingSchema>;
+
 export const heartbeatStatusSchema = z.looseObject({
   state: z.enum(['new', 'up', 'down']),
   lastPingAt: optionalTime,
   dueAt: optionalTime,
   firesAt: optionalTime.optional().describe('When its alert fires unless a ping comes first.'),
-  startedAt: optionalTime.optional().describe('The start of a run that has not ended.'),
+  startedAt: optionalTime.optional().describe('The start of the newest run, until it ends.'),
   reason: z.enum(['late', 'failed', 'overrun']).nullable().optional(),
+  pings: z
+    .array(pingSchema)
+    .readonly()
+    .optional()
+    .describe(
+      'Its last 20 pings, the newest first. Absent without any, and in the list of all heartbeats.',
+    ),
 });
 
 export const monitorStatusSchema = z.looseObject({

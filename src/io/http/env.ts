@@ -26,6 +26,8 @@ export interface HttpEnv {
       readonly heartbeat: string | null;
       /** Whether the path has a key, which needs no credential. */
       readonly isKey: boolean;
+      /** The rest of the path after the name or the key, without its first slash. */
+      readonly suffix: string;
       /** Why the leader may know a heartbeat that this node does not know; null if it cannot. */
       readonly behind: Extract<Proposed, { readonly ok: false }> | null;
     };

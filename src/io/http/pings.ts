@@ -1,16 +1,15 @@
 /**
- * `/ping/NAME-OR-KEY[/start|/fail|/log|/0…255]`: the pings of jobs, with the URLs of healthchecks.
+ * `/ping/NAME-OR-KEY[/start|/fail|/log|/0…255][?rid=UUID]`: the pings of jobs, with the URLs and the methods of healthchecks.
  *
  * Promise: the answer is 200 only after the commit, and no body prevents a ping. A key is a credential of its own, and is in
  * no answer or log line.
  */
 
-import { constants, unzipSync } from 'node:zlib';
 import { Hono, type Context, type MiddlewareHandler } from 'hono';
 import {
   EXIT_STATUS_MAX,
   KEY_LENGTH_MIN,
-  outputOf,
+  outputsOf,
   signalOf,
   type Ping,
 } from '../../commands/heartbeats.ts';
@@ -19,15 +18,18 @@ import { durationReading } from '../../projections/heartbeats/heartbeats.ts';
 import { ruleRefusal } from '../../projections/rules.ts';
 import type { State } from '../../projections/state.ts';
 import { keyHashOf } from '../lib/key-hash.ts';
-import { toUtf8Stream } from '../lib/text/text.ts';
+import { isPreflight } from './auth/auth.ts';
 import { ownPages } from './auth/origins.ts';
-import { onlyMethods, problem, refused } from './body/answers.ts';
+import { problem, refused } from './body/answers.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';
+import { bodyText } from './ping-body.ts';
 import { observeCommands } from './tocsin/observations.ts';
 
-/** Enough for the characters that are kept, in any encoding. */
-const HEAD_BYTES = 8_192;
+/** Clients such as runitor read this header, and then send at most so many bytes from the end of the output. */
+const BODY_LIMIT_HEADER = { 'Ping-Body-Limit': '10000' } as const;
+
+const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i;
 
 /** An entry costs far more than a ping, so the pings of many heartbeats wait for a common instant and share one. */
 const GATHER = { fromHeartbeats: 1_000, ms: 500 } as const;
@@ -41,25 +43,33 @@ const PATHS = ['/:heartbeat', '/:heartbeat/:signal'];
 export function pingTargets(root: string, { node }: HttpModules): MiddlewareHandler<HttpEnv> {
   return async (c, next) => {
     if (!c.req.path.startsWith(`${root}/`)) return next();
-    const [written = ''] = c.req.path.slice(root.length + 1).split('/', 1);
-    const text = decoded(written);
-    const known = targetOf(node.view().state, text);
+    const parts = c.req.path
+      .slice(root.length + 1)
+      .split('/')
+      .map(decoded);
+    const known = targetOf(node.view().state, parts);
     const behind = known.heartbeat === null ? await node.linearizableRead() : null;
-    const target = known.heartbeat === null ? targetOf(node.view().state, text) : known;
+    const target = known.heartbeat === null ? targetOf(node.view().state, parts) : known;
     c.set('ping', { ...target, behind });
     return next();
   };
 }
 
+/** A path begins with a name, a key, a key of the form `PING-KEY/SLUG`, or a key and the name of its heartbeat. */
 function targetOf(
   state: State,
-  text: string,
-): { readonly heartbeat: string | null; readonly isKey: boolean } {
-  const keyed = heartbeatWithKey(state, keyHashOf(text));
-  const named = heartbeatsOf(state).get(text);
+  parts: readonly string[],
+): { readonly heartbeat: string | null; readonly isKey: boolean; readonly suffix: string } {
+  const [first = '', second = ''] = parts;
+  const after = (count: number): string => parts.slice(count).join('/');
+  if (heartbeatsOf(state).has(first)) return { heartbeat: first, isKey: false, suffix: after(1) };
   // A wrong key is a 404, as in healthchecks, and not a request for a password.
-  const isKey = named === undefined && text.length >= KEY_LENGTH_MIN;
-  return { heartbeat: (named ?? keyed)?.name ?? null, isKey };
+  const isKey = first.length >= KEY_LENGTH_MIN;
+  const slugged = heartbeatWithKey(state, keyHashOf(`${first}/${second}`));
+  if (slugged !== undefined) return { heartbeat: slugged.name, isKey, suffix: after(2) };
+  const heartbeat = heartbeatWithKey(state, keyHashOf(first))?.name ?? null;
+  const hasName = second === heartbeat && signalOf(after(1)) === null;
+  return { heartbeat, isKey, suffix: after(hasName ? 2 : 1) };
 }
 
 function decoded(text: string): string {
@@ -79,10 +89,17 @@ export function pingRoutes(modules: HttpModules): Hono<HttpEnv> {
     c.header('Access-Control-Allow-Origin', '*');
     return next();
   });
+  // The tables of scopes and of routes name these two. All other methods and paths get the same handler.
   app.on(['GET', 'POST'], PATHS, (c) => ping(c, modules, gathered));
-  onlyMethods(app, Object.fromEntries(PATHS.map((path) => [path, 'GET, HEAD, POST'])));
-  app.all('/*', (c) => problem(c, 404, UNKNOWN_SIGNAL));
+  app.all('/*', (c) => (isPreflight(c) ? preflight(c) : ping(c, modules, gathered)));
   return app;
+}
+
+/** A browser asks first whether it may send a ping. The question carries no credential, so it is not a ping itself. */
+function preflight(c: Context<HttpEnv>): Response {
+  c.header('Access-Control-Allow-Methods', '*');
+  c.header('Access-Control-Allow-Headers', '*');
+  return c.body(null, 200);
 }
 
 /** The result waits for the next such instant of log time, which is the same on all members. */
@@ -99,6 +116,8 @@ function gathering({ clock, node }: HttpModules): () => Promise<void> {
 
 const UNKNOWN_SIGNAL = `write /ping/NAME-OR-KEY, alone or with /start, /fail, /log or an exit status from 0 to ${EXIT_STATUS_MAX}`;
 
+const BAD_RUN_ID = 'rid is not a UUID: use the output of uuidgen, or leave rid out';
+
 async function ping(
   c: Context<HttpEnv>,
   modules: HttpModules,
@@ -107,12 +126,18 @@ async function ping(
   const { counters, node } = modules;
   const heartbeat = c.get('ping')?.heartbeat ?? null;
   if (heartbeat === null) return unknownHeartbeat(c, modules);
-  const suffix = c.req.param('signal') ?? '';
+  const suffix = c.get('ping')?.suffix ?? '';
   const signal = signalOf(suffix);
   if (signal === null) return problem(c, /^\d+$/.test(suffix) ? 400 : 404, UNKNOWN_SIGNAL);
-  const head = await headOfBody(c);
-  const output = signal.signal === 'fail' ? outputOf(textOf(c, head)) : '';
-  const command: Ping = { kind: 'ping', heartbeat, ...signal, output };
+  const runId = c.req.queries('rid')?.at(-1)?.toLowerCase();
+  if (runId !== undefined && !UUID.test(runId)) return problem(c, 400, BAD_RUN_ID);
+  const command: Ping = {
+    kind: 'ping',
+    heartbeat,
+    ...signal,
+    ...outputsOf(signal.signal, await bodyText(c)),
+    ...(runId !== undefined && { runId }),
+  };
   if (heartbeatsOf(node.view().state).size >= GATHER.fromHeartbeats) await gathered();
   const result = await node.propose([command]);
   if (!result.ok) return refused(c, result);
@@ -126,7 +151,7 @@ async function ping(
     ]);
     if (!stored.ok) counters.readingsDropped('not-committed', 1);
   }
-  return c.text('OK');
+  return c.text('OK', 200, BODY_LIMIT_HEADER);
 }
 
 function unknownHeartbeat(c: Context<HttpEnv>, { node }: HttpModules): Response {
@@ -135,32 +160,4 @@ function unknownHeartbeat(c: Context<HttpEnv>, { node }: HttpModules): Response 
   const tooNew = ruleRefusal(node.view().state, 'heartbeats', 'a ping');
   if (tooNew !== null) return problem(c, 409, tooNew);
   return problem(c, 404, 'no heartbeat has this name or key');
-}
-
-/** The first bytes. The rest is discarded up to the limit of bodies, because clients that are still sending miss an answer. */
-async function headOfBody(c: Context<HttpEnv>): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  let length = 0;
-  try {
-    for await (const chunk of c.env.incoming.iterator({ destroyOnReturn: false })) {
-      const bytes = chunk as Buffer;
-      if (length < HEAD_BYTES) chunks.push(Buffer.from(bytes.subarray(0, HEAD_BYTES - length)));
-      length += bytes.length;
-      if (length > c.get('work').bodyBytesMax) break;
-    }
-  } catch {
-    // The path has the signal, so it counts although the body broke off.
-  }
-  return Buffer.concat(chunks);
-}
-
-/** Bytes that are not UTF-8 become U+FFFD; a body that cannot be decompressed has no text. */
-function textOf(c: Context<HttpEnv>, head: Buffer): string {
-  const isPacked = (c.req.header('content-encoding') ?? 'identity') !== 'identity';
-  try {
-    const bytes = isPacked ? unzipSync(head, { finishFlush: constants.Z_SYNC_FLUSH }) : head;
-    return new TextDecoder().decode(toUtf8Stream()(bytes.subarray(0, HEAD_BYTES)));
-  } catch {
-    return '';
-  }
 }

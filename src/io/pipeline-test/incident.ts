@@ -240,8 +240,15 @@ class IncidentNotes {
         return;
       case 'ping': {
         // The output of a job may hold secrets, and a test is shared.
-        const { exitStatus, heartbeat, kind, signal } = fact;
-        const ping = { kind, heartbeat, signal, exitStatus, output: '' };
+        const { exitStatus, heartbeat, kind, runId, signal } = fact;
+        const ping = {
+          kind,
+          heartbeat,
+          signal,
+          exitStatus,
+          output: '',
+          ...(runId !== undefined && { runId }),
+        };
         if (signal !== 'log') this.#pings.push({ at, ping });
         return;
       }

@@ -7,8 +7,8 @@
 
 import { dirname, resolve } from 'node:path';
 import { integrationKey, type Config } from '../../commands/config.ts';
-import { outputOf } from '../../commands/heartbeats.ts';
 import { OVERRIDES_PER_SCHEDULE_MAX } from '../../commands/overrides.ts';
+import { outputsOf } from '../../commands/heartbeats.ts';
 import { MalformedCommand } from '../../commands/schema.ts';
 import { encodeBatch } from '../../log/codec.ts';
 import { routingOf } from '../../projections/match/routing.ts';
@@ -165,7 +165,7 @@ class TestReader {
     const names = (this.#config.heartbeats ?? []).map(({ name }) => name);
     let total = 0;
     return pings.flatMap(
-      ({ at, every = SECOND_MS, heartbeat, output = '', signal = SUCCESS }, i) => {
+      ({ at, every = SECOND_MS, heartbeat, output = '', rid, signal = SUCCESS }, i) => {
         if (!names.includes(heartbeat)) {
           const { hint, message } = missingName('heartbeat', heartbeat, names);
           this.#problem(['pings', i, 'heartbeat'], message, hint);
@@ -175,8 +175,9 @@ class TestReader {
           this.#problem(['pings', i], `a test has over ${PINGS_MAX} pings`);
           return [];
         }
-        const kept = signal.signal === 'fail' ? outputOf(output) : '';
-        const ping = { kind: 'ping', heartbeat, ...signal, output: kept } as const;
+        const run = rid === undefined ? {} : { runId: rid.toLowerCase() };
+        const outputs = outputsOf(signal.signal, output);
+        const ping = { kind: 'ping', heartbeat, ...signal, ...outputs, ...run } as const;
         return Array.from({ length: count }, (_, n) => ({ atMs: at.from + n * every, ping }));
       },
     );

@@ -8,7 +8,7 @@
 import { z } from 'zod';
 import type { CauseKind } from '../../commands/causes.ts';
 import { NOTIFY_REASONS, WITHHOLD_REASONS } from '../../commands/decisions.ts';
-import { signalOf } from '../../commands/heartbeats.ts';
+import { RUN_ID_LENGTH_MAX, signalOf } from '../../commands/heartbeats.ts';
 import { labelsFrom, annotationsFrom } from '../../commands/labels.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import { parseDuration, SECOND_MS } from '../lib/time/durations.ts';
@@ -113,6 +113,7 @@ const ping = fields({
     }),
   ),
   output: maybe(text(LIMITS.labelValue)),
+  rid: maybe(name(RUN_ID_LENGTH_MAX)),
 }).superRefine(({ at, every }, context) => {
   const isValid = every === undefined ? at.to - at.from < SECOND_MS : every > 0 && at.to < Infinity;
   if (isValid) return;

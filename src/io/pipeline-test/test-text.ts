@@ -67,9 +67,14 @@ function alertOf({ annotations, atMs, forMs, labels }: TestAlert): object {
   };
 }
 
-function pingOf({ atMs, ping: { exitStatus, heartbeat, signal } }: TestPing): object {
+function pingOf({ atMs, ping: { exitStatus, heartbeat, runId, signal } }: TestPing): object {
   const at = durationText(atMs);
-  return { heartbeat, at, ...(signal === 'success' ? {} : { signal: exitStatus ?? signal }) };
+  return {
+    heartbeat,
+    at,
+    ...(signal !== 'success' && { signal: exitStatus ?? signal }),
+    ...(runId !== undefined && { rid: runId }),
+  };
 }
 
 function objectOf(labels: Labels): object {

@@ -5,6 +5,7 @@ import { heartbeatsOf } from '../../projections/heartbeats/definitions.ts';
 import type { State } from '../../projections/state.ts';
 import { get } from '../../projections/store/table.ts';
 import { heartbeatState, type DownReason } from '../../projections/tables/heartbeats.ts';
+import type { PingAnswer } from '../api/definitions.ts';
 import { nextCronTime } from '../lib/time/cron.ts';
 
 /** Times are RFC 3339. */
@@ -36,6 +37,19 @@ export function heartbeatStatus(state: State, name: string): HeartbeatStatus | n
     startedAt: row.started === null ? null : text(row.started.at),
     reason: row.down?.reason ?? null,
   };
+}
+
+/** The last pings of a heartbeat, the newest first. */
+export function recentPingsOf(state: State, name: string): readonly PingAnswer[] {
+  const pings = get(state.heartbeats, name)?.recentPings ?? [];
+  return pings.toReversed().map(({ at, durationMs, exitStatus, output, runId, signal }) => ({
+    at: text(at),
+    kind: signal,
+    exitStatus,
+    runId,
+    durationMs,
+    output,
+  }));
 }
 
 function text(at: number): string {

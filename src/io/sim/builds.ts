@@ -89,6 +89,9 @@ export function canRead(place: number, command: Command): boolean {
   if (reducersMax < (READ_SINCE[command.kind] ?? 1)) return false;
   if (command.kind === 'admin' && command.action === 'finalizeUpgrade') return reducersMax >= 8;
   if (command.kind === 'silence' && command.updatedAt !== undefined) return reducersMax >= 8;
+  if (command.kind === 'ping' && (command.runId ?? command.outputEnd) !== undefined) {
+    return reducersMax >= 9;
+  }
   if ('actor' in command && command.actor !== undefined) return reducersMax >= 3;
   const isAnswer = command.kind === 'outcome';
   if (isAnswer && (command.receipt ?? command.retryAfterMs) !== undefined) return reducersMax >= 4;

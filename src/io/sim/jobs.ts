@@ -17,6 +17,8 @@ import { SeededRandom } from './seeded-random.ts';
 export const JOBS_SETTLE_MS = 120_000;
 const PAUSE_MS_MAX = 3_000;
 const SIGNALS = ['success', 'success', 'success', 'start', 'log', 'fail'] as const;
+/** During the faults, the runs of a job overlap. */
+const RUN_IDS = ['a', 'b', undefined] as const;
 
 interface JobsModules {
   readonly cluster: SimulatedCluster;
@@ -48,7 +50,10 @@ export class Jobs {
     if (nowMs > stopsAtMs) return;
     const isTroubled = stopsAtMs === Infinity && nowMs < faultyMs;
     const signal = (isTroubled ? this.#pick(SIGNALS) : undefined) ?? 'success';
-    const ping: Ping = { kind: 'ping', heartbeat, signal, exitStatus: null, output: '' };
+    // Taken from the time, so that run ids use up no random number of the seed.
+    const runId = isTroubled ? RUN_IDS[Math.floor(nowMs) % RUN_IDS.length] : undefined;
+    const run = runId === undefined ? {} : { runId };
+    const ping: Ping = { kind: 'ping', heartbeat, signal, exitStatus: null, output: '', ...run };
     void this.#pick(cluster.living())?.process?.node.propose([ping]);
     const pauseMs = 1 + this.#random.next() * PAUSE_MS_MAX;
     cluster.time.after(pauseMs, () => this.#run(heartbeat, stopsAtMs, faultyMs));

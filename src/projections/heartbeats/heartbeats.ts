@@ -25,47 +25,86 @@ import type { Down, DownReason, HeartbeatRow, Instant } from '../tables/heartbea
 import type { TimersName, Transaction } from '../transaction.ts';
 import { deadlineOf, dueAtOf } from './deadlines.ts';
 import { heartbeatsOf } from './definitions.ts';
+import { withRecentPing } from './recent-pings.ts';
 import { renamedHeartbeats } from './renames.ts';
+import { endOfRun, openRunsAfterStart } from './runs.ts';
 
 export function heartbeatTimer(name: string): string {
   return `heartbeat:${name}`;
 }
 
 export function ping(tx: Transaction, command: Ping): void {
-  const { exitStatus, heartbeat: name, output, signal } = command;
-  const [heartbeat, row] = [heartbeatsOf(tx).get(name), tx.get('heartbeats', name)];
-  if (heartbeat === undefined || row === undefined) {
+  const { heartbeat: name, signal } = command;
+  const [heartbeat, stored] = [heartbeatsOf(tx).get(name), tx.get('heartbeats', name)];
+  if (heartbeat === undefined || stored === undefined) {
     return tx.note({ kind: 'ignored', command: 'ping', subject: name, why: 'no such heartbeat' });
   }
-  const isEnd = signal === 'success' || signal === 'fail';
-  const durationMs = isEnd && row.started !== null ? tx.at - row.started.at : null;
-  const { labels } = heartbeat;
-  tx.note({ kind: 'ping', heartbeat: name, labels, signal, exitStatus, output, durationMs });
-  if (signal === 'start') store(tx, heartbeat, { ...row, started: now(tx) });
-  if (!isEnd) return;
+  const end = signal === 'success' || signal === 'fail' ? endOfRun(stored, command, tx.at) : null;
+  const durationMs = end?.durationMs ?? null;
+  tx.note({ ...command, labels: heartbeat.labels, durationMs });
+  const row = hasRule(tx, 'pingDetails') ? withDetails(tx, stored, command, durationMs) : stored;
+  if (signal === 'start') return store(tx, heartbeat, { ...row, started: now(tx) });
+  if (end === null) {
+    // A ping to `/log` moves no timer.
+    if (row !== stored) tx.put('heartbeats', name, row);
+    return;
+  }
   const ended = {
     ...row,
+    ...end.runs,
     since: now(tx),
     lastPingAt: tx.at,
-    started: null,
     // Until a time of cron has come, it stays the next one.
     cronDueAt: row.cronDueAt > tx.at ? row.cronDueAt : 0,
   };
-  if (signal === 'fail')
-    return store(tx, heartbeat, wentDown(tx, heartbeat, ended, 'failed', output));
-  endDown(tx, heartbeat, row, 'recovered');
+  if (signal === 'fail') {
+    return store(tx, heartbeat, wentDown(tx, heartbeat, ended, 'failed', command));
+  }
   const lastRun = durationMs === null ? row.lastRun : { index: tx.index, durationMs };
-  store(tx, heartbeat, { ...ended, down: null, lastRun });
+  store(tx, heartbeat, afterSuccess(tx, heartbeat, { ...ended, lastRun }));
+}
+
+/** The row with a ping among its recent pings, and with a start among its open runs. */
+function withDetails(
+  tx: Transaction,
+  row: HeartbeatRow,
+  command: Ping,
+  durationMs: number | null,
+): HeartbeatRow {
+  const { exitStatus, runId = null, signal } = command;
+  const output = command.outputEnd ?? command.output;
+  const newest = { index: tx.index, at: tx.at, signal, exitStatus, runId, durationMs, output };
+  const recentPings = withRecentPing(row.recentPings ?? [], newest, heartbeatsOf(tx).size);
+  if (signal !== 'start') return { ...row, recentPings };
+  return { ...row, recentPings, openRuns: openRunsAfterStart(row, command, tx.at) };
+}
+
+/** A success ends the alert, unless it comes from an earlier run while the newest run has used up its grace. */
+function afterSuccess(tx: Transaction, heartbeat: Heartbeat, row: HeartbeatRow): HeartbeatRow {
+  if (row.started !== null && deadlineOf(tx.facts, heartbeat, row).at <= tx.at) {
+    return row.down?.reason === 'overrun' ? row : wentDown(tx, heartbeat, row, 'overrun');
+  }
+  endDown(tx, heartbeat, row, 'recovered');
+  return { ...row, down: null };
 }
 
 /** The reading that follows the ping at `index` if that was a success after a start. Its sender appends it. */
 export function durationReading(
   state: State,
-  { heartbeat, signal }: Ping,
+  { heartbeat, runId, signal }: Ping,
   index: number,
 ): { readonly series: string; readonly value: number } | null {
-  const run = get(state.heartbeats, heartbeat)?.lastRun;
-  if (signal !== 'success' || run?.index !== index) return null;
+  const row = get(state.heartbeats, heartbeat);
+  if (signal !== 'success' || row === undefined) return null;
+  // One entry can have the ends of several runs.
+  const run =
+    row.recentPings === undefined
+      ? row.lastRun
+      : row.recentPings.find(
+          (each) =>
+            each.index === index && each.runId === (runId ?? null) && each.durationMs !== null,
+        );
+  if (run?.index !== index || run.durationMs === null) return null;
   return { series: `${heartbeat}.duration_ms`, value: run.durationMs };
 }
 
@@ -87,7 +126,7 @@ export function heartbeatDue(tx: Transaction, name: string, timerAt: number): vo
     return store(tx, heartbeat, { ...row, down: raised(tx, heartbeat, row.down) });
   }
   const { at, reason } = deadlineOf(tx.facts, heartbeat, row);
-  store(tx, heartbeat, at <= tx.at ? wentDown(tx, heartbeat, row, reason, '') : row);
+  store(tx, heartbeat, at <= tx.at ? wentDown(tx, heartbeat, row, reason) : row);
 }
 
 /** Called when a configuration was applied and the alerts have their new groups; `before` are the heartbeats until then. */
@@ -182,7 +221,8 @@ export function* postponeHeartbeats(tx: Transaction, stepMs: number): Steps<void
     const row = tx.get('heartbeats', name);
     if (row === undefined) continue;
     const [since, started] = [moved(row.since), row.started === null ? null : moved(row.started)];
-    store(tx, heartbeat, { ...row, since, started, cronDueAt: 0 });
+    const openRuns = row.openRuns?.map((run) => ({ ...run, at: run.at + stepMs }));
+    store(tx, heartbeat, { ...row, since, started, ...(openRuns && { openRuns }), cronDueAt: 0 });
   }
 }
 
@@ -200,7 +240,7 @@ function wentDown(
   heartbeat: Heartbeat,
   row: HeartbeatRow,
   reason: DownReason,
-  output: string,
+  { output, outputEnd }: Pick<Ping, 'output' | 'outputEnd'> = { output: '' },
 ): HeartbeatRow {
   const { graceMs, labels, name } = heartbeat;
   if (reason !== 'failed') {
@@ -208,7 +248,8 @@ function wentDown(
     const { lastPingAt } = row;
     tx.note({ kind: 'overdue', heartbeat: name, labels, reason, dueAt, graceMs, lastPingAt });
   }
-  const down = { since: tx.at, isDeferred: false, ...row.down, reason, output };
+  const { isDeferred = false, since = tx.at } = row.down ?? {};
+  const down = { since, isDeferred, reason, output, ...(outputEnd !== undefined && { outputEnd }) };
   return { ...row, down: raised(tx, heartbeat, down) };
 }
 
@@ -219,8 +260,12 @@ function raised(
   down: Down,
   edit?: Pick<Content, 'continues' | 'startsAt'>,
 ): Down {
-  const output = down.output === '' ? [] : [['output', asTemplate(down.output)] as const];
-  const pairs = [...labelPairs(heartbeat.annotations), ['reason', down.reason] as const, ...output];
+  const pairs = [...labelPairs(heartbeat.annotations), ['reason', down.reason] as const];
+  if (down.output !== '') pairs.push(['output', asTemplate(down.output)]);
+  // The heartbeat may have an annotation of its own with this name.
+  if (down.outputEnd !== undefined && !pairs.some(([name]) => name === 'output_end')) {
+    pairs.push(['output_end', asTemplate(down.outputEnd)]);
+  }
   const content = { annotations: annotationsFrom(pairs), value: 1, ...edit };
   const before = down.isDeferred ? 'deferred' : 'pending';
   const isDeferred = fireAlert(tx, alertOf(heartbeat), before, content) === 'deferred';

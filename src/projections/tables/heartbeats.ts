@@ -1,5 +1,6 @@
 /** What is known of the job of each heartbeat, by the name of the heartbeat. */
 
+import type { Ping } from '../../commands/heartbeats.ts';
 import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
 
@@ -20,8 +21,12 @@ export interface HeartbeatRow {
   readonly lastPingAt: number;
   /** The first time of `cron` after `since`; 0 until the leader has recorded it, and without `cron`. */
   readonly cronDueAt: number;
-  /** The newest start that has no end yet. */
+  /** The newest start, while it is watched for an overrun. */
   readonly started: Instant | null;
+  /** The starts without an end, the oldest first. Absent until the first start under the rule `pingDetails`. */
+  readonly openRuns?: readonly OpenRun[];
+  /** The oldest first. Absent until the first ping under the rule `pingDetails`. */
+  readonly recentPings?: readonly RecentPing[];
   /** The last success after a start: the log index of its ping, and how long the job ran. */
   readonly lastRun: { readonly index: number; readonly durationMs: number } | null;
   readonly down: Down | null;
@@ -31,12 +36,32 @@ export interface HeartbeatRow {
   readonly scheduleAt: number;
 }
 
+export interface OpenRun {
+  /** Null for a start without a run id. */
+  readonly runId: string | null;
+  /** The log time of the start. It moves when log time is set forward. */
+  readonly at: number;
+}
+
+export interface RecentPing extends Pick<Ping, 'exitStatus' | 'signal'> {
+  /** The log index and the log time of the ping. */
+  readonly index: number;
+  readonly at: number;
+  readonly runId: string | null;
+  /** For an end whose start is known: how long the job ran. */
+  readonly durationMs: number | null;
+  /** The end of its body. */
+  readonly output: string;
+}
+
 export interface Down {
   /** A log time. */
   readonly since: number;
   readonly reason: DownReason;
   /** The beginning of a failure's body. */
   readonly output: string;
+  /** The end of that body; absent if `output` is the whole body. */
+  readonly outputEnd?: string;
   /** Whether its alert waits for capacity. */
   readonly isDeferred: boolean;
 }

@@ -204,10 +204,16 @@ export class Keys {
     if (key.length < min || key.length > max) {
       return bad(`the key has ${key.length} characters, and needs ${min} to ${max}`, KEY_HINT);
     }
-    if (/[^!-~]|[/\\?#%]/.test(key)) {
+    // A key may end with a slug, as in the URLs /ping/PING-KEY/SLUG of healthchecks.
+    const secretPart = key.replace(/\/[\w-]+$/, '');
+    if (secretPart.length < min) {
+      const message = `the key has ${secretPart.length} characters before its slash, and needs ${min} there`;
+      return bad(message, KEY_HINT);
+    }
+    if (/[^!-~]|[/\\?#%]/.test(secretPart)) {
       return bad('the key has a character that cannot be part of a URL path', KEY_HINT);
     }
-    if (this.#names.has(key)) return bad('the key is the name of a heartbeat', KEY_HINT);
+    if (this.#names.has(secretPart)) return bad('the key is the name of a heartbeat', KEY_HINT);
     const hash = keyHashOf(key);
     const other = this.#nameByHash.get(hash);
     if (other !== undefined) return bad(`the heartbeat "${other}" has the same key`, KEY_HINT);

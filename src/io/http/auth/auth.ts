@@ -110,9 +110,11 @@ export class Access {
       if (c.get('ping')?.isKey === true) return next();
       const route = matchedRoutes(c).find(({ method }) => method !== 'ALL');
       // Without a route there is nothing to protect, but only an authenticated client learns that it does not exist.
+      // A ping is the exception: it is taken with every method.
+      const withoutRoute = c.get('ping') === undefined ? 'any' : 'push';
       const scope =
         route === undefined
-          ? 'any'
+          ? withoutRoute
           : (ROUTE_SCOPES[routeKey(prefix, route.method, route.path)] ?? 'admin');
       if (scope === 'public') return next();
       // Clients of Hosted Graphite send their API key as the user, without a password.
@@ -237,7 +239,7 @@ function grants(scopes: readonly Scope[], needed: Scope | 'any'): boolean {
 /**
  * Browsers send preflights without credentials, and the answer reveals nothing about the server.
  */
-function isPreflight(c: Context<HttpEnv>): boolean {
+export function isPreflight(c: Context<HttpEnv>): boolean {
   const asked = c.req.header('access-control-request-method');
   return c.req.method === 'OPTIONS' && asked !== undefined && c.req.header('origin') !== undefined;
 }

@@ -21,7 +21,7 @@ import { get } from '../../../projections/store/table.ts';
 import type { DefinitionRow } from '../../../projections/tables/definitions.ts';
 import type { WrittenDefinition, WrittenDefinitions } from '../../ports/definitions.ts';
 import { checkStatuses } from '../../queries/check-status.ts';
-import { heartbeatStatus } from '../../queries/heartbeats.ts';
+import { heartbeatStatus, recentPingsOf } from '../../queries/heartbeats.ts';
 import { jsonText, problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import { readingTime, type HttpModules } from '../modules.ts';
@@ -162,7 +162,10 @@ export function* oneItemText(
   searchedMax = SEARCHED_AT_ONCE_MAX,
 ): Steps<string> {
   const statusOf = yield* STATUS_OF[kind](state, modules, searchedMax);
-  return itemText(item, yield* statusOf(item));
+  const status = yield* statusOf(item);
+  // The list of all heartbeats leaves the pings out, because they would make it many times as long.
+  const pings = kind === 'heartbeats' ? recentPingsOf(state, item.name) : [];
+  return itemText(item, pings.length === 0 ? status : { ...status, pings });
 }
 
 function itemText({ json, name, owner, version }: Item, status: object): string {

@@ -130,8 +130,12 @@ export function redactedCommand(command: Command, words: CommandWords): readonly
       const subject = names.of('subject', command.subject);
       return [{ ...withoutActor(command, words), subject, detail: '' }];
     }
-    case 'ping':
-      return [{ ...command, heartbeat: names.value('alertname', command.heartbeat), output: '' }];
+    case 'ping': {
+      const { exitStatus, kind, runId, signal } = command;
+      const heartbeat = names.value('alertname', command.heartbeat);
+      const run = runId === undefined ? {} : { runId: names.runId(runId) };
+      return [{ kind, heartbeat, signal, exitStatus, output: '', ...run }];
+    }
     case 'sender': {
       const terms = command.terms && names.senderTerms(command.terms);
       return [

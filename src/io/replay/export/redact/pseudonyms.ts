@@ -124,6 +124,11 @@ export class Pseudonyms {
     return made;
   }
 
+  /** A hash and not a counter, because a log can have millions of runs. A run id is a UUID, so nobody can guess it from the hash. */
+  runId(old: string): string {
+    return createHash('sha256').update(old).digest('hex').slice(0, 16);
+  }
+
   /** An integration `web/webhook[0]`: the type and the position stay. */
   integration(key: string): string {
     const at = key.lastIndexOf('/');

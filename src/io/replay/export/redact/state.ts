@@ -30,6 +30,7 @@ import {
 } from '../../../../projections/store/table.ts';
 import { changedTimers, dueTimers, type Timers } from '../../../../projections/store/timers.ts';
 import type { Claim, Origin } from '../../../../projections/tables/alerts.ts';
+import type { HeartbeatRow, OpenRun } from '../../../../projections/tables/heartbeats.ts';
 import { allChecks, isPlain } from '../../../../projections/conditions/check-of-alert.ts';
 import { NotExported } from '../not-exported.ts';
 import { definitionsWith, type DefinitionWords } from './definitions.ts';
@@ -193,10 +194,7 @@ export function redactedState(
       (key) => names.integration(key),
       (row) => ({ ...row, lastResult: '' }),
     ),
-    heartbeats: mapped(state.heartbeats, heartbeat, (row) => ({
-      ...row,
-      down: row.down === null ? null : { ...row.down, output: '' },
-    })),
+    heartbeats: mapped(state.heartbeats, heartbeat, (row) => redactedHeartbeat(row, names)),
     senders: mapped(state.senders, sender, (row) => ({
       ...row,
       terms: names.senderTerms(row.terms),
@@ -391,4 +389,24 @@ function mappedTimers(timers: Timers, keyIn: (key: string) => string | null): Ti
     return name === null ? [] : [{ key: name, at, set: true }];
   });
   return changedTimers({}, changes);
+}
+
+/** Drops the output of the job, and replaces its run ids. */
+function redactedHeartbeat(row: HeartbeatRow, names: Words['names']): HeartbeatRow {
+  const { down, openRuns, recentPings } = row;
+  const renamed = <Run extends OpenRun>(run: Run): Run =>
+    run.runId === null ? run : { ...run, runId: names.runId(run.runId) };
+  return {
+    ...row,
+    down: down && {
+      since: down.since,
+      isDeferred: down.isDeferred,
+      reason: down.reason,
+      output: '',
+    },
+    ...(openRuns && { openRuns: openRuns.map(renamed) }),
+    ...(recentPings && {
+      recentPings: recentPings.map((each) => ({ ...renamed(each), output: '' })),
+    }),
+  };
 }

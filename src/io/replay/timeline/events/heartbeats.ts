@@ -1,7 +1,7 @@
 /** Events of heartbeats: a job pings, or does not ping in time. */
 
 import { z } from 'zod';
-import { PING_SIGNALS } from '../../../../commands/heartbeats.ts';
+import { lastCharacters, PING_SIGNALS } from '../../../../commands/heartbeats.ts';
 import type { Labels } from '../../../../commands/labels.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
@@ -9,7 +9,7 @@ import { alertName } from '../../story/names.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { labelsField, storedAs, timeField } from '../event-fields.ts';
 
-/** Characters of a failure's output in a line; JSON has all. */
+/** Characters from the end of a job's output in a line; JSON has all. */
 const OUTPUT_SHOWN = 200;
 
 const HEARTBEAT_FIELDS = {
@@ -33,18 +33,22 @@ export const ping = defineEvent(
     exitStatus: z.number().nullable(),
     /** The beginning of a failure's body. */
     output: z.string(),
+    /** The end of the body; absent if `output` is the whole body. */
+    outputEnd: z.string().optional(),
+    runId: z.string().optional(),
     /** For an end after a start: how long the job ran. */
     durationMs: z.number().nullable(),
   },
   {
     ...ABOUT_HEARTBEAT,
     stage: 'input',
-    text({ durationMs, exitStatus, output, signal }) {
+    text({ durationMs, exitStatus, output, outputEnd = output, runId, signal }) {
       const status = exitStatus === null ? '' : `, exit status ${exitStatus}`;
       const ran = durationMs === null ? '' : `, after ${durationText(durationMs)}`;
-      const shown = output.trim().slice(0, OUTPUT_SHOWN).toWellFormed();
+      const run = runId === undefined ? '' : `, run ${runId}`;
+      const shown = lastCharacters(outputEnd.trim(), OUTPUT_SHOWN);
       const what = signal === 'fail' ? 'failed' : signal;
-      return `${what}${status}${ran}${shown === '' ? '' : `: ${JSON.stringify(shown)}`}`;
+      return `${what}${run}${status}${ran}${shown === '' ? '' : `: ${JSON.stringify(shown)}`}`;
     },
     fromTransition: {
       ping: ({ kind, ...pinged }, position) => [{ ...position, what: kind, ...pinged }],

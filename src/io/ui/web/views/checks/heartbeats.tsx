@@ -9,6 +9,7 @@ import { now } from '../../core/time.ts';
 import { useWatched } from './data.ts';
 import { alertsLink, DefinitionText, Owner } from './definition.tsx';
 import { Entry, Fact, Listing, some, type TabProps } from './listing.tsx';
+import { RecentPings } from './recent-pings.tsx';
 import { scheduleText } from './words.ts';
 
 type Heartbeat = DefinitionItem<'heartbeats'>;
@@ -133,39 +134,42 @@ function Details(heartbeat: Heartbeat) {
   const hasKey = 'key' in definition || 'key_file' in definition;
   const url = serverUrl(`ping/${hasKey ? 'KEY' : name}`);
   return (
-    <div class="halves">
-      <div>
-        <dl class="facts">
-          <Fact name="last ping">
-            <Time at={status.lastPingAt} as="exact" />
-          </Fact>
-          <Fact name="due">
-            <Time at={status.dueAt} as="exact" />
-          </Fact>
-          <Fact name="alert">
-            {status.state === 'down' ? (
-              <>
-                <a href={alertsLink(name)}>fires</a> until the job reports a success
-              </>
-            ) : (
-              <>
-                fires <Time at={status.firesAt ?? null} /> without a ping
-              </>
-            )}
-          </Fact>
-        </dl>
-        <figure class="definition">
-          <figcaption>How the job pings</figcaption>
-          <pre>{`curl -fsS ${url}/start\nyour-job\ncurl -fsS ${url}/$?`}</pre>
-          <p class="soft small">
-            The first line is optional, and a ping without a suffix is a success.{' '}
-            {hasKey
-              ? `KEY is the key of this heartbeat, which is never shown here. With the scope push, /ping/${name} works too.`
-              : 'If this server asks for credentials, the job needs the scope push.'}
-          </p>
-        </figure>
+    <>
+      <div class="halves">
+        <div>
+          <dl class="facts">
+            <Fact name="last ping">
+              <Time at={status.lastPingAt} as="exact" />
+            </Fact>
+            <Fact name="due">
+              <Time at={status.dueAt} as="exact" />
+            </Fact>
+            <Fact name="alert">
+              {status.state === 'down' ? (
+                <>
+                  <a href={alertsLink(name)}>fires</a> until the job reports a success
+                </>
+              ) : (
+                <>
+                  fires <Time at={status.firesAt ?? null} /> without a ping
+                </>
+              )}
+            </Fact>
+          </dl>
+          <figure class="definition">
+            <figcaption>How the job pings</figcaption>
+            <pre>{`curl -fsS ${url}/start\nyour-job\ncurl -fsS ${url}/$?`}</pre>
+            <p class="soft small">
+              The first line is optional, and a ping without a suffix is a success.{' '}
+              {hasKey
+                ? `KEY is the key of this heartbeat, which is never shown here. With the scope push, /ping/${name} works too.`
+                : 'If this server asks for credentials, the job needs the scope push.'}
+            </p>
+          </figure>
+        </div>
+        <DefinitionText kind="heartbeats" {...heartbeat} />
       </div>
-      <DefinitionText kind="heartbeats" {...heartbeat} />
-    </div>
+      <RecentPings name={name} />
+    </>
   );
 }

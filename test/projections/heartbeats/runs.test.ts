@@ -1,0 +1,146 @@
+/** Overlapping runs of one job, and the last pings that a heartbeat keeps. */
+
+import { describe, expect, it } from 'vitest';
+import { outputsOf, type Ping } from '../../../src/commands/heartbeats.ts';
+import { heartbeatStatus, recentPingsOf } from '../../../src/io/queries/heartbeats.ts';
+import { alertTexts } from '../../../src/io/template/alert-texts.ts';
+import { durationReading } from '../../../src/projections/heartbeats/heartbeats.ts';
+import { withRecentPing } from '../../../src/projections/heartbeats/recent-pings.ts';
+import { OPEN_RUNS_MAX } from '../../../src/projections/heartbeats/runs.ts';
+import { readableCommands } from '../../../src/projections/readable-commands.ts';
+import type { RecentPing } from '../../../src/projections/tables/heartbeats.ts';
+import { config, heartbeat, type HeartbeatSketch } from '../../support/scenario-config.ts';
+import { Desk } from '../../support/scenario.ts';
+
+/** The grace is two minutes. */
+const configWith = (sketch: HeartbeatSketch = {}) =>
+  config({ heartbeats: [heartbeat({ interval: '1h', ...sketch })] });
+
+/** A step is a signal, and after a space perhaps a run id. */
+function pingOf(step: string, body = ''): Ping {
+  const [signal, runId] = step.split(' ') as [Ping['signal'], string?];
+  const run = runId === undefined ? {} : { runId };
+  const outputs = outputsOf(signal, body);
+  return { kind: 'ping', heartbeat: 'backup', signal, exitStatus: null, ...outputs, ...run };
+}
+
+/** One step every ten seconds, the first at 0:10. */
+function played(steps: string): Desk {
+  const desk = new Desk({ config: configWith() });
+  for (const [i, step] of steps.split(', ').entries()) desk.at(`0:${i + 1}0`).append(pingOf(step));
+  return desk;
+}
+
+const eventsOf = (desk: Desk) => desk.timeline('overdue', 'resolved');
+const lastDurationOf = ({ state }: Desk) => recentPingsOf(state, 'backup')[0]?.durationMs;
+
+describe('overlapping runs', () => {
+  it.each([
+    ['start a, start b, success a', 20_000, '2:20'],
+    ['start a, start b, success b', 10_000, null],
+    ['start a, start b, success b, success a', 30_000, null],
+    ['start a, start b, success a, success b', 20_000, null],
+    ['start a, start b, success', null, null],
+    ['start a, start b, success c', null, '2:20'],
+    ['start a, start b, fail a, success a', null, null],
+    ['start a, start b, start a, success b', 20_000, '2:30'],
+    ['start a, start a, success a', 10_000, null],
+    ['start a, log a, success a', 20_000, null],
+    ['start a, success a, success a', null, null],
+    ['start, success a', null, '2:10'],
+    ['start, start b, success', 20_000, null],
+  ])(
+    '%s: the last ping has the duration %s, and an overrun fires at %s',
+    (steps, ms, overrunAt) => {
+      const desk = played(steps);
+      expect(lastDurationOf(desk)).toBe(ms);
+      expect(desk.restarts().at('30:00').timeline('overdue')).toEqual(
+        overrunAt === null ? [] : [`${overrunAt} overdue backup: overrun`],
+      );
+    },
+  );
+
+  it('do not resolve an overrun by the success of an earlier run', () => {
+    const desk = played('start a, start b').at('5:00').append(pingOf('success a'));
+    desk.at('6:00').append(pingOf('success b'));
+    expect(eventsOf(desk)).toEqual([
+      '2:20 overdue backup: overrun',
+      '6:00 resolved backup: recovered',
+    ]);
+  });
+
+  it('have a reading each when they end in one entry', () => {
+    const ends = ['success a', 'success b', 'success c'].map((step) => pingOf(step));
+    const desk = played('start a, start b').at('0:50');
+    const index = desk.log.length + 1;
+    desk.append(...ends);
+    const values = ends.map((end) => durationReading(desk.state, end, index)?.value);
+    expect(values).toEqual([40_000, 30_000, undefined]);
+  });
+
+  it('lose the duration of the oldest run beyond the limit', () => {
+    const starts = Array.from({ length: OPEN_RUNS_MAX + 1 }, (_, i) => pingOf(`start ${i}`));
+    const desk = new Desk({ config: configWith() }).append(...starts).at('0:10');
+    expect(lastDurationOf(desk.append(pingOf('success 0')))).toBeNull();
+    expect(lastDurationOf(desk.append(pingOf('success 1')))).toBe(10_000);
+  });
+
+  it('end a run that started before the upgrade was finalized', () => {
+    const desk = new Desk({ reducers: 8, config: configWith() });
+    const readable = readableCommands(desk.state, [pingOf('start a', 'output')]);
+    expect(readable).toEqual([pingOf('start')]);
+    expect(recentPingsOf(desk.append(...readable).state, 'backup')).toEqual([]);
+    desk.at('0:10').append({ kind: 'reducers', version: 9 }).append(pingOf('success a'));
+    expect(lastDurationOf(desk)).toBe(10_000);
+    expect(eventsOf(desk.at('30:00'))).toEqual([]);
+  });
+});
+
+describe('the last pings', () => {
+  it('are 20, and stay with the open runs through a restart and a rename', () => {
+    const desk = new Desk({ config: configWith() });
+    for (let i = 0; i < 25; i++) desk.append(pingOf('log', `line ${i}`));
+    desk.append(pingOf('start a')).append(pingOf('start b')).restarts();
+    desk
+      .config(configWith({ name: 'dump' }))
+      .at('0:30')
+      .ping('dump', 'success', '', 'a');
+    const pings = recentPingsOf(desk.state, 'dump');
+    expect([pings.length, pings[0]?.durationMs, pings.at(-1)?.output]).toEqual([
+      20,
+      30_000,
+      'line 8',
+    ]);
+    expect(heartbeatStatus(desk.state, 'dump')?.startedAt).not.toBeNull();
+  });
+
+  it.each([
+    [1_000, 1_000],
+    [10_000, 100],
+  ])('of %i heartbeats keep %i characters of each older output', (count, length) => {
+    const output = `${'x'.repeat(997)}end`;
+    const unset = { exitStatus: null, runId: null, durationMs: null };
+    const log: RecentPing = { index: 1, at: 1, signal: 'log', output, ...unset };
+    const kept = [log, log, { ...log, output: '' }].reduce<readonly RecentPing[]>(
+      (pings, newest) => withRecentPing(pings, newest, count),
+      [],
+    );
+    expect(kept.map((each) => each.output)).toEqual([output.slice(-length), output, '']);
+  });
+});
+
+describe('the annotation output_end', () => {
+  const body = `${'x'.repeat(1_000)}{{ end`;
+  const endsOf = (desk: Desk) => desk.firing().map(({ texts }) => alertTexts(texts)['output_end']);
+
+  it('is plain text, and goes with the next failure that is short', () => {
+    const desk = new Desk({ config: configWith() }).append(pingOf('fail', body));
+    expect(endsOf(desk)).toEqual([body.slice(-1_000)]);
+    expect(endsOf(desk.append(pingOf('fail', 'short')))).toEqual([undefined]);
+  });
+
+  it('does not replace an annotation of the heartbeat', () => {
+    const desk = new Desk({ config: configWith({ annotations: { output_end: 'own' } }) });
+    expect(endsOf(desk.append(pingOf('fail', body)))).toEqual(['own']);
+  });
+});
