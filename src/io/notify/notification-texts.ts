@@ -18,6 +18,7 @@ import { htmlEscaped } from '../template/quoting.ts';
 import { routeLabelRenderer } from '../template/route-labels.ts';
 import type { Allowance, GoValue, RenderContext, Zones } from '../template/values.ts';
 import { byPriority } from './alert-priority.ts';
+import { isUrgent, keepsPriority } from './urgency.ts';
 import { cutText } from '../lib/text/cut-labels.ts';
 import { inParts, turnToRender } from '../lib/long-work.ts';
 import {
@@ -46,6 +47,9 @@ export interface NotificationTexts {
    * TemplateError}, which ends the notification.
    */
   readonly exact: (template: string) => string;
+  /** See `urgency.ts`. */
+  readonly isUrgent: boolean;
+  readonly keepsPriority: boolean;
   /** The reasons for replaced texts, so far. */
   readonly faults: readonly string[];
   /** What was cut or defaulted to fit the service, such as "subject cut"; the outcome lists it. */
@@ -160,6 +164,8 @@ export function notificationTexts(
     exact: (template) => render('text', template),
     faults,
     adjustments: new Set(),
+    isUrgent: isUrgent(notification),
+    keepsPriority: keepsPriority(notification),
   };
 }
 

@@ -172,6 +172,23 @@ describe('a link', () => {
     const page = await desk.request(link, { method: 'POST', headers });
     expect([page.status, await authors(desk)]).toEqual([200, { A: '<ana>', B: '<ana>' }]);
     expect(page.text).toContain('Acknowledged by &#60;ana&#62;');
+    expect(page.text).toContain('<h1 class="">1 newer alert not acknowledged</h1>');
+  });
+
+  it('ends a paused escalation, and then says that its alert fires again', async () => {
+    const desk = await escalating();
+    const link = linkOf(desk);
+    for (const name of ['A', 'B'])
+      await push(desk, name, { startsAt: time(-MINUTE), endsAt: time(0) });
+    const paused = await desk.get(link);
+    expect([paused.status, paused.text]).toEqual([
+      410,
+      expect.stringContaining('Escalation paused'),
+    ]);
+    expect((await desk.request(link, { method: 'POST' })).text).toContain('Escalation ended');
+    await push(desk, 'A');
+    const again = await desk.get(link);
+    expect([again.status, again.text]).toEqual([410, expect.stringContaining('Firing again')]);
   });
 
   it("renders the annotations of a check's alert", async () => {

@@ -1,10 +1,11 @@
 /** What a link covers: the alerts of its group that fired when its message was decided, and still do; and the successors of the alerts that an edit has replaced. */
 
+import { isAnswerableInDip } from '../../../projections/on-call/acks.ts';
 import type { Group, State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { entries, get } from '../../../projections/store/table.ts';
 import { nameHash, type AckLink } from '../../lib/ack-links.ts';
-import { firingAmong } from '../../queries/acks.ts';
+import { ackInForce, firingAmong } from '../../queries/acks.ts';
 
 export interface Coverage {
   /** The person or receiver that the message was sent to. */
@@ -14,6 +15,14 @@ export interface Coverage {
   readonly before: number;
   /** Whether an edit has replaced an alert of the message, and its problem may go on. */
   readonly hasReplaced: boolean;
+  /** Resolved alerts of the message whose return an escalation waits for. An answer covers them too. */
+  readonly inDip: readonly string[];
+  /** Whether an alert of the message has resolved and fires again, as an occurrence that the link does not cover. */
+  readonly hasFiredAgain: boolean;
+  /** How many alerts of the group fire without an acknowledgement, and are not covered by the link. */
+  readonly newer: number;
+  /** Whether an escalation of the group runs. */
+  readonly isEscalating: boolean;
 }
 
 /** The author after a reload has removed the addressee, and the row of the notification is gone. */
@@ -40,9 +49,30 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
     [...members, ...departed],
     link.index,
   );
+  const alerts = new Set([...own, ...firing]);
+  const notified = row?.firing ?? groups.flatMap(({ escalation }) => escalation?.alerts ?? []);
+  const inDip: string[] = [];
+  for (const key of notified) {
+    if (isAnswerableInDip(get(state.alerts, key), link.index, now)) inDip.push(key);
+    yield;
+  }
+  const uncovered = new Set<string>();
+  let newer = 0;
+  for (const key of yield* firingAmong(state, now, members)) {
+    yield;
+    if (alerts.has(key)) continue;
+    uncovered.add(key);
+    if (ackInForce(state, now, key) === undefined) newer++;
+  }
   return {
+    inDip,
+    hasFiredAgain: row?.firing.some((key) => uncovered.has(key)) === true,
+    newer,
+    isEscalating: groups.some(
+      ({ escalation }) => escalation !== undefined && escalation.pause === undefined,
+    ),
     author: row?.receiver ?? (yield* addresseeOf(state, link)),
-    alerts: [...new Set([...own, ...firing])],
+    alerts: [...alerts],
     before,
     hasReplaced,
   };

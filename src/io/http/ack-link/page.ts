@@ -62,6 +62,8 @@ export function* ackPage({
   alerts,
   author,
   hasReplaced,
+  isEscalating,
+  newer,
   now,
   outcome,
   state,
@@ -88,12 +90,15 @@ export function* ackPage({
       : own === undefined
         ? `Already acknowledged by ${names}`
         : `Acknowledged by ${author}`;
+  const heading =
+    open.length === 0 && newer > 0 ? `${counted(newer, 'newer alert')} not acknowledged` : title;
   const items = shown.map((each) =>
     alertItem(state, existing(state.alerts, each), ackInForce(state, now, each), now),
   );
   const hasForm = open.length > 0 || (own !== undefined && outcome !== 'posted');
   const lead = `${summaryOf(state, existing(state.alerts, first))}${rest > 0 ? `, and ${rest} more` : ''}`;
-  const body = html`<h1 class="${open.length > 0 ? '' : 'good'}">${title}</h1>
+  const body = html`<h1 class="${open.length > 0 || newer > 0 ? '' : 'good'}">${heading}</h1>
+    ${newerWarning({ isEscalating, newer })}
     ${typeof outcome === 'string' ? '' : html`<p class="bad" role="alert">${outcome.problem}</p>`}
     <p>${lead}</p>
     ${hasReplaced ? html`<p class="dim">An edit has replaced alerts of this message. This page has their successors.</p>` : ''}
@@ -102,6 +107,52 @@ export function* ackPage({
       ${items}
     </ul>
     ${alerts.length > shown.length ? html`<p>and ${alerts.length - shown.length} more</p>` : ''}`;
+  return page(heading, body);
+}
+
+function newerWarning({
+  isEscalating,
+  newer,
+}: Pick<Coverage, 'isEscalating' | 'newer'>): Markup | string {
+  if (newer === 0) return '';
+  return html`<p class="bad" role="alert">
+    This link does not cover ${counted(newer, 'newer alert')} of the same group, which nobody has
+    acknowledged. ${isEscalating ? 'The escalation goes on.' : ''} Use the link of the newest
+    message.
+  </p>`;
+}
+
+/** The page of a link none of whose alerts is firing. `hasAnswered`: this request has answered for alerts in a dip. */
+export function endedPage(
+  state: State,
+  coverage: Coverage,
+  outcome: Outcome,
+  hasAnswered: boolean,
+): string {
+  const { author, hasFiredAgain, inDip, isEscalating, newer } = coverage;
+  const canAnswer = inDip.length > 0 && !isEscalating;
+  const [title, text] = hasFiredAgain
+    ? ['Firing again', 'An alert of this message has fired again, and this link does not cover it.']
+    : hasAnswered && !isEscalating
+      ? [
+          'Escalation ended',
+          'The alerts of this message are not firing now. Your answer has ended their paused escalation.',
+        ]
+      : canAnswer
+        ? [
+            'Escalation paused',
+            'The alerts of this message have resolved. If they return soon, their escalation resumes, unless you answer now. With a duration, your acknowledgement also covers their return.',
+          ]
+        : [
+            'Nothing to acknowledge',
+            newer > 0
+              ? 'This link covers no alert that fires now.'
+              : 'The alerts of this message have resolved.',
+          ];
+  const body = html`<h1>${title}</h1>
+    ${typeof outcome === 'string' ? '' : html`<p class="bad" role="alert">${outcome.problem}</p>`}
+    <p>${text}</p>
+    ${newerWarning(coverage)} ${canAnswer ? form(state, author, true, undefined) : ''}`;
   return page(title, body);
 }
 

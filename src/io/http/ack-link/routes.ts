@@ -16,7 +16,7 @@ import { readingTime, type HttpModules } from '../modules.ts';
 import { pageHeaders } from '../page.ts';
 import { proposeAcks, readTerms } from '../tocsin/acks.ts';
 import { coverageOf, type Coverage } from './coverage.ts';
-import { ackPage, noticePage, POLICY, type Outcome } from './page.ts';
+import { ackPage, endedPage, noticePage, POLICY, type Outcome } from './page.ts';
 
 /** Enough for the longest comment, in any script. */
 const FORM_BYTES_MAX = 16_384;
@@ -49,6 +49,7 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
   }
   const covered = (): Promise<Coverage> =>
     c.get('work').steps(coverageOf(node.view().state, readingTime(node), link));
+  let hasAnsweredInDip = false;
   const show = async (outcome: Outcome, status: ContentfulStatusCode = 200): Promise<Response> => {
     const coverage = await covered();
     if (coverage.alerts.length === 0 && coverage.hasReplaced) {
@@ -57,7 +58,7 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
       return notice(c, 410, 'Nothing to acknowledge yet', text);
     }
     if (coverage.alerts.length === 0) {
-      return notice(c, 410, 'Nothing to acknowledge', 'The alerts of this message have resolved.');
+      return c.html(endedPage(node.view().state, coverage, outcome, hasAnsweredInDip), 410);
     }
     const page = ackPage({
       state: node.view().state,
@@ -72,9 +73,16 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
   if (!form.ok) return show({ problem: form.message }, form.status);
   const terms = readTerms(form.value('comment'), form.value('duration').trim() || undefined);
   if (!terms.ok) return show({ problem: terms.message }, 400);
-  const { alerts, author, before } = await covered();
-  const ack = { alerts, author, ...terms.value, before, actor: c.get('actor') };
+  const { alerts: firing, author, before, inDip } = await covered();
+  const ack = {
+    alerts: [...firing, ...inDip],
+    author,
+    ...terms.value,
+    before,
+    actor: c.get('actor'),
+  };
   const proposed = await proposeAcks(node, ack);
+  hasAnsweredInDip = inDip.length > 0 && proposed?.ok === true;
   if (proposed?.ok !== false) return show('posted');
   const { status } = refused(c, proposed);
   return show({ problem: `${proposed.message}; try again` }, status as ContentfulStatusCode);

@@ -91,7 +91,7 @@ function messageBody(
     attachments,
     type: optional(settings.type),
     props: propsOf(settings, optional),
-    priority: priorityOf(settings, optional),
+    priority: texts.keepsPriority ? priorityOf(settings, optional) : undefined,
   };
 }
 

@@ -117,7 +117,7 @@ function extrasOf(settings: NtfySettings, texts: NotificationTexts): Omit<Head, 
   if (!isClickable) adjustments.add('click left out (too long)');
   const url = data.Tocsin?.ackURL;
   return {
-    priority: priority ?? DEFAULT_PRIORITY,
+    priority: Math.min(priority ?? DEFAULT_PRIORITY, texts.isUrgent ? Infinity : DEFAULT_PRIORITY),
     tags: unlessEmpty(tags.map((tag) => tag.trim()).filter((tag) => tag !== '')),
     click: isClickable ? unlessEmpty(click) : undefined,
     actions:

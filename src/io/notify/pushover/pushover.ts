@@ -85,13 +85,14 @@ export const pushover = paced(
 /** The priority and its times in milliseconds, within what Pushover takes. */
 function urgencyOf(
   settings: PushoverSettings,
-  { adjustments, text }: NotificationTexts,
+  { adjustments, keepsPriority, text }: NotificationTexts,
 ): { readonly priority: string; readonly retry: number; readonly expire: number } {
   let priority = text(settings.priority, '0').trim();
   if (!/^(?:-[12]|[012])?$/.test(priority)) {
     adjustments.add('priority is not -2 to 2 (0 sent)');
     priority = '0';
   }
+  if (!keepsPriority && Number(priority) > 0) priority = '0';
   if (priority !== EMERGENCY.priority)
     return { priority, retry: settings.retry, expire: settings.expire };
   const retry = Math.max(settings.retry, EMERGENCY.retryMsMin);

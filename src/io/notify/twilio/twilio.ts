@@ -41,6 +41,7 @@ export const twilio = httpIntegration({
     return url;
   },
   message: async ({ notification }, settings, texts) => {
+    if (settings.type === 'call' && !texts.isUrgent) return [];
     const [user, secret] = await loginOf(settings);
     const { from = '', message, messaging_service_sid: service } = settings;
     const to = phoneNumber(texts.exact(settings.to ?? ''));
