@@ -7,7 +7,6 @@ import {
 } from '../../../commands/expression-checks.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { withPlainDots } from '../../../commands/series-path.ts';
-import { parseGlob } from '../../../projections/match/glob.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { parseDuration, YEAR_MS } from '../../lib/time/durations.ts';
 import {
@@ -27,17 +26,13 @@ import { jsonSchemaOf, matching, writtenAs } from '../../schema/json-schema.ts';
 import type { LabelFields } from '../label-fields.ts';
 import { childRoutes } from '../sections/routes.ts';
 
+/** `pattern-syntax.ts` checks its syntax, because the hint for a mistake depends on the other keys of the check. */
 const series = leaf((written) => {
   // A pattern uses the same spelling as the names that it must match.
   const value = withPlainDots(written);
-  if (value.length > LIMITS.seriesName) return bad(`has over ${LIMITS.seriesName} characters`);
-  const parsed = parseGlob(value);
-  if (parsed.ok) return good(value);
-  const at = parsed.position + 1;
-  const hint = /[ (]/.test(value)
-    ? 'a pattern cannot name this: give the Graphite target a plain name with alias(TARGET, "web.rps") and write that here'
-    : "write for example 'servers.*.cpu.{user,system}' or 'cpu.user;host=web-*'";
-  return bad(`"${value}" is not a series pattern: ${parsed.message}, at character ${at}`, hint);
+  return value.length > LIMITS.seriesName
+    ? bad(`has over ${LIMITS.seriesName} characters`)
+    : good(value);
 });
 
 function parseSpan(value: string): Parsed<number> {

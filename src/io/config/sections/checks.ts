@@ -11,6 +11,7 @@ import { SPREAD_HINT, whySpread } from '../../../projections/shards/check-placem
 import type { Path } from '../../schema/tree.ts';
 import { readExpressionCheck } from '../checks/expression-checks.ts';
 import { checkFields, type GivenCheck } from '../checks/fields.ts';
+import { checkPatternSyntax, targetsInFile, type PolledTargets } from '../checks/pattern-syntax.ts';
 import { readExclude } from '../checks/patterns.ts';
 import { readLevels } from '../checks/thresholds.ts';
 import type { Reader } from '../reader.ts';
@@ -28,6 +29,7 @@ export function readChecks(
   reader: Reader,
   sources: AlertSource[],
   shard?: Shard,
+  polledTargets: PolledTargets = targetsInFile(reader),
 ): Pick<Config, 'checks' | 'expressionChecks'> {
   const schema = checkFields(reader.labels);
   const checks: Check[] = [];
@@ -35,7 +37,8 @@ export function readChecks(
   const pathByAlert = new Map<string, Path>();
   for (const [value, path] of reader.items(reader.sections['checks'], ['checks'])) {
     const given = reader.read(schema, value, path);
-    if (given === undefined) continue;
+    const hasValidPatterns = checkPatternSyntax(reader, value, path, polledTargets);
+    if (given === undefined || !hasValidPatterns) continue;
     const levels = readLevels(reader, given, path);
     checkOwnLabels(reader, given, levels ?? [], path);
     const excluded = readExclude(reader, given, path);

@@ -1,0 +1,170 @@
+/** The expression that stands for a Graphite target. docs/from-graphite.md has the same translations as a table. */
+
+import type { Target } from './target.ts';
+import {
+  hasTagOperator,
+  selectionOfPattern,
+  selectionOfTags,
+  type Selection,
+} from './tag-conditions.ts';
+
+/** Collects what the expression of a target needs beside its text. */
+export interface Translating {
+  /** Adds an input, and returns its name. */
+  input(selection: Selection): string;
+  /** Tells the author how the expression differs from the target. */
+  note(text: string): void;
+  /** Is called for a function over series, which needs named inputs. */
+  combinesSeries(): void;
+}
+
+const OVER_SERIES: Readonly<Record<string, string>> = {
+  sumSeries: 'sum',
+  sum: 'sum',
+  averageSeries: 'avg',
+  avg: 'avg',
+  average: 'avg',
+  minSeries: 'min',
+  min: 'min',
+  maxSeries: 'max',
+  max: 'max',
+  countSeries: 'count',
+  count: 'count',
+  median: 'median',
+};
+
+const OVER_TIME: Readonly<Record<string, string>> = {
+  movingAverage: 'avg',
+  movingSum: 'sum',
+  movingMin: 'min',
+  movingMax: 'max',
+  movingMedian: 'median',
+};
+
+const OPERATORS: Readonly<Record<string, string>> = {
+  scale: '*',
+  offset: '+',
+  divideSeries: '/',
+  diffSeries: '-',
+  multiplySeries: '*',
+};
+
+/** Functions that only name, order or draw their series. */
+const COSMETIC = /^(?:alias(?:ByNode|ByMetric|ByTags|Sub)?|color|lineWidth|secondYAxis|sortBy\w+)$/;
+
+const STEP_NOTE = 'the numbers assume a point each minute: scale them to the step of the series';
+
+/** Null if only a poll gives the result of the target. The expression may still be one that the compiler refuses. */
+export function expressionOf(target: Target | undefined, into: Translating): string | null {
+  if (target?.kind === 'path') {
+    const { text } = target;
+    const selection = hasTagOperator(text)
+      ? selectionOfPattern(text)
+      : { pattern: text, exclude: [] };
+    return selection && into.input(selection);
+  }
+  if (target?.kind !== 'call') return null;
+  const { args, name } = target;
+  if (name === 'seriesByTag') {
+    const selection = selectionOfTags(args.map((each) => (each.kind === 'text' ? each.text : '')));
+    return selection && into.input(selection);
+  }
+  if (name === 'groupByNode') return expressionOfGroups(args, into);
+  const [first, ...rest] = args;
+  const inner = expressionOf(first, into);
+  if (inner === null || COSMETIC.test(name)) return inner;
+  if (rest.length > 1) return null;
+  const [second] = rest;
+  return second === undefined
+    ? ofOneArgument(name, inner, into)
+    : ofTwoArguments(name, inner, second, into);
+}
+
+function ofOneArgument(name: string, inner: string, into: Translating): string | null {
+  switch (name) {
+    case 'absolute':
+      return `abs(${inner})`;
+    case 'perSecond':
+      into.note(STEP_NOTE);
+      return `rate(${inner}, 1m)`;
+    case 'nonNegativeDerivative':
+      into.note(STEP_NOTE);
+      return `rate(${inner}, 1m) * 60`;
+    case 'derivative':
+      into.note(STEP_NOTE);
+      return `delta(${inner}, 1m)`;
+    case 'keepLastValue':
+      into.note('a series keeps its last value for stale_after, which is 10m unless you set it');
+      return inner;
+    case 'transformNull':
+      return ofTwoArguments(name, inner, { kind: 'number', value: 0 }, into);
+    default:
+      return overSeries(name, inner, into);
+  }
+}
+
+function ofTwoArguments(
+  name: string,
+  inner: string,
+  second: Target,
+  into: Translating,
+): string | null {
+  if (Object.hasOwn(OVER_TIME, name)) {
+    const duration = durationOf(second, into);
+    return duration && `${OVER_TIME[name]}(${inner}, ${duration})`;
+  }
+  if (name === 'aggregate')
+    return second.kind === 'text' ? overSeries(second.text, inner, into) : null;
+  if (name === 'transformNull' && second.kind === 'number') {
+    into.note(
+      'default applies once the last point is older than stale_after: set stale_after a little above the step',
+    );
+    return `default(${inner}, ${second.value})`;
+  }
+  if (name !== 'asPercent' && !Object.hasOwn(OPERATORS, name)) return null;
+  const other = second.kind === 'number' ? String(second.value) : expressionOf(second, into);
+  if (other === null) return null;
+  const [left, right] = [asOperand(inner), asOperand(other)];
+  return name === 'asPercent' ? `100 * ${left} / ${right}` : `${left} ${OPERATORS[name]} ${right}`;
+}
+
+function overSeries(name: string, inner: string, into: Translating): string | null {
+  if (!Object.hasOwn(OVER_SERIES, name)) return null;
+  into.combinesSeries();
+  return `${OVER_SERIES[name]}(${inner})`;
+}
+
+/** `groupByNode(web.*.*.errors, 1, 'sum')`: the node becomes a capture. */
+function expressionOfGroups(
+  [path, node, callback]: readonly Target[],
+  into: Translating,
+): string | null {
+  if (path?.kind !== 'path' || node?.kind !== 'number') return null;
+  const parts = path.text.split('.');
+  if (parts.at(node.value) !== '*') return null;
+  const input = into.input({ pattern: parts.with(node.value, '<group>').join('.'), exclude: [] });
+  if (callback === undefined) return overSeries('average', input, into);
+  return callback.kind === 'text' ? overSeries(callback.text, input, into) : null;
+}
+
+/** A window of Graphite is a number of points, or a text such as `5min`. */
+function durationOf(window: Target, into: Translating): string | null {
+  if (window.kind === 'number') {
+    into.note(STEP_NOTE);
+    return `${window.value}m`;
+  }
+  const text = window.kind === 'text' ? window.text : '';
+  const [, count, unit] = /^-?(\d+)(s|min|h|d)[a-z]*$/.exec(text) ?? [];
+  return count === undefined || unit === undefined ? null : count + unit.charAt(0);
+}
+
+/** Puts an expression in parentheses if it has an operator outside of parentheses. */
+export function asOperand(expression: string): string {
+  let depth = 0;
+  for (const char of expression) {
+    if (char === '(') depth++;
+    else if (char === ')') depth--;
+    else if (char === ' ' && depth === 0) return `(${expression})`;
+  }
+  return expression;
+}

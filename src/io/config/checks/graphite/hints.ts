@@ -1,0 +1,174 @@
+/**
+ * What to write in place of a Graphite function or a tag operator in the patterns of a check.
+ *
+ * Promise: a hint that names keys gives a valid check that computes what the target computes, apart from the notes of the hint.
+ */
+
+import { INPUTS_MAX } from '../../../../commands/expression-checks.ts';
+import { compileFormula } from '../../../../projections/conditions/formula.ts';
+import { globProblem } from '../../../../projections/match/glob.ts';
+import { isFields, type Fields } from '../../../schema/tree.ts';
+import { ProducedPaths } from '../../sharding/series-paths.ts';
+import { itemsOf, patternsOf, textOf } from '../../sharding/written.ts';
+import { asOperand, expressionOf, type Translating } from './functions.ts';
+import { hasTagOperator, selectionOfPattern, type Selection } from './tag-conditions.ts';
+import { calledFunction, parseTarget } from './target.ts';
+
+/** The characters of a pattern or an expression that a hint translates. A longer text gets the general hint. */
+const TRANSLATED_LENGTH_MAX = 1_024;
+
+const POLL_HINT =
+  'poll the target with a graphite monitor, give it a plain name with alias(TARGET, "web.rps"), or aliasByNode for several series, and write that name here';
+const TAGS_HINT =
+  "write the wanted values as globs, as in 'cpu;dc={eu,us}-*', or list the unwanted series in exclude";
+const SHARED_EXCLUDE_HINT =
+  "list the wanted values, as in 'requests;code={500,503}': exclude would also take these series from the other inputs";
+
+/** Why a text is no pattern although Graphite or Prometheus would take it; null for all other texts. */
+export function foreignSyntaxIn(pattern: string): string | null {
+  const name = calledFunction(pattern);
+  if (name !== undefined) return `a pattern cannot call the Graphite function ${name}`;
+  if (!hasTagOperator(pattern)) return null;
+  const operator = /!=~|!=|[=!]~/.exec(pattern)?.[0];
+  return operator === undefined
+    ? 'a pattern has its tags after semicolons, not in braces'
+    : `a pattern has no operator ${operator}`;
+}
+
+/** The hint for a pattern of `exclude` with {@link foreignSyntaxIn}. */
+export function hintForExclusion(pattern: string): string {
+  const translation = new Translation();
+  const expression =
+    pattern.length > TRANSLATED_LENGTH_MAX ? null : translation.add('series', pattern);
+  const selection = translation.inputs.get('series');
+  const isPattern =
+    expression === 'series' &&
+    selection?.exclude.length === 0 &&
+    globProblem(selection.pattern) === null;
+  return isPattern
+    ? [`write ${quoted(selection.pattern)}`, ...translation.notes].join('; ')
+    : "write the series to leave out as patterns, as in 'cpu;dc={eu,us}-*'";
+}
+
+/** The hint for a pattern of `series` with {@link foreignSyntaxIn}. It replaces all such patterns of the check at once. */
+export function hintForInput(check: Fields, pattern: string): string {
+  const isCall = calledFunction(pattern) !== undefined;
+  const tagsHint = pattern.includes('seriesByTag') ? `${TAGS_HINT}; or ${POLL_HINT}` : POLL_HINT;
+  const fallback = isCall ? tagsHint : TAGS_HINT;
+  const { series } = check;
+  const written = isFields(series) ? Object.entries(series) : [['series', series] as const];
+  if (
+    written.length > INPUTS_MAX ||
+    textsOf(check).some((text) => text.length > TRANSLATED_LENGTH_MAX)
+  )
+    return fallback;
+  const translation = new Translation();
+  const expressions = new Map<string, string>();
+  for (const [name, text] of written) {
+    const expression = translation.add(name, textOf(text));
+    if (expression === null) return fallback;
+    expressions.set(name, expression);
+  }
+  if (translation.excludesFromOtherInput()) return SHARED_EXCLUDE_HINT;
+  const keys = keysOf(check, translation, expressions);
+  return keys === null ? fallback : [`write ${keys}`, ...translation.notes].join('; ');
+}
+
+function textsOf(check: Fields): readonly string[] {
+  return [...patternsOf(check), textOf(check['value']), textOf(check['when'])];
+}
+
+/** The inputs and notes of the translated patterns of one check. */
+class Translation {
+  readonly inputs = new Map<string, Selection>();
+  readonly notes = new Set<string>();
+  combinesSeries = false;
+
+  /** Returns the expression that stands for the input with this name and text; null if there is none. */
+  add(name: string, text: string): string | null {
+    let count = 0;
+    const into: Translating = {
+      input: (selection) => {
+        const own = ++count === 1 ? name : `${name}_${count}`;
+        this.inputs.set(own, selection);
+        if (selection.note !== undefined) this.notes.add(selection.note);
+        return own;
+      },
+      note: (note) => void this.notes.add(note),
+      combinesSeries: () => void (this.combinesSeries = true),
+    };
+    if (calledFunction(text) !== undefined)
+      return expressionOf(parseTarget(text) ?? undefined, into);
+    const selection = hasTagOperator(text)
+      ? selectionOfPattern(text)
+      : { pattern: text, exclude: [] };
+    return selection && into.input(selection);
+  }
+
+  /** `exclude` applies to all inputs, and a condition such as `code!=200` was meant for one. */
+  excludesFromOtherInput(): boolean {
+    const all = [...this.inputs.values()];
+    return all
+      .flatMap(({ exclude }) => exclude)
+      .some((exclusion) => {
+        const paths = new ProducedPaths();
+        paths.add(exclusion.replaceAll(/<\w+>/g, '*'), 'the exclusion');
+        return all.some(
+          ({ exclude, pattern }) =>
+            !exclude.includes(exclusion) && paths.producerFor(pattern) !== undefined,
+        );
+      });
+  }
+}
+
+/** The keys of the translated check that differ, in YAML; null if they do not make a valid check. */
+function keysOf(
+  check: Fields,
+  translation: Translation,
+  expressions: ReadonlyMap<string, string>,
+): string | null {
+  const wasNamed = isFields(check['series']);
+  const isNamed = wasNamed || translation.combinesSeries || translation.inputs.size > 1;
+  // The inputs of a check that had a single pattern are called a, b, c.
+  const names = [...translation.inputs.keys()];
+  const renamed = (text: string): string =>
+    isNamed && !wasNamed
+      ? text.replaceAll(/\bseries(?:_\d+)?\b/g, (name) =>
+          String.fromCharCode(97 + names.indexOf(name)),
+        )
+      : text;
+  const inputs = [...translation.inputs].map(([name, { pattern }]) => ({
+    name: renamed(name),
+    pattern,
+  }));
+  const [only = '', second] = expressions.values();
+  const oldValue = textOf(check['value']);
+  const oldWhen = textOf(check['when']);
+  const implicitValue = second === undefined && !translation.inputs.has(only) ? only : '';
+  const value = renamed(oldValue === '' ? implicitValue : substituted(oldValue, expressions));
+  const when = renamed(substituted(oldWhen, expressions));
+  const added = [...translation.inputs.values()].flatMap(({ exclude }) => exclude);
+  const exclude = [...new Set([...itemsOf(check['exclude']).map(textOf), ...added])];
+  if (check['missing'] !== undefined && (isNamed || value !== '')) return null;
+  if (inputs.length > INPUTS_MAX || added.some((each) => globProblem(each) !== null)) return null;
+  if (!compileFormula({ inputs, isNamed, value: value || null, when: when || null }).ok)
+    return null;
+  const named = inputs.map(({ name, pattern }) => `${name}: ${quoted(pattern)}`);
+  return [
+    `series: ${isNamed ? `{${named.join(', ')}}` : quoted(inputs[0]?.pattern ?? '')}`,
+    ...(added.length === 0 ? [] : [`exclude: [${exclude.map(quoted).join(', ')}]`]),
+    ...(value === oldValue ? [] : [`value: ${quoted(value)}`]),
+    ...(when === oldWhen ? [] : [`when: ${quoted(when)}`]),
+  ].join(' and ');
+}
+
+/** An expression of the check in which each input is replaced by its translation. */
+function substituted(expression: string, expressions: ReadonlyMap<string, string>): string {
+  return expression.replaceAll(/(?<![\w.])[A-Za-z_]\w*\b(?!\s*\()/g, (word) =>
+    asOperand(expressions.get(word) ?? word),
+  );
+}
+
+function quoted(text: string): string {
+  return `'${text.replaceAll("'", "''")}'`;
+}

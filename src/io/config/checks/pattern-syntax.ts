@@ -1,0 +1,112 @@
+/**
+ * The syntax of each pattern of a check, as it is written. An invalid pattern is a problem. A valid pattern with a Graphite
+ * function or an operator on a tag gets a warning, because it silently matches nothing.
+ */
+
+import { EXPRESSION_LENGTH_MAX, INPUTS_MAX } from '../../../commands/expression-checks.ts';
+import { LIMITS } from '../../../commands/limits.ts';
+import { withPlainDots } from '../../../commands/series-path.ts';
+import { compileFormula } from '../../../projections/conditions/formula.ts';
+import { globMatches, globProblem, parseGlob } from '../../../projections/match/glob.ts';
+import { isFields, Scalar, type Fields, type Path, type Value } from '../../schema/tree.ts';
+import type { Reader } from '../reader.ts';
+import { fieldsOf, itemsOf, textOf } from '../sharding/written.ts';
+import { foreignSyntaxIn, hintForExclusion, hintForInput } from './graphite/hints.ts';
+
+/** Gives the targets of all Graphite monitors. It is called only for a pattern that has a function. */
+export type PolledTargets = () => readonly string[];
+
+/** The targets of the monitors in the text that `reader` reads. */
+export function targetsInFile(reader: Reader): PolledTargets {
+  let targets: readonly string[] | undefined;
+  return () =>
+    (targets ??= itemsOf(reader.sections['monitors']).flatMap((monitor) =>
+      itemsOf(fieldsOf(fieldsOf(monitor)['graphite'])['targets']).map(textOf),
+    ));
+}
+
+/** Returns whether all patterns are valid. Values of the wrong type are left to the schema of the check. */
+export function checkPatternSyntax(
+  reader: Reader,
+  item: Value,
+  path: Path,
+  polledTargets: PolledTargets,
+): boolean {
+  const check = fieldsOf(item);
+  let areValid = true;
+  for (const [written, at] of writtenPatterns(check)) {
+    if (!(written instanceof Scalar)) continue;
+    const pattern = withPlainDots(written.text);
+    if (pattern.length > LIMITS.seriesName) continue;
+    const text = written.text.length > LIMITS.seriesName ? pattern : written.text;
+    const foreign = foreignSyntaxIn(text);
+    const foreignHint = (): string =>
+      at[0] === 'exclude' ? hintForExclusion(text) : hintForInput(check, text);
+    const parsed = globProblem(pattern) === null ? null : parseGlob(pattern);
+    if (parsed?.ok === false) {
+      areValid = false;
+      const reason = foreign ?? `${parsed.message}, at character ${parsed.position + 1}`;
+      const hint = foreign === null ? syntaxHint(pattern) : foreignHint();
+      reader.problem([...path, ...at], `"${pattern}" is not a series pattern: ${reason}`, hint);
+    } else if (foreign !== null && !isNameOfTarget(pattern, polledTargets())) {
+      if (at[0] === 'series' && hasInvalidFormula(check)) {
+        // The function is the likely cause, as in `e / t` with `e: sumSeries(*.errors)`, and a warning would stay hidden.
+        areValid = false;
+        reader.problem([...path, ...at], foreign, foreignHint());
+      } else {
+        const message = `${foreign}, so this matches only series with this text in their names`;
+        reader.warning([...path, ...at], message, foreignHint());
+      }
+    }
+  }
+  return areValid;
+}
+
+function hasInvalidFormula({ series, value, when }: Fields): boolean {
+  if (!isFields(series)) return false;
+  const inputs = Object.entries(series).map(([name, pattern]) => ({
+    name,
+    pattern: withPlainDots(textOf(pattern)),
+  }));
+  const [valueText, whenText] = [textOf(value), textOf(when)];
+  const isTooLarge =
+    inputs.length > INPUTS_MAX ||
+    Math.max(valueText.length, whenText.length) > EXPRESSION_LENGTH_MAX;
+  return (
+    !isTooLarge &&
+    !compileFormula({ inputs, isNamed: true, value: valueText || null, when: whenText || null }).ok
+  );
+}
+
+function writtenPatterns({
+  exclude,
+  series,
+}: Fields): readonly (readonly [Value | undefined, Path])[] {
+  const inputs = isFields(series)
+    ? Object.entries(series).map(([name, pattern]) => [pattern, ['series', name]] as const)
+    : [[series, ['series']] as const];
+  return [...inputs, ...itemsOf(exclude).map((pattern, i) => [pattern, ['exclude', i]] as const)];
+}
+
+function syntaxHint(pattern: string): string {
+  return /[ (]/.test(pattern)
+    ? 'a pattern cannot name this: give the Graphite target a plain name with alias(TARGET, "web.rps") and write that here'
+    : "write for example 'servers.*.cpu.{user,system}' or 'cpu.user;host=web-*'";
+}
+
+/** Graphite names the result of a target without an alias by the text of its call, with or without its wildcards expanded. */
+function isNameOfTarget(pattern: string, targets: readonly string[]): boolean {
+  const matches = (glob: string, name: string): boolean => {
+    const parsed = parseGlob(glob);
+    return parsed.ok && globMatches(parsed.glob, name);
+  };
+  const start = pattern.slice(0, pattern.indexOf('(') + 1);
+  if (start === '') return false;
+  return targets.some((written) => {
+    const target = written.replaceAll(' ', '');
+    return (
+      target.startsWith(start) &&
+      (target === pattern || matches(pattern, target) || matches(target, pattern))
+    );
+  });
+}
