@@ -98,6 +98,40 @@ const laterTools = [
   },
 ];
 
+/**
+ * Programs that only the long run needs. They are unpacked into a folder of their own, and `script` starts them there,
+ * with that folder in `$long`.
+ */
+const longTools = [
+  {
+    program: 'graphite-manage',
+    packages: [
+      'graphite-web',
+      'python3-asgiref',
+      'python3-cairo',
+      'python3-django',
+      'python3-django-tagging',
+      'python3-pyparsing',
+      'python3-simplejson',
+      'python3-six',
+      'python3-sqlparse',
+      'python3-tz',
+      'python3-urllib3',
+      'python3-whisper',
+    ],
+    script:
+      'PYTHONPATH="$long/usr/lib/python3/dist-packages${PYTHONPATH:+:$PYTHONPATH}" exec "$long/usr/bin/graphite-manage" "$@"',
+    shows: 'windows and functions give the values that Graphite gives',
+  },
+  {
+    program: 'collectd',
+    packages: ['collectd-core'],
+    // A configuration can name the plugins and types by paths below this folder.
+    script: 'cd "$long" && exec usr/sbin/collectd "$@"',
+    shows: 'healthy data of a real sender pages nobody through restarts',
+  },
+];
+
 /** With the libraries that this machine lacks, which is why it is resolved and not listed. */
 const browsers = [
   {
@@ -133,6 +167,7 @@ export async function ensureDebianTools() {
   return [
     ...(await ensure(tools)),
     ...(await ensure(wantsLater ? laterTools : [], fetchLater)),
+    ...(await ensure(wantsLater ? longTools : [], fetchLong)),
     ...(await ensure(browsers, fetchBrowser)),
   ];
 }
@@ -172,14 +207,28 @@ async function isOnPath(program) {
 }
 
 /** Downloads and unpacks; resolves to why it did not work, or to undefined. */
-async function fetchPackages(packages) {
+async function fetchPackages(packages, folder = cache) {
   if (!(await isOnPath('apt-get')) || !(await isOnPath('dpkg-deb'))) return 'this is no Debian';
-  mkdirSync(cache, { recursive: true });
+  mkdirSync(folder, { recursive: true });
   process.stderr.write(`fetching third-party tools: ${packages.join(', ')}\n`);
-  if (!(await download(packages)) && !((await updateLists()) && (await download(packages)))) {
+  const isDownloaded = () => download(packages, folder);
+  if (!(await isDownloaded()) && !((await updateLists()) && (await isDownloaded()))) {
     return 'apt-get download failed';
   }
-  return unpack(cache);
+  return unpack(folder);
+}
+
+/** Unpacks packages of {@link longTools}, and writes the scripts that start their programs. */
+async function fetchLong(packages) {
+  const failure = await fetchPackages(packages, path.join(cache, 'long'));
+  if (failure !== undefined) return failure;
+  mkdirSync(toolsPath, { recursive: true });
+  const head = '#!/bin/sh\nlong=$(CDPATH= cd -- "$(dirname -- "$0")/../../long" && pwd)\n';
+  for (const { program, script } of longTools) {
+    rmSync(path.join(toolsPath, program), { force: true });
+    writeFileSync(path.join(toolsPath, program), `${head}${script}\n`, { mode: 0o755 });
+  }
+  return undefined;
 }
 
 /** A browser needs what `apt-get install` would bring, and a start that finds it where it is unpacked. */
@@ -267,8 +316,8 @@ export async function mirrorOfThisMachine() {
   return output.split('\n').find((uri) => /\/debian\/?$/.test(uri));
 }
 
-async function download(packages) {
-  const { code } = await aptGet(['download', '-qq', ...packages], { cwd: cache });
+async function download(packages, folder) {
+  const { code } = await aptGet(['download', '-qq', ...packages], { cwd: folder });
   return code === 0;
 }
 

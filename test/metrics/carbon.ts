@@ -24,15 +24,18 @@ export const hasCarbon = program !== '' && spawnSync(program, ['--help'], { env 
 export class Carbon {
   readonly host = '127.0.0.1';
   readonly port: number;
-  readonly #folder: string;
+  /** Where graphite-web asks for the points that are not on disk yet. */
+  readonly queryPort: number;
+  readonly whisperFolder: string;
 
-  private constructor(port: number, folder: string) {
+  private constructor(port: number, queryPort: number, folder: string) {
     this.port = port;
-    this.#folder = folder;
+    this.queryPort = queryPort;
+    this.whisperFolder = path.join(folder, 'whisper');
   }
 
-  /** Starts one that is stopped after the test. */
-  static async start(): Promise<Carbon> {
+  /** Starts one that is stopped after the test. With `graphiteUrl`, it registers tagged series at that graphite-web. */
+  static async start({ graphiteUrl = '', retention = '10s:1h' } = {}): Promise<Carbon> {
     const folder = await mkdtemp(path.join(tmpdir(), 'tocsin-carbon-'));
     const [line, pickle, query] = [await freePort(), await freePort(), await freePort()];
     const settings = {
@@ -46,20 +49,20 @@ export class Carbon {
       PICKLE_RECEIVER_PORT: pickle,
       CACHE_QUERY_INTERFACE: '127.0.0.1',
       CACHE_QUERY_PORT: query,
-      // With tags it would look for a Graphite of its own at port 80.
-      ENABLE_TAGS: 'False',
+      // With tags and no URL it would look for a Graphite at port 80.
+      ...(graphiteUrl === '' ? { ENABLE_TAGS: 'False' } : { GRAPHITE_URL: graphiteUrl }),
       MAX_CREATES_PER_MINUTE: 'inf',
       USER: '',
     };
-    const schemas = '[all]\npattern = .*\nretentions = 10s:1h\n';
+    const schemas = `[all]\npattern = .*\nretentions = ${retention}\n`;
     await writeFile(path.join(folder, 'storage-schemas.conf'), schemas);
     await run('cache', folder, settings);
-    return new Carbon(line, folder);
+    return new Carbon(line, query, folder);
   }
 
   /** The stored value of a slot, or null. */
   async valueAt(metric: string, atSeconds: number): Promise<number | null> {
-    const file = path.join(this.#folder, 'whisper', `${metric.replaceAll('.', '/')}.wsp`);
+    const file = path.join(this.whisperFolder, `${metric.replaceAll('.', '/')}.wsp`);
     const range = ['--from', String(atSeconds - 1), '--until', String(atSeconds)];
     const fetch = path.join(usr, 'bin/whisper-fetch');
     const answer = await execute(fetch, ['--json', ...range, file], { env }).catch(() => null);
@@ -69,7 +72,7 @@ export class Carbon {
 
   /** The metric files that it has created. */
   async paths(): Promise<readonly string[]> {
-    const folder = path.join(this.#folder, 'whisper/tocsin');
+    const folder = path.join(this.whisperFolder, 'tocsin');
     const files = existsSync(folder) ? await readdir(folder, { recursive: true }) : [];
     return files.filter((file) => file.endsWith('.wsp'));
   }
