@@ -49,6 +49,7 @@ import { IdSet } from './store/id-set.ts';
 import { NameIndex } from './store/name-index.ts';
 import { rowsOf } from './store/pages.ts';
 import { setReducers, THIS_BUILD, type Build } from './reducers.ts';
+import { followSuccessors } from './reload/successor-escalations.ts';
 import { hasRule } from './rules.ts';
 import { beginRequest } from './cluster/requests.ts';
 import { importedDue, importNotified, shortenImported } from './notifications/imported.ts';
@@ -186,6 +187,7 @@ export class Projection {
 function* reviewGroups(tx: Transaction): Steps<void> {
   if (tx.endedSuccessors.size + tx.replacedToReview.size > 0) yield* releaseReplaced(tx);
   if (tx.alertsToMove.size > 0) yield* moveAlerts(tx, tx.alertsToMove);
+  if (tx.linkedAlerts.size > 0) yield* followSuccessors(tx);
   if (tx.escalationsToReview.size > 0) yield* reviewEscalations(tx);
   if (tx.changedSchedules.size > 0 || tx.hasEndedInhibition) yield* wakeAffected(tx);
 }

@@ -230,6 +230,8 @@ export const RULES = {
 
   /** With on-call keys, what was notified follows a moved or renamed integration, and overrides follow a renamed schedule or person. */
   pairedReloads: { since: 9 },
+  /** An escalation, a fallback or a digest goes on when its alerts, or their successors, get other groups. */
+  movedGroups: { since: 9 },
 
   /** The state knows which replicas lack each label set of a rule, and which replicas fail. */
   ruleReplicas: { since: 9 },

@@ -91,6 +91,8 @@ export class Transaction {
   readonly endedSuccessors = new Map<string, readonly string[]>();
   /** Replaced alerts that may have lost their last successor; they are reviewed at the end of the entry. */
   readonly replacedToReview = new Set<string>();
+  /** Replaced alerts that have got a successor; their escalations follow the successors at the end of the entry. */
+  readonly linkedAlerts = new Set<string>();
   /** The alerts that have begun to fire during an edit, each with the number of its predecessors; null outside of an edit. */
   begunAlerts: LargeMap<string, number> | null = null;
   /** Whether an edit in this entry has replaced an alert. */

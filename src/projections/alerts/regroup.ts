@@ -6,9 +6,11 @@
  * ones. Owed notifications of a removed group are not sent; it stays without alerts while somebody waits
  * for the end of one (`on-call/departed.ts`). The old rows are held until the entry is
  * folded, so the new ones share their texts, and an alert that stays in its groups is not copied: a
- * reload that changes no group fits into the memory that a full node has left.
+ * reload that changes no group fits into the memory that a full node has left. With on-call keys a group
+ * may also go on under other keys: see `reload/moves.ts`.
  */
 
+import type { Config } from '../../commands/config.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import { joinGroup } from './groups.ts';
 import { FIRST_DEFINED_ROUTE } from '../definitions/own-routes.ts';
@@ -24,6 +26,8 @@ import {
   type RouteNode,
   type Routing,
 } from '../match/routing.ts';
+import { RELOAD } from '../reload/merges.ts';
+import { continuations, settleEmptied } from '../reload/continuations.ts';
 import { newName, type Pairing, type Renames } from '../reload/pairing.ts';
 import { hasRule } from '../rules.ts';
 import { awaitedOf, awaitsEnds, countAwaited, withOwedEnds } from '../on-call/departed.ts';
@@ -34,13 +38,14 @@ import type { Alert, Group } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
 import type { Transaction } from '../transaction.ts';
-import type { GivenUp } from '../transitions.ts';
-
-/** Why the owed notifications of a removed group are not sent. */
-export const RELOAD: GivenUp = { cause: 'reload', replacedBy: null };
 
 /** Routes every alert that fires, or whose end is not notified yet, by the new tree. */
-export function* regroup(tx: Transaction, routing: Routing, pairing: Pairing): Steps<void> {
+export function* regroup(
+  tx: Transaction,
+  routing: Routing,
+  pairing: Pairing,
+  before: Config | undefined,
+): Steps<void> {
   tx.isRegroupDue = false;
   const previous = new PreviousGroups();
   /** The groups that there were, then those that alerts join. */
@@ -73,18 +78,21 @@ export function* regroup(tx: Transaction, routing: Routing, pairing: Pairing): S
     // An unchanged row is written too: the order of writes is that of the next walk in this entry.
     tx.put('alerts', fingerprint, isSame ? alert : { ...alert, groups: joined });
   }
+  const moved = yield* continuations(tx, { before, keys, pairing, previous });
   for (const [key] of keys) {
     yield;
     const group = tx.get('groups', key);
     if (group === undefined) continue;
-    const old = previous.of(group.receiver, group.text)?.shift();
+    const old =
+      moved === null ? previous.of(group.receiver, group.text)?.shift() : moved.byKey.get(key);
     if (old === undefined) continue;
     const owing = yield* withOwedEnds(tx, old, group.alerts);
     inherit(tx, key, group, owing, yield* departedFrom(tx, owing, group));
   }
+  for (const key of moved?.emptied ?? []) yield settleEmptied(tx, key);
   // Beyond the routes, so that no alert joins such a group.
   let position = routing.nodes.length;
-  for (const groups of previous.all) {
+  for (const groups of moved?.removed ?? previous.all) {
     yield;
     for (const each of groups) {
       const old = yield* withOwedEnds(tx, each, []);
@@ -213,6 +221,7 @@ function* keepForEnds(tx: Transaction, key: string, old: Group): Steps<boolean> 
     deadlines: _deadlines,
     doubts,
     escalation: _escalation,
+    pausedDeadlines: _pausedDeadlines,
     regularTick: _tick,
     ...rest
   } = old;
@@ -238,7 +247,8 @@ function* keepForEnds(tx: Transaction, key: string, old: Group): Steps<boolean> 
   return true;
 }
 
-function inherit(
+/** Stores `group` under `key`, with all that `old` has notified, owes, holds and escalates. */
+export function inherit(
   tx: Transaction,
   key: string,
   group: Group,
@@ -255,6 +265,8 @@ function inherit(
     told,
     owed,
     last,
+    ...(old.formerText !== undefined && { formerText: old.formerText }),
+    ...(old.pausedDeadlines !== undefined && { pausedDeadlines: old.pausedDeadlines }),
     ...(doubts === undefined ? {} : { doubts }),
     ...(escalation === undefined ? {} : { escalation }),
     ...(deadlines === undefined ? {} : { deadlines }),

@@ -77,7 +77,7 @@ export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void>
   if (isResharded) yield* requireOwnSeries(tx);
   if (isResharded || setsMissingTimers(tx, last?.command.config.checks ?? [], config.checks))
     yield* watchMissing(tx, checks);
-  yield* regroup(tx, routing, pairing);
+  yield* regroup(tx, routing, pairing, last?.command.config);
   yield* reloadHeartbeats(tx, heartbeatsBefore);
 }
 

@@ -7,13 +7,14 @@
 
 import { labelValue } from '../../commands/labels.ts';
 import { joinGroup, removeGroup, withoutMembers } from '../alerts/groups.ts';
-import { RELOAD } from '../alerts/regroup.ts';
 import { configOf, groupOf, routeOfGroup, routesOfAlert, routingOf } from '../match/routing.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
 import { awaitedOf, countAwaited, withOwedEnds } from '../on-call/departed.ts';
 import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
 import { withoutEscalation } from '../on-call/escalations.ts';
 import { usesOnCall, withDeparted } from '../on-call/group-parts.ts';
+import { RELOAD } from '../reload/merges.ts';
+import { moveNotified } from '../reload/rerouted.ts';
 import { sorted, type Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 import { FIRST_DEFINED_ROUTE } from './own-routes.ts';
@@ -57,7 +58,8 @@ export function* moveAlerts(tx: Transaction, alerts: ReadonlySet<string>): Steps
     tx.put('alerts', fingerprint, { ...alert, groups });
     yield* endDepartures(tx, fingerprint);
   }
-  for (const [key, members] of leaving) yield* leave(tx, key, members);
+  for (const [key, members] of leaving)
+    yield* leave(tx, key, yield* moveNotified(tx, key, members));
 }
 
 /** The order of a table differs between members. */

@@ -33,6 +33,7 @@ export function linkSuccessor(tx: Transaction, oldKey: string, old: Alert, key: 
   if (alert === undefined || alert.resolved) return;
   const replaces = tx.own(alert.replaces ?? []);
   replaces.push(oldKey);
+  if (tx.config?.command.config.escalations !== undefined) tx.linkedAlerts.add(oldKey);
   const predecessors = tx.begunAlerts?.get(key) ?? null;
   // An alert that fired before the edit keeps its own start and acknowledgement.
   if (predecessors === null) return tx.put('alerts', key, { ...alert, replaces });

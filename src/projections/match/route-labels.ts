@@ -27,7 +27,9 @@ export function routeLabelsOf(
   const { routeLabels = [] } = command;
   if (routeLabels.length + routing.defined.list.length === 0) return NONE;
   const isOwn = (node: RouteNode | undefined): boolean =>
-    node?.route.receiver === receiver && groupText.startsWith(`${node.key}:`);
+    node?.route.receiver === receiver &&
+    // After a reload, a group may be notified under its former key.
+    (groupText.startsWith(`${node.key}:`) || group.startsWith(`${node.index} ${node.key}:`));
   // The key of a group begins with the index of its route.
   const named = routeAt(routing, Number.parseInt(group, 10));
   const found =

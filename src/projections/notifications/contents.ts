@@ -60,7 +60,7 @@ export class Contents {
       group: command.group,
       integration,
       reason: reasonSent(verdict.reason, selection, alerts),
-      groupText: group.text,
+      groupText: group.formerText ?? group.text,
       groupLabels: group.labels,
       receiver: receiver?.name ?? group.receiver,
       ...alerts,

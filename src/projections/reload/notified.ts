@@ -52,9 +52,9 @@ export function withStepsDue(
   integrations: readonly string[],
 ): Group {
   if (group.escalation === undefined || integrations.length === 0) return group;
-  const due = new Set(integrations);
+  const [due, dueAt] = [new Set(integrations), group.escalation.pause?.since ?? tx.at];
   const reached = group.escalation.reached.map((reach) =>
-    due.has(reach.integration) ? { ...reach, dueAt: tx.at } : reach,
+    due.has(reach.integration) ? { ...reach, dueAt } : reach,
   );
   return { ...group, escalation: { ...group.escalation, reached } };
 }

@@ -97,6 +97,7 @@ function renameGroup(tx: Transaction, pairing: Pairing, key: string, group: Grou
     },
   };
   after = withPart(after, 'deadlines', rekeyed(pairing, group.deadlines));
+  after = withPart(after, 'pausedDeadlines', rekeyed(pairing, group.pausedDeadlines));
   after = withPart(after, 'fallbacks', Object.fromEntries(fallbacks));
   after = withPart(after, 'held', rekeyed(pairing, group.held));
   if (group.escalation !== undefined) {
@@ -130,7 +131,7 @@ function isConcerned(pairing: Pairing, group: Group): boolean {
     escalation?.reached.some((each) => isChanged(each) || schedules.has(each.schedule ?? '')) ===
       true ||
     last?.verdicts.some(isChanged) === true ||
-    [told, owed, doubts, deadlines, fallbacks, held].some((record = {}) =>
+    [told, owed, doubts, deadlines, group.pausedDeadlines, fallbacks, held].some((record = {}) =>
       Object.keys(record).some((key) => integrations.has(key)),
     )
   );

@@ -10,6 +10,8 @@ import { keyed, section, type StoredForm } from './layout.ts';
 export interface Group {
   /** The key as Alertmanager writes it: `{}/{team="x"}:{alertname="y"}`. */
   readonly text: string;
+  /** The key under which it was notified before a reload changed `text`. Its notifications keep that key. */
+  readonly formerText?: string;
   /** The index of its route in the tree, depth first. */
   readonly route: number;
   readonly receiver: string;

@@ -39,7 +39,9 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
   const row = isSame ? byId : undefined;
   const known = row === undefined ? undefined : get(state.groups, row.group);
   const groups =
-    known !== undefined && known.text === row?.groupText ? [known] : yield* groupsOf(state, link);
+    known !== undefined && (known.formerText ?? known.text) === row?.groupText
+      ? [known]
+      : yield* groupsOf(state, link);
   // The row still names the alerts after a reload has put them into other groups.
   const members = [...groups.flatMap(({ alerts }) => alerts), ...(row?.firing ?? [])];
   const departed = groups.flatMap((group) => group.departed ?? []);
@@ -108,7 +110,7 @@ function* successorsOf(
 function* groupsOf(state: State, link: AckLink): Steps<readonly Group[]> {
   const found: Group[] = [];
   for (const [, group] of entries(state.groups)) {
-    if (nameHash(group.text) === link.group) found.push(group);
+    if (nameHash(group.formerText ?? group.text) === link.group) found.push(group);
     yield;
   }
   return found;

@@ -68,6 +68,7 @@ export function redactedState(
   const group = (row: Group, key: string): Group => ({
     ...row,
     text: groupOfKey(key).text,
+    ...(row.formerText !== undefined && { formerText: names.of('group', row.formerText) }),
     receiver: names.of('receiver', row.receiver),
     labels: names.labels(row.labels),
     alerts: prints(row.alerts),

@@ -1,0 +1,186 @@
+/** After a reload has routed all alerts again: the row from which each new group continues, when on-call keys are in use. */
+
+import type { Config } from '../../commands/config.ts';
+import type { Labels } from '../../commands/labels.ts';
+import { removeUnlessPaused } from '../alerts/groups.ts';
+import {
+  configOf,
+  groupOf,
+  routeAt,
+  routesOfAlert,
+  routesOf,
+  routingOf,
+  type RouteNode,
+} from '../match/routing.ts';
+import { replaceNotification } from '../notifications/notifications.ts';
+import { directoryOf } from '../on-call/directory.ts';
+import { isEmptied } from '../on-call/emptied-groups.ts';
+import { hasRule } from '../rules.ts';
+import type { Group } from '../state.ts';
+import type { LargeMap } from '../store/large-map.ts';
+import type { Steps } from '../store/steps.ts';
+import type { Transaction } from '../transaction.ts';
+import { merged, RELOAD } from './merges.ts';
+import { groupsOf, movesOf } from './moves.ts';
+import { newName, type Pairing } from './pairing.ts';
+import type { Share } from './shares.ts';
+
+interface Reload {
+  readonly before: Config | undefined;
+  readonly pairing: Pairing;
+  /** The keys of the new groups. This module adds the keys of the groups that it creates. */
+  readonly keys: LargeMap<string, true>;
+  readonly previous: {
+    readonly all: readonly (readonly Group[])[];
+    of(receiver: string, text: string): Group[] | undefined;
+  };
+}
+
+export interface Continuations {
+  readonly byKey: ReadonlyMap<string, Group>;
+  /** The former groups that go on nowhere, and the remainders that only close an incident. */
+  readonly removed: readonly (readonly Group[])[];
+  /** The groups that were created without alerts, for a paused escalation or a paused deadline. */
+  readonly emptied: readonly string[];
+}
+
+/** Null if groups behave as in Alertmanager. */
+export function* continuations(tx: Transaction, reload: Reload): Steps<Continuations | null> {
+  const { before, keys, pairing, previous } = reload;
+  if (before === undefined || !hasRule(tx, 'movedGroups') || !directoryOf(before).isInUse)
+    return null;
+  const formers = previous.all.flat();
+  const emptied: string[] = [];
+  const awaitedIn = new Map<string, readonly string[]>();
+  const ofDeadlines = new Map<Group, string | undefined>();
+  const create = (node: RouteNode, labels: Labels): string => {
+    const key = ensureGroup(tx, node, labels, emptied);
+    keys.set(key, true);
+    return key;
+  };
+  for (const group of formers) {
+    yield* tx.pauseAmong('flushTimers');
+    yield* placeAlertsInDips(tx, group, awaitedIn, create);
+    if (group.pausedDeadlines === undefined || group.escalation !== undefined) continue;
+    const node = isEmptied(group) ? routeOfEmptied(tx, before, group) : undefined;
+    ofDeadlines.set(group, node && create(node, group.labels));
+  }
+  const [sameKeys, sameGroups] = [new Map<Group, string>(), new Map<string, Group>()];
+  for (const [key] of keys) {
+    yield;
+    const group = tx.get('groups', key);
+    const former = group && previous.of(group.receiver, group.text)?.shift();
+    if (former === undefined) continue;
+    sameKeys.set(former, key);
+    sameGroups.set(key, former);
+  }
+  const members = new Map<string, ReadonlySet<string>>();
+  const wasIn = (alert: string, key: string): boolean => {
+    if (!sameGroups.has(key)) return false;
+    if (!members.has(key)) members.set(key, new Set(sameGroups.get(key)?.alerts));
+    return members.get(key)?.has(alert) === true;
+  };
+  const shares = new Map<string, Share[]>();
+  const removed: Group[][] = [];
+  for (const group of formers) {
+    yield;
+    const policy = formerRoute(before, group)?.route.escalation;
+    const policies = policy === undefined ? [] : [policy, newName(pairing.policies, policy)];
+    const same = sameKeys.get(group) ?? ofDeadlines.get(group);
+    const alerts = [...new Set(group.alerts.concat(group.escalation?.alerts ?? []))];
+    const moves = yield* movesOf(tx, { group, policies, same, wasIn, alerts, awaitedIn });
+    if (moves.length === 0) removed.push([group]);
+    for (const [key, share] of moves) {
+      const list = shares.get(key) ?? [];
+      shares.set(key, list);
+      if (key === same) list.unshift(share);
+      else list.push(share);
+    }
+  }
+  const byKey = new Map<string, Group>();
+  for (const [key, all] of shares) {
+    yield;
+    const [target, former] = [tx.get('groups', key) as Group, sameGroups.get(key)];
+    if (all.length === 1 && all[0]?.group === former && former !== undefined) {
+      byKey.set(key, former);
+      continue;
+    }
+    const { group, remainders } = yield* merged(tx, target, all);
+    byKey.set(key, group);
+    if (remainders.length > 0) removed.push([...remainders]);
+  }
+  return { byKey, removed, emptied };
+}
+
+function formerRoute(before: Config, group: Group): RouteNode | undefined {
+  return group.formerIntervalMs === undefined ? routeAt(routingOf(before), group.route) : undefined;
+}
+
+/** Records in `awaitedIn` the groups to which the alerts of an escalation would return, if they are in no group now. */
+function* placeAlertsInDips(
+  tx: Transaction,
+  { escalation }: Group,
+  awaitedIn: Map<string, readonly string[]>,
+  create: (node: RouteNode, labels: Labels) => string,
+): Steps<void> {
+  const routing = routingOf(configOf(tx).command.config);
+  for (const fingerprint of escalation?.alerts ?? []) {
+    const alert = tx.get('alerts', fingerprint);
+    yield;
+    if (alert?.resolved !== true || groupsOf(tx, fingerprint).length > 0) continue;
+    const nodes = routesOfAlert(routing, alert).filter(
+      ({ route }) => route.escalation !== undefined,
+    );
+    awaitedIn.set(
+      fingerprint,
+      nodes.map((node) => create(node, alert.labels)),
+    );
+  }
+}
+
+/** A group with only a paused deadline does not know its alerts, so its own labels must find its route. */
+function routeOfEmptied(tx: Transaction, before: Config, group: Group): RouteNode | undefined {
+  const routing = routingOf(configOf(tx).command.config);
+  const former = formerRoute(before, group);
+  const hasReceiver = ({ route }: RouteNode): boolean => route.receiver === group.receiver;
+  const samePlace = routeAt(routing, group.route);
+  if (samePlace !== undefined && samePlace.key === former?.key && hasReceiver(samePlace))
+    return samePlace;
+  return (
+    routing.nodes.find((node) => node.key === former?.key && hasReceiver(node)) ??
+    routesOf(routing, group.labels).find(hasReceiver)
+  );
+}
+
+/** The key of the group of these labels on a route. A missing group is created without alerts, and added to `created`. */
+function ensureGroup(
+  tx: Transaction,
+  node: RouteNode,
+  alertLabels: Labels,
+  created: string[],
+): string {
+  const { key, labels, text } = groupOf(node, alertLabels);
+  if (tx.get('groups', key) !== undefined) return key;
+  const identity = { text, route: node.index, receiver: node.route.receiver, labels };
+  const times = { createdAt: tx.at, nextFlush: tx.at, flushed: false };
+  tx.put('groups', key, {
+    ...identity,
+    alerts: [],
+    ...times,
+    told: {},
+    owed: {},
+    leaving: [],
+    last: null,
+  });
+  tx.setTimer('flushTimers', key, tx.at);
+  created.push(key);
+  return key;
+}
+
+/** Removes a group that {@link ensureGroup} has created, unless it has taken over a pause or owes an end. */
+export function settleEmptied(tx: Transaction, key: string): void {
+  const group = tx.get('groups', key);
+  if (group === undefined || !isEmptied(group)) return;
+  for (const id of Object.values(group.owed)) replaceNotification(tx, id, RELOAD);
+  removeUnlessPaused(tx, key, { ...group, owed: {} });
+}

@@ -1,0 +1,238 @@
+/**
+ * Merges the shares of former groups into the row from which one new group continues.
+ *
+ * Promise: the furthest escalation goes on, and nobody is notified of an alert again. The group keeps the key under which
+ * its first heir has notified, so that services close the incident that they opened. Each other incident stays with a
+ * remainder of its former group, which closes it.
+ */
+
+import { REACHED_MAX } from '../../commands/decisions.ts';
+import { withUncertain } from '../notifications/uncertain-deliveries.ts';
+import { recordedKeys } from '../on-call/announced.ts';
+import { withPart } from '../on-call/group-parts.ts';
+import type { Group, LastNotified, UncertainDelivery } from '../state.ts';
+import type { Steps } from '../store/steps.ts';
+import type { Escalation } from '../tables/groups.ts';
+import type { Transaction } from '../transaction.ts';
+import type { GivenUp } from '../transitions.ts';
+import { INCIDENT_TYPES } from './destinations.ts';
+import { disown, owedSteps, withDoubts, withOpenAlertsDue, withStepsDue } from './notified.ts';
+import { sentText, withIntegrations, withoutEscalationPart, type Share } from './shares.ts';
+
+/** Why the owed notifications of a removed group are not sent. */
+export const RELOAD: GivenUp = { cause: 'reload', replacedBy: null };
+
+export interface Merged {
+  /** Its `alerts` are those of the shares. */
+  readonly group: Group;
+  /** Former rows that have only integrations with an open incident under another key. */
+  readonly remainders: readonly Group[];
+}
+
+/** `target` is the new group. The share of the group that it was before, if there is one, comes first. */
+export function* merged(tx: Transaction, target: Group, all: readonly Share[]): Steps<Merged> {
+  const first = all.find(({ group, isHeir }) => isHeir && recordedKeys(group).length > 0);
+  const text = first === undefined ? target.text : sentText(first.group);
+  const shares = first === undefined ? all : [first, ...all.filter((each) => each !== first)];
+  const rows: Group[] = [];
+  const remainders: Group[] = [];
+  const [stepsDue, withoutIncident] = [new Set<string>(), new Set<string>()];
+  const owed: Record<string, string> = {};
+  for (const share of shares) {
+    yield* tx.pauseAmong('attemptTimers');
+    let { group } = share;
+    const incidents = recordedKeys(group).filter(keepsIncidents);
+    if (incidents.length > 0 && !(share.isHeir && sentText(group) === text)) {
+      const remainder = withoutEscalationPart(withIntegrations(group, keepsIncidents));
+      if (share.isHeir) remainders.push({ ...remainder, owesEnds: true });
+      for (const key of incidents) withoutIncident.add(key);
+      group = withIntegrations(group, (key) => !keepsIncidents(key));
+    }
+    for (const key of share.stepsDue) stepsDue.add(key);
+    rows.push(withOwedTaken(tx, group, owed, stepsDue));
+  }
+  let group: Group = { ...(yield* unionOf(tx, rows)), owed };
+  for (const [integration, id] of Object.entries(owed)) {
+    const row = tx.get('notifications', id);
+    if (row !== undefined && !row.uncertain && group.doubts?.[integration] !== undefined)
+      tx.put('notifications', id, { ...row, uncertain: true });
+  }
+  group = withStepsDue(tx, withOpenAlertsDue(tx, group, [...withoutIncident]), [...stepsDue]);
+  const { formerText: _formerText, ...rest } = group;
+  return { group: text === target.text ? rest : { ...rest, formerText: text }, remainders };
+}
+
+function keepsIncidents(key: string): boolean {
+  return INCIDENT_TYPES.includes(key.slice(key.lastIndexOf('/') + 1, key.lastIndexOf('[')));
+}
+
+/**
+ * Adds the owed notifications of a row to `owed`. A group owes an integration one notification, so a second is dropped and
+ * decided again. Returns the row, in which the delivery of a dropped running attempt is uncertain.
+ */
+function withOwedTaken(
+  tx: Transaction,
+  group: Group,
+  owed: Record<string, string>,
+  stepsDue: Set<string>,
+): Group {
+  const doubts = { ...group.doubts };
+  for (const [integration, id] of Object.entries(group.owed)) {
+    if ((owed[integration] ??= id) === id) continue;
+    for (const key of owedSteps(tx, { [integration]: id })) stepsDue.add(key);
+    const row = tx.get('notifications', id);
+    if (row?.status === 'trying') doubts[integration] = withUncertain(doubts[integration], id, row);
+    disown(tx, id, RELOAD);
+  }
+  return withDoubts(group, doubts);
+}
+
+/** One row with what all of `rows` have recorded. `rows` is not empty. */
+function* unionOf(tx: Transaction, rows: readonly Group[]): Steps<Group> {
+  const [first] = rows as readonly [Group];
+  const told = yield* mergedBy(rows, (row) => row.told, mergedTold);
+  const held = yield* mergedBy(rows, (row) => row.held, mergedHeld);
+  const deadlines = yield* mergedBy(rows, (row) => row.deadlines, earliest);
+  const paused = yield* mergedBy(rows, (row) => row.pausedDeadlines, shortest);
+  const fallbacks = yield* mergedBy(rows, (row) => row.fallbacks, mergedStandIn);
+  const escalation = yield* furthestOf(
+    tx,
+    rows.flatMap((row) => row.escalation ?? []),
+  );
+  let group: Group = {
+    ...withDoubts(withoutEscalationPart(first), yield* mergedDoubts(rows)),
+    alerts: yield* united(rows.map(({ alerts }) => alerts)),
+    told,
+    ...(escalation && { escalation }),
+    ...(rows.some(({ owesEnds }) => owesEnds === true) && { owesEnds: true }),
+  };
+  group = withPart(group, 'departed', yield* united(rows.map(({ departed = [] }) => departed)));
+  group = withPart(withPart(group, 'deadlines', deadlines), 'pausedDeadlines', paused);
+  return withPart(withPart(group, 'fallbacks', fallbacks), 'held', held);
+}
+
+type Some<Value> = readonly [Value, ...Value[]];
+
+/** Merges the values that several rows have for each integration. */
+function* mergedBy<Value>(
+  rows: readonly Group[],
+  recordOf: (row: Group) => Readonly<Record<string, Value>> | undefined,
+  merge: (values: Some<Value>) => Steps<Value>,
+): Steps<Record<string, Value>> {
+  const byKey = new Map<string, [Value, ...Value[]]>();
+  for (const row of rows) {
+    yield;
+    for (const [key, value] of Object.entries(recordOf(row) ?? {})) {
+      const values = byKey.get(key);
+      if (values === undefined) byKey.set(key, [value]);
+      else values.push(value);
+    }
+  }
+  const record: Record<string, Value> = {};
+  for (const [key, values] of byKey)
+    record[key] = values.length === 1 ? values[0] : yield* merge(values);
+  return record;
+}
+
+/** Fingerprints that are read between two pauses. */
+const ALERTS_PER_STEP = 4_096;
+
+function* united(lists: readonly (readonly string[])[]): Steps<readonly string[]> {
+  if (lists.length === 1) return lists[0] as readonly string[];
+  const all = new Set<string>();
+  let count = 0;
+  for (const list of lists) {
+    for (const alert of list) {
+      if (count++ % ALERTS_PER_STEP === 0) yield;
+      all.add(alert);
+    }
+  }
+  return [...all];
+}
+
+function* earliest(times: Some<number>): Steps<number> {
+  yield;
+  return times.reduce((a, b) => Math.min(a, b));
+}
+
+function* shortest<Paused extends { readonly leftMs: number }>(all: Some<Paused>): Steps<Paused> {
+  yield;
+  return all.reduce((a, b) => (b.leftMs < a.leftMs ? b : a));
+}
+
+/** No repeat comes later than it would have. */
+function* mergedTold(all: Some<LastNotified>): Steps<LastNotified> {
+  const unresolved = yield* united(all.map((each) => each.unresolved ?? []));
+  const leftUntold = yield* united(all.map((each) => each.leftUntold ?? []));
+  return {
+    ...all[0],
+    ...(leftUntold.length > 0 && { leftUntold }),
+    at: all.reduce((first, { at }) => Math.min(first, at), Infinity),
+    firing: yield* united(all.map(({ firing }) => firing)),
+    resolved: yield* united(all.map(({ resolved }) => resolved)),
+    ...(unresolved.length > 0 && { unresolved }),
+  };
+}
+
+/** What a row without a doubt has notified is certain, so it counts among `surely` where another row has a doubt. */
+function* mergedDoubts(rows: readonly Group[]): Steps<Record<string, UncertainDelivery>> {
+  const doubts = yield* mergedBy(rows, (row) => row.doubts, mergedDoubt);
+  for (const [key, doubt] of Object.entries(doubts)) {
+    const certain = rows.map((row) => row.doubts?.[key]?.surely ?? row.told[key]?.firing ?? []);
+    doubts[key] = { ...doubt, surely: yield* united(certain) };
+  }
+  return doubts;
+}
+
+function* mergedDoubt(all: Some<UncertainDelivery>): Steps<UncertainDelivery> {
+  return { ...all[0], maybe: yield* united(all.map(({ maybe }) => maybe)) };
+}
+
+type Held = NonNullable<Group['held']>[string];
+
+function* mergedHeld(all: Some<Held>): Steps<Held> {
+  const alerts = yield* united(all.map((each) => each.alerts));
+  const sent = all.flatMap((each) => each.sent ?? []);
+  const [first] = sent;
+  if (first === undefined) return { alerts };
+  const ofDigest = sent.filter(({ notification }) => notification === first.notification);
+  const firing = yield* united(ofDigest.map((each) => each.firing));
+  const resolved = yield* united(ofDigest.map((each) => each.resolved));
+  return { alerts, sent: { ...first, firing, resolved } };
+}
+
+type StandIn = NonNullable<Group['fallbacks']>[string];
+
+function* mergedStandIn(all: Some<StandIn>): Steps<StandIn> {
+  yield;
+  return all.find(({ isOwed }) => isOwed) ?? all[0];
+}
+
+/** The furthest of these escalations, with the alerts and the reached integrations of all of them. */
+export function* furthestOf(
+  tx: Transaction,
+  all: readonly Escalation[],
+): Steps<Escalation | undefined> {
+  if (all.length === 0) return undefined;
+  // A paused escalation must not wake its people for the alerts of a running escalation.
+  const running = all.filter(({ pause }) => pause === undefined);
+  const candidates = running.length > 0 ? running : all;
+  const furthest = candidates.reduce((best, each) => (isFurther(each, best) ? each : best));
+  const reached = new Map(furthest.reached.map((reach) => [reach.integration, reach]));
+  for (const each of candidates) {
+    yield;
+    for (const reach of each.reached)
+      if (!reached.has(reach.integration)) reached.set(reach.integration, reach);
+  }
+  return {
+    ...furthest,
+    alerts: yield* united(all.map(({ alerts }) => alerts)),
+    reached: [...reached.values()].slice(0, REACHED_MAX),
+    // The new index makes the fold ignore a decision that was made before the move.
+    index: tx.index,
+  };
+}
+
+function isFurther(a: Escalation, b: Escalation): boolean {
+  return (a.round - b.round || a.step - b.step || b.nextAt - a.nextAt) > 0;
+}

@@ -1,0 +1,72 @@
+/** Moves escalations and last notifications with the alerts that a definition of the API has routed to other groups. */
+
+import { inherit } from '../alerts/regroup.ts';
+import { configOf, routeOfGroup } from '../match/routing.ts';
+import { directoryOf } from '../on-call/directory.ts';
+import { moveOffTick } from '../on-call/off-ticks.ts';
+import { hasRule } from '../rules.ts';
+import type { Group } from '../state.ts';
+import type { Steps } from '../store/steps.ts';
+import { get } from '../store/table.ts';
+import type { Transaction } from '../transaction.ts';
+import { merged } from './merges.ts';
+import { movesOf } from './moves.ts';
+import { wholeShare, withIntegrations, withoutEscalationPart } from './shares.ts';
+
+/** `alerts` have their new groups and are leaving the group `key`. Returns the alerts that the row of that group still has to lose. */
+export function* moveNotified(
+  tx: Transaction,
+  key: string,
+  alerts: readonly string[],
+): Steps<readonly string[]> {
+  const stored = tx.get('groups', key);
+  const { isInUse } = directoryOf(configOf(tx).command.config);
+  if (stored === undefined || !isInUse || !hasRule(tx, 'movedGroups')) return alerts;
+
+  const policy = routeOfGroup(tx, stored).route.escalation;
+  const moves = yield* movesOf(tx, {
+    group: stored,
+    policies: policy === undefined ? [] : [policy],
+    same: key,
+    wasIn: (alert, other) => get(tx.base.alerts, alert)?.groups.includes(other) === true,
+    alerts,
+    awaitedIn: new Map(),
+  });
+  if (moves.every(([target]) => target === key)) return alerts;
+  const staying = moves.filter(([target]) => target === key).map(([, share]) => share);
+  for (const [target, share] of moves) {
+    yield* tx.pauseAmong('flushTimers');
+    const before = tx.get('groups', target);
+    if (target === key || before === undefined) continue;
+    const { group: after, remainders } = yield* merged(tx, before, [wholeShare(before), share]);
+    replaceRow(tx, target, before, before, after);
+    for (const each of remainders) staying.push(wholeShare(each));
+  }
+  const nothing = { ...withoutEscalationPart(withIntegrations(stored, () => false)), alerts: [] };
+  const rest = staying.length === 0 ? nothing : (yield* merged(tx, stored, staying)).group;
+  const owes = stored.owesEnds ?? rest.owesEnds;
+  replaceRow(
+    tx,
+    key,
+    stored,
+    { ...stored, alerts: rest.alerts, leaving: [], ...(owes && { owesEnds: owes }) },
+    rest,
+  );
+  const left = new Set(rest.alerts);
+  return alerts.filter((each) => left.has(each));
+}
+
+/** Stores `row` in place of `before`, with all that `notified` has recorded. */
+function replaceRow(
+  tx: Transaction,
+  key: string,
+  before: Group,
+  row: Group,
+  notified: Group,
+): void {
+  moveOffTick(tx, key, before, undefined);
+  const { formerText: _formerText, ...blank } = withoutEscalationPart(
+    withIntegrations(row, () => false),
+  );
+  inherit(tx, key, blank, notified, before.departed ?? []);
+}

@@ -1,0 +1,161 @@
+/**
+ * Divides the row of a group among the groups to which its alerts move.
+ *
+ * Promise: each share has all that was notified, is held or is escalating about its alerts. One share is the heir: only
+ * the heir has the owed notifications, the receipts and the departed alerts.
+ */
+
+import { withUncertain } from '../notifications/uncertain-deliveries.ts';
+import { filtered, withPart } from '../on-call/group-parts.ts';
+import type { Group, LastNotified, UncertainDelivery } from '../state.ts';
+import type { Steps } from '../store/steps.ts';
+import type { Transaction } from '../transaction.ts';
+import { owedSteps, withDoubts } from './notified.ts';
+
+export interface Share {
+  /** The former row, with only the alerts of this share. */
+  readonly group: Group;
+  readonly isHeir: boolean;
+  /** The integrations whose step is not delivered yet, and whose notification has gone to the heir. */
+  readonly stepsDue: readonly string[];
+}
+
+export function wholeShare(group: Group): Share {
+  return { group, isHeir: true, stepsDue: [] };
+}
+
+/** The group key that receivers know. */
+export function sentText({ formerText, text }: Group): string {
+  return formerText ?? text;
+}
+
+/** `targets` has the key of the new group by fingerprint; all other alerts go to `heir`. The result is by new key. */
+export function* sharesOf(
+  tx: Transaction,
+  group: Group,
+  heir: string,
+  targets: ReadonlyMap<string, string>,
+): Steps<ReadonlyMap<string, Share>> {
+  const keys = new Set([heir, ...targets.values()]);
+  if (keys.size === 1) return new Map([[heir, wholeShare(group)]]);
+  const partOf = yield* partitioned(listsOf(tx, group), (alert) => targets.get(alert) ?? heir);
+  const stepsDue = owedSteps(tx, group.owed);
+  const shares = new Map<string, Share>();
+  for (const key of keys) {
+    yield;
+    const part: Part = (list) => partOf(list, key);
+    const own = withAlertsOf(group, part);
+    shares.set(
+      key,
+      key === heir ? wholeShare(own) : { group: copyOf(tx, own, part), isHeir: false, stepsDue },
+    );
+  }
+  return shares;
+}
+
+/** The fingerprints of a list that belong to one share. */
+type Part = (list: readonly string[]) => readonly string[];
+
+/** Fingerprints that are read between two pauses. */
+const ALERTS_PER_STEP = 4_096;
+
+/** Reads each list once, because a group of ten thousand alerts may split into as many groups. */
+function* partitioned(
+  lists: Iterable<readonly string[]>,
+  targetOf: (alert: string) => string,
+): Steps<(list: readonly string[], key: string) => readonly string[]> {
+  const parts = new Map<readonly string[], Map<string, string[]>>();
+  for (const list of new Set(lists)) {
+    const byKey = new Map<string, string[]>();
+    parts.set(list, byKey);
+    for (const [i, alert] of list.entries()) {
+      if (i % ALERTS_PER_STEP === 0) yield;
+      const part = byKey.get(targetOf(alert));
+      if (part === undefined) byKey.set(targetOf(alert), [alert]);
+      else part.push(alert);
+    }
+  }
+  return (list, key) => parts.get(list)?.get(key) ?? [];
+}
+
+/** All lists of fingerprints that a share takes a part of. */
+function listsOf(tx: Transaction, group: Group): readonly (readonly string[])[] {
+  const lists: (readonly string[])[] = [];
+  const collect: Part = (list) => {
+    lists.push(list);
+    return list;
+  };
+  copyOf(tx, withAlertsOf(group, collect), collect);
+  return lists;
+}
+
+function mapped<From, To>(
+  record: Readonly<Record<string, From>> = {},
+  map: (value: From) => To,
+): Record<string, To> {
+  return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value)]));
+}
+
+function withAlertsOf(group: Group, part: Part): Group {
+  const told = mapped(group.told, (each): LastNotified => ({
+    ...each,
+    firing: part(each.firing),
+    resolved: part(each.resolved),
+    ...(each.unresolved && { unresolved: part(each.unresolved) }),
+    ...(each.leftUntold && { leftUntold: part(each.leftUntold) }),
+  }));
+  const doubts = mapped(group.doubts, (each): UncertainDelivery => ({
+    ...each,
+    surely: part(each.surely),
+    maybe: part(each.maybe),
+  }));
+  const held = mapped(group.held, ({ alerts, sent }) => ({
+    alerts: part(alerts),
+    ...(sent && { sent: { ...sent, firing: part(sent.firing), resolved: part(sent.resolved) } }),
+  }));
+  const { escalation } = group;
+  return {
+    ...withPart(withDoubts(group, doubts), 'held', held),
+    alerts: part(group.alerts),
+    leaving: [],
+    told,
+    ...(escalation && { escalation: { ...escalation, alerts: part(escalation.alerts) } }),
+  };
+}
+
+/** A share that is not the heir. It will not learn the outcome of a running attempt, so that delivery is uncertain. */
+function copyOf(tx: Transaction, group: Group, part: Part): Group {
+  const { departed: _departed, owesEnds: _owesEnds, ...rest } = group;
+  const doubts = { ...group.doubts };
+  for (const [integration, id] of Object.entries(group.owed)) {
+    const row = tx.get('notifications', id);
+    if (row?.status === 'trying')
+      doubts[integration] = withUncertain(doubts[integration], id, { firing: part(row.firing) });
+  }
+  const held = filtered(group.held, (_, { alerts, sent }) =>
+    [alerts, sent?.firing ?? [], sent?.resolved ?? []].some((list) => list.length > 0),
+  );
+  return {
+    ...withPart(withDoubts(rest, doubts), 'held', held),
+    told: mapped(group.told, ({ receipt: _receipt, ...told }) => told),
+    owed: {},
+  };
+}
+
+/** The row with only the integrations that `keeps` selects. The escalation is left as it is. */
+export function withIntegrations(group: Group, keeps: (key: string) => boolean): Group {
+  let after: Group = {
+    ...withDoubts(group, filtered(group.doubts, keeps)),
+    told: filtered(group.told, keeps),
+    owed: filtered(group.owed, keeps),
+  };
+  after = withPart(after, 'deadlines', filtered(group.deadlines, keeps));
+  after = withPart(after, 'pausedDeadlines', filtered(group.pausedDeadlines, keeps));
+  after = withPart(after, 'fallbacks', filtered(group.fallbacks, keeps));
+  return withPart(after, 'held', filtered(group.held, keeps));
+}
+
+export function withoutEscalationPart(group: Group): Group {
+  const { escalation: _escalation, ...rest } = group;
+  return rest;
+}

@@ -1,0 +1,87 @@
+/**
+ * Moves an escalation to the groups of the successors that an edit has given its alerts.
+ *
+ * Promise: the successor is escalated from the round, step and due time of the alert that it replaces, if its route has the
+ * same policy. The group of the replaced alert keeps what it has notified, and sends the resolution.
+ */
+
+import { firingSuccessors } from '../life-cycle/successors.ts';
+import { filtered, withPart } from '../on-call/group-parts.ts';
+import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
+import { moveOffTick } from '../on-call/off-ticks.ts';
+import { wake } from '../on-call/pauses.ts';
+import { hasRule } from '../rules.ts';
+import type { Group } from '../state.ts';
+import { sorted, type Steps } from '../store/steps.ts';
+import type { Transaction } from '../transaction.ts';
+import { furthestOf } from './merges.ts';
+import { routeOfKey } from './moves.ts';
+import { owedSteps, withStepsDue } from './notified.ts';
+import { withoutEscalationPart } from './shares.ts';
+
+/** Called at the end of an entry that has linked replaced alerts to successors. */
+export function* followSuccessors(tx: Transaction): Steps<void> {
+  if (!hasRule(tx, 'movedGroups')) return;
+  const keys = new Set<string>();
+  for (const fingerprint of tx.linkedAlerts) {
+    yield;
+    for (const key of tx.get('alerts', fingerprint)?.groups ?? []) keys.add(key);
+  }
+  for (const key of yield* sorted([...keys], (a, b) => (a < b ? -1 : 1))) yield* follow(tx, key);
+}
+
+function* follow(tx: Transaction, key: string): Steps<void> {
+  const group = tx.get('groups', key);
+  const policy = routeOfKey(tx, key)?.escalation;
+  if (group?.escalation === undefined || policy === undefined) return;
+  const { escalation } = group;
+  const successorsByGroup = new Map<string, string[]>();
+  const staying: string[] = [];
+  for (const fingerprint of escalation.alerts) {
+    yield;
+    const alert = tx.linkedAlerts.has(fingerprint) ? tx.get('alerts', fingerprint) : undefined;
+    const successors = firingSuccessors((each) => tx.get('alerts', each), alert ?? {});
+    let stays = successors.size === 0;
+    for (const [successor, { groups }] of successors) {
+      const withPolicy = groups.filter((each) => routeOfKey(tx, each)?.escalation === policy);
+      const sameReceiver = withPolicy.find(
+        (each) => tx.get('groups', each)?.receiver === group.receiver,
+      );
+      const target = groups.includes(key) ? undefined : (sameReceiver ?? withPolicy[0]);
+      if (target === undefined) stays = true;
+      else if (successorsByGroup.get(target)?.push(successor) === undefined)
+        successorsByGroup.set(target, [successor]);
+    }
+    if (stays) staying.push(fingerprint);
+  }
+  if (successorsByGroup.size === 0) return;
+  const stepsDue = owedSteps(tx, group.owed);
+  for (const [target, alerts] of successorsByGroup) {
+    yield* tx.pauseAmong('flushTimers');
+    const before = tx.get('groups', target) as Group;
+    const all = [
+      { ...escalation, alerts },
+      ...(before.escalation === undefined ? [] : [before.escalation]),
+    ];
+    const furthest = (yield* furthestOf(tx, all)) ?? escalation;
+    // A fallback goes on counting for a step that is not delivered yet.
+    const deadlines = {
+      ...filtered(group.deadlines, (each) => stepsDue.includes(each)),
+      ...before.deadlines,
+    };
+    const after = withPart({ ...before, escalation: furthest }, 'deadlines', deadlines);
+    store(tx, target, before, withStepsDue(tx, after, stepsDue));
+    if (furthest.pause !== undefined) wake(tx, target);
+  }
+  const rest =
+    staying.length === 0
+      ? withoutOwedSteps(tx, withoutEscalationPart(group))
+      : { ...group, escalation: { ...escalation, alerts: staying, index: tx.index } };
+  store(tx, key, group, rest);
+}
+
+function store(tx: Transaction, key: string, before: Group, after: Group): void {
+  moveOffTick(tx, key, before, after);
+  tx.put('groups', key, after);
+  tx.escalationsToReview.add(key);
+}
