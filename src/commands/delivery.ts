@@ -3,6 +3,8 @@
  *
  * The attempt is committed before anything is sent, the outcome afterwards. An attempt without an
  * outcome is `unknown`: the process ended in between, and only the receiver knows the result.
+ *
+ * An attempt that a service has only `accepted` gets a second outcome when the service reports its end.
  */
 
 import { LIMITS } from './limits.ts';
@@ -112,22 +114,25 @@ export const UNREADABLE_DETAIL = 'answered what is no HTTP';
  */
 export const OWN_FAULT_STATUS = 2;
 
+/** The start of the detail of a `rejected` outcome for a message that a service had accepted. */
+export const UNDELIVERED_DETAIL = 'reached nobody';
+
 export const outcomeSchema = record({
   notification: text(64),
   try: tryNumber,
   /**
    * `delivered`: the receiver accepted it. `retry`: it did not, and a later attempt may succeed.
    * `rejected`: every further attempt would fail as well. `unknown`: the receiver may or may not
-   * have got it.
+   * have got it. `accepted`: a service has queued it, and reports later whether it reached somebody.
    */
-  result: oneOf(['delivered', 'retry', 'rejected', 'unknown']),
+  result: oneOf(['delivered', 'retry', 'rejected', 'unknown', 'accepted']),
   /** The HTTP status or the like; 0 when there was no answer; see {@link UNREADABLE_STATUS}. */
   status: whole(0, 999),
   detail: text(LIMITS.detail),
   tookMs: span,
   /** Only with `retry`. */
   retryAfterMs: retryAfterField,
-  /** Only with `delivered`. */
+  /** With `delivered`; and with `accepted`, where it names the message whose status is polled. */
   receipt: receiptField,
 });
 
@@ -135,3 +140,10 @@ export type Outcome = { readonly kind: 'outcome' } & Since2<
   typeof outcomeSchema,
   'retryAfterMs' | 'receipt'
 >;
+
+/** The one outcome that ends an attempt. */
+export type FinalOutcome = Outcome & { readonly result: Exclude<Outcome['result'], 'accepted'> };
+
+export function isFinalOutcome(outcome: Outcome): outcome is FinalOutcome {
+  return outcome.result !== 'accepted';
+}

@@ -303,14 +303,20 @@ export function checkLastNotified(
   key: string,
   { told }: Group,
 ): void {
-  for (const [integration, { notification }] of Object.entries(told)) {
+  for (const [integration, { notification, unconfirmed }] of Object.entries(told)) {
     if (notification === '' || notification === NOT_OURS) continue;
     const row = get(state.notifications, notification);
     // It is removed a day after its delivery, and a group may last longer.
     if (row === undefined) continue;
-    const isDelivered = row.status === 'delivered' && row.integration === integration;
+    const status =
+      unconfirmed === undefined
+        ? 'delivered'
+        : unconfirmed.isUndelivered === true
+          ? 'rejected'
+          : 'unconfirmed';
+    const isAsRecorded = row.status === status && row.integration === integration;
     const is = `${row.status} to ${row.integration}`;
-    hold(7, isDelivered, `${key}: ${notification}, the last one to ${integration}, is ${is}`);
+    hold(7, isAsRecorded, `${key}: ${notification}, the last one to ${integration}, is ${is}`);
   }
 }
 
@@ -327,6 +333,7 @@ export function checkNotification(id: string, row: Notification): void {
       return;
     case 'delivered':
     case 'rejected':
+    case 'unconfirmed':
       hold(8, tries > 0 && wakeAt > 0 && alerts.length === 0, is);
       return;
     case 'replaced':
@@ -426,7 +433,11 @@ function checkAlertingRules(state: State): void {
 }
 
 /** 16. */
-function checkPromises({ alerts, digests, groups, notifications }: State): void {
+function checkPromises({ alerts, digests, followed, groups, notifications }: State): void {
+  for (const [id] of entries(followed)) {
+    const status = get(notifications, id)?.status;
+    hold(16, status === 'unconfirmed', `${id} is followed, and is ${status}`);
+  }
   const listed = new Map<string, ReadonlySet<string>>();
   for (const [key, { endsAt, groups: held, owed }] of entries(digests)) {
     const status = get(notifications, owed ?? '')?.status;

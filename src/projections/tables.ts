@@ -16,6 +16,7 @@ import { CONFIG } from './tables/config.ts';
 import { DEFINITIONS } from './tables/definitions.ts';
 import { DIGESTS } from './tables/digests.ts';
 import { FACTS } from './tables/facts.ts';
+import { FOLLOWED } from './tables/followed.ts';
 import { GENERATIONS } from './tables/generations.ts';
 import { GROUPS } from './tables/groups.ts';
 import { HEARTBEATS } from './tables/heartbeats.ts';
@@ -70,6 +71,7 @@ export const TABLES = {
   silences: SILENCES,
   withheld: WITHHELD,
   notifications: NOTIFICATIONS,
+  followed: FOLLOWED,
   digests: DIGESTS,
   failures: FAILURES,
   imported: IMPORTED,

@@ -13,7 +13,7 @@ import type { Command } from '../commands/command.ts';
 import type { Check, Config } from '../commands/config.ts';
 import type { Flush, Reason } from '../commands/decisions.ts';
 import type { DefinitionKind } from '../commands/definitions.ts';
-import type { Outcome } from '../commands/delivery.ts';
+import type { FinalOutcome, Outcome } from '../commands/delivery.ts';
 import type { Ping } from '../commands/heartbeats.ts';
 import type { Lost } from '../commands/losses.ts';
 import type { Labels } from '../commands/labels.ts';
@@ -343,7 +343,11 @@ interface NotificationChanged {
   /** As text: why it is owed, which node attempts it, or the answer of the receiver. */
   readonly detail: string;
   /** The end of an attempt; absent where this is not about one. */
-  readonly outcome?: Outcome;
+  readonly outcome?: FinalOutcome;
+  /** Present if a service has accepted the notification. The attempt ends later, with `outcome`. */
+  readonly acceptance?: Outcome;
+  /** Present if `outcome` ends an attempt that a service had accepted. No further attempt follows. */
+  readonly wasAccepted?: true;
   /** Set exactly where the status is `replaced`. */
   readonly givenUp?: GivenUp;
 }

@@ -8,6 +8,7 @@ import { replayCommand } from '../../src/io/cli/history/replay.ts';
 import { csvLine, fitted, markdownLine, wrapped } from '../../src/io/cli/shared/render-cells.ts';
 import { tableLines, terminalLines } from '../../src/io/cli/shared/render-table.ts';
 import { EVENT_KINDS } from '../../src/io/replay/timeline/timeline-event.ts';
+import { openAttempts } from '../../src/projections/views.ts';
 import { evaluationOf, ruleMonitors } from '../support/rule-groups.ts';
 import { Desk } from '../support/scenario.ts';
 import { check, config, heartbeat, interval, receiver, route } from '../support/scenario-config.ts';
@@ -169,6 +170,10 @@ test('every kind of event has its schema', async () => {
   });
   desk.append({ kind: 'cancelOverride', ...override });
   desk.append(calendarLink('l1'), { kind: 'revokeCalendarLink', id: 'l1' });
+  desk.answers('team', 'hangs').push({ alertname: 'Texted' }).wait('2s');
+  const accepted = { try: 1, result: 'accepted', status: 201, detail: '', tookMs: 0 } as const;
+  for (const { id } of openAttempts(desk.state))
+    desk.append({ kind: 'outcome', notification: id, ...accepted });
   const terms = {
     cluster: 'c1',
     periodMs: 1_000,

@@ -28,7 +28,7 @@ import {
   type ProcessOptions,
 } from '../../src/io/sim/process.ts';
 import { SimulatedNetwork } from '../../src/io/sim/network.ts';
-import { Receivers, type ReceivedNotification } from '../../src/io/sim/receivers.ts';
+import { FOLLOWED_TYPE, Receivers, type ReceivedNotification } from '../../src/io/sim/receivers.ts';
 import { SeededRandom } from '../../src/io/sim/seeded-random.ts';
 import { SimulatedDatabase } from '../../src/io/sim/simulated-database.ts';
 import { VirtualClock } from '../../src/io/sim/virtual-clock.ts';
@@ -201,6 +201,7 @@ export class World {
         transport: new SimulatedNetwork({ random: this.#random }).join(IDENTITY.nodeId, 1, clock),
         notifiers: [
           this.receivers.notifier('webhook', { clock }),
+          this.receivers.notifier(FOLLOWED_TYPE, { clock }),
           ...(this.#options.notifiers ?? []),
         ],
         localTimeIn,

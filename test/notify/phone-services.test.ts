@@ -64,7 +64,7 @@ function paged(summary: string, count = 1): Partial<Delivery> {
 
 async function viaTwilio(keys: string, delivery: Partial<Delivery>) {
   const { requests, result } = await sendThrough('twilio', `{${keys}}`, twilio, delivery);
-  expect(result).toMatchObject({ result: 'delivered', status: 201 });
+  expect(result).toMatchObject({ result: 'accepted', status: 201 });
   const form = Object.fromEntries(new URLSearchParams(requests[0]?.body));
   return { form, result, url: requests[0]?.url };
 }
@@ -118,6 +118,52 @@ describe('an SMS', () => {
       {},
     );
     expect(form).toMatchObject({ MessagingServiceSid: SERVICE, Body: 'FIRING HighCpu on a' });
+  });
+});
+
+describe('the status of an accepted message', () => {
+  async function polled(keys: string, status: number, body: object) {
+    const server: Answer = (request) =>
+      request.method === 'POST' ? twilio(request) : answer(status, body);
+    const { poll, requests } = await sendThrough('twilio', `{${keys}}`, server);
+    return { found: await poll(), request: requests[1] };
+  }
+
+  test.each([
+    ['sent', 'pending'],
+    ['delivered', 'delivered'],
+    ['undelivered', 'undelivered'],
+    ['failed', 'undelivered'],
+    ['ringing', 'pending'],
+    ['completed', 'delivered'],
+    ['no-answer', 'undelivered'],
+    ['busy', 'undelivered'],
+  ])('%s means %s', async (status, meaning) => {
+    expect((await polled(SMS, 200, { status })).found?.status).toBe(meaning);
+  });
+
+  test('is read from the resource of the call, and names the error', async () => {
+    const { found, request } = await polled(CALL, 200, { status: 'failed', error_code: 30_003 });
+    expect(request?.url).toBe(
+      `http://127.0.0.1:9/2010-04-01/Accounts/${ACCOUNT}/Calls/${SID}.json`,
+    );
+    expect(request?.headers['authorization']).toBe(`Basic ${btoa(`${ACCOUNT}:${SECRET}`)}`);
+    expect(found?.detail).toBe(`Twilio reports failed with error 30003 for ${SID}`);
+  });
+
+  test.each([
+    [404, { code: 20_404, status: 404 }],
+    [500, { status: 'failed' }],
+    [200, { body: LINK }],
+  ])('cannot be read from %d %j, and the answer is not quoted', async (status, body) => {
+    const { found } = await polled(SMS, status, body);
+    expect(found?.status).toBe('unreadable');
+    expect(found?.detail).not.toContain(LINK);
+  });
+
+  test('is not polled if the answer that accepted it had no id', async () => {
+    const { result } = await sendThrough('twilio', `{${SMS}}`, () => answer(200, {}));
+    expect([result.result, result.receipt]).toEqual(['accepted', undefined]);
   });
 });
 

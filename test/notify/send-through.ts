@@ -6,10 +6,17 @@
 import { timeZones } from '../../src/io/lib/time/template-zones.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
-import type { Delivery, DeliveryResult } from '../../src/io/ports/notifier.ts';
+import type { Delivery, DeliveryResult, MessageStatus } from '../../src/io/ports/notifier.ts';
 import { patientClock } from '../support/patient-clock.ts';
 import { notification } from './notifications.ts';
 import { startSink, type Answer, type SunkRequest } from './sink.ts';
+
+interface Sent {
+  readonly result: DeliveryResult;
+  readonly requests: readonly SunkRequest[];
+  /** Asks for the status of a message that was only accepted. */
+  readonly poll: () => Promise<MessageStatus | undefined>;
+}
 
 export async function sendThrough(
   type: string,
@@ -18,7 +25,7 @@ export async function sendThrough(
   others: Partial<Delivery> = {},
   /** Further keys of `http_config`. */
   moreHttp = '',
-): Promise<{ readonly result: DeliveryResult; readonly requests: readonly SunkRequest[] }> {
+): Promise<Sent> {
   const { requests, proxyUrl } = await startSink(answer);
   const token = type === 'webex' ? 'authorization: {credentials: a-planted-secret}, ' : '';
   const http = `http_config: {${moreHttp}${token}proxy_url: '${proxyUrl}', tls_config: {insecure_skip_verify: true}}`;
@@ -45,5 +52,12 @@ receivers:
   };
   const result = await notifiers.byType.get(type)?.send(delivery, new AbortController().signal);
   if (result === undefined) throw new Error(`this build has no ${type}`);
-  return { result, requests };
+  const message = {
+    integration: 'team',
+    settings: delivery.settings,
+    receipt: result.receipt ?? {},
+  };
+  const poll = async () =>
+    notifiers.byType.get(type)?.poll?.(message, new AbortController().signal);
+  return { result, requests, poll };
 }

@@ -78,6 +78,9 @@ const outcomes: Outcomes = ({ notification: { integration, resolved } }) => {
   if (integration === 'down/webhook[1]') {
     return { ...answer, result: 'retry', status: 503, tookMs: span('100m') };
   }
+  // It never reports the end of what it accepts.
+  if (integration === 'team/webhook[0]' && resolved.length > 0)
+    return { ...answer, result: 'accepted', status: 201 };
   const isRejected = integration === 'team/webhook[1]' && resolved.length > 0;
   return isRejected
     ? { ...answer, result: 'rejected', status: 400 }

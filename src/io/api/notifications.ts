@@ -17,11 +17,16 @@ export const NOTIFICATION_STATUSES = [
   'delivered',
   'rejected',
   'replaced',
+  'unconfirmed',
 ] as const;
 
 export const notificationSchema = z.object({
   id: z.string(),
-  status: z.enum(NOTIFICATION_STATUSES),
+  status: z
+    .enum(NOTIFICATION_STATUSES)
+    .describe(
+      '`unconfirmed`: a service has accepted it, and has not reported that it reached somebody.',
+    ),
   reason: z.string(),
   receiver: z.string(),
   integration: z.string(),
@@ -97,6 +102,12 @@ export const integrationSchema = z.object({
   type: z.string(),
   delivered: z.number().describe('Notifications of the last 24 hours that arrived.'),
   rejected: z.number().describe('Notifications of the last 24 hours that the receiver refused.'),
+  unconfirmed: z
+    .number()
+    .optional()
+    .describe(
+      'Notifications of the last 24 hours that a service has accepted and not confirmed; absent without any.',
+    ),
   uncertain: z.number().describe('Those that may have arrived more than once.'),
   owed: z.number().describe('Notifications that are decided and not delivered.'),
   medianMs: z.number().nullable().describe('Median duration of delivered attempts.'),
@@ -147,6 +158,12 @@ const groupSchema = z.object({
         notification: z.string().nullable(),
         asFiring: z.boolean(),
         asResolved: z.boolean(),
+        delivery: z
+          .enum(['unconfirmed', 'undelivered'])
+          .optional()
+          .describe(
+            'Present if a service has only accepted the notification, and the alert is not known to have reached anybody.',
+          ),
       }),
     )
     .readonly()
@@ -157,7 +174,7 @@ const groupSchema = z.object({
       kind: z
         .string()
         .describe(
-          '`notified`, or what keeps the alert from the receiver: `muted`, `no integrations`, `withheld`, `group wait`, `queued`, `failed` or `refused`. Later releases may add kinds.',
+          '`notified`, or what keeps the alert from the receiver: `muted`, `no integrations`, `withheld`, `group wait`, `queued`, `unconfirmed`, `failed` or `refused`. Later releases may add kinds.',
         ),
       stage: z.string().describe('As `tocsin explain --why-not` has it.'),
       text: z.string(),

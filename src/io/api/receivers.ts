@@ -17,7 +17,11 @@ export const receiverTestedSchema = z.object({
       z.object({
         integration: z.string().describe('Its key, such as `team/webhook[0]`.'),
         alert: z.enum(['firing', 'resolved']),
-        result: z.enum(['delivered', 'retry', 'rejected', 'unknown']),
+        result: z
+          .enum(['delivered', 'retry', 'rejected', 'unknown', 'unconfirmed'])
+          .describe(
+            '`unconfirmed`: a service has accepted it, and has not reported its end in time.',
+          ),
         status: z.number().describe('HTTP status or the like; 0 without an answer.'),
         detail: z.string(),
         tookMs: z.number(),

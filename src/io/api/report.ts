@@ -110,7 +110,7 @@ export const reportSchema = z.object({
           .number()
           .optional()
           .describe('Alerts that `firing` and `resolved` leave out.'),
-        result: z.enum(['delivered', 'waiting', 'refused', 'given up']),
+        result: z.enum(['delivered', 'waiting', 'refused', 'given up', 'unconfirmed']),
         endedAt: optionalTime,
         detail: z.string(),
         isUncertain: z.boolean().describe('The receiver may have got it more than once.'),

@@ -38,6 +38,7 @@ export const STORY_EVENTS = [
   'notified',
   'not reached',
   'no answer',
+  'unconfirmed',
   'refused',
   'owed',
   'held back',

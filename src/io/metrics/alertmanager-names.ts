@@ -104,16 +104,22 @@ export function alertmanagerNames(
     registers,
   }).set(Math.round(performance.timeOrigin) / 1_000);
   return {
-    notified: (integration, { outcome, row: { lastResult, status, tries } }) => {
+    notified: (
+      integration,
+      { acceptance, outcome: ended, row: { lastResult, status, tries }, wasAccepted },
+    ) => {
       if (status === 'trying' && tries === 1) total.inc({ integration });
       // Alertmanager, too, gives up at the next tick of the group, which notifies again.
       if (status === 'rejected' || (status === 'replaced' && tries > 0)) {
         failed.inc({ integration, reason: reasonOf(integration, lastResult) });
       }
+      // The request ends when a service accepts the message.
+      const outcome = wasAccepted === true ? undefined : (acceptance ?? ended);
       if (outcome === undefined) return;
       requests.inc({ integration });
       latency.observe({ integration }, outcome.tookMs / 1_000);
-      if (outcome.result !== 'delivered') requestsFailed.inc({ integration });
+      if (outcome.result !== 'delivered' && outcome.result !== 'accepted')
+        requestsFailed.inc({ integration });
     },
     alertsReceived: (firing, resolved) => {
       received.inc({ status: 'firing', version: 'v2' }, firing);

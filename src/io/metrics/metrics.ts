@@ -233,6 +233,12 @@ function counters({ integrations, limits }: MetricsOptions, registers: Registers
   for (const integration of integrations) {
     for (const outcome of RESULTS) notifications.inc({ integration, outcome }, 0);
   }
+  const accepted = new Counter({
+    name: 'tocsin_notifications_accepted_total',
+    help: 'Delivery attempts that a service has only queued. Each gets its outcome when the service reports its end.',
+    labelNames: ['integration'],
+    registers,
+  });
   const unreadable = new Counter({
     name: 'tocsin_notifications_unreadable_total',
     help: 'Delivery attempts with an unparsable response from the receiver; they need investigation.',
@@ -256,6 +262,7 @@ function counters({ integrations, limits }: MetricsOptions, registers: Registers
   for (const reason of TRANSFER_REASONS) transfers.inc({ reason }, 0);
   return {
     notifications,
+    accepted,
     unreadable,
     transfers,
     dropped: new Map<string, number>(),
@@ -327,6 +334,7 @@ function countEntry(
     if (fact.kind !== 'notification') continue;
     const integration = typeOf(fact.row.integration);
     alertmanager?.notified(integration, fact);
+    if (fact.acceptance !== undefined) counts.accepted.inc({ integration });
     if (fact.outcome === undefined) continue;
     const { result, status } = fact.outcome;
     counts.notifications.inc({ integration, outcome: result });

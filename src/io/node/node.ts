@@ -133,6 +133,7 @@ export class Node implements NodeHandle, PeerReceiver {
     await this.#settled();
     this.#ticker.stop();
     this.#parts.forwarder.pause();
+    this.#parts.statusPoller.pause();
     if (!this.#hasFailed()) {
       this.#parts.proposer.fail(new Error('this node has stopped'));
       await this.#parts.housekeeping.stop();
@@ -356,6 +357,8 @@ export class Node implements NodeHandle, PeerReceiver {
     if (this.#parts.leadership.isLeading()) this.#parts.decider.tick();
     if (this.#parts.leadership.isLeading()) this.#parts.forwarder.tick();
     else this.#parts.forwarder.pause();
+    if (this.#parts.leadership.isLeading()) this.#parts.statusPoller.tick();
+    else this.#parts.statusPoller.pause();
     this.#parts.senderAnnouncer.tick(this.#parts.leadership.isServing());
     if (this.#parts.leadership.isServing()) this.#parts.alertCapacity.tick();
     if (this.#parts.leadership.isServing()) this.#parts.pollers.tick();

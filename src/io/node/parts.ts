@@ -32,6 +32,7 @@ import type { Forwarder } from './delivery/forwarder.ts';
 import type { ReceiverProbes } from './delivery/receiver-probes.ts';
 import type { SenderAnnouncer } from './delivery/sender-announcer.ts';
 import type { Sender } from './delivery/sender.ts';
+import type { StatusPoller } from './delivery/status-poller.ts';
 import type { EffectHandler } from './effects.ts';
 import type { IncomingFrames } from './incoming-frames.ts';
 import type { Leadership } from './leadership.ts';
@@ -79,6 +80,7 @@ export interface NodeParts {
   readonly forwarder: Forwarder;
   readonly senderAnnouncer: SenderAnnouncer;
   readonly sender: Sender;
+  readonly statusPoller: StatusPoller;
   readonly decider: Decider;
 
   readonly housekeeping: Housekeeping;

@@ -111,6 +111,8 @@ export interface HttpIntegration<
   ) => HttpMessage | readonly HttpMessage[] | Promise<HttpMessage | readonly HttpMessage[]>;
   /** What a response means; {@link judgeByStatus} for most receivers. */
   readonly judge: (answer: HttpAnswer, settings: Settings) => Verdict | Judgement;
+  /** Present if the service only queues a message, so that a 303 does not mean `delivered`. */
+  readonly onlyAccepts?: true;
 }
 
 /** The URL of a receiver depends on the notification. */
@@ -139,7 +141,8 @@ const UNAUTHORIZED = 401;
 export function httpIntegration<Settings extends HttpIntegrationSettings>(
   definition: HttpIntegration<Settings>,
 ): Integration<Settings> {
-  const { message, judge, ...receiver } = definition;
+  const { message, judge, onlyAccepts, ...receiver } = definition;
+  const taken = onlyAccepts === true ? 'accepted' : 'delivered';
   return httpDialogue({
     ...receiver,
     preview: message,
@@ -148,7 +151,7 @@ export function httpIntegration<Settings extends HttpIntegrationSettings>(
       let judgement: Judgement = { result: 'delivered', detail: 'nothing to send' };
       for (const each of messages) {
         const answer = await lastAnswer(each, ask);
-        const judged = answer.isTaken === true ? 'delivered' : judge(answer, settings);
+        const judged = answer.isTaken === true ? taken : judge(answer, settings);
         judgement = typeof judged === 'string' ? { result: judged } : judged;
         if (judgement.result !== 'delivered') break;
       }

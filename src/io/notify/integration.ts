@@ -10,9 +10,11 @@ import type { Parsed } from '../lib/parsed.ts';
 import type { KeptConnections } from '../http-client/kept-connections.ts';
 import type { Line } from '../http-client/line.ts';
 import type {
+  AcceptedMessage,
   Delivery,
   DeliveryResult,
   Forwarding,
+  MessageStatus,
   Posting,
   RenderedMessage,
 } from '../ports/notifier.ts';
@@ -108,6 +110,13 @@ export interface Integration<Settings> {
     settings: Settings,
     context: AttemptContext,
   ): Promise<readonly RenderedMessage[]>;
+  /** See the port. Never rejects. */
+  poll?(
+    message: AcceptedMessage,
+    settings: Settings,
+    context: IntegrationContext,
+    signal: Cancellation,
+  ): Promise<MessageStatus>;
   /** See the port. Neither rejects. */
   forward?(
     settings: Settings,

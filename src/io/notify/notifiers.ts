@@ -9,7 +9,13 @@ import { Canceller, type Cancellation } from '../lib/cancellation.ts';
 import { KeptConnections } from '../http-client/kept-connections.ts';
 import type { Line } from '../http-client/line.ts';
 import { endTokenRequests } from '../http-client/oauth2.ts';
-import type { Delivery, DeliveryResult, Notifier } from '../ports/notifier.ts';
+import type {
+  AcceptedMessage,
+  Delivery,
+  DeliveryResult,
+  MessageStatus,
+  Notifier,
+} from '../ports/notifier.ts';
 import { TemplateError } from '../template/errors.ts';
 import { BodyMemory, PREVIEW_ROOM } from './body-memory.ts';
 import { isOfHostedGraphite, withCurrentText, withUsersNames } from './hosted-graphite.ts';
@@ -40,6 +46,8 @@ type Sending<Settings, Request> = (
   signal: Cancellation,
 ) => Promise<DeliveryResult>;
 
+type Polling = (message: AcceptedMessage, signal: Cancellation) => Promise<MessageStatus>;
+
 export function createNotifiers(
   { version, isShadow = false, bodyBytesMax }: NotifiersOptions,
   modules: NotifiersModules,
@@ -63,6 +71,10 @@ export function createNotifiers(
     <Request>(send: Sending<string, Request>): Sending<string, Request> =>
     (settings, request, signal) =>
       tracked((ends) => send(settings, request, ends), signal);
+  const polling =
+    (poll: Polling): Polling =>
+    (message, signal) =>
+      tracked((ends) => poll(message, ends), signal);
   const connections = new KeptConnections<Line>(modules);
   const context = { version, ...modules, connections };
   const bodies = new BodyMemory(bodyBytesMax);
@@ -77,6 +89,7 @@ export function createNotifiers(
           send: (delivery, signal) => tracked((ends) => notifier.send(delivery, ends), signal),
           probe: (settings, signal) => tracked((ends) => notifier.probe(settings, ends), signal),
           render: async (delivery) => (await notifier.render?.(delivery)) ?? null,
+          ...(notifier.poll && { poll: polling(notifier.poll.bind(notifier)) }),
           ...(notifier.forward && { forward: tracking(notifier.forward.bind(notifier)) }),
           ...(notifier.post && { post: tracking(notifier.post.bind(notifier)) }),
         },
@@ -118,8 +131,14 @@ export function notifierOf<Settings>(
     if (!notification.alerts.some(isOfHostedGraphite)) return delivery;
     return { ...delivery, notification: await inParts(withUsersNames(notification)) };
   };
+  const poll: Polling = async (message, signal) => {
+    const settings = parsed.of(message.settings);
+    const status = settings && (await integration.poll?.(message, settings.value, context, signal));
+    return status ?? { status: 'unreadable', detail: 'this build cannot read its settings' };
+  };
   return {
     type: schema.type,
+    ...(integration.poll && { poll }),
     ...(integration.forward && { forward: parsing(integration.forward.bind(integration)) }),
     ...(integration.post && { post: parsing(integration.post.bind(integration)) }),
     send: async (decided, signal) => {

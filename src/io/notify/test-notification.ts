@@ -7,6 +7,7 @@
  */
 
 import { integrationKey, type Integration, type Receiver } from '../../commands/config.ts';
+import { UNDELIVERED_DETAIL } from '../../commands/delivery.ts';
 import { fingerprint, labelsFrom, labelsText } from '../../commands/labels.ts';
 import { senderName } from '../../commands/senders.ts';
 import { routeLabelsOf } from '../../projections/match/route-labels.ts';
@@ -30,7 +31,8 @@ export interface TestModules {
   readonly clock: Clock;
 }
 
-export interface Sent extends Pick<DeliveryResult, 'result' | 'status' | 'detail'> {
+export interface Sent extends Pick<DeliveryResult, 'status' | 'detail'> {
+  readonly result: Exclude<DeliveryResult['result'], 'accepted'> | 'unconfirmed';
   readonly integration: string;
   readonly alert: 'firing' | 'resolved';
   readonly tookMs: number;
@@ -38,6 +40,9 @@ export interface Sent extends Pick<DeliveryResult, 'result' | 'status' | 'detail
 
 /** How long one integration may take for one message. */
 const SEND_MS_MAX = 30_000;
+
+/** How often, and how far apart, the status of an accepted message is polled. */
+const POLLS = { countMax: 15, pauseMs: 1_000 };
 
 /** Null where the applied configuration has no such receiver. Never rejects. */
 export async function sendTest(
@@ -62,7 +67,8 @@ async function testIntegration(
 ): Promise<readonly Sent[]> {
   const startedAt = modules.clock.now();
   const firing = await send('firing', startedAt);
-  if (firing.result !== 'delivered' || !integration.sendResolved) return [firing];
+  const wasSent = firing.result === 'delivered' || firing.result === 'unconfirmed';
+  if (!wasSent || !integration.sendResolved) return [firing];
   return [firing, await send('resolved', startedAt)];
 
   async function send(alert: Sent['alert'], since: number): Promise<Sent> {
@@ -73,18 +79,46 @@ async function testIntegration(
     const { detail, result, status } =
       notifier === undefined
         ? ({ result: 'rejected', status: 0, detail: 'this build cannot send it' } as const)
-        : await within(clock, (signal) =>
-            notifier.send(deliveryOf(alert, { key, since, integration }, options, modules), signal),
-          );
+        : await within(clock, (signal) => {
+            const delivery = deliveryOf(alert, { key, since, integration }, options, modules);
+            return sendAndFollow(notifier, delivery, clock, signal);
+          });
     const tookMs = Math.round(clock.monotonicMs() - from);
     return { integration: key, alert, result, status, detail, tookMs };
   }
 }
 
+type Result = Pick<Sent, 'detail' | 'result' | 'status'>;
+
+/** Sends a message. If a service only accepts it, waits a little for its end. */
+async function sendAndFollow(
+  notifier: Notifier,
+  delivery: Delivery,
+  clock: Clock,
+  signal: AbortSignal,
+): Promise<Result> {
+  const { detail, receipt, result, status } = await notifier.send(delivery, signal);
+  if (result !== 'accepted') return { result, status, detail };
+  const { notification, settings } = delivery;
+  let last = detail;
+  for (let i = 0; i < POLLS.countMax && receipt !== undefined && !signal.aborted; i++) {
+    await new Promise<void>((resolve) => clock.after(POLLS.pauseMs, resolve));
+    const message = { integration: notification.integration, settings, receipt };
+    const answer = await notifier.poll?.(message, signal);
+    last = answer?.detail ?? detail;
+    if (answer?.status === 'delivered') return { result: 'delivered', status, detail: last };
+    if (answer?.status === 'undelivered') {
+      return { result: 'rejected', status, detail: `${UNDELIVERED_DETAIL}: ${last}` };
+    }
+    if (answer?.status !== 'pending') break;
+  }
+  return { result: 'unconfirmed', status, detail: last };
+}
+
 async function within(
   clock: Clock,
-  send: (signal: AbortSignal) => Promise<DeliveryResult>,
-): Promise<DeliveryResult> {
+  send: (signal: AbortSignal) => Promise<Result>,
+): Promise<Result> {
   const ends = new AbortController();
   const cancel = clock.after(SEND_MS_MAX, () =>
     ends.abort(new HttpClientError(`no answer within ${SEND_MS_MAX} ms`)),

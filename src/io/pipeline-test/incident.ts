@@ -353,7 +353,13 @@ class IncidentNotes {
   }
 
   #noteTry(
-    { id, outcome, row }: Extract<Transition, { readonly kind: 'notification' }>,
+    {
+      acceptance,
+      id,
+      outcome: ended,
+      row,
+      wasAccepted,
+    }: Extract<Transition, { readonly kind: 'notification' }>,
     at: number,
   ): void {
     if (row.status === 'trying') {
@@ -363,11 +369,13 @@ class IncidentNotes {
         firing.map(({ labels }) => labels),
       );
     }
+    // A test has no receipts: there, what a service accepts is delivered.
+    const outcome = wasAccepted === true ? undefined : (acceptance ?? ended);
     if (outcome === undefined || outcome.result === 'rejected') return;
     const { integration, receiver } = row;
     const { result, tookMs } = outcome;
     const about = { integration, receiver, firing: this.#sent.get(id) ?? [] };
-    const isDelivered = result === 'delivered';
+    const isDelivered = result === 'delivered' || result === 'accepted';
     this.#tries.push({ at: Math.max(this.#from, at - tookMs), ...about, isDelivered, tookMs });
   }
 }

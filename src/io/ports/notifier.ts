@@ -55,7 +55,8 @@ export interface Delivery {
 }
 
 export interface DeliveryResult {
-  readonly result: 'delivered' | 'retry' | 'rejected' | 'unknown';
+  /** `accepted`: a service has queued the message; {@link Notifier.poll} tells whether it reached somebody. */
+  readonly result: 'delivered' | 'retry' | 'rejected' | 'unknown' | 'accepted';
   /** HTTP status or the like; 0 without an answer. */
   readonly status: number;
   readonly detail: string;
@@ -68,7 +69,7 @@ export interface DeliveryResult {
   readonly retryAfterMs?: number | undefined;
   /**
    * With `delivered`: the id of the message at the receiver. It replaces the previous one; an
-   * integration that updates one message returns its receipt each time.
+   * integration that updates one message returns its receipt each time. With `accepted`: the id to poll.
    */
   readonly receipt?: Receipt | undefined;
   /**
@@ -76,6 +77,24 @@ export interface DeliveryResult {
    * With `invalid` the target has kept the valid alerts of the request; with `all` it may have kept none.
    */
   readonly refusedAlerts?: 'invalid' | 'all';
+}
+
+/** A message that a service has accepted. */
+export interface AcceptedMessage {
+  /** The key of its integration. */
+  readonly integration: string;
+  /** JSON of the integration's own settings. */
+  readonly settings: string;
+  readonly receipt: Receipt;
+}
+
+/** What a service says of a message that it has accepted. */
+export interface MessageStatus {
+  /** `pending`: the message is on its way. `unreadable`: the service gave no status. */
+  readonly status: 'delivered' | 'undelivered' | 'pending' | 'unreadable';
+  readonly detail: string;
+  /** The pause that the service requests before the next poll, in milliseconds. */
+  readonly retryAfterMs?: number | undefined;
 }
 
 export interface ForwardedAlert extends NotifiedAlert {
@@ -121,6 +140,8 @@ export interface Notifier {
    * cannot be sent.
    */
   render?(delivery: Delivery): Promise<readonly RenderedMessage[] | null>;
+  /** Asks for the status of a message. Only for a type whose result can be `accepted`. Never rejects. */
+  poll?(message: AcceptedMessage, signal: Cancellation): Promise<MessageStatus>;
   /** Only `forward` has these two. Each sends to the first URL of the settings that takes it. */
   forward?(settings: string, alerts: Forwarding, signal: Cancellation): Promise<DeliveryResult>;
   post?(settings: string, posting: Posting, signal: Cancellation): Promise<DeliveryResult>;

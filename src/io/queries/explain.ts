@@ -21,6 +21,7 @@ import { fingerprint as fingerprintOf, type Labels } from '../../commands/labels
 import { recordedKeys } from '../../projections/on-call/announced.ts';
 import { receiverOfKey } from '../../projections/on-call/directory.ts';
 import { isAlertStale } from '../../projections/prometheus/stale.ts';
+import { isOnlyTried } from '../../projections/notifications/followed.ts';
 import { hasRule } from '../../projections/rules.ts';
 import type { Alert, Group, Notification, State } from '../../projections/state.ts';
 import { firstOf, type First, type Steps } from '../../projections/store/steps.ts';
@@ -235,7 +236,7 @@ function failuresIn(rows: readonly Notification[]): Failures | undefined {
   for (const { lastResult, status, tries } of rows) {
     const failed = status === 'trying' ? tries - 1 : tries;
     const kind = status === 'rejected' ? 'refused' : 'failed';
-    if (status === 'delivered') all = undefined;
+    if (status === 'delivered' || status === 'unconfirmed') all = undefined;
     else if (failed > 0) all = { kind, tries: (all?.tries ?? 0) + failed, lastResult };
   }
   return all;
@@ -246,7 +247,10 @@ function blockerJson(
   { integrations, told }: ExplainedGroup,
 ): NonNullable<ExplainedGroup['blocker']> {
   const notified = integrations.filter((key) =>
-    told.some(({ asFiring, integration }) => asFiring && integration === key),
+    told.some(
+      ({ asFiring, delivery, integration }) =>
+        asFiring && delivery === undefined && integration === key,
+    ),
   );
   return { kind: blocker.kind, stage: stageOf(blocker), text: blockerText(blocker), notified };
 }
@@ -281,6 +285,9 @@ function groupJson(
       notification: told.notification === '' ? null : told.notification,
       asFiring: told.firing.includes(fingerprint),
       asResolved: told.resolved.includes(fingerprint),
+      ...(isOnlyTried(told, fingerprint) && {
+        delivery: told.unconfirmed?.isUndelivered === true ? 'undelivered' : 'unconfirmed',
+      }),
     })),
     owed: Object.entries(group.owed).map(([integration, notification]) => ({
       integration,

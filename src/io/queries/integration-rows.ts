@@ -11,7 +11,8 @@ import { timeOrNull } from '../lib/time/time-text.ts';
 export function* integrationRows(state: State): Generator<IntegrationAnswer | void> {
   const ended = yield* endedBy(state);
   for (const view of yield* deliveriesInSteps(state)) {
-    const { delivered, rejected, tookMs, uncertain } = ended.get(view.integration) ?? new Ended();
+    const { delivered, rejected, tookMs, uncertain, unconfirmed } =
+      ended.get(view.integration) ?? new Ended();
     tookMs.sort((a, b) => a - b);
     yield {
       integration: view.integration,
@@ -19,6 +20,7 @@ export function* integrationRows(state: State): Generator<IntegrationAnswer | vo
       type: view.type,
       delivered,
       rejected,
+      ...(unconfirmed > 0 && { unconfirmed }),
       uncertain,
       owed: view.owed,
       medianMs: tookMs[Math.floor((tookMs.length - 1) / 2)] ?? null,
@@ -36,12 +38,14 @@ class Ended {
   delivered = 0;
   rejected = 0;
   uncertain = 0;
+  unconfirmed = 0;
   /** The duration of each delivered attempt. */
   readonly tookMs: number[] = [];
 
   add({ attempts = [], status, uncertain }: Notification): void {
     if (uncertain) this.uncertain++;
     if (status === 'rejected') this.rejected++;
+    if (status === 'unconfirmed') this.unconfirmed++;
     if (status !== 'delivered') return;
     this.delivered++;
     const last = attempts.at(-1);

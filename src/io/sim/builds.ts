@@ -94,6 +94,7 @@ export function canRead(place: number, command: Command): boolean {
   }
   if ('actor' in command && command.actor !== undefined) return reducersMax >= 3;
   const isAnswer = command.kind === 'outcome';
+  if (isAnswer && command.result === 'accepted') return reducersMax >= 9;
   if (isAnswer && (command.receipt ?? command.retryAfterMs) !== undefined) return reducersMax >= 4;
   return true;
 }

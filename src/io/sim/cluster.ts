@@ -21,7 +21,13 @@ import { SYNC_MS_MAX } from '../node/cluster/fitness.ts';
 import { isEarlierStart } from '../node/storage/latest-start.ts';
 import { SimulatedNetwork } from './network.ts';
 import { openSnapshots, startProcess, type Process } from './process.ts';
-import { Receivers, UPDATED_TYPE, type Answer, type ReceiversOptions } from './receivers.ts';
+import {
+  Receivers,
+  FOLLOWED_TYPE,
+  UPDATED_TYPE,
+  type Answer,
+  type ReceiversOptions,
+} from './receivers.ts';
 import { SeededRandom } from './seeded-random.ts';
 import { SimulatedDatabase } from './simulated-database.ts';
 import {
@@ -236,7 +242,7 @@ export class SimulatedCluster {
         digest,
         snapshots,
         transport: this.network.join(nodeId, incarnation, clock, framesLevel),
-        notifiers: ['webhook', UPDATED_TYPE]
+        notifiers: ['webhook', UPDATED_TYPE, FOLLOWED_TYPE]
           .map((type) =>
             this.receivers.notifier(type, {
               clock,

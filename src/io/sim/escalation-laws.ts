@@ -154,8 +154,8 @@ export class EscalationLaws {
 
   #onNotification({ givenUp, id, row }: Fact<'notification'>): void {
     const running = this.#running.get(row.group);
-    if (row.status === 'delivered') {
-      this.#count(`delivered: ${row.reason}`);
+    if (row.status === 'delivered' || row.status === 'unconfirmed') {
+      this.#count(`${row.status}: ${row.reason}`);
       if (row.decidedAt >= (running?.undelivered.get(row.integration) ?? Infinity))
         running?.undelivered.delete(row.integration);
     }

@@ -8,8 +8,9 @@
 
 import { UNREADABLE_DETAIL, UNREADABLE_STATUS } from '../../commands/delivery.ts';
 import { labelPairs } from '../../commands/labels.ts';
+import { hashOf } from '../../projections/store/table.ts';
 import type { Cancellation } from '../lib/cancellation.ts';
-import type { Delivery, DeliveryResult, Notifier } from '../ports/notifier.ts';
+import type { Delivery, DeliveryResult, MessageStatus, Notifier } from '../ports/notifier.ts';
 import type { Clock } from '../ports/system.ts';
 import { ReceiverConnections } from './receiver-connections.ts';
 import type { VirtualTime } from './virtual-time.ts';
@@ -69,6 +70,15 @@ const CONNECT_MS_MAX = 4_000;
 /** The type whose messages are updated, as Slack's are. */
 export const UPDATED_TYPE = 'slack';
 
+/** The type whose messages are only accepted, and report their end later, as Twilio's do. */
+export const FOLLOWED_TYPE = 'twilio';
+
+/** How long an accepted message is on its way. */
+const REPORTED_AFTER_MS = 2_500;
+
+/** The end of an accepted message. One that stays `pending` never gets a receipt. */
+const ENDS = ['delivered', 'delivered', 'undelivered', 'pending'] as const;
+
 export interface ReceiversOptions {
   /** The default answer; called for each notification if it is a function. */
   readonly answer: Answer | (() => Answer);
@@ -82,6 +92,8 @@ export class Receivers {
   readonly notifications: ReceivedNotification[] = [];
   /** The present answer of all receivers without their own; null for the default. */
   trouble: Answer | null = null;
+  /** The end of an accepted message, by the id of its notification. */
+  endOf = (id: string): MessageStatus['status'] => ENDS[hashOf(id) % ENDS.length] ?? 'pending';
   /** Test connections, including failed ones. */
   probes = 0;
   /** Notifications that were sent on a reused connection. */
@@ -127,8 +139,19 @@ export class Receivers {
       send: async (delivery, signal) => {
         if (way() !== 'open') onFailing();
         const result = await this.#receive(delivery, signal, { clock, connections, way });
+        if (type === FOLLOWED_TYPE && result.result === 'delivered') {
+          const receipt = { id: delivery.id, atMs: String(this.#time.nowMs) };
+          return { ...result, result: 'accepted', receipt };
+        }
         const isKept = type === UPDATED_TYPE && result.result === 'delivered';
         return isKept ? { ...result, receipt: { message: messageOf(delivery) } } : result;
+      },
+      poll: async ({ receipt: { atMs = '', id = '' } }, signal) => {
+        const problem = await connected(clock, way(), signal);
+        if (problem !== null) return { status: 'unreadable', detail: problem };
+        const isOnItsWay = this.#time.nowMs < Number(atMs) + REPORTED_AFTER_MS;
+        const status = isOnItsWay ? 'pending' : this.endOf(id);
+        return { status, detail: status };
       },
       probe: async (_settings, signal) => {
         this.probes++;

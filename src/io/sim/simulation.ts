@@ -395,8 +395,9 @@ class Simulation implements Witness {
     for (const fact of transitions) {
       if (fact.kind === 'firing' && fact.check !== null)
         this.#coverage.count(`${fact.check} fired`);
-      // No simulated receiver rejects a notification permanently.
-      if (fact.kind !== 'notification' || fact.row.status !== 'rejected') continue;
+      // No simulated receiver rejects a notification permanently, but an accepted SMS may be lost.
+      if (fact.kind !== 'notification' || fact.row.status !== 'rejected' || fact.wasAccepted)
+        continue;
       this.#break(new LawBroken('no trouble of a receiver ends what it is owed', fact.id));
     }
     this.#mix(`${host.name}${index}:${batch.at}:${batch.commands.length}`);

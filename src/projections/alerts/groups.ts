@@ -35,7 +35,7 @@ import { countAwaited } from '../on-call/departed.ts';
 import { postponeDigests } from '../on-call/digest-windows.ts';
 import { emptiedRowOf, isEmptied } from '../on-call/emptied-groups.ts';
 import { postponed, withoutEscalation } from '../on-call/escalations.ts';
-import { postponedDeadlines, withDelivery } from '../on-call/fallbacks.ts';
+import { postponedDeadlines, withDelivery, withFallbackSent } from '../on-call/fallbacks.ts';
 import { withDeparted } from '../on-call/group-parts.ts';
 import { moveOffTick } from '../on-call/off-ticks.ts';
 import type {
@@ -194,7 +194,7 @@ function withoutUncertain(group: Group, integration: string): Group {
   return isEmpty(others) ? rest : { ...rest, doubts: others };
 }
 
-/** Called when a notification was delivered: records its content as last notified. */
+/** Called when a notification was delivered or accepted: records its content as last notified. */
 export function* markNotified(
   tx: Transaction,
   key: string,
@@ -207,8 +207,12 @@ export function* markNotified(
   const isLast = newerOwed(tx, group, integration, told.notification) === undefined;
   const last = withUnresolved(configOf(tx).command.config, group, integration, told);
   const recorded = yield* withReplaced(tx, group, integration, last);
+  const certain = isLast ? withoutUncertain(group, integration) : group;
   yield* settle(tx, key, integration, told.notification, {
-    ...withDelivery(tx, key, isLast ? withoutUncertain(group, integration) : group, integration),
+    // The deadline of an accepted notification runs until its delivery is confirmed.
+    ...(told.unconfirmed === undefined
+      ? withDelivery(tx, key, certain, integration)
+      : withFallbackSent(certain, integration)),
     told: withFields(group.told, { [integration]: recorded }),
   });
 }

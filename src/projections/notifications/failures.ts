@@ -7,7 +7,7 @@
  */
 
 import { integrationKey, type Config } from '../../commands/config.ts';
-import type { Outcome } from '../../commands/delivery.ts';
+import { UNDELIVERED_DETAIL, type Outcome } from '../../commands/delivery.ts';
 import { expressionChecksOf } from '../conditions/compiled-checks.ts';
 import { checksOf, checksOfSeries } from '../match/checks.ts';
 import type { Pairing } from '../reload/pairing.ts';
@@ -30,6 +30,12 @@ export function noteAttempt(
   const before = tx.get('failures', integration);
   if (result === 'delivered') {
     if (before !== undefined) recovered(tx, integration, before);
+    return;
+  }
+  if (result === 'accepted') {
+    // The service works again. That does not show that a phone which was off is on again.
+    const isPhoneOff = before?.lastResult.startsWith(`rejected: ${UNDELIVERED_DETAIL}`) === true;
+    if (before !== undefined && !isPhoneOff) recovered(tx, integration, before);
     return;
   }
   if (!isConfigured(tx, receiver, integration)) return;

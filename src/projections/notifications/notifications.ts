@@ -3,20 +3,24 @@
  *
  * Promise: `owed → trying → delivered | rejected`, or back to `owed` after an attempt that failed
  * or whose outcome is unknown; `replaced` when the next flush of the group supersedes it. A
- * notification has at most one running attempt, and each attempt number is used once.
+ * notification has at most one running attempt, and each attempt number is used once. What a service
+ * only accepts is `unconfirmed` between `trying` and its end (see `followed.ts`).
  */
 
 import { integrationKey } from '../../commands/config.ts';
 import {
+  isFinalOutcome,
   OWN_FAULT_STATUS,
   UNREADABLE_STATUS,
   type Attempt,
+  type FinalOutcome,
   type Outcome,
   type Receipt,
 } from '../../commands/delivery.ts';
 import { reusableKey, repeatsContent } from './uncertain-deliveries.ts';
 import { markUncertain, markFailed, markNotified } from '../alerts/groups.ts';
 import { noteAttempt } from './failures.ts';
+import { asUnconfirmed, endsFollowing, follow, settleGroups } from './followed.ts';
 import { catchUp, hasMissedTick } from '../alerts/missed-ticks.ts';
 import { noteRefusal } from '../on-call/escalations.ts';
 import { digestOutcome } from '../on-call/digest-outcomes.ts';
@@ -47,6 +51,8 @@ export const NOTIFICATIONS_KEPT = 100_000;
  */
 const NAMED_ALERTS_KEPT = 1_000_000;
 const FINAL_KEEP_IN_STORM_MS = 60_000;
+/** Longer, because a notification is followed only while it has its row. */
+const UNCONFIRMED_KEEP_IN_STORM_MS = 15 * 60_000;
 /** How many of its last attempts a notification has, and the length of the result of each. */
 const ATTEMPTS_KEPT = 10;
 const RESULT_MAX = 200;
@@ -170,6 +176,9 @@ export function attempt(tx: Transaction, command: Attempt): void {
 export function* outcome(tx: Transaction, command: Outcome): Steps<void> {
   const id = command.notification;
   const row = tx.get('notifications', id);
+  if (row !== undefined && isFinalOutcome(command) && endsFollowing(tx, command)) {
+    return yield* endFollowedAttempt(tx, id, row, command);
+  }
   if (row === undefined || row.status !== 'trying' || command.try !== row.tries) {
     ignore(tx, 'outcome', command, row);
     return;
@@ -208,6 +217,13 @@ function* endAttempt(
     ...withAttempt(tx, row, command, lastResult),
   });
   if (!isOwnFault) noteAttempt(tx, tried, command);
+  if (!isFinalOutcome(command)) {
+    finish(tx, id, tried, 'unconfirmed', { acceptance: command });
+    follow(tx, id, command.receipt);
+    const told = { at: tx.at, firing: row.firing, resolved: row.resolved, notification: id };
+    const before = tx.get('groups', row.group)?.told[row.integration];
+    return yield* markNotified(tx, row.group, row.integration, asUnconfirmed(told, before));
+  }
   switch (command.result) {
     case 'delivered': {
       finish(tx, id, tried, 'delivered', { outcome: command });
@@ -241,6 +257,24 @@ function* endAttempt(
       else tryAgain(tx, id, { ...tried, uncertain: true }, command, pauseAfter(tx, id, row));
       return;
   }
+}
+
+/** The service has reported the end of what it had accepted. With `unknown` it never did, and the leader stops asking. */
+function* endFollowedAttempt(
+  tx: Transaction,
+  id: string,
+  row: Notification,
+  command: FinalOutcome,
+): Steps<void> {
+  const { detail, result } = command;
+  const status = result === 'delivered' || result === 'rejected' ? result : 'unconfirmed';
+  const ended: Notification = { ...row, status, lastResult: `${status}: ${detail}`, lastAt: tx.at };
+  tx.remove('followed', id);
+  tx.put('notifications', id, ended);
+  note(tx, id, ended, ended.lastResult, { outcome: command, wasAccepted: true });
+  if (status === 'unconfirmed') return;
+  noteAttempt(tx, ended, command);
+  yield* settleGroups(tx, id, ended);
 }
 
 /** The attempts of a notification including the one that has just ended. */
@@ -298,6 +332,7 @@ export function notificationDue(tx: Transaction, id: string): void {
   const group = hasRule(tx, 'rowExpiry') ? tx.get('groups', row.group) : undefined;
   if (group?.doubts?.[row.integration]?.notification !== id) {
     tx.remove('notifications', id);
+    if (tx.get('followed', id) !== undefined) tx.remove('followed', id);
     return;
   }
   // The next notification takes its key and its count of copies from this one.
@@ -309,7 +344,12 @@ export function notificationDue(tx: Transaction, id: string): void {
 /**
  * The receiver sends unreadable answers: after a few copies the next ones follow at long intervals.
  */
-function notUnderstood(tx: Transaction, id: string, row: Notification, command: Outcome): void {
+function notUnderstood(
+  tx: Transaction,
+  id: string,
+  row: Notification,
+  command: FinalOutcome,
+): void {
   // This may be the first one.
   const copies = (row.unreadable ?? 0) + 1;
   const counted: Notification = { ...row, unreadable: copies };
@@ -328,7 +368,7 @@ function tryAgain(
   tx: Transaction,
   id: string,
   row: Notification,
-  command: Outcome,
+  command: FinalOutcome,
   waitMs: number,
 ): void {
   const givenUp = supersededBy(tx, id, row);
@@ -359,7 +399,9 @@ function supersededBy(tx: Transaction, id: string, row: Notification): GivenUp |
 
 /** The outcome of an attempt, and why a notification was replaced; absent if it is neither. */
 interface Ended {
-  readonly outcome?: Outcome;
+  readonly outcome?: FinalOutcome;
+  readonly acceptance?: Outcome;
+  readonly wasAccepted?: true;
   readonly givenUp?: GivenUp;
 }
 
@@ -375,7 +417,8 @@ function finish(
   const isLarge =
     hasRule(tx, 'rowExpiry') &&
     (row.firing.length + row.resolved.length) * size > NAMED_ALERTS_KEPT;
-  const keepMs = isStorm || isLarge ? FINAL_KEEP_IN_STORM_MS : FINAL_KEEP_MS;
+  const briefMs = status === 'unconfirmed' ? UNCONFIRMED_KEEP_IN_STORM_MS : FINAL_KEEP_IN_STORM_MS;
+  const keepMs = isStorm || isLarge ? briefMs : FINAL_KEEP_MS;
   if ((isStorm || isLarge) && hasRule(tx, 'rowExpiry') && tx.facts.keptBrieflyAt !== tx.at) {
     tx.facts = withFields(tx.facts, { keptBrieflyAt: tx.at });
   }

@@ -2,6 +2,7 @@
 
 import type { Outcome } from '../../commands/delivery.ts';
 import { markNotified, markUncertain } from '../alerts/groups.ts';
+import { asUnconfirmed } from '../notifications/followed.ts';
 import type { Group, Notification } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import type { DigestWindow } from '../tables/digests.ts';
@@ -25,6 +26,7 @@ export function* digestOutcome(
   const { integration } = row;
   const window = tx.get('digests', integration);
   if (window?.owed !== id || result === 'retry') return;
+  const isSent = result === 'delivered' || result === 'accepted';
   for (const key of new Set(window.groups)) {
     yield* tx.pauseAmong('flushTimers');
     const group = tx.get('groups', key);
@@ -36,18 +38,21 @@ export function* digestOutcome(
     }
     // After a refusal the next ticks decide firing alerts again, but not those that have ended untold.
     const done = new Set(
-      result === 'delivered'
+      isSent
         ? [...sent.firing, ...sent.resolved]
         : [...sent.firing, ...announcedTo(group, integration)],
     );
     const rest = alerts.filter((each) => !done.has(each));
     const held = { ...group.held, [integration]: { alerts: rest } };
     tx.put('groups', key, rest.length === 0 ? released(group, integration) : { ...group, held });
-    if (result === 'delivered') yield* markNotified(tx, key, integration, { at: tx.at, ...sent });
+    const told = { at: tx.at, ...sent };
+    if (result === 'delivered') yield* markNotified(tx, key, integration, told);
+    else if (isSent)
+      yield* markNotified(tx, key, integration, asUnconfirmed(told, group.told[integration]));
     else hastenDeadline(tx, key, integration);
   }
   if (result === 'unknown') return;
-  const nextAt = tx.at + (result === 'delivered' ? 1 : windowMs(tx, integration));
+  const nextAt = tx.at + (isSent ? 1 : windowMs(tx, integration));
   yield* closeDigest(tx, integration, { ...window, owed: null }, nextAt);
 }
 

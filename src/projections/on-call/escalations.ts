@@ -67,7 +67,10 @@ export function withoutEscalation(
 }
 
 /** Called when an integration has refused for good: a step whose integrations all have does not wait, except the last. */
-export function noteRefusal(tx: Transaction, { group: key, integration }: Notification): void {
+export function noteRefusal(
+  tx: Transaction,
+  { group: key, integration }: Pick<Notification, 'group' | 'integration'>,
+): void {
   const group = tx.get('groups', key);
   const running = group?.escalation;
   if (

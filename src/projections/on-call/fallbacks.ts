@@ -78,12 +78,13 @@ function withDeadlines(
   return after;
 }
 
-/** Called when an integration is owed a firing alert. */
+/** Called when an integration is owed a firing alert, which was decided at `decidedAt`. */
 export function withDeadline(
   tx: Transaction,
   key: string,
   group: Group,
   integration: string,
+  decidedAt = tx.at,
 ): Group {
   const fallback = recipientOf(configOf(tx).command.config, integration)?.receiver.fallback;
   if (fallback === undefined || group.deadlines?.[integration] !== undefined) return group;
@@ -91,7 +92,7 @@ export function withDeadline(
   const leftMs = paused !== undefined && tx.at < paused.until ? paused.leftMs : Infinity;
   const deadlines = {
     ...group.deadlines,
-    [integration]: tx.at + Math.min(leftMs, fallback.afterMs),
+    [integration]: Math.max(tx.at, decidedAt + Math.min(leftMs, fallback.afterMs)),
   };
   return withDeadlines(tx, key, withoutPausedDeadline(group, integration), deadlines);
 }
@@ -165,12 +166,25 @@ export function withDelivery(
   integration: string,
 ): Group {
   if ((group.deadlines ?? group.fallbacks ?? group.pausedDeadlines) === undefined) return group;
+  return withFallbackSent(withoutDeadline(tx, key, group, integration), integration);
+}
+
+export function withoutDeadline(
+  tx: Transaction,
+  key: string,
+  group: Group,
+  integration: string,
+): Group {
   const others = filtered(group.deadlines, (each) => each !== integration);
-  const after = withDeadlines(tx, key, withoutPausedDeadline(group, integration), others);
+  return withDeadlines(tx, key, withoutPausedDeadline(group, integration), others);
+}
+
+/** The group after a message to an integration was delivered or accepted: as a fallback, it is owed no further message. */
+export function withFallbackSent(group: Group, integration: string): Group {
   const fallback = group.fallbacks?.[integration];
-  if (fallback?.isOwed !== true) return after;
+  if (fallback?.isOwed !== true) return group;
   const fallbacks = { ...group.fallbacks, [integration]: { ...fallback, isOwed: false } };
-  return { ...after, fallbacks };
+  return { ...group, fallbacks };
 }
 
 /** Whether a delivery has overtaken a decision to fall back. */
@@ -204,7 +218,9 @@ export function withoutIdleDeadlines(tx: Transaction, command: Flush, group: Gro
   const deadlines = filtered(group.deadlines, (each, at) =>
     at === FALLEN_BACK
       ? recipients.has(each) && recipientOf(config, each)?.receiver.fallback !== undefined
-      : at <= tx.at || (group.owed[each] ?? group.held?.[each]) !== undefined,
+      : at <= tx.at ||
+        (group.owed[each] ?? group.held?.[each]) !== undefined ||
+        (command.firing.length > 0 && group.told[each]?.unconfirmed !== undefined),
   );
   return withKeptDeadlines(tx, command, group, deadlines);
 }

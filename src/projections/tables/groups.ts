@@ -102,6 +102,20 @@ export interface LastNotified {
   readonly notification: string;
   /** The receipt of its receiver, which identifies the message; absent without one. */
   readonly receipt?: Receipt;
+  /** Present while a service has only accepted the notification, and after it has reached nobody. */
+  readonly unconfirmed?: Unconfirmed;
+}
+
+/** What a service has accepted for an integration since its last confirmed delivery. */
+export interface Unconfirmed {
+  /** The ids of the accepted notifications, the oldest first. */
+  readonly notifications: readonly string[];
+  /** The alerts that these notifications list as firing, and that no confirmed delivery has listed. */
+  readonly alerts: readonly string[];
+  /** When a delivery was last confirmed; 0 for never. */
+  readonly deliveredAt: number;
+  /** Present if the last of these notifications has reached nobody. */
+  readonly isUndelivered?: true;
 }
 
 /** Attempts with an unknown outcome since the last delivery. */

@@ -88,9 +88,16 @@ export interface NotificationKey {
 /**
  * `owed`: waits for its next attempt. `trying`: an attempt has started and has no outcome.
  * `delivered`, `rejected`: final. `replaced`: the next flush of its group created a newer
- * notification, or none.
+ * notification, or none. `unconfirmed`: a service has accepted it, so it is not sent again; it becomes
+ * `delivered` or `rejected` if the service reports its end.
  */
-export type NotificationStatus = 'owed' | 'trying' | 'delivered' | 'rejected' | 'replaced';
+export type NotificationStatus =
+  | 'owed'
+  | 'trying'
+  | 'delivered'
+  | 'rejected'
+  | 'replaced'
+  | 'unconfirmed';
 
 export interface NotifiedAlert extends ByClientClock {
   readonly fingerprint: string;

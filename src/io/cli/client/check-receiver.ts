@@ -39,7 +39,8 @@ export function checkReceiverCommand(io: CommandIo): Command {
 
 const HELP = `
 Each integration is notified that an alert named TocsinTest fires, and that it is resolved if send_resolved is set.
-Exit codes: 0 all were delivered; 1 one was not; 2 wrong usage; 4 no response from the node.
+An SMS or a call is unconfirmed if Twilio accepts it and does not report its end within 15 seconds.
+Exit codes: 0 all were delivered or are unconfirmed; 1 one has failed; 2 wrong usage; 4 no response from the node.
 
 Examples:
   tocsin check receiver team-web
@@ -73,5 +74,7 @@ async function checkReceiver(
     );
   }
   await new Output(io.stdout).lines(listLines('deliveries', COLUMNS, sent, output));
-  return sent.every(({ result }) => result === 'delivered') ? EXIT.ok : EXIT.refused;
+  return sent.every(({ result }) => result === 'delivered' || result === 'unconfirmed')
+    ? EXIT.ok
+    : EXIT.refused;
 }

@@ -10,11 +10,15 @@ import { Forwarder } from './forwarder.ts';
 import { ReceiverProbes } from './receiver-probes.ts';
 import { SenderAnnouncer } from './sender-announcer.ts';
 import { Sender } from './sender.ts';
+import { StatusPoller } from './status-poller.ts';
 
 export function createDelivery(
   context: PartsContext,
   earlier: Pick<NodeParts, 'admission' | 'logTime' | 'machine' | 'proposer'>,
-): Pick<NodeParts, 'probes' | 'forwarder' | 'senderAnnouncer' | 'sender' | 'decider'> {
+): Pick<
+  NodeParts,
+  'probes' | 'forwarder' | 'senderAnnouncer' | 'sender' | 'statusPoller' | 'decider'
+> {
   const { modules, options, parts, state } = context;
   const { admission, logTime, machine, proposer } = earlier;
   /**
@@ -46,6 +50,13 @@ export function createDelivery(
       },
     },
   );
+  const statusPoller = new StatusPoller({
+    ...sending,
+    now: () => logTime.clock.now(),
+    report: (outcomes) => {
+      for (const outcome of outcomes) void report(outcome);
+    },
+  });
   const decider: Decider = new Decider(
     {
       node: options.name,
@@ -72,5 +83,5 @@ export function createDelivery(
     ...sending,
     propose: (commands) => admission.admit(commands),
   });
-  return { probes, forwarder, senderAnnouncer, sender, decider };
+  return { probes, forwarder, senderAnnouncer, sender, statusPoller, decider };
 }

@@ -177,7 +177,7 @@ export class Sender {
   async #send(id: string, notification: Notification, cancel: Canceller): Promise<void> {
     const { clock, onConnect } = this.#modules;
     const startedAt = clock.monotonicMs();
-    const result = await this.#deliver(id, notification, cancel);
+    const result = this.#readable(await this.#deliver(id, notification, cancel));
     this.#underWay.delete(attemptKey(id, notification.tries));
     if (result.connected !== undefined) onConnect(notification.integration, result.connected);
     const outcome: Outcome = {
@@ -193,6 +193,13 @@ export class Sender {
     this.#outcomes.add(outcome, this.#underWay.size === 0);
   }
 
+  /** Until an upgrade is finalized, `accepted` is recorded as `delivered`, because earlier builds cannot read it. */
+  #readable(sent: DeliveryResult): DeliveryResult {
+    if (sent.result !== 'accepted' || hasRule(this.#modules.state(), 'followedMessages'))
+      return sent;
+    return { ...sent, result: 'delivered', receipt: undefined };
+  }
+
   /**
    * The further fields of a result. Fields that cannot be stored are left out, because the outcome
    * must be recorded.
@@ -204,7 +211,7 @@ export class Sender {
     if (result === 'retry' && retryAfterMs > 0) {
       return { retryAfterMs: Math.min(Math.ceil(retryAfterMs), LIMITS.retryAfterMs) };
     }
-    if (result !== 'delivered' || receipt === undefined) return {};
+    if ((result !== 'delivered' && result !== 'accepted') || receipt === undefined) return {};
     const problem = receiptProblem(receipt);
     if (problem === null) return { receipt };
     this.#modules.logger.warn('failed to store receipt', { integration, problem });

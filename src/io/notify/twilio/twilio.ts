@@ -1,12 +1,15 @@
 /**
  * Sends notifications through Twilio, as an SMS or a call. Twilio passes on every request, so that a possible repeat is
- * marked. It answers when it has queued the message: whether the phone got it shows only in its logs.
+ * marked. It answers when it has queued the message; whether the phone got it is then polled.
  */
 
 import { basicAuthorization } from '../../http-client/connection.ts';
 import { jsonObject } from '../../lib/text/json-answer.ts';
+import type { Cancellation } from '../../lib/cancellation.ts';
+import type { AcceptedMessage, MessageStatus } from '../../ports/notifier.ts';
 import { unlessBlank } from '../fitted-fields.ts';
 import {
+  attemptOverHttp,
   httpIntegration,
   judgeByStatus,
   readUrl,
@@ -15,10 +18,12 @@ import {
 } from '../http-integration.ts';
 import { readSecret, UnsendableText, UnusableSetting } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
+import type { Integration, IntegrationContext } from '../integration.ts';
 import { phoneNumber } from '../../schema/phone-number.ts';
 import { twilioSchema } from './schema.ts';
 import { shortSms, wholeSms } from './sms.ts';
 import { speechOf, twiml } from './speech.ts';
+import { statusOf } from './status.ts';
 
 type TwilioSettings = ReturnType<typeof twilioSchema.stored.parse>;
 
@@ -31,15 +36,11 @@ const TRANSIENT = new Set<unknown>([20_429, 21_611]);
 /** The code of the account's limit for 24 hours. */
 const QUOTA_USED_UP = 63_038;
 
-export const twilio = httpIntegration({
+const sending = httpIntegration({
   schema: twilioSchema,
   repeatability: 'marked',
-  url: async ({ account_sid: account = '', api_url: home, type }) => {
-    const url = await readUrl('api_url', home, undefined);
-    const resource = type === 'call' ? 'Calls' : 'Messages';
-    url.pathname = `${url.pathname.replace(/\/+$/, '')}/2010-04-01/Accounts/${account}/${resource}.json`;
-    return url;
-  },
+  onlyAccepts: true,
+  url: (settings) => urlOf(settings, listOf(settings)),
   message: async ({ notification }, settings, texts) => {
     if (settings.type === 'call' && !texts.isUrgent) return [];
     const [user, secret] = await loginOf(settings);
@@ -70,6 +71,65 @@ export const twilio = httpIntegration({
   judge: judgeTwilio,
 });
 
+export const twilio: Integration<TwilioSettings> = { ...sending, poll };
+
+function listOf({ type }: TwilioSettings): 'Calls' | 'Messages' {
+  return type === 'call' ? 'Calls' : 'Messages';
+}
+
+/** The URL of a resource of the account, such as `Messages` or `Messages/SM…`. */
+async function urlOf(settings: TwilioSettings, resource: string): Promise<URL> {
+  const url = await readUrl('api_url', settings.api_url, undefined);
+  const base = url.pathname.replace(/\/+$/, '');
+  url.pathname = `${base}/2010-04-01/Accounts/${settings.account_sid ?? ''}/${resource}.json`;
+  return url;
+}
+
+/** Reads the resource of an SMS or a call. Twilio need not be able to reach this program. */
+async function poll(
+  { integration, receipt }: AcceptedMessage,
+  settings: TwilioSettings,
+  context: IntegrationContext,
+  signal: Cancellation,
+): Promise<MessageStatus> {
+  const { list = '', sid = '' } = receipt;
+  let found: MessageStatus | null = null;
+  const { detail, retryAfterMs } = await attemptOverHttp(
+    {
+      integration: `${integration} status`,
+      settings,
+      // Reading a status notifies nobody, so it needs no confirmation of leadership.
+      confirm: () => Promise.resolve({ isFresh: () => true }),
+      url: () => urlOf(settings, `${list}/${sid}`),
+      converse: async (ask) => {
+        const [user, secret] = await loginOf(settings);
+        const headers = { authorization: basicAuthorization(user, secret) };
+        const answer = await ask({
+          method: 'GET',
+          headers,
+          body: null,
+          secrets: [secret],
+          isQuestion: true,
+        });
+        const resource = jsonObject(answer.body) ?? {};
+        if (judgeByStatus(answer) === 'delivered') found = statusOf(sid, resource);
+        // The resource has the text of the message with its link, so no detail quotes the answer.
+        const code = typeof resource['code'] === 'number' ? ` and error ${resource['code']}` : '';
+        return { result: 'retry', detail: `the answer has HTTP status ${answer.status}${code}` };
+      },
+    },
+    context,
+    signal,
+  );
+  return (
+    found ?? {
+      status: 'unreadable',
+      detail: `the status of ${sid} cannot be read: ${detail}`,
+      retryAfterMs,
+    }
+  );
+}
+
 async function loginOf(settings: TwilioSettings): Promise<readonly [user: string, secret: string]> {
   const { account_sid: account = '', api_key_sid: key } = settings;
   const setting = key === undefined ? 'auth_token' : 'api_key_secret';
@@ -79,12 +139,16 @@ async function loginOf(settings: TwilioSettings): Promise<readonly [user: string
 }
 
 /** An accepted request is echoed with its link, so the outcome has only the id for Twilio's logs. */
-function judgeTwilio(answer: HttpAnswer): Judgement {
+function judgeTwilio(answer: HttpAnswer, settings: TwilioSettings): Judgement {
   const { code, sid, status } = jsonObject(answer.body) ?? {};
   if (code === QUOTA_USED_UP) return { result: 'rejected' };
   const result = judgeByStatus(answer);
   if (result !== 'delivered') return { result: TRANSIENT.has(code) ? 'retry' : result };
   if (status === 'failed') return { result: 'rejected' };
-  const id = typeof sid === 'string' && /^\w{34}$/.test(sid) ? ` as ${sid}` : '';
-  return { result, detail: `queued${id}` };
+  if (typeof sid !== 'string' || !/^\w{1,64}$/.test(sid)) {
+    return { result: 'accepted', detail: 'queued without an id, so its status cannot be read' };
+  }
+  const detail = `queued as ${sid}`;
+  if (statusOf(sid, { status })?.status === 'delivered') return { result: 'delivered', detail };
+  return { result: 'accepted', detail, receipt: { list: listOf(settings), sid } };
 }

@@ -57,7 +57,7 @@ export class Decisions {
       const { decidedAt: at, firing, integration, reason, resolved, status } = row;
       const key = nameOf(integration, row.group);
       this.#undelivered.delete(key);
-      if (status === 'delivered' || status === 'replaced') continue;
+      if (status === 'delivered' || status === 'unconfirmed' || status === 'replaced') continue;
       const episodes = [...firing, ...resolved].map((fingerprint) => this.#episodeOf(fingerprint));
       const about = { integration, reason, firing, resolved, muted: [], episodes };
       const taken = { index: Number.parseInt(id, 10), decidedAt: at, until: at, times: 1 };
@@ -114,6 +114,9 @@ export class Decisions {
         return;
       case 'replaced':
         this.#owed.delete(event.notification);
+        return;
+      case 'accepted':
+        this.#delivered(event.notification);
         return;
       case 'outcome':
         if (event.result === 'delivered') this.#delivered(event.notification);

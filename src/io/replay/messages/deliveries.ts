@@ -1,11 +1,12 @@
 /** Follows messages from their first decision to their result, through the notifications that replace each other. */
 
-import type { Outcome } from '../../../commands/delivery.ts';
+import type { FinalOutcome } from '../../../commands/delivery.ts';
 import type { Message } from './message.ts';
 
 export interface Delivery extends Message {
-  result: 'delivered' | 'waiting' | 'refused' | 'given up';
-  /** When it was delivered, refused or given up; 0 while it waits. */
+  /** `unconfirmed`: a service has accepted it, and has not reported whether it reached somebody. */
+  result: 'delivered' | 'waiting' | 'refused' | 'given up' | 'unconfirmed';
+  /** When it got that result; 0 while it waits. */
   endedAt: number;
   /** Whether the receiver may have got it more than once. */
   isUncertain: boolean;
@@ -37,10 +38,17 @@ export class Deliveries<M extends Delivery> {
     return message;
   }
 
-  /** Takes the outcome of an attempt; the message goes on waiting if another attempt follows. */
-  answered(id: string, result: Outcome['result'], at: number): void {
+  /** The message stays known by its id, because its outcome may still come. */
+  accepted(id: string, at: number): void {
     const message = this.#waiting.get(id);
-    if (message !== undefined && result === 'unknown') message.isUncertain = true;
+    if (message !== undefined) Object.assign(message, { result: 'unconfirmed', endedAt: at });
+  }
+
+  /** Takes the outcome of an attempt; the message goes on waiting if another attempt follows. */
+  answered(id: string, result: FinalOutcome['result'], at: number): void {
+    const message = this.#waiting.get(id);
+    if (result === 'unknown' && message?.result === 'unconfirmed') this.#waiting.delete(id);
+    else if (result === 'unknown' && message !== undefined) message.isUncertain = true;
     if (result === 'delivered') this.#end(id, 'delivered', at);
     if (result === 'rejected') this.#end(id, 'refused', at);
   }

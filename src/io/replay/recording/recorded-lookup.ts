@@ -45,7 +45,8 @@ export class RecordedLookup {
       if (event.what === 'notify' && event.notification !== null) {
         remember(this.#decided, event.notification, event);
       }
-      if (event.what !== 'attempt' && event.what !== 'outcome') return event;
+      if (event.what !== 'attempt' && event.what !== 'accepted' && event.what !== 'outcome')
+        return event;
       const kept =
         this.#ahead === null ? undefined : get(this.#ahead.notifications, event.notification);
       const { firing, group, integration, resolved } =

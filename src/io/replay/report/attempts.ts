@@ -4,7 +4,7 @@
  * Promise: the counts and the ends of outages are exact, however many attempts there were. Only times get coarser.
  */
 
-import type { Outcome } from '../../../commands/delivery.ts';
+import type { FinalOutcome } from '../../../commands/delivery.ts';
 
 /** Events from the first to the last, in epoch milliseconds. */
 export interface Burst {
@@ -67,7 +67,7 @@ export class ReceiverAttempts {
     return all.filter(({ from, to }) => to > from);
   }
 
-  take(result: Outcome['result'], at: number): void {
+  take(result: FinalOutcome['result'], at: number): void {
     const lists = {
       delivered: this.delivered,
       unknown: this.unanswered,

@@ -148,6 +148,9 @@ export class Facts {
       case 'withhold':
         this.withheld.decided(event, state);
         return;
+      case 'accepted':
+        this.notifications.accepted(event, state);
+        return;
       case 'outcome':
         this.notifications.answered(event, state);
         return;

@@ -98,6 +98,11 @@ export class Notifications {
     this.#add(event.notification, { ...event, decidedAt: event.at }, state);
   }
 
+  accepted(event: EventOf<'accepted'>, state: State | null): void {
+    this.#messageOf(event, state).detail = event.detail;
+    this.#deliveries.accepted(event.notification, event.at);
+  }
+
   answered(event: EventOf<'outcome'>, state: State | null): void {
     const { at, notification, result, status } = event;
     const message = this.#messageOf(event, state);
@@ -158,7 +163,10 @@ export class Notifications {
   }
 
   /** One that was decided where the state is not known is known by its attempts. */
-  #messageOf(event: EventOf<'outcome' | 'replaced'>, state: State | null): ReportedNotification {
+  #messageOf(
+    event: EventOf<'accepted' | 'outcome' | 'replaced'>,
+    state: State | null,
+  ): ReportedNotification {
     const { at, notification: id } = event;
     const known = this.#deliveries.waiting(id);
     return known ?? this.#add(id, { ...event, reason: 'decided before', decidedAt: at }, state);

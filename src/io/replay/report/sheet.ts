@@ -200,6 +200,7 @@ const RESULTS: Readonly<Record<ReportedNotification['result'], string>> = {
   waiting: 'not delivered by the end of the range',
   refused: 'refused',
   'given up': 'given up',
+  unconfirmed: 'tried, and unconfirmed',
 };
 
 const ENDINGS: Readonly<Record<Deferral['ending'], string>> = {

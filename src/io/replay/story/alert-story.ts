@@ -31,7 +31,15 @@ import { endLine, firingLine } from './alert-lines.ts';
 import { definitionLine, keepsReceivers } from './definitions.ts';
 import { EscalationTrail, type OnCallEvent } from './escalation-trail.ts';
 import { causeName, integrationName, reasonText, receiverOf, roundedSpan } from './names.ts';
-import { GIVEN_UP, newProgress, notifiedTimes, owedLines, type Progress } from './progress.ts';
+import {
+  GIVEN_UP,
+  newProgress,
+  noteAccepted,
+  noteDelivered,
+  notifiedTimes,
+  owedLines,
+  type Progress,
+} from './progress.ts';
 import { StageClock } from './stage-clock.ts';
 import {
   END_NOT_KNOWN,
@@ -246,21 +254,31 @@ export class AlertStory {
     if (firing.includes(this.fingerprint)) progress.clock?.move('receiver', at);
   }
 
+  accepted(event: EventOf<'accepted'>, state: State | null): void {
+    const progress = this.#progressOf(event.integration, state);
+    this.#grow(progress, event, noteAccepted(progress, event));
+  }
+
   answered(event: EventOf<'outcome'>, state: State | null): void {
     const { detail, integration, notification, result, status } = event;
     const progress = this.#progressOf(integration, state);
     const said = [...(status === 0 ? [] : [String(status)]), ...(detail === '' ? [] : [detail])];
     const answer = said.join(': ') || result;
+    const acceptedFor = progress.accepted?.get(notification);
+    progress.accepted?.delete(notification);
+    // The line of the acceptance already says that it is unconfirmed.
+    if (acceptedFor !== undefined && result === 'unknown') return;
+    const reason = acceptedFor ?? progress.owed?.reason ?? 'notified';
+    // After an acceptance, what is owed is a later notification.
+    if (acceptedFor === undefined && (result === 'delivered' || result === 'rejected'))
+      progress.owed = null;
     switch (result) {
       case 'delivered':
-        this.#delivered(progress, event);
+        this.#grow(progress, event, noteDelivered(progress, event, this.fingerprint, reason));
         return;
       case 'rejected': {
-        progress.owed = null;
-        const line = this.#grow(progress, event, {
-          what: 'refused',
-          text: `refused it: ${answer}`,
-        });
+        const text = acceptedFor === undefined ? `refused it: ${answer}` : `tried: ${answer}`;
+        const line = this.#grow(progress, event, { what: 'refused', text });
         line.blocker = { kind: 'refused', tries: line.times, lastResult: line.text };
         return;
       }
@@ -447,27 +465,6 @@ export class AlertStory {
     const progress = newProgress(integrationName(integration, state), this.#clockFor(integration));
     this.#progress.set(integration, progress);
     return progress;
-  }
-
-  #delivered(progress: Progress, event: EventOf<'outcome'>): void {
-    const { at, firing } = event;
-    const isFirst = firing.includes(this.fingerprint) && !progress.isNotified;
-    const latency =
-      isFirst && progress.hasWaited !== true ? (progress.clock?.latencyAt(at) ?? null) : null;
-    const reason = progress.owed?.reason ?? 'notified';
-    const ended = firing.includes(this.fingerprint) ? '' : ', resolved';
-    progress.isNotified ||= isFirst;
-    if (isFirst) progress.clock = null;
-    progress.owed = null;
-    progress.failed.clear();
-    const detail = `with entry ${event.index} (${reason})${ended === '' ? '' : ', as resolved'}`;
-    const blocker = { kind: 'notified', at, detail } as const;
-    this.#grow(progress, event, {
-      what: 'notified',
-      text: `notified${ended}: ${reason}`,
-      latency,
-      blocker,
-    });
   }
 
   /** Goes on with the last line about a receiver where it says the same. */

@@ -1,7 +1,9 @@
 /** How far an alert has come towards one integration, in one episode. */
 
+import { isOnlyTried } from '../../../projections/notifications/followed.ts';
 import type { Alert, State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
+import type { EventOf } from '../timeline/timeline-event.ts';
 import { integrationName, receiverOf } from './names.ts';
 import type { StageClock } from './stage-clock.ts';
 import type { Line, LineContent } from './story-lines.ts';
@@ -19,10 +21,40 @@ export interface Progress {
   owed: { readonly at: number; readonly index: number; readonly reason: string } | null;
   /** Notifications that failed since the last delivery. */
   readonly failed: Set<string>;
+  /** The reasons of the notifications that a service has accepted and not confirmed, by id. */
+  accepted?: Map<string, string>;
 }
 
 export function newProgress(receiver: string, clock: StageClock | null): Progress {
   return { receiver, clock, isNotified: false, open: null, owed: null, failed: new Set() };
+}
+
+/** Records that a service has accepted the owed notification, and returns the line that says so. */
+export function noteAccepted(progress: Progress, event: EventOf<'accepted'>): LineContent {
+  const reason = progress.owed?.reason ?? 'notified';
+  (progress.accepted ??= new Map()).set(event.notification, reason);
+  progress.owed = null;
+  const text = `tried, unconfirmed: ${reason}; ${event.detail}`;
+  return { what: 'unconfirmed', text, blocker: { kind: 'unconfirmed', at: event.at } };
+}
+
+/** Records a delivery, and returns the line that says so. */
+export function noteDelivered(
+  progress: Progress,
+  { at, firing, index }: EventOf<'outcome'>,
+  fingerprint: string,
+  reason: string,
+): LineContent {
+  const isFirst = firing.includes(fingerprint) && !progress.isNotified;
+  const latency =
+    isFirst && progress.hasWaited !== true ? (progress.clock?.latencyAt(at) ?? null) : null;
+  const ended = firing.includes(fingerprint) ? '' : ', resolved';
+  progress.isNotified ||= isFirst;
+  if (isFirst) progress.clock = null;
+  progress.failed.clear();
+  const detail = `with entry ${index} (${reason})${ended === '' ? '' : ', as resolved'}`;
+  const blocker = { kind: 'notified', at, detail } as const;
+  return { what: 'notified', text: `notified${ended}: ${reason}`, latency, blocker };
 }
 
 /** When each receiver and integration was last notified of this firing of an alert, as far as a state knows. */
@@ -33,8 +65,10 @@ export function notifiedTimes(
 ): ReadonlyMap<string, number> {
   const times = new Map<string, number>();
   for (const group of alert.groups.flatMap((key) => get(state.groups, key) ?? [])) {
-    for (const [integration, { at, firing }] of Object.entries(group.told)) {
+    for (const [integration, told] of Object.entries(group.told)) {
+      const { at, firing } = told;
       if (at < alert.startsAt || !firing.includes(fingerprint)) continue;
+      if (isOnlyTried(told, fingerprint)) continue;
       times.set(integration, at).set(receiverOf(integration), at);
     }
   }

@@ -213,12 +213,14 @@ export class StoryTeller {
         return;
       }
       case 'attempt':
+      case 'accepted':
       case 'outcome':
       case 'replaced':
         // A latency cannot be computed from a decision whose effect is not known.
         if (event.effectUnknown === true) return;
         for (const story of this.#named([...event.firing, ...event.resolved], state)) {
           if (event.what === 'attempt') story.attempted(event, state);
+          else if (event.what === 'accepted') story.accepted(event, state);
           else if (event.what === 'outcome') story.answered(event, state);
           else story.givenUp(event, state);
         }

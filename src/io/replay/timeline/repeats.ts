@@ -39,7 +39,7 @@ export class Repeats {
       return;
     }
     // What follows a delivery is about another message, even where it says the same.
-    if (event.what === 'outcome' && event.result === 'delivered') {
+    if (event.what === 'accepted' || (event.what === 'outcome' && event.result === 'delivered')) {
       for (const what of ['outcome', 'attempt', 'decided']) {
         yield* this.#endRun(`${what} ${event.integration} ${event.group}`);
       }

@@ -63,6 +63,7 @@ const DEFINITIONS = [
   onCall.stopped,
   notifications.decision,
   notifications.attempt,
+  notifications.accepted,
   notifications.outcome,
   notifications.replaced,
   cluster.ignored,

@@ -22,7 +22,7 @@ export type OutcomeModel = 'recorded' | 'ideal' | 'down';
 
 /** What was recorded of one integration so far. */
 interface Known {
-  /** The answer to the last try, where that failed. */
+  /** The answer to the last try, where that was not delivered. */
   failure: ModelledOutcome | null;
   /** When the last try failed, in epoch milliseconds; 0 for never. */
   failedAt: number;
@@ -68,6 +68,7 @@ export class RecordedReceivers implements ReceiversOfB {
       const known = this.#of(row.integration);
       const tookMs = row.attempts?.at(-1)?.tookMs ?? ASSUMED_MS;
       if (row.status === 'delivered') delivered(known, tookMs);
+      else if (row.status === 'unconfirmed') known.failure = unconfirmed(tookMs);
       else if (row.status !== 'rejected' && row.lastResult !== '') {
         failed(known, row.lastAt, { status: 0, detail: row.lastResult, tookMs });
       }
@@ -83,10 +84,14 @@ export class RecordedReceivers implements ReceiversOfB {
   /** Records the outcomes of recorded attempts. */
   take(at: number, transitions: readonly Transition[]): void {
     for (const fact of transitions) {
-      if (fact.kind !== 'notification' || fact.outcome === undefined) continue;
-      const { detail, result, status, tookMs } = fact.outcome;
+      if (fact.kind !== 'notification') continue;
+      const outcome = fact.outcome ?? fact.acceptance;
+      if (outcome === undefined) continue;
+      const { detail, result, status, tookMs } = outcome;
       const known = this.#of(fact.row.integration);
-      if (result === 'delivered') delivered(known, tookMs);
+      if (result === 'accepted') accepted(known, tookMs);
+      else if (fact.wasAccepted === true) followed(known, fact.row);
+      else if (result === 'delivered') delivered(known, tookMs);
       // A refusal concerns one message, and not the others.
       else if (result !== 'rejected') failed(known, at, { status, detail, tookMs });
     }
@@ -137,6 +142,25 @@ function delivered(known: Known, tookMs: number): void {
   known.failure = null;
   known.tookMs[known.next] = tookMs;
   known.next = (known.next + 1) % DELIVERIES_KEPT;
+}
+
+function unconfirmed(tookMs: number): ModelledOutcome {
+  return { result: 'accepted', status: 0, detail: '', tookMs };
+}
+
+/** Until the end of an accepted message is known, the end of the message before it is the model. */
+function accepted(known: Known, tookMs: number): void {
+  const hasModel =
+    known.failure === null ? known.tookMs.length > 0 : known.failure.result !== 'retry';
+  if (!hasModel) known.failure = unconfirmed(tookMs);
+}
+
+/** The own tries of B end as the last followed message did. */
+function followed(known: Known, { attempts, lastResult, status }: Notification): void {
+  const tookMs = attempts?.at(-1)?.tookMs ?? ASSUMED_MS;
+  if (status === 'delivered') delivered(known, tookMs);
+  else if (status === 'unconfirmed') known.failure = unconfirmed(tookMs);
+  else known.failure = { result: 'rejected', status: 0, detail: lastResult, tookMs };
 }
 
 function failed(known: Known, at: number, answer: Omit<ModelledOutcome, 'result'>): void {

@@ -8,7 +8,8 @@
 import { causeFrom } from '../../../commands/causes.ts';
 import type { Reason } from '../../../commands/decisions.ts';
 import { matcherText } from '../../../commands/matchers.ts';
-import type { Notification, State } from '../../../projections/state.ts';
+import type { LastNotified, Notification, State } from '../../../projections/state.ts';
+import { UNDELIVERED_DETAIL } from '../../../commands/delivery.ts';
 import { get } from '../../../projections/store/table.ts';
 import type { AlertLimit } from '../../../projections/transitions.ts';
 import type { WaitsFor } from '../../api/stories.ts';
@@ -49,6 +50,8 @@ export type Blocker =
   | { readonly kind: 'notified'; readonly at: number; readonly detail?: string }
   | { readonly kind: 'group wait'; readonly decidesAt?: number }
   | { readonly kind: 'queued'; readonly decidedAt: number }
+  /** A service has accepted the notification at `at`, and has not reported that it reached somebody. */
+  | { readonly kind: 'unconfirmed'; readonly at: number }
   | {
       /** After `refused` no further attempt is made until the next decision. */
       readonly kind: 'failed' | 'refused';
@@ -87,6 +90,7 @@ export const STAGES = {
   'no leader': { explain: 'no leader', whatIf: 'group' },
   'not known': { explain: 'not known', whatIf: 'group' },
   queued: { explain: 'waiting', whatIf: 'receiver' },
+  unconfirmed: { explain: 'receiver', whatIf: 'receiver' },
   failed: { explain: 'receiver', whatIf: 'receiver' },
   refused: { explain: 'receiver', whatIf: 'receiver' },
   'given up': { explain: 'given up', whatIf: 'receiver' },
@@ -153,6 +157,8 @@ export function blockerText(blocker: Blocker, { alert, time = timeText }: Wordin
         : `its group decides at ${time(blocker.decidesAt)}`;
     case 'queued':
       return `decided at ${time(blocker.decidedAt)}, not delivered yet`;
+    case 'unconfirmed':
+      return `tried at ${time(blocker.at)}: the service has accepted the message, and its delivery is unconfirmed`;
     case 'refused':
     case 'failed': {
       const { decidedAt, lastResult, tries } = blocker;
@@ -218,4 +224,14 @@ export function causeText(recorded: string, state: State | null): string {
 export function deliveryBlocker({ decidedAt, lastResult, status, tries }: Notification): Blocker {
   if (lastResult === '') return { kind: 'queued', decidedAt };
   return { kind: 'failed', decidedAt, tries: status === 'trying' ? tries - 1 : tries, lastResult };
+}
+
+/** For a notification that a service has only accepted. */
+export function triedBlocker(
+  state: State,
+  { at, notification, unconfirmed }: LastNotified,
+): Blocker {
+  if (unconfirmed?.isUndelivered !== true) return { kind: 'unconfirmed', at };
+  const lastResult = get(state.notifications, notification)?.lastResult ?? UNDELIVERED_DETAIL;
+  return { kind: 'refused', tries: 1, lastResult };
 }

@@ -108,8 +108,14 @@ export class AlertLaws {
     throw new LawBroken('a reload that changes nothing ends nothing', facts);
   }
 
-  #answered({ id, outcome }: Fact<'notification'>): void {
+  #answered({ id, outcome, wasAccepted }: Fact<'notification'>): void {
     if (outcome === undefined || outcome.result === 'unknown') return;
+    if (wasAccepted === true) {
+      const end = this.#modules.cluster.receivers.endOf(id);
+      if (end === (outcome.result === 'delivered' ? 'delivered' : 'undelivered')) return;
+      const facts = `${id} is ${outcome.result}, and its service reports ${end}`;
+      throw new LawBroken('the log has what the receivers saw', facts);
+    }
     const got = this.#modules.cluster.receivers.notifications.findLast(
       (each) => each.id === id && each.try === outcome.try,
     );

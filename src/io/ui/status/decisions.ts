@@ -86,6 +86,7 @@ const MARKS: Readonly<Record<NotificationStatus, readonly [text: string, tone: s
   trying: ['↻ trying', 'warn'],
   delivered: ['✓ delivered', 'good'],
   rejected: ['✗ rejected', 'bad'],
+  unconfirmed: ['? unconfirmed', 'warn'],
   replaced: ['⤳ replaced', 'calm'],
 };
 

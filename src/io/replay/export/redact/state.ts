@@ -78,6 +78,9 @@ export function redactedState(
       resolved: prints(told.resolved),
       ...(told.leftUntold && { leftUntold: prints(told.leftUntold) }),
       ...(told.unresolved && { unresolved: prints(told.unresolved) }),
+      ...(told.unconfirmed && {
+        unconfirmed: { ...told.unconfirmed, alerts: prints(told.unconfirmed.alerts) },
+      }),
     })),
     ...(row.doubts === undefined
       ? {}
@@ -174,6 +177,7 @@ export function redactedState(
       ({ list }) => ({ list: list.map((each) => overrideIn(each, names)) }),
     ),
     calendarLinks: mapped(state.calendarLinks, same, (row) => calendarLinkIn(row, names)),
+    followed: mapped(state.followed, same, ({ acceptedAt }) => ({ acceptedAt })),
     digests: mapped(
       state.digests,
       (key) => names.integration(key),

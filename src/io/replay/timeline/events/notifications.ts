@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import type { Flush, Reason, Verdict } from '../../../../commands/decisions.ts';
-import type { Outcome } from '../../../../commands/delivery.ts';
+import { isFinalOutcome, type FinalOutcome } from '../../../../commands/delivery.ts';
 import { keyOf } from '../../../../projections/notifications/uncertain-deliveries.ts';
 import type { Notification, State } from '../../../../projections/state.ts';
 import { get } from '../../../../projections/store/table.ts';
@@ -192,6 +192,33 @@ export const attempt = defineEvent(
   },
 );
 
+/** A service has queued a notification. Its `outcome` follows when the service reports whether it reached somebody. */
+export const accepted = defineEvent(
+  'accepted',
+  { ...NOTIFICATION_FIELDS, try: z.number(), detail: z.string(), tookMs: z.number() },
+  {
+    ...ABOUT_NOTIFICATION,
+    stage: 'delivery',
+    text: ({ detail, notification, tookMs, try: tries }) =>
+      `unconfirmed: ${detail} (${tookMs} ms, try ${tries} of notification ${notification})`,
+    fromTransition: {
+      notification({ acceptance, id, row }, position) {
+        if (acceptance === undefined) return [];
+        const { detail, tookMs, try: tries } = acceptance;
+        const about = notificationFields(id, row);
+        return [{ ...position, what: 'accepted', ...about, try: tries, detail, tookMs }];
+      },
+    },
+    fromCommand: {
+      outcome({ detail, notification: id, result, tookMs, try: tries }, position) {
+        if (result !== 'accepted') return [];
+        const about = notificationFields(id, UNKNOWN);
+        return [{ ...position, what: 'accepted', ...about, try: tries, detail, tookMs }];
+      },
+    },
+  },
+);
+
 export const outcome = defineEvent(
   'outcome',
   {
@@ -222,6 +249,7 @@ export const outcome = defineEvent(
     },
     fromCommand: {
       outcome(command, position) {
+        if (!isFinalOutcome(command)) return [];
         const about = notificationFields(command.notification, UNKNOWN);
         return [{ ...position, what: 'outcome', ...about, ...outcomeFields(command, 0) }];
       },
@@ -229,7 +257,10 @@ export const outcome = defineEvent(
   },
 );
 
-function outcomeFields({ detail, result, status, tookMs, try: tries }: Outcome, nextTryAt: number) {
+function outcomeFields(
+  { detail, result, status, tookMs, try: tries }: FinalOutcome,
+  nextTryAt: number,
+) {
   return { try: tries, result, status, detail, tookMs, nextTryAt };
 }
 

@@ -218,10 +218,15 @@ function gotAt({ decidedAt, result, endedAt }: WhatIfMessage): number {
   return result === 'delivered' ? endedAt : decidedAt;
 }
 
+/** Whether a message was delivered, or was accepted by a service that has not reported its end. */
+function wasSent(message: WhatIfMessage | null): boolean {
+  return message?.result === 'delivered' || message?.result === 'unconfirmed';
+}
+
 function differenceOf(pair: MessagePair, toleranceMs: number): MessageDifference | null {
   const { a, b } = pair;
-  const [isInA, isInB] = [a?.result === 'delivered', b?.result === 'delivered'];
-  // Messages that are delivered on neither side are not a difference, for any number of decisions.
+  const [isInA, isInB] = [wasSent(a), wasSent(b)];
+  // Messages that are sent on neither side are not a difference, for any number of decisions.
   if (!isInA && !isInB) return null;
   const at = timeOf(pair);
   if (a === null) return { what: 'only B', at, a, b, deltaMs: null, because: becauseOf(a, b) };
@@ -245,6 +250,7 @@ const FAILURES = {
   refused: 'refused by the receiver',
   'given up': 'given up',
   waiting: 'not delivered by the end',
+  unconfirmed: 'accepted and not confirmed',
 } as const;
 
 /** Why a message was not delivered; null where it was. */

@@ -126,7 +126,7 @@ export class Messages {
     const owed: Owed[] = [];
     for (const fact of transitions) {
       if (fact.kind !== 'notification') continue;
-      const { givenUp, id, outcome, row } = fact;
+      const { acceptance, givenUp, id, outcome, row, wasAccepted } = fact;
       if (row.status === 'owed' && row.tries === 0 && outcome === undefined) {
         owed.push({ id, message: this.#decided(id, row, index) });
         continue;
@@ -137,6 +137,12 @@ export class Messages {
       else if (row.status === 'trying') {
         message.tries++;
         if (message.triedAt === 0) message.triedAt = at;
+      } else if (acceptance !== undefined) {
+        message.isModelled ||= isModelled;
+        this.#deliveries.accepted(id, at);
+      } else if (outcome !== undefined && wasAccepted === true) {
+        // The time of a receipt depends on when it was polled, so both sides are compared by the time of the acceptance.
+        this.#deliveries.answered(id, outcome.result, message.endedAt);
       } else if (outcome !== undefined) {
         message.isModelled ||= isModelled;
         message.isUncertain ||= row.uncertain;

@@ -18,7 +18,7 @@ export class NotificationIds {
     this.#toA.clear();
     // oxlint-disable-next-line walks/in-steps -- once, by a tool
     for (const [id, { status }] of entries(state.notifications)) {
-      if (status === 'owed' || status === 'trying') this.#pair(id, id);
+      if (status === 'owed' || status === 'trying' || status === 'unconfirmed') this.#pair(id, id);
     }
   }
 

@@ -426,11 +426,11 @@ function isNext(command: Attempt | Outcome, row: Notification | undefined): bool
   if (row === undefined) return false;
   return command.kind === 'attempt'
     ? row.status === 'owed' && row.tries + 1 === command.try
-    : row.status === 'trying' && row.tries === command.try;
+    : (row.status === 'trying' || row.status === 'unconfirmed') && row.tries === command.try;
 }
 
 function isFinal({ status }: Notification): boolean {
-  return status !== 'owed' && status !== 'trying';
+  return status !== 'owed' && status !== 'trying' && status !== 'unconfirmed';
 }
 
 /**

@@ -49,5 +49,6 @@ export function runsOf(notifications: readonly NotificationAnswer[]): readonly R
 }
 
 function kindOf({ onCall, reason, status }: NotificationAnswer): string {
-  return status === 'delivered' ? `${reason} ${onCall?.step}` : 'undelivered';
+  const wasSent = status === 'delivered' || status === 'unconfirmed';
+  return wasSent ? `${status} ${reason} ${onCall?.step}` : 'undelivered';
 }

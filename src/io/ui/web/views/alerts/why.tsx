@@ -162,6 +162,12 @@ function Heading({ alert, group }: GroupStoryProps) {
           {deliveries('Not delivered yet')} to {receiver}
         </>
       );
+    case 'unconfirmed':
+      return (
+        <>
+          {deliveries('Tried')}: {receiver}; delivery is not confirmed
+        </>
+      );
     case 'refused':
       return (
         <>
@@ -213,6 +219,7 @@ const OUTCOMES: Readonly<Record<NotificationAnswer['status'], readonly [IconName
     owed: ['warning', 'warn', 'not delivered yet'],
     trying: ['refresh', 'info', 'being sent'],
     rejected: ['cross', 'bad', 'refused by the receiver'],
+    unconfirmed: ['question', 'warn', 'accepted, and not confirmed'],
     replaced: ['pause', 'calm', 'given up or replaced'],
   };
 

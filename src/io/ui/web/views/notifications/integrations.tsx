@@ -71,13 +71,16 @@ function Card({ isChosen, onTest, ...each }: CardProps) {
         </Mark>
       ) : (
         <Mark tone="calm" icon="pause">
-          {each.rejected + each.owed > 0 ? 'nothing delivered today' : 'not used today'}
+          {each.rejected + each.owed + (each.unconfirmed ?? 0) > 0
+            ? 'nothing delivered today'
+            : 'not used today'}
         </Mark>
       )}
       <p class="soft small">
         {delivered.toLocaleString('en')} delivered
         {medianMs !== null && `, half of them within ${durationText(medianMs)}`}
         {each.rejected > 0 && `, ${each.rejected} refused`}
+        {each.unconfirmed !== undefined && `, ${each.unconfirmed} unconfirmed`}
         {each.uncertain > 0 && `, ${each.uncertain} uncertain`}
       </p>
       {failingSince !== null && <p class="small fault">{lastResult}</p>}
@@ -147,6 +150,10 @@ function Test({ receiver, onClose }: TestProps) {
                 {result === 'delivered' ? (
                   <Mark tone="good" icon="check">
                     arrived
+                  </Mark>
+                ) : result === 'unconfirmed' ? (
+                  <Mark tone="warn" icon="question">
+                    unconfirmed
                   </Mark>
                 ) : (
                   <Mark tone="bad" icon="warning">

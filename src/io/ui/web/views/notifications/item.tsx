@@ -93,6 +93,16 @@ function Status({ status, uncertain }: NotificationAnswer) {
           being sent
         </Mark>
       );
+    case 'unconfirmed':
+      return (
+        <Mark
+          tone="warn"
+          icon="question"
+          title="The service has accepted it, and has not reported that it reached somebody"
+        >
+          unconfirmed
+        </Mark>
+      );
     case 'rejected':
       return (
         <Mark tone="bad" icon="warning">

@@ -13,8 +13,8 @@ const LIMIT = 200;
 
 const TABS = [
   // For a failing receiver each decision replaces a notification; these would fill the list.
-  { name: 'latest', title: 'Latest', status: 'owed,trying,delivered,rejected' },
-  { name: 'waiting', title: 'Waiting', status: 'owed,trying' },
+  { name: 'latest', title: 'Latest', status: 'owed,trying,unconfirmed,delivered,rejected' },
+  { name: 'waiting', title: 'Waiting', status: 'owed,trying,unconfirmed' },
   { name: 'refused', title: 'Refused', status: 'rejected' },
   { name: 'delivered', title: 'Delivered', status: 'delivered' },
   { name: 'replaced', title: 'Replaced', status: 'replaced' },

@@ -1,0 +1,188 @@
+/**
+ * Polls the status of the notifications that a service has accepted, and records how each has ended.
+ *
+ * Promise: it sends no message. What to poll is in the state, so a new leader goes on where the last one stopped. Polls
+ * have their own limits, so they delay no attempt, and one slow service delays no other.
+ */
+
+import { UNDELIVERED_DETAIL, type FinalOutcome } from '../../../commands/delivery.ts';
+import { LIMITS } from '../../../commands/limits.ts';
+import { awaitingGroups, type Rows } from '../../../projections/notifications/followed.ts';
+import type { Notification, State } from '../../../projections/state.ts';
+import { finished } from '../../../projections/store/steps.ts';
+import { entries, get } from '../../../projections/store/table.ts';
+import type { Followed } from '../../../projections/tables/followed.ts';
+import { Canceller } from '../../lib/cancellation.ts';
+import type { MessageStatus } from '../../ports/notifier.ts';
+import { integrationAt } from './integrations.ts';
+import type { SenderModules } from './sender.ts';
+
+/** Twilio keeps a message in its queue for up to ten hours. */
+const FOLLOW_MS_MAX = 10 * 3_600_000;
+
+/** The pause between two polls is this share of the age of the message, within these bounds. */
+const PAUSE = { share: 0.05, msMin: 1_000, msMax: 5 * 60_000 };
+
+/** Concurrent polls. */
+const POLLS_MAX = { perIntegration: 4, total: 64 };
+
+/** The alerts of a notification through which its integration is searched after a reload. */
+const SEARCHED_ALERTS_MAX = 64;
+
+export interface StatusPollerModules extends Pick<
+  SenderModules,
+  'logger' | 'notifiers' | 'report' | 'state'
+> {
+  /** Log time. */
+  readonly now: () => number;
+}
+
+/** What this process knows of one followed notification. */
+interface Progress {
+  nextPollAt: number;
+  hasWarned: boolean;
+}
+
+export class StatusPoller {
+  readonly #modules: StatusPollerModules;
+  /** By notification id; no more rows than the table `followed`. */
+  readonly #progress = new Map<string, Progress>();
+  /** By notification id. */
+  readonly #running = new Map<
+    string,
+    { readonly integration: string; readonly cancel: Canceller }
+  >();
+
+  constructor(modules: StatusPollerModules) {
+    this.#modules = modules;
+  }
+
+  /** Called with every tick of a leader. */
+  tick(): void {
+    const { followed } = this.#modules.state();
+    for (const id of this.#progress.keys()) {
+      if (get(followed, id) === undefined) this.#progress.delete(id);
+    }
+    // oxlint-disable-next-line walks/in-steps -- at most FOLLOWED_MAX rows
+    for (const [id, { acceptedAt }] of entries(followed)) {
+      if (this.#progress.has(id)) continue;
+      const nextPollAt = Math.min(acceptedAt, this.#modules.now()) + PAUSE.msMin;
+      this.#progress.set(id, { nextPollAt, hasWarned: false });
+    }
+    this.#startDue();
+  }
+
+  /** Called when this node does not lead. */
+  pause(): void {
+    for (const { cancel } of this.#running.values()) cancel.abort();
+    this.#running.clear();
+    this.#progress.clear();
+  }
+
+  /** Starts the polls that have been due for the longest time. */
+  #startDue(): void {
+    const [state, now] = [this.#modules.state(), this.#modules.now()];
+    const due = [...this.#progress]
+      .filter(([id, { nextPollAt }]) => nextPollAt <= now && !this.#running.has(id))
+      .sort(([, a], [, b]) => a.nextPollAt - b.nextPollAt);
+    const counts = new Map<string, number>();
+    for (const { integration } of this.#running.values()) {
+      counts.set(integration, (counts.get(integration) ?? 0) + 1);
+    }
+    for (const [id, progress] of due) {
+      if (this.#running.size >= POLLS_MAX.total) return;
+      const [row, followed] = [get(state.notifications, id), get(state.followed, id)];
+      if (row === undefined || followed === undefined) continue;
+      const count = counts.get(row.integration) ?? 0;
+      if (count >= POLLS_MAX.perIntegration) continue;
+      counts.set(row.integration, count + 1);
+      void this.#poll(id, row, followed, progress);
+    }
+  }
+
+  async #poll(
+    id: string,
+    row: Notification,
+    followed: Followed,
+    progress: Progress,
+  ): Promise<void> {
+    const { logger, now, report } = this.#modules;
+    const { integration, tries } = row;
+    const cancel = new Canceller();
+    this.#running.set(id, { integration, cancel });
+    const answer = await this.#ask(id, row, followed, cancel);
+    if (cancel.aborted) return;
+    this.#running.delete(id);
+    const ageMs = Math.max(0, now() - followed.acceptedAt);
+    const pauseMs = Math.min(PAUSE.msMax, Math.max(PAUSE.msMin, PAUSE.share * ageMs));
+    // Also after its end was reported: if that outcome is lost, the next poll reports it again.
+    progress.nextPollAt =
+      now() + Math.max(pauseMs, Math.min(answer?.retryAfterMs ?? 0, LIMITS.retryAfterMs));
+    if (answer?.status === 'unreadable' && !progress.hasWarned) {
+      progress.hasWarned = true;
+      const fields = { notification: id, integration, detail: answer.detail };
+      logger.warn('notification not confirmed: its status cannot be read', fields);
+    }
+    const end = endOf(answer, ageMs);
+    if (end === null) return;
+    const detail = end.detail.slice(0, LIMITS.detail).toWellFormed();
+    const tookMs = Math.round(ageMs) + (row.attempts?.at(-1)?.tookMs ?? 0);
+    report([
+      {
+        kind: 'outcome',
+        notification: id,
+        try: tries,
+        result: end.result,
+        status: 0,
+        detail,
+        tookMs,
+      },
+    ]);
+  }
+
+  /** Null if there is no id to ask for, or no integration to ask with. */
+  async #ask(
+    id: string,
+    row: Notification,
+    { receipt }: Followed,
+    cancel: Canceller,
+  ): Promise<MessageStatus | null> {
+    const { notifiers, state } = this.#modules;
+    const integration = presentKey(state(), id, row);
+    const { settings = '', type = '' } = integrationAt(state(), integration) ?? {};
+    if (receipt === undefined) return null;
+    return (await notifiers.get(type)?.poll?.({ integration, settings, receipt }, cancel)) ?? null;
+  }
+}
+
+/** The key of the integration of a notification, which a reload may have changed. */
+function presentKey(
+  state: State,
+  id: string,
+  { firing, group, integration }: Notification,
+): string {
+  const rows: Rows = {
+    alert: (fingerprint) => get(state.alerts, fingerprint),
+    group: (key) => get(state.groups, key),
+  };
+  const searched = { group, firing: firing.slice(0, SEARCHED_ALERTS_MAX) };
+  return finished(awaitingGroups(rows, id, searched))[0]?.integration ?? integration;
+}
+
+/** Null while the message is still followed. */
+function endOf(
+  answer: MessageStatus | null,
+  ageMs: number,
+): Pick<FinalOutcome, 'detail' | 'result'> | null {
+  if (answer === null) {
+    const detail = 'its status cannot be read: the service gave no id, or its integration is gone';
+    return { result: 'unknown', detail };
+  }
+  const { detail, status } = answer;
+  if (status === 'delivered') return { result: 'delivered', detail };
+  if (status === 'undelivered') {
+    return { result: 'rejected', detail: `${UNDELIVERED_DETAIL}: ${detail}` };
+  }
+  if (ageMs < FOLLOW_MS_MAX) return null;
+  return { result: 'unknown', detail: `no receipt within ten hours: ${detail}` };
+}
