@@ -122,6 +122,8 @@ const verdictSchema = record(
     fallbackFor: text(LIMITS.integrationKey),
     /** True if it counts towards the limit of a digest. */
     isCounted: flag,
+    /** True if it holds a group for a digest, and the leader saw that group held already. */
+    wasHeld: flag,
   },
 );
 

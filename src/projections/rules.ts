@@ -252,6 +252,9 @@ export const RULES = {
   /** A message that a service has only accepted is unconfirmed, and is followed in the table `followed`. */
   followedMessages: { since: 9 },
 
+  /** A digest does not repeat what the digest before it has delivered. */
+  digestsOnce: { since: 9 },
+
   /** An alert with long texts or many routes takes more of the capacity for alerts of checks. */
   largeAlerts: { since: 9 },
   /** A push whose end is less than a second ahead of log time ends its alert. */

@@ -110,14 +110,14 @@ describe('the record', () => {
             ?.split(/;| until/)[0],
       ),
     ).toEqual([
-      'step 1 reaches anabel (on call in frontline)',
-      'step 2 reaches benedict',
+      'step 1 tries anabel (on call in frontline)',
+      'step 2 tries benedict',
       'acknowledged by benedict',
       'ended after step 2: its alerts are acknowledged',
     ]);
     const told = (await ask(explainCommand, folder, 'Disk')).text;
     expect(told).toMatch(
-      /step 1 reaches anabel[^]*02:00.*anabel\/webhook\[1\] notified: escalation step \(step 1, on call in frontline\)\n.*acknowledged by anabel[^]*every alert is acknowledged/,
+      /step 1 tries anabel[^]*02:00.*anabel\/webhook\[1\] notified: escalation step \(step 1, on call in frontline\)\n.*acknowledged by anabel[^]*every alert is acknowledged/,
     );
     const report = reportSchema.parse(
       JSON.parse((await ask(reportCommand, folder, '-o', 'json')).text),

@@ -35,7 +35,17 @@ export const escalationSchema = z.object({
   round: z.number(),
   step: z.number().describe('The last step that was taken, from 1.'),
   nextAt: time.describe('When the next step is due.'),
-  notified: z.array(z.string()).readonly().describe('The people and receivers reached so far.'),
+  notified: z
+    .array(z.string())
+    .readonly()
+    .describe('The people and receivers that a confirmed delivery has reached.'),
+  tried: z
+    .array(z.string())
+    .readonly()
+    .optional()
+    .describe(
+      'The people and receivers whose notifications have failed or are not confirmed yet; absent without any.',
+    ),
   alerts: z
     .array(z.string())
     .readonly()

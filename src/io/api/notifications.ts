@@ -201,6 +201,18 @@ const groupSchema = z.object({
       round: z.number(),
       step: z.number().describe('The last one taken.'),
       nextAt: optionalTime,
+      notified: z
+        .array(z.string())
+        .readonly()
+        .optional()
+        .describe('The people and receivers that a confirmed delivery has reached.'),
+      tried: z
+        .array(z.string())
+        .readonly()
+        .optional()
+        .describe(
+          'The people and receivers whose notifications have failed or are not confirmed yet.',
+        ),
       reached: z
         .array(
           z.object({
@@ -209,7 +221,9 @@ const groupSchema = z.object({
             round: z.number(),
             step: z.number(),
             schedule: z.string().nullable().describe('Through which the step named the person.'),
-            status: z.enum(['waiting', 'notified', 'refused']),
+            status: z
+              .enum(['waiting', 'notified', 'refused', 'tried'])
+              .describe('`notified` needs a confirmed delivery; until then it is `tried`.'),
             dueAt: optionalTime.describe('When its `after` has passed.'),
             isOffCall: z
               .boolean()

@@ -126,7 +126,9 @@ export const reportSchema = z.object({
         people: z
           .array(z.string())
           .readonly()
-          .describe('The author, or those whom a step has reached.'),
+          .describe(
+            'The author, or those whom a step has tried. `notifications` has who was reached.',
+          ),
         alerts: fingerprints.describe('At most 100.'),
         moreAlerts: z.number().optional().describe('Alerts that `alerts` leaves out.'),
         text: z.string(),

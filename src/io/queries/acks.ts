@@ -2,6 +2,7 @@
 
 import type { Matcher } from '../../commands/matchers.ts';
 import { matchesAll } from '../../projections/match/matching.ts';
+import { hasReached } from '../../projections/notifications/followed.ts';
 import { isOccurrenceBefore } from '../../projections/on-call/acks.ts';
 import { receiverOfKey } from '../../projections/on-call/directory.ts';
 import type { Group, State } from '../../projections/state.ts';
@@ -103,8 +104,8 @@ export function* escalationRows(at: StateAtTime, key?: string): Generator<Escala
     running,
     ([a, x], [b, y]) => x.nextAt - y.nextAt || (a.text < b.text ? -1 : 1),
   );
-  for (const [{ labels, text }, { name, nextAt, reached, round, step }, alerts] of ordered) {
-    const notified = reached.filter(({ status }) => status !== 'waiting');
+  for (const [group, { name, nextAt, round, step }, alerts] of ordered) {
+    const { labels, text } = group;
     yield {
       group: text,
       groupLabels: labelsObject(labels),
@@ -112,10 +113,22 @@ export function* escalationRows(at: StateAtTime, key?: string): Generator<Escala
       round,
       step,
       nextAt: new Date(nextAt).toISOString(),
-      notified: [...new Set(notified.map(({ integration }) => receiverOfKey(integration)))],
+      ...notifiedAndTried(group),
       ...(key === undefined ? {} : { alerts }),
     };
   }
+}
+
+/** The people and receivers that the steps of a group have reached, and those that they have only tried. */
+export function notifiedAndTried(group: Group): {
+  readonly notified: readonly string[];
+  readonly tried?: readonly string[];
+} {
+  const { alerts = [], reached = [] } = group.escalation ?? {};
+  const keys = reached.filter(({ status }) => status !== 'waiting').map((each) => each.integration);
+  const notified = new Set(keys.filter((key) => hasReached(group, key, alerts)).map(receiverOfKey));
+  const tried = [...new Set(keys.map(receiverOfKey))].filter((name) => !notified.has(name));
+  return { notified: [...notified], ...(tried.length > 0 && { tried }) };
 }
 
 function* openAlerts(

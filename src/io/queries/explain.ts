@@ -21,7 +21,8 @@ import { fingerprint as fingerprintOf, type Labels } from '../../commands/labels
 import { recordedKeys } from '../../projections/on-call/announced.ts';
 import { receiverOfKey } from '../../projections/on-call/directory.ts';
 import { isAlertStale } from '../../projections/prometheus/stale.ts';
-import { isOnlyTried } from '../../projections/notifications/followed.ts';
+import { hasReached, isOnlyTried } from '../../projections/notifications/followed.ts';
+import { notifiedAndTried } from './acks.ts';
 import { hasRule } from '../../projections/rules.ts';
 import type { Alert, Group, Notification, State } from '../../projections/state.ts';
 import { firstOf, type First, type Steps } from '../../projections/store/steps.ts';
@@ -306,6 +307,10 @@ function recipientsJson(
   const { escalation } = group;
   const reached = (escalation?.reached ?? []).map(({ isDueForReturn: _isDue, ...reach }) => ({
     ...reach,
+    status:
+      reach.status === 'notified' && !hasReached(group, reach.integration, escalation?.alerts ?? [])
+        ? ('tried' as const)
+        : reach.status,
     receiver: receiverOfKey(reach.integration),
     dueAt: timeOrNull(reach.dueAt),
   }));
@@ -320,7 +325,17 @@ function recipientsJson(
     const pausedEscalation = { name, round, step, cause, ...times };
     return now < until ? { ...others, pausedEscalation } : others;
   }
-  return { ...others, escalation: { name, round, step, nextAt: timeOrNull(nextAt), reached } };
+  return {
+    ...others,
+    escalation: {
+      name,
+      round,
+      step,
+      nextAt: timeOrNull(nextAt),
+      ...notifiedAndTried(group),
+      reached,
+    },
+  };
 }
 
 /** The last decision about the group, and what muted this alert in it. */

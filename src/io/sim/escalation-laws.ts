@@ -112,9 +112,13 @@ export class EscalationLaws {
   }
 
   /** A pause postpones the next step by its own length and no more, so the times of firing add up to the waits. */
-  #onPause({ escalation, group, kind }: Fact<'escalationPaused' | 'escalationResumed'>, at: number): void {
+  #onPause(
+    { escalation, group, kind }: Fact<'escalationPaused' | 'escalationResumed'>,
+    at: number,
+  ): void {
     const running = this.#running.get(group);
-    if (running === undefined) throw new LawBroken(ONCE, `${group} pauses or resumes without a start`);
+    if (running === undefined)
+      throw new LawBroken(ONCE, `${group} pauses or resumes without a start`);
     const { pausedAt = at, ...rest } = running;
     if (kind === 'escalationPaused') {
       this.#count('escalation paused');
@@ -160,7 +164,8 @@ export class EscalationLaws {
         running?.undelivered.delete(row.integration);
     }
     const isExcused = givenUp?.cause === 'escalation paused' || givenUp?.cause === 'off call';
-    const isDropped = row.reason === 'escalation step' && givenUp?.replacedBy === null && !isExcused;
+    const isDropped =
+      row.reason === 'escalation step' && givenUp?.replacedBy === null && !isExcused;
     if (isDropped && row.decidedAt >= (running?.startedAt ?? Infinity))
       throw new LawBroken(NOT_LOST, `${id} to ${row.integration}: ${givenUp.cause}`);
   }

@@ -22,7 +22,7 @@ import { withSupersededDoubt } from '../notifications/uncertain-deliveries.ts';
 import { Contents } from '../notifications/contents.ts';
 import { isPromisedEnds, withoutAwaited } from '../on-call/announced.ts';
 import { awaitedOf } from '../on-call/departed.ts';
-import { windowMs, withHeld } from '../on-call/digest-windows.ts';
+import { isHoldOvertaken, windowMs, withHeld } from '../on-call/digest-windows.ts';
 import { directoryOf, receiverOfKey, recipientOf, type Recipient } from '../on-call/directory.ts';
 import { withDecided } from '../on-call/escalation-decisions.ts';
 import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
@@ -83,6 +83,11 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
   }
   if (isFallbackOvertaken(group, command)) {
     const why = `an integration of its group has delivered in time: ${key}`;
+    tx.note({ kind: 'ignored', command: 'flush', subject: key, why });
+    return;
+  }
+  if (isHoldOvertaken(group, command)) {
+    const why = `a digest has delivered what its group was holding: ${key}`;
     tx.note({ kind: 'ignored', command: 'flush', subject: key, why });
     return;
   }

@@ -11,7 +11,10 @@
  * receiver nor the log gets repeated attempts for all of them. That one is of a group without a failed attempt if
  * there is one, because the others may fail by their content.
  *
- * Only the order depends on earlier states: a notification that replaces a waiting one takes its
+ * Steps of escalations and fallbacks go before the other notifications of their integration. Integrations that share a
+ * rate limit also share a queue: see `shared-queues.ts`.
+ *
+ * Apart from those queues, only the order depends on earlier states: a notification that replaces a waiting one takes its
  * position. Otherwise each tick would put all groups at the end, and a slow receiver would never get
  * the last ones. A new leader begins with the order of the timers.
  */
@@ -20,6 +23,7 @@ import type { Flush } from '../../commands/decisions.ts';
 import { UNREADABLE_DETAIL, type Attempt } from '../../commands/delivery.ts';
 import { DueHeap, type Waiting } from '../store/due-heap.ts';
 import type { Failure, Notification, State } from '../state.ts';
+import { isRateLimited, isUrgent, SharedQueues, type SharedQueue } from './shared-queues.ts';
 import { finished, type Steps } from '../store/steps.ts';
 import { emptyTable, existing, get } from '../store/table.ts';
 import { byTimeThenKey, changesOfTimers, type Timer, type Timers } from '../store/timers.ts';
@@ -59,7 +63,7 @@ const PAUSE_MS_MAX = 30_000;
 /** Changes that are applied between two pauses. */
 const CHANGES_PER_STEP = 1_024;
 
-type Queued = Pick<State, 'attemptTimers' | 'failures' | 'notifications'>;
+type Queued = Pick<State, 'attemptTimers' | 'config' | 'failures' | 'notifications'>;
 
 /** What a notification takes over from the waiting one that it replaces. */
 interface QueuePosition {
@@ -76,6 +80,12 @@ export class AttemptQueue {
   readonly #byIntegration = new Map<string, DueHeap>();
   /** By integration, the waiting notifications whose content had no attempt, in the order of their arrival. */
   readonly #untried = new Map<string, Set<Waiting>>();
+  /** By integration, the urgent notifications. Each is also in `#byIntegration`, under an item of its own. */
+  readonly #urgent = new Map<string, DueHeap>();
+  readonly #urgentItems = new Map<string, Waiting>();
+  #shared = new SharedQueues();
+  /** The shared queues in which an urgent notification holds back the others. */
+  #held: SharedQueue[] = [];
 
   /** Applies a state without pauses. */
   update(state: Queued): this {
@@ -84,10 +94,12 @@ export class AttemptQueue {
   }
 
   /** Applies a state: everything for a new leader, and the changes for one that continues. */
-  *updateInSteps({ attemptTimers, failures, notifications }: Queued): Steps<void> {
+  *updateInSteps({ attemptTimers, config, failures, notifications }: Queued): Steps<void> {
     if (this.#isPartial) this.#clear();
     this.#failures = failures;
-    if (attemptTimers === this.#timers) return;
+    if (config?.command.config !== this.#shared.config)
+      this.#shared = new SharedQueues(config?.command.config);
+    if (attemptTimers === this.#timers) return this.#holdForUrgent();
     this.#isPartial = true;
     let count = 0;
     const added: Timer[] = [];
@@ -109,11 +121,29 @@ export class AttemptQueue {
           at: Math.min(at, position?.at ?? at),
           isUntried: position?.isUntried ?? isNew,
         });
+        if (isUrgent(row)) this.#addUrgent(key);
+        if (isRateLimited(row)) {
+          const since = get(failures, row.integration)?.since ?? row.lastAt;
+          this.#shared.of(row.integration)?.noteRateLimit(row.lastAt, since);
+        }
       }
       if (++count % CHANGES_PER_STEP === 0) yield;
     }
     this.#timers = attemptTimers;
     this.#isPartial = false;
+    this.#holdForUrgent();
+  }
+
+  /** Keeps the next capacity of a shared limit for the urgent notifications that got a 429. */
+  #holdForUrgent(): void {
+    for (const queue of this.#held) queue.release();
+    this.#held = [];
+    for (const integration of this.#urgent.keys()) {
+      const [queue, failure] = [this.#shared.of(integration), get(this.#failures, integration)];
+      if (queue === null || failure === undefined || !isRateLimited(failure)) continue;
+      queue.holdFor(failure);
+      this.#held.push(queue);
+    }
   }
 
   /** The last update was interrupted, so the queue is incomplete and is built again. */
@@ -122,6 +152,8 @@ export class AttemptQueue {
     this.#waiting.clear();
     this.#byIntegration.clear();
     this.#untried.clear();
+    this.#urgent.clear();
+    this.#urgentItems.clear();
     this.#isPartial = false;
   }
 
@@ -134,33 +166,95 @@ export class AttemptQueue {
     const busy = countsOf(underWay);
     const first: Waiting[] = [];
     const others: Waiting[] = [];
-    for (const [integration, heap] of this.#byIntegration) {
-      const count = busy.get(integration) ?? 0;
-      const failure = get(this.#failures, integration);
-      if (now < pausedUntil(failure, heap.size)) continue;
-      if (isCrowded(failure, heap.size)) {
-        if (count === 0) first.push(...this.#probe(integration, heap, now));
-        continue;
-      }
-      // None takes more slots than are free, so many slow receivers cost no long search.
-      const slots = Math.min(limits.perIntegration, Math.max(1, limits.total - underWay.length));
-      const due = heap.due(now, slots - count);
-      if (count === 0) first.push(...due.splice(0, 1));
-      others.push(...due);
+    // None takes more slots than are free, so many slow receivers cost no long search.
+    const slots = Math.min(limits.perIntegration, Math.max(1, limits.total - underWay.length));
+    const ready = [...this.#byIntegration].flatMap(([integration, heap]) =>
+      this.#dueOf(integration, heap, now, { slots, running: busy.get(integration) ?? 0 }),
+    );
+    const hasFirst = new Set(busy.keys());
+    for (const waiting of this.#withinSharedQueues(ready, now, busy)) {
+      (hasFirst.has(waiting.integration) ? others : first).push(waiting);
+      hasFirst.add(waiting.integration);
     }
     for (const { integration } of first) busy.set(integration, 1);
     let free = limits.total - underWay.length - first.length;
-    const further = others.sort(byTimeThenKey).filter(({ integration }) => {
+    const further = others.sort(this.#byUrgency).filter(({ integration }) => {
       const count = busy.get(integration) ?? 0;
       if (count >= free) return false;
       busy.set(integration, count + 1);
       free--;
       return true;
     });
-    return [...first, ...further].sort(byTimeThenKey).map(({ key }) => {
+    return [...first, ...further].sort(this.#byUrgency).map(({ key }) => {
       const { tries } = existing(state.notifications, key);
       return { kind: 'attempt', notification: key, try: tries + 1, node };
     });
+  }
+
+  readonly #byUrgency = (a: Waiting, b: Waiting): number =>
+    this.#rank(a) - this.#rank(b) || byTimeThenKey(a, b);
+
+  #rank({ key }: Waiting): number {
+    return this.#urgentItems.has(key) ? 0 : 1;
+  }
+
+  /** The notifications of one integration that may begin, the urgent ones first. */
+  #dueOf(
+    integration: string,
+    heap: DueHeap,
+    now: number,
+    { running, slots }: { readonly running: number; readonly slots: number },
+  ): readonly Waiting[] {
+    const queue = this.#shared.of(integration);
+    const free = Math.min(slots - running, queue?.slots(now, true) ?? Infinity);
+    if (now < this.#pausedUntil(integration, heap, true)) return [];
+    const urgent = this.#urgent.get(integration)?.due(now, free) ?? [];
+    if (now < this.#pausedUntil(integration, heap, false)) return urgent;
+    if (isCrowded(get(this.#failures, integration), heap.size)) {
+      if (running > 0) return [];
+      return urgent.length > 0 ? urgent.slice(0, 1) : this.#probe(integration, heap, now);
+    }
+    const others = heap.due(now, free).filter(({ key }) => !this.#urgentItems.has(key));
+    return [...urgent, ...others].slice(0, Math.max(0, free));
+  }
+
+  #pausedUntil(integration: string, heap: DueHeap, urgent: boolean): number {
+    const [queue, failure] = [this.#shared.of(integration), get(this.#failures, integration)];
+    if (queue === null) return pausedUntil(failure, heap.size);
+    // A service that limits the rate is not down, and its queue sets the pace.
+    const isLimited = failure !== undefined && isRateLimited(failure);
+    const own = isLimited ? failure.quietUntil : pausedUntil(failure, heap.size);
+    return Math.max(own, queue.pausedUntil(urgent));
+  }
+
+  /** The notifications for which their shared queues have slots. An integration that has just failed goes last. */
+  #withinSharedQueues(
+    ready: readonly Waiting[],
+    now: number,
+    busy: ReadonlyMap<string, number>,
+  ): readonly Waiting[] {
+    const queued = ready.filter(({ integration }) => this.#shared.of(integration) !== null);
+    if (queued.length === 0) return ready;
+    const running = new Map<SharedQueue | null, number>();
+    for (const [integration, count] of busy) {
+      const queue = this.#shared.of(integration);
+      running.set(queue, (running.get(queue) ?? 0) + count);
+    }
+    const failedAt = ({ integration }: Waiting): number =>
+      get(this.#failures, integration)?.lastAt ?? 0;
+    queued.sort(
+      (a, b) => this.#rank(a) - this.#rank(b) || failedAt(a) - failedAt(b) || byTimeThenKey(a, b),
+    );
+    const admitted = queued.filter(({ integration, key }) => {
+      const queue = this.#shared.of(integration);
+      const count = running.get(queue) ?? 0;
+      if (count >= (queue?.slots(now, this.#urgentItems.has(key)) ?? Infinity)) return false;
+      running.set(queue, count + 1);
+      return true;
+    });
+    return ready
+      .filter(({ integration }) => this.#shared.of(integration) === null)
+      .concat(admitted);
   }
 
   /**
@@ -180,6 +274,8 @@ export class AttemptQueue {
         if (!notify) continue;
         if (owed[integration] !== undefined || doubts?.[integration] !== undefined) return false;
         if (this.#byIntegration.has(integration)) return false;
+        // Only `due` keeps the order and the pace of a shared queue.
+        if (this.#shared.of(integration) !== null) return false;
         if (get(failures, integration) !== undefined) return false;
         const count = (busy.get(integration) ?? 0) + 1;
         busy.set(integration, count);
@@ -197,11 +293,33 @@ export class AttemptQueue {
   next(now: number): number {
     let next = Infinity;
     for (const [integration, heap] of this.#byIntegration) {
-      const pause = pausedUntil(get(this.#failures, integration), heap.size);
-      const at = Math.max(heap.first?.at ?? Infinity, pause);
-      if (at > now) next = Math.min(next, at);
+      for (const urgent of [false, true]) {
+        const first = (urgent ? this.#urgent.get(integration) : heap)?.first;
+        if (first === undefined) continue;
+        const at = Math.max(first.at, this.#pausedUntil(integration, heap, urgent));
+        if (at > now) next = Math.min(next, at);
+      }
     }
     return next;
+  }
+
+  #addUrgent(key: string): void {
+    const waiting = this.#waiting.get(key);
+    if (waiting === undefined) return;
+    const item = { ...waiting };
+    const heap = this.#urgent.get(item.integration) ?? new DueHeap();
+    heap.add(item);
+    this.#urgent.set(item.integration, heap);
+    this.#urgentItems.set(key, item);
+  }
+
+  #removeUrgent(key: string): void {
+    const item = this.#urgentItems.get(key);
+    if (item === undefined) return;
+    this.#urgentItems.delete(key);
+    const heap = this.#urgent.get(item.integration);
+    heap?.remove(item);
+    if (heap?.size === 0) this.#urgent.delete(item.integration);
   }
 
   /** The one notification for a receiver that is down, if any is due. */
@@ -234,6 +352,7 @@ export class AttemptQueue {
       positions.set(successorKey(row), { at, isUntried });
     }
     this.#waiting.delete(key);
+    this.#removeUrgent(key);
     const heap = this.#byIntegration.get(waiting.integration);
     heap?.remove(waiting);
     if (heap?.first !== undefined) return;

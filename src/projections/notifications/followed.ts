@@ -165,3 +165,13 @@ function isOfPresentStep(
   if (reach === undefined || owed[integration] !== undefined) return false;
   return reach.round === onCall?.round && reach.step === onCall.step;
 }
+
+/** Whether an integration is known to have got one of these alerts as firing. */
+export function hasReached(
+  { told }: Group,
+  integration: string,
+  alerts: readonly string[],
+): boolean {
+  const confirmed = new Set(confirmedAlerts(told[integration]));
+  return alerts.some((each) => confirmed.has(each));
+}

@@ -4,6 +4,7 @@ import type { Matcher } from '../../commands/matchers.ts';
 import type { Reason, Verdict } from '../../commands/decisions.ts';
 import { matchesAll } from '../match/matching.ts';
 import { configOf } from '../match/routing.ts';
+import { hasRule } from '../rules.ts';
 import type { Group, State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
@@ -49,7 +50,12 @@ export class DigestCounts {
       if (!exempt.has(except)) exempt.set(except, yield* this.#hasMatch(except, firing));
       applied.push(exempt.get(except) === true ? verdict : this.#limited(verdict, group, limit));
     }
-    return applied;
+    if (group.held === undefined || !hasRule(this.#state, 'digestsOnce')) return applied;
+    return applied.map((each) =>
+      each.reason === HELD && group.held?.[each.integration] !== undefined
+        ? { ...each, wasHeld: true }
+        : each,
+    );
   }
 
   #limited(verdict: Verdict, group: Group, limit: number): Verdict {

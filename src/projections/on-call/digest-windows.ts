@@ -56,6 +56,11 @@ export function listHeld(tx: Transaction, integration: string, key: string): voi
   tx.put('digests', integration, { ...row, groups });
 }
 
+/** Whether a digest was delivered between a decision and its fold. The decision would hold the same alerts again. */
+export function isHoldOvertaken({ held }: Group, { verdicts }: Flush): boolean {
+  return verdicts.some((each) => each.wasHeld === true && held?.[each.integration] === undefined);
+}
+
 /** Counts the notifications of a decision, and returns its group with those that it holds. */
 export function withHeld(tx: Transaction, group: Group, command: Flush): Group {
   const { firing, group: key, verdicts } = command;

@@ -9,6 +9,7 @@ import type { Digest } from '../../commands/decisions.ts';
 import { configOf } from '../match/routing.ts';
 import { alertsOf } from '../notifications/contents.ts';
 import { oweNotification, replaceNotification } from '../notifications/notifications.ts';
+import { hasRule } from '../rules.ts';
 import type { NotifiedAlert } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
@@ -79,8 +80,12 @@ function* takeGroups(
     if (group === undefined || held === undefined) continue;
     const { alerts, firing, resolved } = yield* alertsOf(tx, part);
     const announced = announcedTo(group, integration);
+    // An end stays in a group that is held again, although the last notification had it.
+    const toldEnds = new Set(hasRule(tx, 'digestsOnce') ? group.told[integration]?.resolved : []);
+    for (const each of [...held.alerts, ...announced]) toldEnds.delete(each);
+    const news = alerts.filter((each) => !each.resolved || !toldEnds.has(each.fingerprint));
     // Without `send_resolved` an end is still the only word of an alert that was held.
-    const shown = alerts.filter(
+    const shown = news.filter(
       (each) =>
         !each.resolved ||
         recipient?.integration.sendResolved === true ||

@@ -236,6 +236,26 @@ describe('a digest', () => {
     expect(rows(desk)).toBe(2);
   });
 
+  it('does not repeat alerts when it is delivered between a decision and its fold', () => {
+    const desk = deskOf(digest(1)).push(A).at('1:00').push(B).answers('team', 'hangs').at('10:00');
+    // The next tick of the group of B is at 10:45.
+    desk.at('10:40').decidesWhile(() => desk.answersNow('team', 'ok'));
+    expect(desk.at('40:00').notified()).toEqual([
+      '0:00 team | first notification | firing A',
+      '10:45 team | digest | firing B',
+    ]);
+  });
+
+  it('does not repeat an end when the group is held again at once', () => {
+    const desk = deskOf(digest(1), ONE_GROUP).push(A).at('1:00').push(B).at('2:00');
+    // C joins while the digest is under way, so the group stays held.
+    end(desk, A).answers('team', 'hangs').at('10:01').push(C).at('11:00');
+    desk.answersNow('team', 'ok').at('40:00');
+    expect(
+      desk.notified().filter((line) => line.includes('digest') && line.includes('resolved A')),
+    ).toHaveLength(1);
+  });
+
   it('counts the groups of one turn', () => {
     const desk = deskOf(digest(2), timed({ wait: '5s' }))
       .push(A)

@@ -7,7 +7,7 @@ export interface OnCallRow {
   readonly at: number;
   readonly index: number;
   readonly what: OnCallEvent['what'];
-  /** The author, or those whom a step has reached. */
+  /** The author, or those whom a step has tried. */
   readonly people: readonly string[];
   /** Fingerprints. */
   readonly alerts: string[];

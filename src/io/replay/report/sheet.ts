@@ -295,7 +295,7 @@ function onCallSection({ names, report, times }: SectionContext): readonly Secti
       text,
     ]);
   const blocks = [table(['Time', 'Of', 'What'], rows, all.length - rows.length, more)];
-  return [{ id: 'on-call', title: 'Who was reached, and who acknowledged', blocks }];
+  return [{ id: 'on-call', title: 'Who was tried, and who acknowledged', blocks }];
 }
 
 const STORIES_SHOWN = 30;

@@ -155,7 +155,7 @@ export const step = defineEvent(
   'step',
   {
     ...ESCALATION_FIELDS,
-    /** People and receivers, each with the schedule through which the step named it. */
+    /** The people and receivers that the step tries, each with its schedule. Only an `outcome` shows who was reached. */
     reached: z.array(z.object({ name: z.string(), schedule: z.string().nullable() })).readonly(),
     nextAt: timeField,
   },
@@ -193,7 +193,7 @@ export function stepText(event: {
   const names = event.reached.map(({ name, schedule }) =>
     schedule === null ? name : `${name} (on call in ${schedule})`,
   );
-  return `${stepName(event)} reaches ${names.join(', ') || 'nobody'}`;
+  return `${stepName(event)} tries ${names.join(', ') || 'nobody'}`;
 }
 
 /** The clock of an escalation has stopped; `step` is the last one that it took. */
@@ -211,7 +211,9 @@ export const paused = defineEvent(
     fromTransition: {
       escalationPaused({ escalation: { alerts, name, round, step }, group, pause }, position) {
         const fields = { group, escalation: name, round, step, alerts };
-        return [{ ...position, what: 'paused', ...fields, cause: pause.cause, endsAt: pause.until }];
+        return [
+          { ...position, what: 'paused', ...fields, cause: pause.cause, endsAt: pause.until },
+        ];
       },
     },
   },

@@ -281,8 +281,7 @@ function OnCall({ first, last }: Run) {
 function Escalation({ alert: { ack }, group }: GroupStoryProps) {
   const { escalation, last, pausedEscalation: paused, policy } = group;
   const { name, nextAt = null, reached = [], round, step } = escalation ?? {};
-  const notified = reached.filter(({ status }) => status === 'notified');
-  const names = [...new Set(notified.map(({ receiver }) => receiver))];
+  const { notified: names = [], tried } = escalation ?? {};
   const waiting = reached.filter(({ status }) => status === 'waiting');
   const isEmpty = last?.verdicts.some(({ reason }) => reason === 'nobody is on call');
   const link = (
@@ -317,6 +316,11 @@ function Escalation({ alert: { ack }, group }: GroupStoryProps) {
         <Step icon="up" tone="warn">
           <strong>{ack ? 'Other alerts of the group escalate' : 'Escalating'}</strong> by {link}:
           step {step} of round {round}; <bdi>{names.join(', ') || 'nobody'}</bdi> reached
+          {tried !== undefined && (
+            <>
+              ; <bdi>{tried.join(', ')}</bdi> tried
+            </>
+          )}
         </Step>
       )}
       {next.map(({ at, what }) => (

@@ -40,7 +40,7 @@ export function Escalations({ rows, total }: EscalationsProps) {
 }
 
 function Running(row: EscalationAnswer) {
-  const { escalation, groupLabels, nextAt, notified, round, step } = row;
+  const { escalation, groupLabels, nextAt, notified, round, step, tried } = row;
   const filter = filtersText(
     Object.entries(groupLabels).map(([name, value]) => ({ name, operator: '=', value })),
   );
@@ -55,6 +55,11 @@ function Running(row: EscalationAnswer) {
       <p class="soft">
         <bdi>{escalation}</bdi>, step {step}
         {round > 1 && ` of round ${round}`}: <bdi>{notified.join(', ') || 'nobody'}</bdi> reached
+        {tried !== undefined && (
+          <>
+            ; <bdi>{tried.join(', ')}</bdi> tried
+          </>
+        )}
       </p>
       <p>
         next step <Time at={nextAt} />

@@ -108,7 +108,9 @@ export function OnCall({ path, query }: Route) {
           rows={
             text === ''
               ? escalations
-              : escalations.filter((each) => has(each.group, each.escalation, ...each.notified))
+              : escalations.filter((each) =>
+                  has(each.group, each.escalation, ...each.notified, ...(each.tried ?? [])),
+                )
           }
         />
       )}
