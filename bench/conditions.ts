@@ -1,20 +1,24 @@
 /**
  * `npm run bench -- conditions [--series=100000] [--only=speed|pauses|reload]`: what expression checks cost in the fold.
  *
- * It measures the processor time of the process for each reading, the heap for each series, and the longest piece of work
- * between two pauses. It fails for a piece over 100 ms. Prints a table and one JSON line a case.
+ * It measures the processor time of the fold for each reading, the heap for each series, and the longest piece of work
+ * between two pauses. It fails for a piece over 100 ms. Prints a table and one JSON line a case, and the ratios with their targets.
+ *
+ * The points come as from collectd behind a relay: each host sends its series together every 10 seconds, with a time in whole
+ * seconds. The hosts are spread over the step, and one host in a hundred swaps each pair of its steps.
  */
 
 import { parseArgs } from 'node:util';
 import type { Command } from '../src/commands/command.ts';
-import { encodeCanonical } from '../src/log/codec.ts';
+import { timesField, type Observe } from '../src/commands/observe.ts';
+import { encodeBatch, encodeCanonical } from '../src/log/codec.ts';
 import { worstTrackBytes } from '../src/projections/conditions/track-bytes.ts';
 import { expressionChecksOf } from '../src/projections/conditions/compiled-checks.ts';
 import { INITIAL_STATE } from '../src/projections/initial.ts';
 import { Projection } from '../src/projections/projection.ts';
 import { REDUCERS_MAX } from '../src/projections/reducers.ts';
 import { pagesOf, storedPage } from '../src/projections/store/snapshot-pages.ts';
-import type { Steps } from '../src/projections/store/steps.ts';
+import { finished, type Steps } from '../src/projections/store/steps.ts';
 import { hasDue } from '../src/projections/store/timers.ts';
 import { freezeStates } from '../src/projections/transaction.ts';
 import {
@@ -31,10 +35,11 @@ const { values: flags } = parseArgs({
 const SERIES = Number(flags.series);
 /** Readings in one entry, as a busy node batches them. */
 const READINGS = 4_096;
-/** Log time passes as at 200,000 readings a second. */
-const ENTRY_MS = 20;
-/** Seven seconds, so that a bucket of a window of a minute ends. */
-const ENTRIES = 350;
+const STEP_MS = 10_000;
+const SERIES_PER_HOST = 20;
+/** The steps that fill a window of a minute, and the steps of all series that are measured after that. */
+const FILLING_STEPS = 7;
+const MEASURED_STEPS = 14;
 
 const WINDOW = { value: 'avg(series, 1m)', above: 90 };
 const EACH = { series: { cpu: 'servers.<host>.cpu' }, value: 'avg(cpu, 1m)', above: 90 };
@@ -49,7 +54,12 @@ class History {
   readonly projection = new Projection(INITIAL_STATE);
   readonly series: number;
   at = 1_700_000_000_000;
+  /** False for the log of a release whose points have no times. */
+  hasTimes = true;
   #index = 0;
+  /** The points that were sent, without the first point of each series. */
+  #sent = 0;
+  readonly #startsAt = this.at;
 
   /** Null is a plain check. */
   constructor(sketch: ExpressionSketch | null, series: number) {
@@ -80,30 +90,61 @@ class History {
       const length = Math.min(READINGS, this.series - first);
       const names = Array.from({ length }, (_, i) => `servers.web-${first + i}.cpu`);
       const ids = Int32Array.from(names, (_, i) => -1 - i);
-      this.at += ENTRY_MS;
       yield* this.fold({
         kind: 'observe',
         source: 'bench',
         names,
         ids,
         values: new Float64Array(length).fill(0.5),
+        ...(this.hasTimes && timesField(new Float64Array(length).fill(this.at))),
       });
     }
   }
 
-  *read(entries: number, base = 50): Steps<void> {
-    const [ids, values] = [new Int32Array(READINGS), new Float64Array(READINGS)];
-    for (let entry = 0; entry < entries; entry++) {
-      for (let i = 0; i < READINGS; i++) ids[i] = (entry * READINGS + i) % this.series;
-      this.at += ENTRY_MS;
-      yield* this.fold({
-        kind: 'observe',
-        source: 'bench',
-        names: [],
-        ids,
-        values: values.fill(base + entry / entries),
-      });
+  /** The next entry of points, with values a little over `base`. Log time moves to the arrival of its last point. */
+  nextPoints(base: number): Observe {
+    const [ids, values, times] = [
+      new Int32Array(READINGS),
+      new Float64Array(READINGS),
+      new Float64Array(READINGS),
+    ];
+    for (let i = 0; i < READINGS; i++, this.#sent++) {
+      const [step, id] = [1 + Math.floor(this.#sent / this.series), this.#sent % this.series];
+      const host = Math.floor(id / SERIES_PER_HOST);
+      const sentAt = this.#startsAt + STEP_MS * (step + (host * SERIES_PER_HOST) / this.series);
+      const lateMs = host % 100 === 99 && step % 2 === 1 ? 2 * STEP_MS : 0;
+      ids[i] = id;
+      values[i] = base + ((id * 31 + step * 17) % 100) / 10;
+      times[i] = 1_000 * Math.floor(sentAt / 1_000) - lateMs;
+      this.at = Math.max(this.at, Math.floor(sentAt));
     }
+    return {
+      kind: 'observe',
+      source: 'bench',
+      names: [],
+      ids,
+      values,
+      ...(this.hasTimes && timesField(times)),
+    };
+  }
+
+  *read(steps: number, base = 50): Steps<void> {
+    for (let sent = 0; sent < steps * this.series; sent += READINGS)
+      yield* this.fold(this.nextPoints(base));
+  }
+
+  /** The processor time of the fold for each of the next readings, without the time that makes them. */
+  nsPerReading(readings: number): number {
+    const entries = Math.ceil(readings / READINGS);
+    let microseconds = 0;
+    for (let entry = 0; entry < entries; entry++) {
+      const points = this.nextPoints(50);
+      const before = process.cpuUsage();
+      finished(this.fold(points));
+      const { system, user } = process.cpuUsage(before);
+      microseconds += system + user;
+    }
+    return (1_000 * microseconds) / (entries * READINGS);
   }
 
   *wait(ms: number): Steps<void> {
@@ -132,22 +173,81 @@ function measureSpeed(): void {
   speedOf('plain', null);
   const few = speedOf('one window, a tenth of the series', WINDOW, SERIES / 10);
   const many = speedOf('one window', WINDOW);
+  const long = speedOf(
+    'a window of 60 points',
+    { ...WINDOW, value: 'avg(series, 10m)' },
+    SERIES / 10,
+    61,
+  );
   speedOf('an expression over a window', { ...WINDOW, value: 'avg(series, 1m) + 1' });
-  speedOf('an instance for each series', EACH);
+  const each = speedOf('an instance for each series', EACH);
   speedOf('one instance', ALL);
-  console.log(`ten times the series cost ${(many / few).toFixed(2)} times as much a reading`);
+  const plain = costOfTimes();
+  console.log(`${'FIGURE'.padEnd(66)}MEASURED   TARGET`);
+  report(
+    'plain checks: readings a second with times, against without',
+    plain.speedRatio,
+    'at least',
+    0.95,
+  );
+  report('bytes of log that the time adds to a point', plain.bytes, 'at most', 1);
+  report(
+    'one window: readings that one core folds in a second',
+    1e9 / many.ns,
+    'at least',
+    200_000,
+  );
+  report('one window: bytes a series', many.bytes, 'at most', 2_000);
+  report('a window of 60 points: bytes a series', long.bytes, 'at most', 2_000);
+  report('cost of a reading with ten times the series', many.ns / few.ns, 'at most', 1.5);
+  report('cost of a reading with a capture, against one pattern', each.ns / many.ns, 'at most', 3);
 }
 
-function speedOf(name: string, sketch: ExpressionSketch | null, series = SERIES): number {
+function report(
+  name: string,
+  measured: number,
+  side: 'at least' | 'at most',
+  target: number,
+): void {
+  const isMet = side === 'at least' ? measured >= target : measured <= target;
+  const figure = measured.toFixed(measured < 100 ? 2 : 0).padEnd(11);
+  console.log(`${name.padEnd(66)}${figure}${side} ${target}${isMet ? '' : ': MISSED'}`);
+  console.log(JSON.stringify({ bench: 'conditions', name, measured, target, isMet }));
+}
+
+/** A plain check on points with times and on points without. The two take turns, and the best round of each counts. */
+function costOfTimes(): { readonly speedRatio: number; readonly bytes: number } {
+  const [timed, untimed] = [new History(null, SERIES), new History(null, SERIES)];
+  untimed.hasTimes = false;
+  for (const history of [timed, untimed]) finished(history.create());
+  let [timedNs, untimedNs] = [Infinity, Infinity];
+  for (let round = 0; round < 10; round++) {
+    timedNs = Math.min(timedNs, timed.nsPerReading(MEASURED_STEPS * SERIES));
+    untimedNs = Math.min(untimedNs, untimed.nsPerReading(MEASURED_STEPS * SERIES));
+  }
+  const sizeOfNextEntry = (history: History): number =>
+    encodeBatch({ commands: [history.nextPoints(50)], at: history.at }).length;
+  return {
+    speedRatio: untimedNs / timedNs,
+    bytes: (sizeOfNextEntry(timed) - sizeOfNextEntry(untimed)) / READINGS,
+  };
+}
+
+function speedOf(
+  name: string,
+  sketch: ExpressionSketch | null,
+  series = SERIES,
+  fillingSteps = FILLING_STEPS,
+): { readonly ns: number; readonly bytes: number } {
+  // Caches of the last fold would keep the previous case in the heap.
+  finished(new History(sketch, 1).create());
   const empty = heapBytes();
   const history = new History(sketch && { ...sketch, for: '1h' }, series);
   longestPiece(history.create());
-  const before = process.cpuUsage();
-  longestPiece(history.read(ENTRIES));
-  const { system, user } = process.cpuUsage(before);
-  const ns = (1_000 * (system + user)) / (ENTRIES * READINGS);
+  longestPiece(history.read(fillingSteps));
+  const ns = history.nsPerReading(MEASURED_STEPS * SERIES);
   const bytes = (heapBytes() - empty) / series;
-  if (sketch !== null) longestPiece(history.read(Math.ceil(series / READINGS), 1e6));
+  if (sketch !== null) longestPiece(history.read(1, 1e6));
   longestPiece(history.wait(1_000));
   const breachBytes = (heapBytes() - empty) / series;
   const budget = worstTrackBytes(expressionChecksOf(history.projection.state), 'servers.a.cpu');
@@ -156,7 +256,7 @@ function speedOf(name: string, sketch: ExpressionSketch | null, series = SERIES)
   console.log(
     JSON.stringify({ bench: 'conditions', name, series, ns, bytes, breachBytes, budget }),
   );
-  return ns;
+  return { ns, bytes };
 }
 
 function measurePauses(): void {
@@ -170,7 +270,7 @@ function measurePauses(): void {
   for (const [name, sketch] of Object.entries(cases)) {
     const history = new History(sketch, SERIES);
     pausesOf(`${name}: new series`, history.create());
-    pausesOf(`${name}: 2 s of readings`, history.read(2_000 / ENTRY_MS, 200));
+    pausesOf(`${name}: four steps of readings`, history.read(4, 200));
     pausesOf(`${name}: the pages of a snapshot`, history.encode());
     pausesOf(`${name}: all timers at once`, history.wait(60_000));
     pausesOf(
@@ -201,6 +301,9 @@ function pausesOf(name: string, work: Steps<unknown>): void {
 }
 
 function heapBytes(): number {
+  // The first collection only marks some buffers and weak entries as free.
   globalThis.gc?.();
-  return process.memoryUsage().heapUsed;
+  globalThis.gc?.();
+  const { arrayBuffers, heapUsed } = process.memoryUsage();
+  return heapUsed + arrayBuffers;
 }
