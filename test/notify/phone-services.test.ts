@@ -201,6 +201,14 @@ describe('a message of ntfy', () => {
     expect(result.detail).toBe('published');
   });
 
+  test('a resolution beside firing alerts has the normal priority, and makes no call', async () => {
+    const onCall = { escalation: 'ops', round: 1, step: 1 };
+    const some = { notification: notification({ reason: 'some alerts resolved', onCall }) };
+    expect((await viaNtfy(NTFY, some)).body).toMatchObject({ priority: 3 });
+    const { requests, result } = await sendThrough('twilio', `{${CALL}}`, twilio, some);
+    expect([requests.length, result.result]).toEqual([0, 'delivered']);
+  });
+
   test('without a link has no button, and takes its keys as templates', async () => {
     const keys = `${API}, topic: 'to-{{ .CommonLabels.host }}', tags: 'a, b,', priority: '{{ .Status }}'`;
     const { body, result } = await viaNtfy(keys, {});

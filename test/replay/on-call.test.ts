@@ -1,5 +1,6 @@
 /** People in the tools that read a log, and in `tocsin test`. */
 
+import { readFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -359,6 +360,25 @@ describe('tocsin test', () => {
       - {to: anabel, at: 16m}
       - {to: benedict, at: 26m, firing: [Disk]}
     withheld: [{to: chatroom, by: every alert is acknowledged, alerts: [Disk]}]`);
+    expect(code === 0 ? 'passed' : text).toBe('passed');
+  });
+
+  test('pages the second person of the manual after 15 minutes of firing', async () => {
+    const manual = readFileSync(new URL('../../docs/on-call.md', import.meta.url), 'utf8');
+    const labels = '{alertname: Disk, severity: critical}';
+    const tests = `
+- name: a dip of 30 seconds
+  start: 2026-03-03T12:00:00Z
+  alerts: [{at: 0s, for: 12m, labels: ${labels}}, {at: 12m30s, labels: ${labels}}]
+  end: 17m
+  expect:
+    pages:
+      - {to: chat, at: 30s}
+      - {to: mia, at: 30s}
+      - {to: mia, at: 5m30s}
+      - {to: mia, at: 16m}
+      - {to: raj, at: 16m, reason: escalation step}`;
+    const { code, text } = await run(tests, /```yaml\n([^`]*)/.exec(manual)?.[1]);
     expect(code === 0 ? 'passed' : text).toBe('passed');
   });
 
