@@ -126,7 +126,7 @@ describe('the record', () => {
     expect(
       report.onCall?.flatMap(({ people, what }) => people.map((name) => `${what} ${name}`)),
     ).toEqual(['step anabel', 'step anabel', 'ack anabel', 'step benedict', 'ack benedict']);
-    expect((await ask(reportCommand, folder, '-o', 'md')).text).toContain('Who was reached');
+    expect((await ask(reportCommand, folder, '-o', 'md')).text).toContain('Who was tried');
     const { text } = await ask(replayCommand, folder, '--receiver', 'benedict', '-o', 'json');
     const [id] = replaySchema
       .parse(JSON.parse(text))

@@ -118,7 +118,8 @@ describe('the API', () => {
         round: 1,
         step: 1,
         nextAt: time(10 * MINUTE),
-        notified: ['<ana>'],
+        notified: [],
+        tried: ['<ana>'],
       },
     ]);
     expect((await desk.get('/metrics')).text).toContain('\ntocsin_escalations_running 1\n');
