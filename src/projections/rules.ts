@@ -5,6 +5,7 @@
 
 import type { Command } from '../commands/command.ts';
 import type { ApplyConfig } from '../commands/config.ts';
+import { needsPointTimes } from './conditions/formula.ts';
 import { hasStaleAfter, withoutStaleAfter } from './config/plain-stale-after.ts';
 import type { State } from './state.ts';
 import { FAILURES_SERIES } from './tables/failures.ts';
@@ -283,6 +284,14 @@ export const RULES = {
   promptHandOvers: { since: 9 },
   /** After an expiry or `unack`, an escalation starts without waiting for `group_interval`. */
   promptRestarts: { since: 9 },
+
+  /** Windows hold points by their own time, named inputs are evaluated step by step, and incomplete totals decide nothing. */
+  timedWindows: {
+    since: 9,
+    setting:
+      'median, abs, a window over an expression, an input with some of the captures, or N of M with named inputs',
+    usedBy: ({ config }) => config.expressionChecks?.some(needsPointTimes) === true,
+  },
 
   /** The state has the coarse time of the last reading of each series, and the time of the last edit of each check. */
   readTimes: { since: 9 },

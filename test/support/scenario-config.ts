@@ -118,6 +118,7 @@ export interface ExpressionSketch {
   /** One threshold, or levels with the highest last. */
   readonly above?: number | Readonly<Record<string, number>>;
   readonly below?: number;
+  readonly outside?: readonly [number, number];
   readonly recover?: number;
   /** A duration, or N and M. */
   readonly for?: string | readonly [number, number];
@@ -131,7 +132,7 @@ export function expressionCheck(sketch: ExpressionSketch): ExpressionCheck {
   const { name = 'HighCpu', series = 'servers.*.cpu', above, below, for: lasts = '0s' } = sketch;
   const isNamed = typeof series !== 'string';
   const threshold =
-    above === undefined && below === undefined ? null : conditionOf(sketch as CheckSketch);
+    (above ?? below ?? sketch.outside) === undefined ? null : conditionOf(sketch as CheckSketch);
   return {
     name,
     inputs: Object.entries(isNamed ? series : { series }).map(([input, pattern]) => ({

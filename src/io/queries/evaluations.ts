@@ -18,16 +18,20 @@ import {
   labelsOfLevel,
   type CompiledExpressionCheck,
 } from '../../projections/conditions/compiled-checks.ts';
-import type { SharedResults } from '../../projections/conditions/evaluation.ts';
-import { firesAtOf } from '../../projections/conditions/levels.ts';
+import { firesAtOf, isOpenResult } from '../../projections/conditions/levels.ts';
+import { instanceKey } from '../../projections/conditions/instance-rows.ts';
 import {
   evaluationOf,
-  instanceKey,
+  type SharedResults,
   seriesOfInputs,
   type ConditionRows,
-} from '../../projections/conditions/named-instances.ts';
-import { evaluationAt, type InstanceView } from '../../projections/conditions/views.ts';
-import { valueOfWindow } from '../../projections/windows/buckets.ts';
+} from '../../projections/conditions/named-evaluation.ts';
+import {
+  evaluationAt,
+  rowsOfState,
+  type InstanceView,
+} from '../../projections/conditions/views.ts';
+import type { Evaluation } from '../../projections/conditions/evaluation.ts';
 import {
   NEVER,
   READ_AT,
@@ -40,7 +44,6 @@ import { endOfWait, listeningTime } from '../../projections/series/gaps.ts';
 import type { State } from '../../projections/state.ts';
 import { rowAt } from '../../projections/store/pages.ts';
 import { firstOf, type Steps } from '../../projections/store/steps.ts';
-import { get } from '../../projections/store/table.ts';
 import { labelsObject } from '../../projections/views.ts';
 import type { EvaluationAnswer, InstanceState } from '../api/evaluations.ts';
 import { timeOrNull } from '../lib/time/time-text.ts';
@@ -68,11 +71,7 @@ export class Evaluator {
     this.#state = state;
     this.#at = at;
     this.#now = listeningTime(state.facts, at);
-    this.#rows = {
-      facts: state.facts,
-      tracksOf: (id) => rowAt(state.tracks, id),
-      instanceAt: (key) => get(state.instances, key),
-    };
+    this.#rows = rowsOfState(state);
   }
 
   /** The instance of a single pattern for a series; null if there is none, as in {@link namedInstance}. */
@@ -126,9 +125,14 @@ export class Evaluator {
         ? yield* evaluationOf(this.#rows, compiled, instance, this.#now, this.#sharedResults)
         : yield* evaluationAt(this.#state, view, this.#at);
     const inputs: InputAnswer[] = [];
-    for (const input of formula.inputs.keys()) inputs.push(yield* this.#input(view, input));
-    const value = evaluation.valueOf(formula.value);
-    const when = formula.when === null ? 1 : evaluation.valueOf(formula.when);
+    for (const input of formula.inputs.keys())
+      inputs.push(yield* this.#input(view, input, evaluation));
+    const found = evaluation.resultOf(formula);
+    const { value, when } = found;
+    const heldInputs = formula.inputs.flatMap(({ name }, input) => {
+      const samples = evaluation.samples[input];
+      return samples !== undefined && evaluation.isHeldBack(samples) ? name : [];
+    });
     const roots = [
       ...(check.value === null ? [] : [formula.value]),
       ...(formula.when === null ? [] : [formula.when]),
@@ -142,7 +146,18 @@ export class Evaluator {
     const isEvaluated = yield* this.#isEvaluated(view);
     const verdicts = levelVerdicts({ compiled, instance, evaluation, isEvaluated });
     const facts = verdicts.map((each, level) =>
-      this.#facts(view, level, each, { inputs, value, when }),
+      this.#facts(view, level, each, {
+        inputs,
+        value,
+        when,
+        heldInputs,
+        isOpen: isOpenResult(
+          check,
+          level,
+          found,
+          instance.alerts.find((alert) => alert.level === level),
+        ),
+      }),
     );
     const levels = facts.map((each, level) => this.#level(view, each, verdicts[level] as Verdict));
     const verdict = mostUrgent(verdicts);
@@ -175,7 +190,11 @@ export class Evaluator {
     return isSeriesEvaluated(this.#state, compiled, samples[READ_AT_LOG_TIME] ?? 0, this.#now);
   }
 
-  *#input({ compiled, seriesOf }: InstanceView, index: number): Steps<InputAnswer> {
+  *#input(
+    { compiled, seriesOf }: InstanceView,
+    index: number,
+    evaluation: Evaluation,
+  ): Steps<InputAnswer> {
     const { check, formula } = compiled;
     const input = formula.inputs[index] as (typeof formula.inputs)[number];
     const known = this.#sharedInputs.get(input);
@@ -194,7 +213,7 @@ export class Evaluator {
         isStale: hasReading && !this.#isFresh(compiled, samples),
         windows: input.windows.map((window) => ({
           text: termText(formula, { kind: 'window', input: index, window }),
-          value: numberOrNull(valueOfWindow(samples, window, this.#now, { changesAt: Infinity })),
+          value: numberOrNull(evaluation.valueOfWindow(samples, window)),
         })),
       };
     });
@@ -208,7 +227,7 @@ export class Evaluator {
     { compiled, instance }: InstanceView,
     level: number,
     verdict: Verdict,
-    results: Pick<LevelFacts, 'inputs' | 'value' | 'when'>,
+    results: Pick<LevelFacts, 'inputs' | 'value' | 'when' | 'heldInputs' | 'isOpen'>,
   ): LevelFacts {
     return {
       check: compiled.check,

@@ -40,6 +40,10 @@ export function termText(formula: Formula, term: Term, binding = 0): string {
     }
     case 'window':
       return `${term.window.name}(${nameOf(term.input)}, ${durationText(term.window.ms)})`;
+    case 'overSteps':
+      return `${term.window.name}(${termText(formula, term.of)}, ${durationText(term.window.ms)})`;
+    case 'abs':
+      return `abs(${termText(formula, term.of)})`;
     case 'missing':
       return `missing(${nameOf(term.input)}, ${durationText(term.ms)})`;
     case 'held':
@@ -69,6 +73,9 @@ export function callsIn(formula: Formula, term: Term, isOverSeries = false): rea
     case 'window':
     case 'missing':
       return own;
+    case 'overSteps':
+      return [...callsIn(formula, term.of), term];
+    case 'abs':
     case 'held':
     case 'default':
       return [...within(term.of), ...own];

@@ -20,6 +20,10 @@ export interface LevelFacts {
   readonly value: number;
   readonly when: number;
   readonly inputs: EvaluationAnswer['inputs'];
+  /** Whether the data that is still to come could change the result. */
+  readonly isOpen: boolean;
+  /** The names of the inputs whose newest point waits for the other points of its step. */
+  readonly heldInputs: readonly string[];
   /** A listening time, and what makes it a log time. */
   readonly now: number;
   readonly gapsMs: number;
@@ -50,9 +54,37 @@ export function levelReason(facts: LevelFacts): string {
 
 /** The reasons without the state that they lead to. */
 export function reasonsOf(facts: LevelFacts): string {
-  return [facts.notEvaluated ?? [], conditionText(facts), inheritedText(facts), policyTexts(facts)]
+  return [
+    facts.notEvaluated ?? [],
+    conditionText(facts),
+    waitTexts(facts),
+    inheritedText(facts),
+    policyTexts(facts),
+  ]
     .flat()
     .join('; ');
+}
+
+/** Why the result begins or ends no alert, although it looks as if it would. */
+function waitTexts(facts: LevelFacts): readonly string[] {
+  const { alert, check, heldInputs, isOpen, level, value, when } = facts;
+  const texts: string[] = [];
+  const result = resultOfLevel(check, level, value, when, alert);
+  if (Number.isNaN(result) && alert?.phase === 'firing' && check.noData === 'keep') {
+    texts.push(
+      'the alert goes on until the condition has a value again. If no data means no problem, write default(…, 0) or no_data: resolve',
+    );
+  }
+  if (isOpen && result === Number(alert?.isInBreach !== true)) {
+    texts.push(
+      'but a sum, count or delta is still incomplete, because its window is not full or the instance is younger than stale_after',
+    );
+  }
+  if (heldInputs.length > 0)
+    texts.push(
+      `the newest point of ${heldInputs.join(' and ')} waits for the other points of its step`,
+    );
+  return texts;
 }
 
 /** An alert that is still recorded as in breach, although the result is now false, has not been ended by an evaluation. */
@@ -108,7 +140,9 @@ function policyTexts({ alert, check, gapsMs, now }: LevelFacts): readonly string
   if (check.among !== null) {
     const count = recent.toString(2).replaceAll('0', '').length;
     const { count: needed, readings } = check.among;
-    texts.push(`${count} of the last ${readings} readings in breach, and it takes ${needed}`);
+    texts.push(
+      `${count} of the last ${readings} ${check.isNamed ? 'steps' : 'readings'} in breach, and it takes ${needed}`,
+    );
   }
   if (phase === 'firing' && !isInBreach && check.keepFiringMs > 0) {
     texts.push(`keep_firing_for ends at ${timeText(changedAt + check.keepFiringMs + gapsMs)}`);

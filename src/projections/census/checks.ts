@@ -23,7 +23,7 @@ import type { Glob } from '../match/glob.ts';
 import { isElsewhere } from '../shards/check-placement.ts';
 import { shardOf } from '../shards/ownership.ts';
 import type { AppliedConfig, State } from '../state.ts';
-import { instanceKey } from '../conditions/named-instances.ts';
+import { instanceKey } from '../conditions/instance-rows.ts';
 import { forCandidates, SEARCHED_MAX } from '../series/matching-series.ts';
 import { listChanges } from '../store/list-changes.ts';
 import { EMPTY_LIST, itemsOf } from '../store/sorted-list.ts';

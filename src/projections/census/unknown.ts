@@ -6,8 +6,12 @@
  */
 
 import { expressionChecksOf, type CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
-import type { SharedResults } from '../conditions/evaluation.ts';
-import { evaluationOf, instanceKey, seriesOfInputs } from '../conditions/named-instances.ts';
+import { instanceKey } from '../conditions/instance-rows.ts';
+import {
+  evaluationOf,
+  type SharedResults,
+  seriesOfInputs,
+} from '../conditions/named-evaluation.ts';
 import { evaluationOfSeries } from '../conditions/tracks.ts';
 import { rowsOfState } from '../conditions/views.ts';
 import { READ_AT_LOG_TIME } from '../windows/samples.ts';

@@ -7,7 +7,7 @@
 
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import type { Evaluation, SeriesOfInput } from '../conditions/evaluation.ts';
-import { resultOfLevel } from '../conditions/levels.ts';
+import { isOpenResult, resultOfLevel } from '../conditions/levels.ts';
 import { READ_AT_LOG_TIME } from '../windows/samples.ts';
 import type { CompiledCheck } from '../match/checks.ts';
 import { NOT_READ, readTimeOf, staleAgeOf } from '../series/read-times.ts';
@@ -124,11 +124,12 @@ export function* isNamedEvaluated(
 export function levelVerdicts(evaluated: Evaluated): readonly Verdict[] {
   const { compiled, evaluation, instance, isEvaluated } = evaluated;
   const { check, formula } = compiled;
-  const value = evaluation.valueOf(formula.value);
-  const when = formula.when === null ? 1 : evaluation.valueOf(formula.when);
+  const found = evaluation.resultOf(formula);
   return check.levels.map((_, level) => {
     const alert = instance.alerts.find((each) => each.level === level);
-    const result = resultOfLevel(check, level, value, when, alert);
+    let result = resultOfLevel(check, level, found.value, found.when, alert);
+    // A total that looks like a breach only because it is incomplete shows neither a breach nor health.
+    if (result === 1 && isOpenResult(check, level, found, alert)) result = NaN;
     // A breach has no alert if the fold has not seen it.
     return verdictOf(alert?.phase ?? 'clear', isEvaluated && result !== 1, !Number.isNaN(result));
   });

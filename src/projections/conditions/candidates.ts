@@ -22,12 +22,14 @@ import {
   alertOfLevel,
   fireLevel,
   firesAtOf,
+  isOpenResult,
   labelsOf,
   resultOfLevel,
   withLevel,
   type Subject,
 } from './levels.ts';
-import { evaluationOf, rowsIn, subjectOf } from './named-instances.ts';
+import { subjectOf } from './instance-rows.ts';
+import { evaluationOf, rowsIn } from './named-evaluation.ts';
 import { continuedLevel, type Orphan } from './orphans.ts';
 import { evaluationOfSeries, startTrack, subjectOfSeries } from './tracks.ts';
 import { NEVER, READ_AT, READING, type Samples } from '../windows/samples.ts';
@@ -178,12 +180,14 @@ function expressionCandidate(tx: Transaction, access: InstanceAccess): Candidate
         const evaluation = yield* access.evaluate(withSilence(access.read(), orphan), now);
         evaluated = evaluation.resultOf(formula);
       }
-      const { doubts, value, when } = evaluated;
+      const found = evaluated;
+      const { doubts, value, when } = found;
       const isIncomplete =
         doubts !== 0 || incompleteForMs(orphan.shape.meaning, meaningOf(compiled)) > 0;
       const lingers = outlastsRecovery(check, orphan);
       return check.levels.map((_, level): Result => {
         const result = resultOfLevel(check, level, value, when, orphan.alert);
+        if (isOpenResult(check, level, found, orphan.alert)) return 'unknown';
         if (result === 1) return 'breach';
         return result === 0 && !isIncomplete && !lingers ? 'no breach' : 'unknown';
       });

@@ -15,7 +15,7 @@ import {
   withLevel,
   type Subject,
 } from './levels.ts';
-import { subjectOf } from './named-instances.ts';
+import { subjectOf } from './instance-rows.ts';
 import { subjectOfSeries } from './tracks.ts';
 import { NEVER, READ_AT } from '../windows/samples.ts';
 

@@ -6,11 +6,11 @@
  */
 
 import { endOfWait, RETURN_MS, type Resumptions } from '../series/gaps.ts';
-import type { Steps } from '../store/steps.ts';
+import { sorted, type Steps } from '../store/steps.ts';
 import type { Instance } from '../tables/conditions.ts';
-import { TIME_FUNCTIONS_MAX, type Operator } from './expression.ts';
-import type { Aggregate, Formula, Term } from './formula.ts';
-import { valueOfWindow } from '../windows/buckets.ts';
+import { valueOfBuckets } from '../windows/buckets.ts';
+import { EMPTY_STEP_WINDOW, endOfPointsUntil, hasPointTimes, pointsAt } from '../windows/layout.ts';
+import { withPoint } from '../windows/points.ts';
 import {
   combined,
   NEVER,
@@ -19,16 +19,39 @@ import {
   resultOf,
   type Horizon,
   type Samples,
+  type Window,
 } from '../windows/samples.ts';
+import { emptyAfterMs, isIncomplete, medianOf, valueOfPoints } from '../windows/values.ts';
+import { TIME_FUNCTIONS_MAX } from './expression.ts';
+import type { Aggregate, Formula, Term } from './formula.ts';
+import {
+  applied,
+  rangeBetween,
+  rangeOfIncomplete,
+  rangeOfOperator,
+  type Range,
+} from './operators.ts';
+import type { Positions } from './steps.ts';
 
 /** The series of an input, in the order of their ids. */
 export type SeriesOfInput = (input: number) => Iterable<readonly [id: number, samples: Samples]>;
 
-/** Results that all instances of a check share; valid until a reading or the time changes. */
-export type SharedResults = Map<
-  Aggregate,
-  { readonly result: number; readonly changesAt: number; readonly doubts: number }
->;
+/** The result of a function over series. */
+export interface AggregateResult {
+  readonly value: number;
+  readonly range: Range;
+  readonly isIncomplete: boolean;
+  readonly changesAt: number;
+  readonly doubts: number;
+}
+
+/** The step that an evaluation stands for. It adds a point to each window over an expression. */
+export interface Step {
+  /** Its point time. Later points of the inputs do not count. */
+  readonly time: number;
+  readonly pollMs: number;
+  readonly logTime: number;
+}
 
 /** Series that are evaluated between two pauses: about a millisecond. */
 const SERIES_PER_STEP = 2_048;
@@ -49,6 +72,10 @@ export interface FormulaResult {
   readonly when: number;
   /** The {@link DOUBTS} about `when` if that is false, and otherwise about `value`. */
   readonly doubts: number;
+  /** Whether `value` is a total that still lacks points or series. */
+  readonly isIncomplete: boolean;
+  readonly rangeOfValue: Range;
+  readonly rangeOfWhen: Range;
 }
 
 export class Evaluation implements Horizon {
@@ -57,20 +84,31 @@ export class Evaluation implements Horizon {
   hasMissed = false;
   /** The samples that each input stands for; undefined without a series. */
   readonly samples: (Samples | undefined)[];
+  /** Where the series of named inputs stand; null if no series waits for another. */
+  positions: Positions | null = null;
+  step: Step | null = null;
+  /** Whether totals are incomplete while the instance is young, because it may not know all its series yet. */
+  awaitsSeries = false;
+  /** The windows over expressions, with the points of {@link step}. */
+  stepWindows: readonly Samples[] | undefined;
   readonly #staleAfterMs: number;
   readonly #instance: Instance;
   readonly #now: number;
   readonly #gaps: Resumptions;
-  #results: number[] | null = null;
+  #results: AggregateResult[] | null = null;
   #held: number[] | null = null;
   /** The pairs of each `held` that has lasted, and whose expression has no value now. */
   #lasted: number[] | null = null;
   #heldBefore: Map<number, number> | null = null;
   /** The series that a function over series is at; -1 outside of one. */
   #series = -1;
-  /** The doubts about the terms evaluated so far, and about each function over series. */
+  /** The doubts about the terms evaluated so far. */
   #doubts = 0;
-  #doubtsOfResults: number[] | null = null;
+  /** These two describe the term that was evaluated last: see `operators.ts`. */
+  #range: Range = null;
+  #isIncomplete = false;
+  /** The slots of the windows over expressions whose expression was evaluated, as bits. */
+  #steppedSlots = 0;
   /** Series since the last pause, each by the cost of its formula. */
   #work = 0;
 
@@ -87,6 +125,7 @@ export class Evaluation implements Horizon {
     this.#instance = instance;
     this.#now = now;
     this.samples = samples;
+    this.stepWindows = instance.stepWindows;
   }
 
   /**
@@ -104,6 +143,7 @@ export class Evaluation implements Horizon {
   /** A copy for further questions, which change neither the `held` nor the deadline of this evaluation. */
   fork(): Evaluation {
     const copy = new Evaluation(this.#staleAfterMs, this.#instance, this.#now, [...this.samples]);
+    copy.positions = this.positions;
     copy.#results = this.#results;
     copy.#heldBefore = this.#heldBefore;
     return copy;
@@ -115,36 +155,35 @@ export class Evaluation implements Horizon {
     this.samples[input] = samples;
   }
 
-  /** Computes the functions over series, which must precede {@link valueOf}. */
+  /** Computes the functions over series, which must precede {@link valueOf}. `shared` has the results that instances can share. */
   *aggregate(
     { aggregates, cost }: Formula,
     seriesOf: SeriesOfInput,
-    shared: SharedResults,
+    shared?: Map<Aggregate, AggregateResult>,
   ): Steps<void> {
     const { held } = this.#instance;
     for (let from = 0; from < held.length; from += 2 * SERIES_PER_STEP) {
       if (from > 0) yield;
       addPairs((this.#heldBefore ??= new Map()), held.slice(from, from + 2 * SERIES_PER_STEP));
     }
-    const results: number[] = (this.#results = []);
-    const doubts: number[] = (this.#doubtsOfResults = []);
+    const results: AggregateResult[] = (this.#results = []);
     for (const aggregate of aggregates) {
-      let known = shared.get(aggregate);
-      if (known === undefined) {
-        this.#doubts = 0;
-        const result = yield* this.#over(aggregate, seriesOf, cost);
-        known = { result, changesAt: this.changesAt, doubts: this.#doubts };
-        if (aggregate.isShared) shared.set(aggregate, known);
-      }
-      results.push(known.result);
-      doubts.push(known.doubts);
-      this.changesAt = Math.min(this.changesAt, known.changesAt);
+      const result = shared?.get(aggregate) ?? (yield* this.#over(aggregate, seriesOf, cost));
+      if (aggregate.isShared) shared?.set(aggregate, result);
+      results.push(result);
+      this.changesAt = Math.min(this.changesAt, result.changesAt);
     }
   }
 
-  *#over({ input, name, of }: Aggregate, seriesOf: SeriesOfInput, cost: number): Steps<number> {
+  *#over(
+    { input, name, of }: Aggregate,
+    seriesOf: SeriesOfInput,
+    cost: number,
+  ): Steps<AggregateResult> {
     const outside = this.samples[input];
-    let [total, weight] = [0, 0];
+    const values: number[] = [];
+    let [total, low, high, weight, incomplete] = [0, 0, 0, 0, 0];
+    this.#doubts = 0;
     for (const [id, samples] of seriesOf(input)) {
       this.#work += cost;
       if (this.#work > SERIES_PER_STEP) {
@@ -154,12 +193,25 @@ export class Evaluation implements Horizon {
       this.#series = id;
       this.samples[input] = samples;
       const value = this.valueOf(of);
-      if (!Number.isNaN(value)) total = combined(name, total, weight++, value);
+      if (Number.isNaN(value)) continue;
+      if (name === 'median') values.push(value);
+      if (this.#isIncomplete) incomplete++;
+      low = combined(name, low, weight, this.#range?.[0] ?? value);
+      high = combined(name, high, weight, this.#range?.[1] ?? value);
+      total = combined(name, total, weight++, value);
     }
     if (this.#series === -1) this.#doubts |= DOUBTS.unread;
     this.#series = -1;
     this.samples[input] = outside;
-    return resultOf(name, total, weight);
+    const ordered = name === 'median' ? yield* sorted(values, (a, b) => a - b) : null;
+    return {
+      value: ordered ? medianOf(weight, (rank) => ordered[rank]) : resultOf(name, total, weight),
+      range: rangeBetween(resultOf(name, low, weight), resultOf(name, high, weight)),
+      // One young window among many must not leave the result open, or a fleet whose hosts come and go would never alert.
+      isIncomplete: name !== 'count' && incomplete > 0 && (incomplete === weight || name === 'min'),
+      changesAt: this.changesAt,
+      doubts: this.#doubts,
+    };
   }
 
   /** Evaluates both expressions of a formula. */
@@ -167,32 +219,40 @@ export class Evaluation implements Horizon {
     this.#doubts = 0;
     const value = this.valueOf(formula.value);
     const ofValue = this.#doubts;
+    const isValueIncomplete = this.#isIncomplete;
+    const rangeOfValue = this.#range;
     this.#doubts = 0;
     const when = formula.when === null ? 1 : this.valueOf(formula.when);
-    return { value, when, doubts: when === 0 ? this.#doubts : ofValue };
+    return {
+      value,
+      when,
+      doubts: when === 0 ? this.#doubts : ofValue,
+      isIncomplete: isValueIncomplete,
+      rangeOfValue,
+      rangeOfWhen: formula.when === null ? null : this.#range,
+    };
   }
 
   valueOf(term: Term): number {
+    this.#range = null;
+    this.#isIncomplete = false;
     switch (term.kind) {
       case 'number':
         return term.value;
-      case 'input': {
-        const samples = this.samples[term.input];
-        if (!this.#isRead(samples)) return NaN;
-        const isStale = this.#isOver((samples[READ_AT] as number) + 1, this.#staleAfterMs);
-        return isStale ? NaN : (samples[READING] as number);
-      }
+      case 'input':
+        return this.#readingOf(this.samples[term.input]);
       case 'not':
-        return applied('==', this.valueOf(term.of), 0);
+        return this.#applied('==', this.valueOf(term.of), 0);
       case 'negate':
-        return 0 - this.valueOf(term.of);
+        return this.#applied('*', this.valueOf(term.of), -1);
+      case 'abs':
+        return this.#absolute(this.valueOf(term.of));
       case 'binary':
         return this.#binary(term);
-      case 'window': {
-        const samples = this.samples[term.input];
-        if (!this.#isRead(samples)) return resultOf(term.window.name, 0, 0);
-        return valueOfWindow(samples, term.window, this.#now, this);
-      }
+      case 'window':
+        return this.valueOfWindow(this.samples[term.input], term.window);
+      case 'overSteps':
+        return this.#overSteps(term);
       case 'missing': {
         const readAt = this.samples[term.input]?.[READ_AT] ?? NEVER;
         const isMissing = this.#isOver(
@@ -206,13 +266,106 @@ export class Evaluation implements Horizon {
       case 'held':
         return this.#hold(term.slot, this.valueOf(term.of), term.ms);
       case 'aggregate':
-        this.#doubts |= this.#doubtsOfResults?.[term.slot] ?? 0;
-        return this.#results?.[term.slot] ?? NaN;
+        return this.#aggregated(term);
       case 'default': {
         const value = this.valueOf(term.of);
-        return Number.isNaN(value) ? term.value : value;
+        if (!Number.isNaN(value)) return value;
+        this.#range = null;
+        this.#isIncomplete = false;
+        return term.value;
       }
     }
+  }
+
+  /** Whether the newest point of a series does not count yet, because other series lack their point of that step. */
+  isHeldBack(samples: Samples): boolean {
+    return hasPointTimes(samples) && this.#endOf(samples) < samples.length;
+  }
+
+  /** The position after the newest point of a series that counts. */
+  #endOf(samples: Samples): number {
+    if (this.positions === null && this.step === null) return samples.length;
+    const heldAt = this.positions?.heldAt(samples, this) ?? Infinity;
+    return endOfPointsUntil(samples, Math.min(heldAt, this.step?.time ?? Infinity));
+  }
+
+  #readingOf(samples: Samples | undefined): number {
+    if (!this.#isRead(samples)) return NaN;
+    if (this.#isOver((samples[READ_AT] as number) + 1, this.#staleAfterMs)) return NaN;
+    if (!hasPointTimes(samples)) return samples[READING] as number;
+    const end = this.#endOf(samples);
+    return end === pointsAt(samples) ? NaN : (samples[end - 1] as number);
+  }
+
+  valueOfWindow(samples: Samples | undefined, window: Window): number {
+    const empty = resultOf(window.name, 0, 0);
+    if (!this.#isRead(samples)) {
+      this.#isIncomplete = this.#isYoung(window.ms);
+      return empty;
+    }
+    if (!hasPointTimes(samples)) return valueOfBuckets(samples, window, this.#now, this);
+    if (this.#isOver(samples[READ_AT] as number, emptyAfterMs(samples, window))) return empty;
+    const end = this.#endOf(samples);
+    if (end === pointsAt(samples)) return NaN;
+    this.#isIncomplete = isIncomplete(samples, window, end);
+    return valueOfPoints(samples, window, end);
+  }
+
+  #overSteps({ of, slot, window }: Term & { readonly kind: 'overSteps' }): number {
+    // Inside a function over series it is asked for each series, and its expression is evaluated once.
+    if ((this.#steppedSlots & (1 << slot)) === 0) {
+      this.#steppedSlots |= 1 << slot;
+      const series = this.#series;
+      this.#series = -1;
+      const value = this.valueOf(of);
+      this.#series = series;
+      if (!Number.isNaN(value) && this.#range === null) this.#addStep(slot, window, value);
+    }
+    this.#range = null;
+    this.#isIncomplete = false;
+    const samples = this.stepWindows?.[slot];
+    if (!this.#isRead(samples)) return NaN;
+    if (this.#isOver(samples[READ_AT] as number, emptyAfterMs(samples, window))) return NaN;
+    const end = endOfPointsUntil(samples, this.step?.time ?? Infinity);
+    return end === pointsAt(samples) ? NaN : valueOfPoints(samples, window, end);
+  }
+
+  #addStep(slot: number, window: Window, value: number): void {
+    if (this.step === null) return;
+    const all = [...(this.stepWindows ?? [])];
+    while (all.length <= slot) all.push(EMPTY_STEP_WINDOW);
+    const retention = { windows: [window], keepMs: window.ms, isStepped: false };
+    const point = { ...this.step, value, hasOwnTime: true, replaces: true, now: this.#now };
+    all[slot] = withPoint(all[slot] as Samples, retention, point);
+    this.stepWindows = all;
+  }
+
+  #aggregated({ isTotal, slot }: Term & { readonly kind: 'aggregate' }): number {
+    const result = this.#results?.[slot];
+    if (result === undefined) return NaN;
+    this.#doubts |= result.doubts;
+    this.#range = result.range;
+    this.#isIncomplete = result.isIncomplete || (isTotal && this.#isYoung(this.#staleAfterMs));
+    return result.value;
+  }
+
+  #isYoung(ms: number): boolean {
+    return this.awaitsSeries && !this.hasCome(this.#instance.startedAt + ms);
+  }
+
+  /** An operator between the term that was evaluated last and a number. */
+  #applied(operator: '==' | '*', value: number, number: number): number {
+    this.#range = rangeOfOperator(operator, value, this.#range, number, null);
+    this.#isIncomplete = false;
+    return applied(operator, value, number);
+  }
+
+  #absolute(value: number): number {
+    if (this.#range !== null) {
+      const [low, high] = this.#range;
+      this.#range = rangeBetween(Math.max(0, low, -high), Math.max(-low, high));
+    }
+    return Math.abs(value);
   }
 
   /** Whether a listening time has come. If not, the instance must be evaluated again then. */
@@ -242,25 +395,41 @@ export class Evaluation implements Horizon {
 
   /** A side of `&&` or `||` that decides alone, and about which there is no doubt, removes the doubts about the other side. */
   #binary({ left, operator, right }: Term & { readonly kind: 'binary' }): number {
-    if (operator !== '&&' && operator !== '||')
-      return applied(operator, this.valueOf(left), this.valueOf(right));
     const before = this.#doubts;
     this.#doubts = 0;
     const first = this.valueOf(left);
     const ofFirst = this.#doubts;
+    const rangeOfFirst = this.#range;
+    const isFirstIncomplete = this.#isIncomplete;
     this.#doubts = 0;
     const second = this.valueOf(right);
+    let range = rangeOfOperator(operator, first, rangeOfFirst, second, this.#range);
+    if (isFirstIncomplete && isNumber(right))
+      range ??= rangeOfIncomplete(operator, first, second, true);
+    if (this.#isIncomplete && isNumber(left))
+      range ??= rangeOfIncomplete(operator, second, first, false);
+    this.#range = range;
+    this.#isIncomplete = false;
     const isCertain =
-      (ofFirst === 0 && decidesAlone(operator, first)) ||
-      (this.#doubts === 0 && decidesAlone(operator, second));
+      (operator === '&&' || operator === '||') &&
+      ((ofFirst === 0 && decidesAlone(operator, first)) ||
+        (this.#doubts === 0 && decidesAlone(operator, second)));
     this.#doubts = isCertain ? before : before | ofFirst | this.#doubts;
     return applied(operator, first, second);
   }
 
+  /** An open result of its expression neither starts the time of a `held` nor ends it. */
   #hold(slot: number, value: number, ms: number): number {
-    if (value === 0) return 0;
+    const isOpen = this.#range !== null;
+    this.#range = null;
+    this.#isIncomplete = false;
+    if (value === 0 && !isOpen) return 0;
     const key = (this.#series + 1) * TIME_FUNCTIONS_MAX + slot;
     this.#heldBefore ??= addPairs(new Map(), this.#instance.held);
+    if (isOpen && !this.#heldBefore.has(key)) {
+      this.#range = [0, 1];
+      return 0;
+    }
     const since = this.#heldBefore.get(key) ?? this.#now;
     if (Number.isNaN(value)) {
       if (since + ms <= this.#now) (this.#lasted ??= []).push(key, since);
@@ -271,6 +440,10 @@ export class Evaluation implements Horizon {
     if (!hasLasted) this.#doubts |= DOUBTS.tooEarly;
     return Number(hasLasted);
   }
+}
+
+function isNumber(term: Term): boolean {
+  return term.kind === 'number' || (term.kind === 'negate' && term.of.kind === 'number');
 }
 
 function decidesAlone(operator: '&&' | '||', side: number): boolean {
@@ -300,42 +473,4 @@ export function* heldWithout(
 function addPairs(map: Map<number, number>, pairs: readonly number[]): Map<number, number> {
   for (let i = 0; i < pairs.length; i += 2) map.set(pairs[i] as number, pairs[i + 1] as number);
   return map;
-}
-
-/** An operator in three-valued logic: no value spreads, unless the other side decides alone. */
-export function applied(operator: Operator, left: number, right: number): number {
-  if (operator === '&&' && (left === 0 || right === 0)) return 0;
-  if (operator === '||' && (Boolean(left) || Boolean(right))) return 1;
-  if (Number.isNaN(left) || Number.isNaN(right)) return NaN;
-  const result = Number(ofValues(operator, left, right));
-  return Number.isFinite(result) ? result + 0 : NaN;
-}
-
-function ofValues(operator: Operator, left: number, right: number): number | boolean {
-  switch (operator) {
-    case '+':
-      return left + right;
-    case '-':
-      return left - right;
-    case '*':
-      return left * right;
-    case '/':
-      return left / right;
-    case '<':
-      return left < right;
-    case '<=':
-      return left <= right;
-    case '>':
-      return left > right;
-    case '>=':
-      return left >= right;
-    case '==':
-      return left === right;
-    case '!=':
-      return left !== right;
-    case '&&':
-      return true;
-    case '||':
-      return false;
-  }
 }

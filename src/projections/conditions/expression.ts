@@ -4,8 +4,10 @@
  * Promise: time and depth are bounded for every text, and a mistake has its position.
  */
 
-export const WINDOW_FUNCTIONS = ['avg', 'min', 'max', 'sum', 'count', 'rate', 'delta'] as const;
-export const AGGREGATIONS = ['avg', 'min', 'max', 'sum', 'count'] as const;
+/** The functions over time that take any expression. The others take only an input. */
+const OVER_EXPRESSIONS = ['avg', 'min', 'max', 'median'] as const;
+export const AGGREGATIONS = [...OVER_EXPRESSIONS, 'sum', 'count'] as const;
+export const WINDOW_FUNCTIONS = [...AGGREGATIONS, 'rate', 'delta'] as const;
 
 export type WindowFunction = (typeof WINDOW_FUNCTIONS)[number];
 export type Aggregation = (typeof AGGREGATIONS)[number];
@@ -32,7 +34,7 @@ export interface InputName {
 export type Expression = { readonly position: number } & (
   | InputName
   | { readonly kind: 'number'; readonly value: number }
-  | { readonly kind: 'not' | 'negate'; readonly of: Expression }
+  | { readonly kind: 'not' | 'negate' | 'abs'; readonly of: Expression }
   | {
       readonly kind: 'binary';
       readonly operator: Operator;
@@ -42,7 +44,7 @@ export type Expression = { readonly position: number } & (
   | {
       readonly kind: 'window';
       readonly name: WindowFunction;
-      readonly of: InputName;
+      readonly of: Expression;
       readonly ms: number;
     }
   | { readonly kind: 'missing'; readonly of: InputName; readonly ms: number }
@@ -178,13 +180,14 @@ class Parser {
 
   #call(name: string, position: number): Expression {
     const window = WINDOW_FUNCTIONS.find((each) => each === name);
-    if (window === undefined && !['missing', 'held', 'default'].includes(name)) {
+    if (window === undefined && !['missing', 'held', 'default', 'abs'].includes(name)) {
       const hint = /^not$/i.test(name)
         ? 'write ! in place of not, and put the whole expression in quotes'
-        : `the functions are ${WINDOW_FUNCTIONS.join(', ')}, missing, held and default`;
+        : `the functions are ${WINDOW_FUNCTIONS.join(', ')}, missing, held, default and abs`;
       throw new Mistake(`${name} is not a function`, position, hint);
     }
     const of = this.#binary(0);
+    if (name === 'abs') return { kind: 'abs', of, position };
     const aggregation = AGGREGATIONS.find((each) => each === name);
     if (aggregation === undefined) {
       this.#expect(',', `write ${name}(…, ${name === 'default' ? '0' : '5m'})`);
@@ -193,13 +196,15 @@ class Parser {
     }
     if (name === 'default') return { kind: 'default', of, value: this.#constant(), position };
     if (name === 'held') return { kind: 'held', of, ms: this.#duration(DURATION_MS_MAX), position };
-    if (of.kind !== 'input') {
-      const hint = `apply it to each input, as in ${name}(a, 5m)`;
-      throw new Mistake(`${name} over time takes an input, not an expression`, position, hint);
-    }
-    return window === undefined
-      ? { kind: 'missing', of, ms: this.#duration(DURATION_MS_MAX), position }
-      : { kind: 'window', name: window, of, ms: this.#duration(WINDOW_MS_MAX), position };
+    if (
+      window !== undefined &&
+      (of.kind === 'input' || OVER_EXPRESSIONS.some((each) => each === name))
+    )
+      return { kind: 'window', name: window, of, ms: this.#duration(WINDOW_MS_MAX), position };
+    if (of.kind === 'input')
+      return { kind: 'missing', of, ms: this.#duration(DURATION_MS_MAX), position };
+    const hint = `apply it to each input, as in ${name}(a, 5m)`;
+    throw new Mistake(`${name} over time takes an input, not an expression`, position, hint);
   }
 
   #constant(): number {

@@ -11,7 +11,9 @@ import { rowsVisited, visitNodes } from '../store/visited.ts';
 import type { Instance } from '../tables/conditions.ts';
 import { expressionChecksOf, type Configured, type Feed } from './compiled-checks.ts';
 import { Evaluation } from './evaluation.ts';
-import { emptySamples, withReading } from '../windows/buckets.ts';
+import type { Input } from './formula.ts';
+import { emptyPoints } from '../windows/layout.ts';
+import { pointAt, withPoint } from '../windows/points.ts';
 import type { Samples } from '../windows/samples.ts';
 
 /** Work for one command, in visited rows: a few milliseconds. Names of ordinary checks take under half a row each. */
@@ -45,13 +47,13 @@ export function namesInBreach(state: Configured, readings: Observe): ReadonlySet
 /** Evaluates a check as if this were its only reading. */
 function breachesAlone([{ check, formula }, input]: Feed, reading: number): boolean {
   visitNodes(EVALUATION_NODES * formula.cost);
-  const windows = formula.inputs[input]?.windows ?? [];
-  const own = withReading(emptySamples(windows), windows, reading, 0, 0);
+  const retention = formula.inputs[input] as Input;
+  const own = withPoint(emptyPoints(retention.windows), retention, pointAt(1, 0, reading));
   const samples: (Samples | undefined)[] = [];
   samples[input] = own;
   const evaluation = new Evaluation(check.staleAfterMs, NEW_INSTANCE, 0, samples);
   if (formula.aggregates.length > 0) {
-    finished(evaluation.aggregate(formula, (of) => (of === input ? [[0, own]] : []), new Map()));
+    finished(evaluation.aggregate(formula, (of) => (of === input ? [[0, own]] : [])));
   }
   const value = evaluation.valueOf(formula.value);
   const when = formula.when === null ? 1 : evaluation.valueOf(formula.when);

@@ -17,14 +17,15 @@ import {
   type Operator,
 } from './expression.ts';
 import { namedPattern, singlePattern, type InputPattern } from './input-patterns.ts';
-import { offsetOfWindow } from '../windows/buckets.ts';
+import type { Retention } from '../windows/points.ts';
 import type { Window } from '../windows/samples.ts';
 
-/** `input` and `slot` are indexes. */
+/** `input` and `slot` are indexes. `overSteps` is a window over an expression, which has one point for each step.
+ * `isTotal` is set for `sum` and `count`, which grow with the number of series. */
 export type Term =
   | { readonly kind: 'number'; readonly value: number }
   | { readonly kind: 'input'; readonly input: number }
-  | { readonly kind: 'not' | 'negate'; readonly of: Term }
+  | { readonly kind: 'not' | 'negate' | 'abs'; readonly of: Term }
   | {
       readonly kind: 'binary';
       readonly operator: Operator;
@@ -32,9 +33,15 @@ export type Term =
       readonly right: Term;
     }
   | { readonly kind: 'window'; readonly input: number; readonly window: Window }
+  | {
+      readonly kind: 'overSteps';
+      readonly slot: number;
+      readonly of: Term;
+      readonly window: Window;
+    }
   | { readonly kind: 'missing'; readonly input: number; readonly ms: number }
   | { readonly kind: 'held'; readonly slot: number; readonly of: Term; readonly ms: number }
-  | { readonly kind: 'aggregate'; readonly slot: number }
+  | { readonly kind: 'aggregate'; readonly slot: number; readonly isTotal: boolean }
   | { readonly kind: 'default'; readonly of: Term; readonly value: number };
 
 /** A function over series. */
@@ -47,9 +54,8 @@ export interface Aggregate {
   readonly isShared: boolean;
 }
 
-export interface Input extends InputPattern {
+export interface Input extends InputPattern, Retention {
   readonly name: string;
-  readonly windows: readonly Window[];
 }
 
 export interface Formula {
@@ -63,6 +69,12 @@ export interface Formula {
   readonly usesMissing: boolean;
   /** The number of its `held`. */
   readonly holds: number;
+  /** The number of its windows over expressions. */
+  readonly stepWindows: number;
+  /** Whether each step of its named inputs must be evaluated, because `N of M` or a window over an expression counts steps. */
+  readonly countsSteps: boolean;
+  /** Whether it has something that reducer version 8 cannot evaluate. */
+  readonly needsPointTimes: boolean;
   /** The durations of its longest window, `missing`, and function over time of any kind; 0 without one. */
   readonly windowMs: number;
   readonly missingMs: number;
@@ -76,7 +88,8 @@ export interface Formula {
 export type FormulaSource = Pick<
   ExpressionCheck,
   'exclude' | 'inputs' | 'isNamed' | 'value' | 'when'
->;
+> &
+  Partial<Pick<ExpressionCheck, 'among'>>;
 
 /** The key of a check that has a mistake; an input is named by its index. */
 export type FormulaPart = 'value' | 'when' | number;
@@ -97,6 +110,11 @@ export function compileFormula(source: FormulaSource): CompiledFormula {
   }
 }
 
+export function needsPointTimes(source: FormulaSource): boolean {
+  const compiled = compileFormula(source);
+  return compiled.ok && compiled.formula.needsPointTimes;
+}
+
 /** What the argument of a function over series reads, without the functions over series inside it. */
 interface Reads {
   readonly inputs: Set<number>;
@@ -106,7 +124,11 @@ interface Reads {
 class Compiler {
   part: FormulaPart = 0;
   readonly #source: FormulaSource;
-  readonly #inputs: (Input & { readonly windows: Window[] })[] = [];
+  readonly #inputs: (InputPattern & {
+    readonly name: string;
+    readonly windows: Window[];
+    keepMs: number;
+  })[] = [];
   readonly #aggregates: Aggregate[] = [];
   readonly #used = new Set<number>();
   #timeFunctions = 0;
@@ -114,13 +136,17 @@ class Compiler {
   #holds = 0;
   #longestMs = 0;
   #terms = 0;
+  #stepWindows = 0;
+  /** The sum of the durations of the windows over expressions around the term that is being compiled. */
+  #enclosingMs = 0;
+  #needsPointTimes = false;
 
   constructor(source: FormulaSource) {
     this.#source = source;
   }
 
   compile(): Formula {
-    const { exclude, inputs, isNamed } = this.#source;
+    const { among = null, exclude, inputs, isNamed } = this.#source;
     for (const [i, { name, pattern }] of inputs.entries()) {
       this.part = i;
       const input = (isNamed ? namedPattern : singlePattern)(pattern);
@@ -129,13 +155,19 @@ class Compiler {
         glob: excluding(input.glob, exclude),
         name,
         windows: [],
+        keepMs: 0,
       });
     }
     const captures = this.#commonCaptures();
     const value = this.#expression('value') ?? this.#defaultValue();
     const when = this.#expression('when');
+    const countsSteps = isNamed && (among !== null || this.#stepWindows > 0);
+    const combinesSeries = inputs.length > 1 || this.#inputs.some((each) => each.hasWildcards);
     return {
-      inputs: this.#inputs,
+      inputs: this.#inputs.map((each) => ({ ...each, isStepped: countsSteps || combinesSeries })),
+      stepWindows: this.#stepWindows,
+      countsSteps,
+      needsPointTimes: this.#needsPointTimes || countsSteps || this.#stepWindows > 0,
       captures,
       value,
       when,
@@ -143,7 +175,7 @@ class Compiler {
       usesMissing: this.#missingMs > 0,
       missingMs: this.#missingMs,
       holds: this.#holds,
-      windowMs: Math.max(0, ...this.#inputs.flatMap(({ windows }) => windows.map(({ ms }) => ms))),
+      windowMs: Math.max(0, ...this.#inputs.map(({ keepMs }) => keepMs)),
       longestMs: this.#longestMs,
       cost: 1 + Math.floor(this.#terms / TERMS_PER_ROW),
       unused: this.#inputs.filter((_, i) => !this.#used.has(i)).map(({ name }) => name),
@@ -153,11 +185,14 @@ class Compiler {
   #commonCaptures(): readonly string[] {
     const lists = this.#inputs.map(({ captures }) => captures.map(({ name }) => name));
     const all = [...new Set(lists.flat())].sort();
-    for (const [i, own] of lists.entries()) {
-      const absent = all.find((name) => !own.includes(name));
-      if (own.length === 0 || absent === undefined) continue;
-      this.part = i;
-      throw new Mistake(`lacks <${absent}>`, 0, 'an input has all captures of its check, or none');
+    this.#needsPointTimes ||= lists.some((own) => own.length > 0 && own.length < all.length);
+    const longest = lists.reduce((most, own) => (own.length > most.length ? own : most), []);
+    const absent = all.find((name) => !longest.includes(name));
+    if (absent !== undefined) {
+      this.part = lists.indexOf(longest);
+      const hint =
+        'one input must have all captures of its check; the others may have some or none';
+      throw new Mistake(`lacks <${absent}>`, 0, hint);
     }
     return all;
   }
@@ -177,6 +212,8 @@ class Compiler {
 
   #term(node: Expression, reads: Reads | null): Term {
     this.#terms++;
+    this.#needsPointTimes ||=
+      node.kind === 'abs' || (node.kind !== 'input' && 'name' in node && node.name === 'median');
     switch (node.kind) {
       case 'number':
         return { kind: 'number', value: node.value };
@@ -184,6 +221,7 @@ class Compiler {
         return { kind: 'input', input: this.#input(node, reads) };
       case 'not':
       case 'negate':
+      case 'abs':
         return { kind: node.kind, of: this.#term(node.of, reads) };
       case 'binary': {
         const left = this.#term(node.left, reads);
@@ -196,7 +234,8 @@ class Compiler {
       }
       case 'window': {
         this.#countTimeFunction(node);
-        const input = this.#input(node.of, reads);
+        if (node.of.kind !== 'input') return this.#overSteps(node, reads);
+        const input = this.#input(node.of, reads, node.ms);
         return { kind: 'window', input, window: this.#window(input, node) };
       }
       case 'missing':
@@ -217,7 +256,7 @@ class Compiler {
     }
   }
 
-  #input({ name, position }: InputName, reads: Reads | null): number {
+  #input({ name, position }: InputName, reads: Reads | null, windowMs = 0): number {
     const index = this.#inputs.findIndex((each) => each.name === name);
     const input = this.#inputs[index];
     if (input === undefined) {
@@ -225,10 +264,12 @@ class Compiler {
       throw new Mistake(`${name} is not an input`, position, `this check has: ${names}`);
     }
     if (input.hasWildcards && reads === null) {
-      const hint = `combine them, as in sum(${name}), or write a <capture> for each wildcard`;
+      const where = this.#enclosingMs === 0 ? '' : ' inside the function over time';
+      const hint = `combine them${where}, as in sum(${name}), or write a <capture> for each wildcard`;
       throw new Mistake(`${name} matches several series`, position, hint);
     }
     this.#used.add(index);
+    input.keepMs = Math.max(input.keepMs, this.#enclosingMs + windowMs);
     reads?.inputs.add(index);
     if (reads !== null && input.captures.length > 0) reads.isShared = false;
     return index;
@@ -238,9 +279,19 @@ class Compiler {
     const windows = this.#inputs[input]?.windows ?? [];
     const known = windows.find((each) => each.name === name && each.ms === ms);
     if (known !== undefined) return known;
-    const window = { name, ms, offset: offsetOfWindow(windows.length) };
+    const window = { name, ms, slot: windows.length };
     windows.push(window);
     return window;
+  }
+
+  /** A window over an expression has one value for an instance, also inside a function over series. */
+  #overSteps(node: Expression & { readonly kind: 'window' }, reads: Reads | null): Term {
+    const { ms, name } = node;
+    if (reads !== null) reads.isShared = false;
+    this.#enclosingMs += ms;
+    const of = this.#term(node.of, null);
+    this.#enclosingMs -= ms;
+    return { kind: 'overSteps', slot: this.#stepWindows++, of, window: { name, ms, slot: 0 } };
   }
 
   #aggregate(node: Expression & { readonly kind: 'aggregate' }, outer: Reads | null): Term {
@@ -258,7 +309,7 @@ class Compiler {
     }
     if (outer !== null && !reads.isShared) outer.isShared = false;
     const slot = this.#aggregates.push({ name, input, of, isShared: reads.isShared }) - 1;
-    return { kind: 'aggregate', slot };
+    return { kind: 'aggregate', slot, isTotal: name === 'sum' || name === 'count' };
   }
 
   /** Returns how many came before it. */

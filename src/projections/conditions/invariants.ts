@@ -7,11 +7,13 @@ import type { State } from '../state.ts';
 import { rowsOf } from '../store/pages.ts';
 import { itemsOf } from '../store/sorted-list.ts';
 import { entries, get } from '../store/table.ts';
-import { expressionChecksOf, labelsOfLevel } from './compiled-checks.ts';
-import { capturedIn } from './input-patterns.ts';
-import { instanceKey, waitsForSharedRow } from './named-instances.ts';
+import { checkWithId, expressionChecksOf, labelsOfLevel } from './compiled-checks.ts';
+import { instanceKey, rowOfSeries, sharedRowsOf } from './instance-rows.ts';
+import { waitsForSharedRow } from './named-instances.ts';
 import { instancesOf, rowsOfState } from './views.ts';
 import { offsetOfWindow } from '../windows/buckets.ts';
+import { endOfSection, hasPointTimes, HOLES, pointsAt } from '../windows/layout.ts';
+import type { Samples } from '../windows/samples.ts';
 
 export function* faultsOfConditions(state: State): Generator<string> {
   yield* differences('the tracks', tracksOfChecks(state), storedTracks(state));
@@ -36,8 +38,10 @@ function* tracksOfChecks(state: State): Generator<string> {
     for (const [{ check, formula, id: checkId }, input] of checks.feedsOf(name)) {
       const pattern = formula.inputs[input];
       if (pattern === undefined) continue;
-      const key = check.isNamed ? instanceKey(checkId, capturedIn(pattern, name)) : 'its own';
-      yield [id, checkId, input, offsetOfWindow(pattern.windows.length), key].join('/');
+      const key = check.isNamed
+        ? instanceKey(checkId, ...rowOfSeries(formula, input, name))
+        : 'its own';
+      yield [id, checkId, input, pattern.windows.length, key].join('/');
     }
   }
 }
@@ -47,9 +51,24 @@ function* storedTracks(state: State): Generator<string> {
     if (tracks.length === 0) yield `an empty row ${id}`;
     for (const { checkId, input, instance, samples } of tracks) {
       const key = typeof instance === 'string' ? instance : 'its own';
-      yield [id, checkId, input, samples.length, key].join('/');
+      yield [id, checkId, input, windowsIn(samples), key].join('/');
     }
   }
+}
+
+function windowsIn(samples: Samples): number {
+  let count = 0;
+  if (!hasPointTimes(samples)) {
+    while (offsetOfWindow(count) < samples.length) count++;
+    return count;
+  }
+  for (
+    let at = endOfSection(samples, HOLES);
+    at < pointsAt(samples);
+    at = endOfSection(samples, at)
+  )
+    count++;
+  return count;
 }
 
 function* listedByTracks(state: State): Generator<string> {
@@ -59,17 +78,20 @@ function* listedByTracks(state: State): Generator<string> {
   for (const [id, tracks] of rowsOf(state.tracks)) {
     for (const { checkId, input, instance } of tracks) {
       if (typeof instance !== 'string') continue;
-      const shared = instanceKey(checkId, []);
+      const { formula } = checkWithId(expressionChecksOf(state), checkId);
       yield `row ${instance}`;
       yield `series ${id} of input ${input} in ${instance}`;
-      if (instance !== shared) yield `${instance} in ${shared}`;
+      for (const name of sharedRowsOf(formula, get(state.instances, instance)?.captures ?? [])) {
+        yield `row ${instanceKey(checkId, ...name)}`;
+        yield `${instance} in ${instanceKey(checkId, ...name)}`;
+      }
     }
   }
 }
 
 function* storedLists(state: State): Generator<string> {
   for (const [key, row] of entries(state.instances)) {
-    yield `row ${instanceKey(row.checkId, row.captures)}`;
+    yield `row ${instanceKey(row.checkId, row.captures, row.sharedInput)}`;
     for (const each of itemsOf(row.instances)) yield `${each} in ${key}`;
     for (const [input, list] of row.series.entries()) {
       let last = -1;

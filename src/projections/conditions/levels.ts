@@ -25,11 +25,15 @@ import type { Instance, LevelAlert } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';
 import { labelsOfLevel, type CompiledExpressionCheck } from './compiled-checks.ts';
 import { continuedAnnotations } from './composites.ts';
-import { applied, DOUBTS, type Evaluation, type FormulaResult } from './evaluation.ts';
+import { DOUBTS, type Evaluation, type FormulaResult } from './evaluation.ts';
 import { EVALUATION_MARGIN_MS } from './instance-timers.ts';
+import { applied, rangeOfIncomplete, rangeOfOperator, type Range } from './operators.ts';
 
-/** Why an instance is evaluated. After `start` only its timer is set, unless it misses a series: its windows are empty. */
-export type Occasion = 'reading' | 'timer' | 'start';
+/**
+ * Why an instance is evaluated. `N of M` counts each `reading`, and a `revision` replaces the reading that it counted last.
+ * After `start` only its timer is set, unless it misses a series: its windows are empty.
+ */
+export type Occasion = 'reading' | 'revision' | 'timer' | 'start';
 
 /** The instance that is judged. */
 export interface Subject {
@@ -76,6 +80,7 @@ export function judged<Row extends Instance>(
     }
     const hasValue = !Number.isNaN(result);
     hadValue ||= hasValue;
+    if (hasValue && isOpenResult(check, level, found, before)) result = NaN;
     if (!hasValue && (hadValue || evaluation.hasCome(instance.startedAt + check.staleAfterMs))) {
       result = resultWithoutData(check, level);
       if (!Number.isNaN(result) && evaluation.awaitsSenders()) result = NaN;
@@ -159,12 +164,14 @@ function judgedPresumed(
   instance: Instance,
   before: LevelAlert,
   evaluation: Evaluation,
-  { doubts, value, when }: FormulaResult,
+  found: FormulaResult,
   occasion: Occasion,
   now: number,
 ): readonly LevelAlert[] {
+  const { doubts, value, when } = found;
   const result = resultOfLevel(check, before.level, value, when, before);
   let alert = before;
+  if (!Number.isNaN(result) && isOpenResult(check, before.level, found, before)) return [alert];
   if (Number.isNaN(result)) {
     if (check.noData === 'resolve') alert = withResult(check, alert, false, 'no data', now);
   } else if (
@@ -220,9 +227,36 @@ export function resultOfLevel(
   const threshold = levels[level]?.threshold ?? null;
   if (threshold === null) return applied('&&', 1, when);
   if (Number.isNaN(value)) return applied('&&', NaN, when);
-  const was =
-    before !== undefined && (among === null ? before.isInBreach : before.recent % 2 === 1);
-  return applied('&&', Number(inBreach(threshold, value, was)), when);
+  return applied('&&', Number(inBreach(threshold, value, wasInBreach(among, before))), when);
+}
+
+function wasInBreach(among: ExpressionCheck['among'], alert: LevelAlert | undefined): boolean {
+  return alert !== undefined && (among === null ? alert.isInBreach : alert.recent % 2 === 1);
+}
+
+/** Whether the data that is still to come could change the result of a level. Such a result begins and ends no alert. */
+export function isOpenResult(
+  { among, levels }: ExpressionCheck,
+  level: number,
+  found: FormulaResult,
+  before: LevelAlert | undefined,
+): boolean {
+  const { isIncomplete, rangeOfValue, rangeOfWhen, value, when } = found;
+  if (!isIncomplete && rangeOfValue === null && rangeOfWhen === null) return false;
+  const threshold = levels[level]?.threshold ?? null;
+  if (threshold === null) return rangeOfOperator('&&', 1, null, when, rangeOfWhen) !== null;
+  const was = wasInBreach(among, before);
+  const side = (operator: '<' | '>', bound: number): readonly [number, Range] => [
+    applied(operator, value, bound),
+    rangeOfOperator(operator, value, rangeOfValue, bound, null) ??
+      (isIncomplete ? rangeOfIncomplete(operator, value, bound, true) : null),
+  ];
+  const { high, kind, low, recoverHigh, recoverLow } = threshold;
+  const below = kind === 'above' ? ([0, null] as const) : side('<', was ? recoverLow : low);
+  const above = kind === 'below' ? ([0, null] as const) : side('>', was ? recoverHigh : high);
+  const breach = applied('||', below[0], above[0]);
+  const rangeOfBreach = rangeOfOperator('||', ...below, ...above);
+  return rangeOfOperator('&&', breach, rangeOfBreach, when, rangeOfWhen) !== null;
 }
 
 function resultWithoutData({ levels, noData }: ExpressionCheck, level: number): number {
@@ -243,6 +277,7 @@ function withResult(
     recent = 0;
   } else if (occasion !== 'no data') {
     if (occasion === 'reading') recent = lowestBits(recent * 2 + Number(result), among.readings);
+    if (occasion === 'revision') recent += Number(result) - (recent % 2);
     isInBreach = recent.toString(2).replaceAll('0', '').length >= among.count;
   }
   if (isInBreach !== alert.isInBreach) return { ...alert, recent, isInBreach, changedAt: now };

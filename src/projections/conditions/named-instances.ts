@@ -1,123 +1,76 @@
 /**
- * The instances of checks with named inputs: which series they have, and their evaluation at the end of an entry.
+ * When the instances of checks with named inputs are evaluated: at the end of each entry that brings them a reading or a timer.
  *
- * Promise: an instance is evaluated at most once a second. The row without captures holds the series of the inputs
- * without captures; in a check with captures it has no alert, and passes its readings on to the instances that it lists.
+ * Promise: an instance with a function over series is evaluated at most once a second, and a shared row passes its readings on at
+ * most once a second.
  */
 
-import { endAlert } from '../life-cycle/life-cycle.ts';
-import { listeningTime, type Resumptions } from '../series/gaps.ts';
+import { hasRule } from '../rules.ts';
+import { listeningTime } from '../series/gaps.ts';
 import { isHomeOf } from '../shards/check-placement.ts';
 import { shardOf } from '../shards/ownership.ts';
-import { EMPTY_LIST, itemsOf, withItem, withoutItem } from '../store/sorted-list.ts';
+import { EMPTY_LIST, itemsOf } from '../store/sorted-list.ts';
 import type { Steps } from '../store/steps.ts';
-import { visitRow } from '../store/visited.ts';
-import { newInstance, type NamedInstance, type Track } from '../tables/conditions.ts';
+import type { NamedInstance } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';
-import type { RemovalCause } from '../transitions.ts';
+import type { Samples } from '../windows/samples.ts';
 import {
   checkWithId,
   expressionChecksOf,
   type CompiledExpressionCheck,
 } from './compiled-checks.ts';
 import { isComposite, withCause } from './composites.ts';
-import { Evaluation, heldWithout, type SeriesOfInput, type SharedResults } from './evaluation.ts';
-import { capturedIn } from './input-patterns.ts';
+import { withCountedSteps } from './counted-steps.ts';
+import { heldWithout, type Evaluation } from './evaluation.ts';
+import { instanceKey, subjectOf } from './instance-rows.ts';
+import { instanceTimer, logTimeOfDeadline, needsTimer, withTimer } from './instance-timers.ts';
+import { fireLevel, judged, type Occasion } from './levels.ts';
 import {
-  clearTimerOf,
-  instanceTimer,
-  logTimeOfDeadline,
-  needsTimer,
-  withTimer,
-} from './instance-timers.ts';
-import { alertOfLevel, fireLevel, judged, type Occasion, type Subject } from './levels.ts';
-import { READ_AT, type Samples } from '../windows/samples.ts';
+  evaluationOf,
+  rowsIn,
+  seriesOfInputs,
+  type ConditionRows,
+  type SharedResults,
+} from './named-evaluation.ts';
+import { quietUntil } from './quiet-series.ts';
 
 const EVALUATION_INTERVAL_MS = 1_000;
 /** About a thousand series. */
 const FEW_CHUNKS = 8;
 
-export function instanceKey(check: number, captures: readonly string[]): string {
-  return `${check}:${JSON.stringify(captures)}`;
-}
-
-export function subjectOf(compiled: CompiledExpressionCheck, { captures }: NamedInstance): Subject {
-  return { compiled, values: () => captures };
-}
-
-/** The row of an instance, which is created if it does not exist. */
-export function ensureInstance(
+/** Notes that a series of a row has got a point with this time, and now has these samples. */
+export function markInstance(
   tx: Transaction,
   compiled: CompiledExpressionCheck,
-  captures: readonly string[],
-): NamedInstance {
-  const key = instanceKey(compiled.id, captures);
-  const known = tx.get('instances', key);
-  if (known !== undefined) return known;
-  const row: NamedInstance = {
-    ...newInstance(listeningTime(tx.facts, tx.at)),
-    checkId: compiled.id,
-    captures,
-    series: compiled.formula.inputs.map(() => EMPTY_LIST),
-    instances: EMPTY_LIST,
-    judgedAt: 0,
-  };
-  tx.put('instances', key, row);
-  tx.instancesToJudge.set(key, 'start');
-  if (captures.length > 0) changeListed(tx, compiled, (list) => withItem(list, key));
-  return row;
-}
-
-function changeListed(
-  tx: Transaction,
-  compiled: CompiledExpressionCheck,
-  change: (list: NamedInstance['instances']) => NamedInstance['instances'],
-): void {
-  const shared = ensureInstance(tx, compiled, []);
-  tx.put('instances', instanceKey(compiled.id, []), {
-    ...shared,
-    instances: change(shared.instances),
-  });
-}
-
-/** Adds a series to the instance that its captures name, and returns the key of that instance. */
-export function joinInstance(
-  tx: Transaction,
-  compiled: CompiledExpressionCheck,
-  input: number,
-  id: number,
-  name: string,
-): string {
-  const pattern = compiled.formula.inputs[input];
-  const captures = pattern === undefined ? [] : capturedIn(pattern, name);
-  const row = ensureInstance(tx, compiled, captures);
-  const key = instanceKey(compiled.id, captures);
-  const series = row.series.with(input, withItem(row.series[input] ?? EMPTY_LIST, id));
-  tx.put('instances', key, { ...row, series });
-  return key;
-}
-
-/** Removes a series. An instance with captures ends with its last one. */
-export function leaveInstance(
-  tx: Transaction,
   key: string,
-  input: number,
-  id: number,
-  cause: RemovalCause,
+  samples: Samples,
+  time: number,
 ): void {
+  if (compiled.formula.countsSteps) noteChange(tx, key, time);
+  else if (compiled.quiet !== null && staysQuiet(tx, compiled, key, samples)) return;
+  tx.instancesToJudge.set(key, 'reading');
+}
+
+function noteChange(tx: Transaction, key: string, time: number): void {
   const row = tx.get('instances', key);
-  if (row === undefined) throw new Error(`series ${id} names the absent instance ${key}`);
-  const compiled = checkWithId(expressionChecksOf(tx), row.checkId);
-  const series = row.series.with(input, withoutItem(row.series[input] ?? EMPTY_LIST, id));
-  if (row.captures.length === 0 || series.some((list) => list.length > 0)) {
-    tx.put('instances', key, { ...row, series });
-    tx.instancesToJudge.set(key, 'timer');
-    if (compiled.formula.holds > 0)
-      tx.seriesLeft.set(key, (tx.seriesLeft.get(key) ?? new Set<number>()).add(id));
-    return;
-  }
-  removeInstance(tx, key, row, cause);
-  changeListed(tx, compiled, (list) => withoutItem(list, key));
+  // A point after the last step changes no step that was evaluated.
+  if (row === undefined || time > (row.lastStep ?? Infinity)) return;
+  if (time < (row.changedFrom ?? Infinity)) tx.put('instances', key, { ...row, changedFrom: time });
+}
+
+/** Whether an instance of one series has no alert, gets none from these samples, and has the timer that it needs. */
+function staysQuiet(
+  tx: Transaction,
+  { quiet }: CompiledExpressionCheck,
+  key: string,
+  samples: Samples,
+): boolean {
+  if (quiet === null || !hasRule(tx, 'timedWindows')) return false;
+  const now = listeningTime(tx.facts, tx.at);
+  const until = quietUntil(quiet, samples, now);
+  const row = until > now ? tx.get('instances', key) : undefined;
+  if (row === undefined || !row.hadValue || row.alerts.length > 0 || row.presumed) return false;
+  return !needsTimer(row, logTimeOfDeadline(tx, until));
 }
 
 /** Drops the `held` times of series that have left: a new series may get the id before the next evaluation. */
@@ -135,21 +88,6 @@ function* dropHeld(tx: Transaction, key: string, ids: ReadonlySet<number>): Step
   if (row === undefined) return;
   const held = yield* heldWithout(row.held, ids);
   if (held !== row.held) tx.put('instances', key, { ...row, held });
-}
-
-/** Removes a row with its timer, and ends its alerts. */
-export function removeInstance(
-  tx: Transaction,
-  key: string,
-  row: NamedInstance,
-  cause: RemovalCause,
-): void {
-  const compiled = checkWithId(expressionChecksOf(tx), row.checkId);
-  for (const alert of row.alerts) {
-    endAlert(tx, alertOfLevel(subjectOf(compiled, row), alert), alert.phase, cause);
-  }
-  clearTimerOf(tx, instanceTimer(key), row);
-  tx.remove('instances', key);
 }
 
 /** The timer of an instance. The readings of this entry come first, so it is evaluated after them. */
@@ -174,34 +112,46 @@ export function* judgeInstances(tx: Transaction): Steps<void> {
     if (before === undefined) continue;
     const compiled = checkWithId(checks, before.checkId);
     if (waitsForSharedRow(rows, before) || isOfOtherShard(tx, compiled, before)) continue;
+    const { formula } = compiled;
+    const isInstance = before.captures.length === formula.captures.length;
+    const isCheap = isInstance && formula.aggregates.length === 0 && hasRule(tx, 'timedWindows');
+    const intervalMs = isCheap ? 0 : EVALUATION_INTERVAL_MS;
     let row = before;
-    let dueAt = before.judgedAt === 0 ? tx.at : before.judgedAt + EVALUATION_INTERVAL_MS;
+    let dueAt = before.judgedAt === 0 ? tx.at : before.judgedAt + intervalMs;
     if (dueAt <= tx.at) {
       dueAt = Infinity;
-      if (occasion !== 'start') row = { ...row, judgedAt: tx.at };
-      if (row.captures.length === compiled.formula.captures.length) {
-        const evaluation = yield* evaluationOf(
-          rows,
-          compiled,
-          row,
-          listeningTime(tx.facts, tx.at),
-          shared,
-        );
+      if (occasion === 'timer' || (occasion === 'reading' && !isCheap))
+        row = { ...row, judgedAt: tx.at };
+      if (isInstance) {
+        const counts = formula.countsSteps && occasion !== 'start';
+        if (counts) row = yield* withCountedSteps(tx, compiled, row, shared);
+        const now = listeningTime(tx.facts, tx.at);
+        const evaluation = yield* evaluationOf(rows, compiled, row, now, shared);
+        const uncounted = counts ? 'timer' : occasion;
         row = isComposite(tx, compiled)
-          ? yield* judgedComposite(tx, compiled, row, evaluation, occasion)
-          : judged(tx, subjectOf(compiled, row), row, evaluation, occasion);
-        dueAt = Math.max(
-          logTimeOfDeadline(tx, evaluation.changesAt),
-          row.judgedAt + EVALUATION_INTERVAL_MS,
-        );
+          ? yield* judgedComposite(tx, compiled, row, evaluation, uncounted)
+          : judged(tx, subjectOf(compiled, row), row, evaluation, uncounted);
+        dueAt = Math.max(logTimeOfDeadline(tx, evaluation.changesAt), row.judgedAt + intervalMs);
       } else if (occasion !== 'start') {
-        for (const each of itemsOf(row.instances))
-          yield void tx.instancesToJudge.set(each, occasion);
+        row = yield* passedOn(tx, row, occasion);
       }
     }
     if (needsTimer(row, dueAt)) row = withTimer(tx, instanceTimer(key), row, dueAt);
     if (row !== before) tx.put('instances', key, row);
   }
+}
+
+/** Marks the instances that a shared row serves, and returns that row. */
+function* passedOn(
+  tx: Transaction,
+  { changedFrom, ...row }: NamedInstance,
+  occasion: 'reading' | 'timer',
+): Steps<NamedInstance> {
+  for (const key of itemsOf(row.instances)) {
+    if (changedFrom !== undefined) noteChange(tx, key, changedFrom);
+    yield void tx.instancesToJudge.set(key, occasion);
+  }
+  return row;
 }
 
 function* judgedComposite(
@@ -247,75 +197,4 @@ export function waitsForSharedRow(
     shared.wakeAt !== 0 &&
     shared.series.some((list) => list.length > FEW_CHUNKS)
   );
-}
-
-/** The tables of a state or of a transaction. */
-export interface ConditionRows {
-  readonly facts: Resumptions;
-  readonly tracksOf: (series: number) => readonly Track[] | undefined;
-  readonly instanceAt: (key: string) => NamedInstance | undefined;
-}
-
-export function rowsIn(tx: Transaction): ConditionRows {
-  return {
-    facts: tx.facts,
-    tracksOf: (id) => tx.rowAt('tracks', id),
-    instanceAt: (key) => tx.get('instances', key),
-  };
-}
-
-/** The series of each input of an instance; those of an input without captures are in the shared row. */
-export function seriesOfInputs(
-  rows: ConditionRows,
-  compiled: CompiledExpressionCheck,
-  row: NamedInstance,
-): SeriesOfInput {
-  // A generator function that is created for each call gets a prototype of its own, which costs more than the evaluation.
-  return (input) => seriesOfInput(rows, compiled, row, input);
-}
-
-function* seriesOfInput(
-  rows: ConditionRows,
-  { id: checkId, formula }: CompiledExpressionCheck,
-  row: NamedInstance,
-  input: number,
-): Generator<readonly [id: number, samples: Samples]> {
-  const isOwn = formula.inputs[input]?.captures.length === row.captures.length;
-  const holder = isOwn ? row : rows.instanceAt(instanceKey(checkId, []));
-  for (const id of itemsOf(holder?.series[input] ?? EMPTY_LIST)) {
-    visitRow();
-    const track = rows
-      .tracksOf(id)
-      ?.find((each) => each.checkId === checkId && each.input === input);
-    if (track !== undefined) yield [id, track.samples];
-  }
-}
-
-/** An evaluation at a listening time, with its functions over series computed. */
-export function* evaluationOf(
-  rows: ConditionRows,
-  compiled: CompiledExpressionCheck,
-  row: NamedInstance,
-  now: number,
-  shared: SharedResults = new Map(),
-): Steps<Evaluation> {
-  const { check, formula } = compiled;
-  const seriesOf = seriesOfInputs(rows, compiled, row);
-  const evaluation = new Evaluation(check.staleAfterMs, row, now, [], rows.facts);
-  for (const [input, { hasWildcards }] of formula.inputs.entries()) {
-    evaluation.samples.push(hasWildcards ? undefined : yield* newestOf(seriesOf(input)));
-  }
-  yield* evaluation.aggregate(formula, seriesOf, shared);
-  return evaluation;
-}
-
-/** A pattern without wildcards matches several series if they differ in a tag that it does not name. */
-function* newestOf(all: ReturnType<SeriesOfInput>): Steps<Samples | undefined> {
-  let newest: Samples | undefined;
-  for (const [, samples] of all) {
-    if (newest !== undefined) yield;
-    if (newest === undefined || (samples[READ_AT] as number) > (newest[READ_AT] as number))
-      newest = samples;
-  }
-  return newest;
 }

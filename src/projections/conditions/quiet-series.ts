@@ -1,14 +1,13 @@
 /**
- * The short way for nearly all readings: a series without an alert, whose check compares its reading or one window with
- * thresholds.
+ * The short way for nearly all readings: an instance of one series without an alert, whose check compares its reading or one
+ * window with thresholds.
  *
- * Promise: it changes no result. It looks ahead through the buckets, so such a series has no timer unless silence
- * would begin a breach.
+ * Promise: it changes no result. Such an instance has no timer unless silence would begin a breach.
  */
 
 import type { ExpressionCheck } from '../../commands/expression-checks.ts';
-import type { Formula } from './formula.ts';
 import { withinUntil } from '../windows/buckets.ts';
+import { hasPointTimes } from '../windows/layout.ts';
 import {
   NEVER,
   READ_AT,
@@ -17,6 +16,8 @@ import {
   type Samples,
   type Window,
 } from '../windows/samples.ts';
+import { emptyAfterMs, valueOfPoints } from '../windows/values.ts';
+import type { Formula } from './formula.ts';
 
 /** The values at which no level is in breach. */
 export interface QuietRange extends Bounds {
@@ -26,8 +27,11 @@ export interface QuietRange extends Bounds {
 }
 
 /** Null for a check that has no short way. */
-export function quietRangeOf(check: ExpressionCheck, { value, when }: Formula): QuietRange | null {
-  if (check.isNamed || when !== null) return null;
+export function quietRangeOf(
+  check: ExpressionCheck,
+  { inputs, value, when }: Formula,
+): QuietRange | null {
+  if (when !== null || inputs.some(({ isStepped }) => isStepped)) return null;
   if (value.kind !== 'input' && value.kind !== 'window') return null;
   let [low, high] = [-Infinity, Infinity];
   for (const { threshold } of check.levels) {
@@ -42,10 +46,15 @@ export function quietRangeOf(check: ExpressionCheck, { value, when }: Formula): 
 
 /** The listening time at which a breach begins without another reading; `now` if it has, or there is no value. */
 export function quietUntil(range: QuietRange, samples: Samples, now: number): number {
-  if (range.window !== null) return withinUntil(samples, range.window, now, range);
-  const reading = samples[READING] as number;
+  const { high, low, needsValue, staleAfterMs, window } = range;
+  if (window !== null && !hasPointTimes(samples)) return withinUntil(samples, window, now, range);
   const readAt = samples[READ_AT] as number;
-  const staleAt = readAt === NEVER ? now : readAt + range.staleAfterMs + 1;
-  if (staleAt <= now || reading < range.low || reading > range.high) return now;
-  return range.needsValue ? staleAt : Infinity;
+  if (readAt === NEVER) return now;
+  const endsAt = readAt + (window === null ? staleAfterMs + 1 : emptyAfterMs(samples, window));
+  if (endsAt <= now) return now;
+  const value =
+    window === null ? (samples[READING] as number) : valueOfPoints(samples, window, samples.length);
+  if (!(value >= low && value <= high)) return now;
+  const isSilenceBreach = window?.name === 'count' ? low > 0 || high < 0 : needsValue;
+  return isSilenceBreach ? endsAt : Infinity;
 }

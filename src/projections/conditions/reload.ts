@@ -39,9 +39,9 @@ import {
 } from './compiled-checks.ts';
 import { endAlertsOfExcludedInputs } from './excluded-inputs.ts';
 import { clearTimerOf, instanceTimer, trackTimer } from './instance-timers.ts';
-import { keptInstance, keptSamples, meaningOf, type EarlierInstance } from './kept-history.ts';
+import { keptInstance, meaningOf, type EarlierInstance } from './kept-history.ts';
 import { fireLevel, labelsOf, type Subject } from './levels.ts';
-import { ensureInstance, instanceKey, subjectOf } from './named-instances.ts';
+import { ensureInstance, instanceKey, sharedRowsOf, subjectOf } from './instance-rows.ts';
 import {
   continuedLevel,
   listenedAt,
@@ -52,7 +52,8 @@ import {
 import { Succession, type AllChecks } from './succession.ts';
 import { startTrack, subjectOfSeries } from './tracks.ts';
 import { emptySamples } from '../windows/buckets.ts';
-import { NEVER, READ_AT, type Samples } from '../windows/samples.ts';
+import { NEVER, READ_AT, takesDifferences, type Samples } from '../windows/samples.ts';
+import { samplesFor } from '../windows/conversion.ts';
 
 export class ConditionsReload {
   readonly #tx: Transaction;
@@ -180,7 +181,7 @@ export class ConditionsReload {
       const [key, row] = entry;
       const compiled = checkWithId(this.#before, row.checkId);
       this.#orphan(subjectOf(compiled, row), row, row);
-      for (const each of earlierKeys(compiled, row)) {
+      for (const each of row.sharedInput === undefined ? earlierKeys(compiled, row) : []) {
         // The order of a table differs between members, so the lowest id wins.
         const isFirst = (this.#earlierInstances.get(each)?.compiled.id ?? Infinity) > compiled.id;
         if (isFirst) this.#earlierInstances.set(each, { compiled, instance: row });
@@ -191,13 +192,27 @@ export class ConditionsReload {
   }
 
   *#changedInstances(): Generator<readonly [string, NamedInstance] | undefined> {
-    for (const { check, id } of this.#stopped) {
+    const tx = this.#tx;
+    const entryOf = (key: string): readonly [string, NamedInstance] | undefined => {
+      const row = tx.get('instances', key);
+      return row === undefined ? undefined : [key, row];
+    };
+    for (const { check, formula, id } of this.#stopped) {
       if (!check.isNamed) continue;
       const shared = instanceKey(id, []);
-      const listed = this.#tx.get('instances', shared)?.instances ?? EMPTY_LIST;
+      const listed = tx.get('instances', shared)?.instances ?? EMPTY_LIST;
       for (const key of [shared, ...itemsOf(listed)]) {
-        const row = this.#tx.get('instances', key);
-        yield row === undefined ? undefined : [key, row];
+        const entry = entryOf(key);
+        yield entry;
+        for (const name of sharedRowsOf(formula, entry?.[1].captures ?? []))
+          yield entryOf(instanceKey(id, ...name));
+      }
+    }
+    // A shared row that serves no instance is known only to its series.
+    for (const row of tx.rowsAmong('tracks', this.#series)) {
+      yield undefined;
+      for (const { checkId, instance } of row?.[1] ?? []) {
+        if (typeof instance === 'string' && !this.#isUnchanged(checkId)) yield entryOf(instance);
       }
     }
   }
@@ -265,15 +280,15 @@ export class ConditionsReload {
       .map((track) => ({ ...track, compiled: checkWithId(this.#before, track.checkId) }))
       .sort((a, b) => kinship(b.compiled, compiled) - kinship(a.compiled, compiled));
     const windows = compiled.formula.inputs[input]?.windows ?? [];
-    const sources = stopped.map((each) => ({
-      samples: each.samples,
-      windows: each.compiled.formula.inputs[each.input]?.windows ?? [],
-    }));
-    const read = before.find(({ samples }) => samples[READ_AT] !== NEVER)?.samples;
+    const known = before
+      .filter(({ samples }) => samples[READ_AT] !== NEVER)
+      .map(({ checkId, input: own, samples }) => ({
+        samples,
+        windows: checkWithId(this.#before, checkId).formula.inputs[own]?.windows ?? [],
+      }));
     // The time of a plain check's reading is not known exactly, and a difference to it would be wrong.
-    const takesDifferences = windows.some(({ name }) => name === 'rate' || name === 'delta');
-    const newest = read ?? (takesDifferences ? undefined : (this.#newest.get(id) ?? undefined));
-    const samples = keptSamples(windows, sources, newest);
+    const plain = known.length > 0 || windows.some(takesDifferences) ? null : this.#newest.get(id);
+    const samples = samplesFor(windows, plain ? [{ samples: plain, windows: [] }] : known);
     const [{ compiled: old, instance } = { compiled, instance: '' }] = stopped;
     if (typeof instance === 'string' || kinship(old, compiled) === 0) return { samples };
     return { samples, earlier: keptInstance(compiled, fresh, { compiled: old, instance }) };
@@ -306,7 +321,7 @@ export class ConditionsReload {
 
   /** A new instance with the history of `earlier`, and with the orphans that have the labels of its levels. */
   #continued<Row extends Instance>(subject: Subject, fresh: Row, earlier: Instance = fresh): Row {
-    const { hadValue, held, startedAt } = earlier;
+    const { hadValue, held, lastStep, startedAt, stepWindows } = earlier;
     const { levels } = subject.compiled.check;
     const alerts: LevelAlert[] = [];
     let { missingFrom } = earlier;
@@ -321,7 +336,15 @@ export class ConditionsReload {
         fireLevel(this.#tx, subject, alert, { continues: found.source });
       alerts.push(alert);
     }
-    const row = { ...fresh, startedAt, hadValue, held, alerts };
+    const row = {
+      ...fresh,
+      startedAt,
+      hadValue,
+      held,
+      alerts,
+      ...(stepWindows && { stepWindows }),
+      ...(lastStep !== undefined && { lastStep }),
+    };
     return missingFrom === undefined ? row : { ...row, missingFrom };
   }
 

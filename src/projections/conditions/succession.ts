@@ -31,7 +31,7 @@ import {
   type CompiledExpressionCheck,
   type ExpressionChecks,
 } from './compiled-checks.ts';
-import { instanceKey } from './named-instances.ts';
+import { instanceKey } from './instance-rows.ts';
 import { checksOfNewPolls } from './new-polls.ts';
 import { shapeOf, shapeOfPlain, type CheckShape, type Orphan } from './orphans.ts';
 import type { Samples } from '../windows/samples.ts';

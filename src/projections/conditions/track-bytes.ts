@@ -18,7 +18,13 @@ import {
   type ExpressionChecks,
   type Feed,
 } from './compiled-checks.ts';
-import { offsetOfWindow } from '../windows/buckets.ts';
+import type { Input } from './formula.ts';
+import { samplesLengthMax } from '../windows/points.ts';
+
+/** The most that a window over an expression takes. */
+const STEP_WINDOW_BYTES =
+  Float64Array.BYTES_PER_ELEMENT *
+  samplesLengthMax({ windows: [{ name: 'median', ms: 1, slot: 0 }], keepMs: 1, isStepped: false });
 
 /** By the lineage of the checks. */
 const largest = new WeakMap<object, number>();
@@ -75,7 +81,7 @@ function sumOf(feeds: readonly Feed[], bytesOf: (feed: Feed) => number): number 
 }
 
 function trackBytes([{ formula }, input]: Feed): number {
-  const numbers = offsetOfWindow(formula.inputs[input]?.windows.length ?? 0);
+  const numbers = samplesLengthMax(formula.inputs[input] as Input);
   return ROW_BYTES.track + Float64Array.BYTES_PER_ELEMENT * numbers;
 }
 
@@ -90,7 +96,10 @@ function presentBytes(feed: Feed): number {
 function worstBytes(feed: Feed): number {
   const [{ check, formula }, input] = feed;
   const bytes = presentBytes(feed) + trackBytes(feed) + formula.holds * ROW_BYTES.held;
-  const alerts = ROW_BYTES.breachTimer + check.levels.length * ROW_BYTES.levelAlert;
+  const alerts =
+    ROW_BYTES.breachTimer +
+    check.levels.length * ROW_BYTES.levelAlert +
+    formula.stepWindows * STEP_WINDOW_BYTES;
   if (!check.isNamed) return bytes + alerts;
   if (formula.inputs[input]?.captures.length === 0) return bytes;
   return bytes + alerts + ROW_BYTES.namedInstance;

@@ -13,6 +13,12 @@ import { visitRows } from '../store/visited.ts';
 import { newInstance, type Instance, type Track } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';
 import type { RemovalCause } from '../transitions.ts';
+import { emptySamples, withReading } from '../windows/buckets.ts';
+import { withPointTimes } from '../windows/conversion.ts';
+import { emptyPoints, endOfPointsUntil, newestTime, pointsAt } from '../windows/layout.ts';
+import { withPoint, type Point } from '../windows/points.ts';
+import type { Samples } from '../windows/samples.ts';
+import { hasRule } from '../rules.ts';
 import {
   checkWithId,
   expressionChecksOf,
@@ -20,7 +26,8 @@ import {
   type ExpressionChecks,
   type Feed,
 } from './compiled-checks.ts';
-import { Evaluation } from './evaluation.ts';
+import { Evaluation, type Step } from './evaluation.ts';
+import type { Input } from './formula.ts';
 import {
   clearTimerOf,
   logTimeOfDeadline,
@@ -29,10 +36,9 @@ import {
   withTimer,
 } from './instance-timers.ts';
 import { alertOfLevel, judged, mayPresume, type Occasion, type Subject } from './levels.ts';
-import { joinInstance, leaveInstance } from './named-instances.ts';
+import { joinInstance, leaveInstance } from './instance-rows.ts';
+import { markInstance } from './named-instances.ts';
 import { quietUntil } from './quiet-series.ts';
-import { emptySamples, withReading } from '../windows/buckets.ts';
-import type { Samples } from '../windows/samples.ts';
 
 export function subjectOfSeries(
   tx: Transaction,
@@ -49,7 +55,8 @@ export function trackSeries(tx: Transaction, id: number, name: string): void {
   const instance = newInstance(listeningTime(tx.facts, tx.at));
   const tracks = feeds.map((feed) => {
     const windows = feed[0].formula.inputs[feed[1]]?.windows ?? [];
-    return startTrack(tx, feed, id, emptySamples(windows), instance);
+    const samples = hasRule(tx, 'timedWindows') ? emptyPoints(windows) : emptySamples(windows);
+    return startTrack(tx, feed, id, samples, instance);
   });
   tx.setRow('tracks', id, tracks);
 }
@@ -74,21 +81,83 @@ export function trackReading(
   tx: Transaction,
   checks: ExpressionChecks,
   id: number,
-  value: number,
+  point: Point,
 ): void {
   const tracks = tx.rowAt('tracks', id);
   if (tracks === undefined) return;
-  const now = listeningTime(tx.facts, tx.at);
-  const after = tracks.map(({ checkId, input, instance, samples: before }) => {
+  const isTimed = hasRule(tx, 'timedWindows');
+  const after = tracks.map((track) => {
+    const { checkId, input, samples: before } = track;
     const compiled = checkWithId(checks, checkId);
-    const windows = compiled.formula.inputs[input]?.windows ?? [];
-    const samples = withReading(before, windows, value, now, tx.at);
+    const retention = compiled.formula.inputs[input] as Input;
+    const samples = isTimed
+      ? withPoint(withPointTimes(before, retention.windows), retention, point)
+      : withReading(before, retention.windows, point.value, point.now, point.logTime);
+    if (samples === before) return track;
     visitRows(compiled.formula.cost);
-    if (typeof instance === 'string') tx.instancesToJudge.set(instance, 'reading');
+    let { instance } = track;
+    if (typeof instance === 'string') markInstance(tx, compiled, instance, samples, point.time);
+    else if (isTimed) instance = judgedPoint(tx, compiled, id, before, samples, instance, point);
     else instance = judgedSeries(tx, compiled, id, samples, instance, 'reading');
     return { checkId, input, samples, instance };
   });
   tx.setRow('tracks', id, after);
+}
+
+/** The instance of a single pattern after a point has changed its samples from `before` to `samples`. */
+function judgedPoint(
+  tx: Transaction,
+  compiled: CompiledExpressionCheck,
+  id: number,
+  before: Samples,
+  samples: Samples,
+  earlier: Instance,
+  point: Point,
+): Instance {
+  const { check, formula } = compiled;
+  const instance =
+    formula.stepWindows === 0 ? earlier : withSteps(tx, compiled, id, samples, earlier, point);
+  if (point.time >= newestTime(samples)) {
+    const isRevision = point.replaces && point.time === newestTime(before);
+    return judgedSeries(tx, compiled, id, samples, instance, isRevision ? 'revision' : 'reading');
+  }
+  // A late point takes its place in a window. A check without a window judges it, but only for a breach that nobody has seen.
+  if (formula.windowMs > 0 || formula.holds > 0 || check.among !== null)
+    return judgedSeries(tx, compiled, id, samples, instance, 'timer');
+  const end = endOfPointsUntil(samples, point.time);
+  const isKept = end > pointsAt(samples) && samples[end - 2] === point.time;
+  const step = isKept && !instance.alerts.some(({ isInBreach }) => isInBreach) ? point : null;
+  return judgedSeries(tx, compiled, id, samples, instance, 'timer', step);
+}
+
+/** Gives the windows over expressions a point for the time of this point, and again for each later time, whose value may depend on it. */
+function withSteps(
+  tx: Transaction,
+  compiled: CompiledExpressionCheck,
+  id: number,
+  samples: Samples,
+  before: Instance,
+  point: Point,
+): Instance {
+  // After the sender's clock was set back, the windows start anew.
+  const isAhead = before.stepWindows?.some((each) => newestTime(each) > newestTime(samples));
+  let instance = isAhead === true ? { ...before, stepWindows: [] } : before;
+  for (let at = endOfPointsUntil(samples, point.time - 1); at < samples.length; at += 2) {
+    visitRows(compiled.formula.cost);
+    const step = { ...point, time: samples[at] as number };
+    const evaluation = evaluationOfSeries(
+      compiled,
+      id,
+      samples,
+      instance,
+      point.now,
+      tx.facts,
+      step,
+    );
+    evaluation.resultOf(compiled.formula);
+    instance = { ...instance, stepWindows: evaluation.stepWindows ?? [] };
+  }
+  return instance;
 }
 
 /** The timer of the instance of a single pattern. */
@@ -118,10 +187,12 @@ export function evaluationOfSeries(
   instance: Instance,
   now: number,
   gaps: Resumptions,
+  step: Step | null = null,
 ): Evaluation {
   const evaluation = new Evaluation(check.staleAfterMs, instance, now, [samples], gaps);
+  evaluation.step = step;
   if (formula.aggregates.length > 0) {
-    finished(evaluation.aggregate(formula, () => [[id, samples]], new Map()));
+    finished(evaluation.aggregate(formula, () => [[id, samples]]));
   }
   return evaluation;
 }
@@ -133,10 +204,11 @@ function judgedSeries(
   samples: Samples,
   before: Instance,
   occasion: Occasion,
+  step: Step | null = null,
 ): Instance {
   const now = listeningTime(tx.facts, tx.at);
   const isClear = before.alerts.length === 0 && !mayPresume(tx, compiled, before);
-  if (compiled.quiet !== null && isClear && occasion !== 'start') {
+  if (compiled.quiet !== null && isClear && occasion !== 'start' && step === null) {
     const until = quietUntil(compiled.quiet, samples, now);
     if (until > now) {
       return wakingAt(
@@ -148,7 +220,7 @@ function judgedSeries(
       );
     }
   }
-  const evaluation = evaluationOfSeries(compiled, id, samples, before, now, tx.facts);
+  const evaluation = evaluationOfSeries(compiled, id, samples, before, now, tx.facts, step);
   const after = judged(tx, subjectOfSeries(tx, compiled, id), before, evaluation, occasion);
   return wakingAt(tx, compiled, id, after, evaluation.changesAt);
 }

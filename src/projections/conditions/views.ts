@@ -12,7 +12,7 @@ import {
   type CompiledExpressionCheck,
 } from './compiled-checks.ts';
 import type { Evaluation, SeriesOfInput } from './evaluation.ts';
-import { evaluationOf, seriesOfInputs, type ConditionRows } from './named-instances.ts';
+import { evaluationOf, seriesOfInputs, type ConditionRows } from './named-evaluation.ts';
 import { evaluationOfSeries } from './tracks.ts';
 
 export interface InstanceView {
@@ -26,6 +26,7 @@ export interface InstanceView {
 export function rowsOfState(state: State): ConditionRows {
   return {
     facts: state.facts,
+    reducers: state.reducers,
     tracksOf: (id) => rowAt(state.tracks, id),
     instanceAt: (key) => get(state.instances, key),
   };

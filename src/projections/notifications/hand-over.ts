@@ -8,7 +8,7 @@ import {
   type Configured,
   type ExpressionChecks,
 } from '../conditions/compiled-checks.ts';
-import { instanceKey } from '../conditions/named-instances.ts';
+import { instanceKey } from '../conditions/instance-rows.ts';
 import { owns, shardOf } from '../shards/ownership.ts';
 import type { Alert, State } from '../state.ts';
 import { rowAt } from '../store/pages.ts';

@@ -5,7 +5,7 @@
  * another value or time during it, and coarse times of the last reading (see also `read-times.ts`) are written.
  */
 
-import { NO_TIME, type Observe } from '../../commands/observe.ts';
+import { NO_TIME, sentTimes, timeOrArrival, type Observe } from '../../commands/observe.ts';
 import { expressionChecksOf } from '../conditions/compiled-checks.ts';
 import { trackReading, trackSeries } from '../conditions/tracks.ts';
 import {
@@ -18,7 +18,7 @@ import {
   type Watchers,
 } from '../match/checks.ts';
 import { beginBreach, endBreach } from './breaches.ts';
-import { missingAt } from './gaps.ts';
+import { listeningTime, missingAt } from './gaps.ts';
 import type { IdSet } from '../store/id-set.ts';
 import { hasRule } from '../rules.ts';
 import { alertsPerStep } from '../match/routing.ts';
@@ -40,6 +40,8 @@ import type { Steps } from '../store/steps.ts';
 import { breachOf, type SeriesBreaches } from '../tables/series.ts';
 import type { Transaction } from '../transaction.ts';
 import { rowsVisited } from '../store/visited.ts';
+import { monitorsOf } from '../monitors/placement.ts';
+import { pointAt } from '../windows/points.ts';
 
 /** The key prefix of the timers of `missing` checks. */
 export const MISSING_TIMER = 'missing:';
@@ -74,11 +76,17 @@ function trackFrom(
   const isOld = generation < seriesGenerationOf(tx.facts);
   const pauseAt = tx.transitions.length + alertsPerStep(tx);
   const workMax = rowsVisited() + ROWS_PER_STEP;
+  const [times, replaces] = [sentTimes(command), command.replaces === true];
+  const pollMs = replaces ? (monitorsOf(tx).get(command.source)?.intervalMs ?? 0) : 0;
+  const [now, logTime] = [listeningTime(tx.facts, tx.at), tx.at];
   for (let i = first; i < ids.length; i++) {
     const raw = ids[i] as number;
     const id = raw >= 0 ? raw : (newIds[-1 - raw] ?? REFUSED);
     if (id === REFUSED || (isOld && raw >= 0 && isFreedSince(tx, raw, generation))) continue;
-    trackReading(tx, checks, id, values[i] as number);
+    const sent = times?.[i] ?? NO_TIME;
+    const [time, value] = [timeOrArrival(sent, logTime), values[i] as number];
+    const hasOwnTime = time === sent;
+    trackReading(tx, checks, id, { time, value, hasOwnTime, replaces, pollMs, now, logTime });
     if (tx.transitions.length >= pauseAt || rowsVisited() >= workMax) return i + 1;
   }
   return ids.length;
@@ -147,7 +155,12 @@ export function observeOwn(tx: Transaction, name: string, value: number): void {
   const id = intern(tx, name);
   noteReading(tx, id);
   judgePoint(tx, id, value, NO_TIME, watchers(tx, id));
-  trackReading(tx, expressionChecksOf(tx), id, value);
+  trackReading(
+    tx,
+    expressionChecksOf(tx),
+    id,
+    pointAt(tx.at, listeningTime(tx.facts, tx.at), value),
+  );
 }
 
 /** The id of a name that exceeds the limit, or belongs to another shard. */

@@ -8,7 +8,7 @@
 import type { Shard } from '../../commands/config.ts';
 import { withoutMembers } from '../alerts/groups.ts';
 import { expressionChecksOf, requiredSeries } from '../conditions/compiled-checks.ts';
-import { ensureInstance, instanceKey, removeInstance } from '../conditions/named-instances.ts';
+import { ensureInstance, instanceKey, removeInstance } from '../conditions/instance-rows.ts';
 import { heartbeatsOf } from '../heartbeats/definitions.ts';
 import { removeHeartbeat } from '../heartbeats/heartbeats.ts';
 import { endAlert } from '../life-cycle/life-cycle.ts';

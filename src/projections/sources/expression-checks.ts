@@ -5,7 +5,7 @@ import type { Labels } from '../../commands/labels.ts';
 import { checkOfAlert, isPlain } from '../conditions/check-of-alert.ts';
 import { expressionCheckKey, labelsOfLevel } from '../conditions/compiled-checks.ts';
 import { firesAtOf } from '../conditions/levels.ts';
-import { instanceKey } from '../conditions/named-instances.ts';
+import { instanceKey } from '../conditions/instance-rows.ts';
 import { instancesOf } from '../conditions/views.ts';
 import { gapsSince } from '../series/gaps.ts';
 import type { State } from '../state.ts';

@@ -40,6 +40,10 @@ export interface Instance {
    * A take-over makes such an alert real. A level leaves the list for good when it recovers, or fires on this shard.
    */
   readonly presumed?: readonly LevelAlert[];
+  /** The samples of each window over an expression, once one of them has a point. */
+  readonly stepWindows?: readonly (readonly number[])[];
+  /** Where named inputs count steps: the point time of the last step that was evaluated. */
+  readonly lastStep?: number;
 }
 
 export interface NamedInstance extends Instance {
@@ -48,10 +52,14 @@ export interface NamedInstance extends Instance {
   readonly captures: readonly string[];
   /** The ids of the series of each input. */
   readonly series: readonly SortedList<number>[];
-  /** In the row without captures: the keys of the other rows of its check. */
+  /** Set in a row that only holds the series of an input with some of the captures: the index of that input. */
+  readonly sharedInput?: number;
+  /** In a row that lacks some or all captures: the keys of the instances that its series serve. */
   readonly instances: SortedList<string>;
-  /** The log time of the last evaluation, or 0. */
+  /** The log time of the last evaluation, or 0. An instance that is evaluated at each reading keeps only the time of its last timer. */
   readonly judgedAt: number;
+  /** Where steps are counted: the time of the oldest point that has arrived since the last evaluation. */
+  readonly changedFrom?: number;
 }
 
 export interface LevelAlert {

@@ -1,8 +1,8 @@
 /**
- * The samples of a series for one input: its newest reading, and a window for each function over time.
+ * Samples as reducer version 8 keeps them: windows that count readings by their arrival. Old logs are folded with them.
  *
- * A window is 11 buckets of a tenth of its duration, so its size does not depend on the rate of readings. All of
- * it is one list of numbers, because each reading copies it. Times are listening times unless they say otherwise.
+ * A window is the number of its newest bucket, and then a total and a weight for each of 11 buckets, from the newest. A bucket
+ * is a tenth of the window. Times are listening times unless they say otherwise.
  */
 
 import { TIME_FUNCTIONS_MAX } from '../conditions/expression.ts';
@@ -13,6 +13,7 @@ import {
   READ_AT_LOG_TIME,
   READING,
   resultOf,
+  storable,
   type Bounds,
   type Horizon,
   type Samples,
@@ -27,6 +28,10 @@ const WINDOW_LENGTH = 1 + 2 * BUCKETS;
 /** The position of a window after so many others. */
 export function offsetOfWindow(before: number): number {
   return HEADER + before * WINDOW_LENGTH;
+}
+
+function offsetOf({ slot }: Window): number {
+  return offsetOfWindow(slot);
 }
 
 const ZEROS: Samples = Array.from({ length: offsetOfWindow(TIME_FUNCTIONS_MAX) }, () => 0);
@@ -56,7 +61,8 @@ export function withReading(
 }
 
 function add(samples: number[], window: Window, value: number, now: number, logTime: number): void {
-  const { name, offset } = window;
+  const { name } = window;
+  const offset = offsetOf(window);
   const passed = bucketAt(window, now) - (samples[offset] as number);
   if (passed > 0) {
     for (let i = WINDOW_LENGTH - 1; i > 0; i--) {
@@ -75,45 +81,34 @@ function add(samples: number[], window: Window, value: number, now: number, logT
     // A counter also rises during a gap, so the span is in log time.
     if (name === 'rate') more = logTime - (samples[READ_AT_LOG_TIME] as number);
   }
-  const total = combined(name, samples[position] as number, weight, amount);
-  // The bytes of NaN differ between machines.
-  samples[position] = Number.isFinite(total) ? total + 0 : Infinity;
+  samples[position] = storable(combined(name, samples[position] as number, weight, amount));
   samples[position + 1] = weight + more;
 }
 
-/** Adds the newest reading of the samples to a window that is empty. */
-export function startWindow(samples: number[], window: Window): void {
-  const [readAt, reading, logTime] = samples as [number, number, number];
-  add(samples, window, reading, readAt, logTime);
+/** A bucket that has readings, with its first and its last log time. */
+interface Bucket {
+  readonly beginsAt: number;
+  readonly endsAt: number;
+  readonly total: number;
+  readonly weight: number;
 }
 
-/** Fills an empty window with the buckets of a window that has the same function. A bucket counts at the time of its middle. */
-export function copyWindow(source: Samples, from: Window, samples: number[], to: Window): void {
-  const newest = source[from.offset] as number;
-  const readAt = source[READ_AT] as number;
-  const bucketOf = (age: number): number => {
-    if (from.ms === to.ms) return newest - age;
-    return bucketAt(to, Math.min(readAt, ((newest - age + 0.5) * from.ms) / 10));
-  };
-  if (readAt === NEVER) return;
-  samples[to.offset] = bucketOf(0);
-  for (let age = 0; age < BUCKETS; age++) {
-    const [amount = 0, more = 0] = source.slice(
-      from.offset + 1 + 2 * age,
-      from.offset + 3 + 2 * age,
-    );
-    const ownAge = bucketOf(0) - bucketOf(age);
-    if (ownAge >= BUCKETS || (amount === 0 && more === 0)) continue;
-    const position = to.offset + 1 + 2 * ownAge;
-    const weight = samples[position + 1] as number;
-    const total = combined(to.name, samples[position] as number, weight, amount);
-    samples[position] = Number.isFinite(total) ? total + 0 : Infinity;
-    samples[position + 1] = weight + more;
-  }
+/** The newest bucket is first. */
+export function bucketsOf(samples: Samples, window: Window): readonly Bucket[] {
+  const offset = offsetOf(window);
+  const gapsMs = (samples[READ_AT_LOG_TIME] as number) - (samples[READ_AT] as number);
+  const beginOf = (age: number): number =>
+    Math.ceil((((samples[offset] as number) - age) * window.ms) / 10) + gapsMs;
+  return Array.from({ length: BUCKETS }, (_, age) => ({
+    beginsAt: beginOf(age),
+    endsAt: beginOf(age - 1) - 1,
+    total: samples[offset + 1 + 2 * age] as number,
+    weight: samples[offset + 2 + 2 * age] as number,
+  })).filter(({ total, weight }) => total !== 0 || weight !== 0);
 }
 
 /** The value of a window; NaN for none. It lowers `horizon` to the time at which its oldest bucket leaves. */
-export function valueOfWindow(
+export function valueOfBuckets(
   samples: Samples,
   window: Window,
   now: number,
@@ -123,7 +118,7 @@ export function valueOfWindow(
   let total = 0;
   let weight = 0;
   let oldest = -1;
-  for (let age = 0, position = window.offset + 1; age < count; age++, position += 2) {
+  for (let age = 0, position = offsetOf(window) + 1; age < count; age++, position += 2) {
     const amount = samples[position] as number;
     const more = samples[position + 1] as number;
     if (amount === 0 && more === 0) continue;
@@ -144,7 +139,7 @@ export function withinUntil(samples: Samples, window: Window, now: number, bound
   let weight = 0;
   let value = resultOf(window.name, 0, 0);
   let decisive = -1;
-  for (let age = 0, position = window.offset + 1; age < count; age++, position += 2) {
+  for (let age = 0, position = offsetOf(window) + 1; age < count; age++, position += 2) {
     const amount = samples[position] as number;
     const more = samples[position + 1] as number;
     if (amount === 0 && more === 0) continue;
@@ -164,10 +159,10 @@ function bucketAt({ ms }: Window, now: number): number {
 
 /** How many of the stored buckets are still in the window. */
 function bucketsLeft(samples: Samples, window: Window, now: number): number {
-  return BUCKETS - Math.max(0, bucketAt(window, now) - (samples[window.offset] as number));
+  return BUCKETS - Math.max(0, bucketAt(window, now) - (samples[offsetOf(window)] as number));
 }
 
 /** `age` is 0 for the newest bucket. */
-function leavesAt(samples: Samples, { ms, offset }: Window, age: number): number {
-  return Math.ceil((((samples[offset] as number) - age + BUCKETS) * ms) / 10);
+function leavesAt(samples: Samples, window: Window, age: number): number {
+  return Math.ceil((((samples[offsetOf(window)] as number) - age + BUCKETS) * window.ms) / 10);
 }

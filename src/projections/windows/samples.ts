@@ -1,4 +1,10 @@
-/** What a check keeps of one series for one input, and what all forms of it share. */
+/**
+ * The samples of a series: what a check keeps of that series for one of its inputs.
+ *
+ * Samples are one list of numbers, because each reading copies them. The list has one of two forms. From reducer version 9
+ * on it holds points by their own time (`points.ts`); before, it held buckets by arrival (`buckets.ts`). Both forms begin
+ * with the same three numbers.
+ */
 
 import type { WindowFunction } from '../conditions/expression.ts';
 
@@ -7,18 +13,30 @@ export type Samples = readonly number[];
 export interface Window {
   readonly name: WindowFunction;
   readonly ms: number;
-  /** Its position in the samples: the number of the newest bucket, then a total and a weight for each, from the newest. */
-  readonly offset: number;
+  /** Its index among the windows of its input. */
+  readonly slot: number;
 }
 
-/** Positions in the samples. */
+/** The position of the listening time at which the last reading arrived. */
 export const READ_AT = 0;
+/** The position of the value of the newest point. */
 export const READING = 1;
 export const READ_AT_LOG_TIME = 2;
-/** The time of the newest reading of a series that has had none. */
+
+/** The value at {@link READ_AT} of a series that has had no reading. */
 export const NEVER = -1;
 
-/** A total with one more amount; `weight` is that of the total. */
+/** Whether a function gives too small a number until its window is full. */
+export function needsFullWindow({ name }: Window): boolean {
+  return name === 'sum' || name === 'count' || name === 'delta';
+}
+
+/** Whether a function uses the differences between points, and not their values. */
+export function takesDifferences({ name }: Window): boolean {
+  return name === 'rate' || name === 'delta';
+}
+
+/** Adds an amount to the total of a function. `weight` is the number of amounts in the total so far. */
 export function combined(
   name: WindowFunction,
   total: number,
@@ -30,6 +48,11 @@ export function combined(
   return total + amount;
 }
 
+/** A total in the form that may be stored: the bytes of NaN differ between machines, and snapshots have no minus zero. */
+export function storable(total: number): number {
+  return Number.isFinite(total) ? total + 0 : Infinity;
+}
+
 /** The result of a function from its total and weight; NaN for no value. */
 export function resultOf(name: WindowFunction, total: number, weight: number): number {
   if (name === 'count') return weight;
@@ -39,14 +62,15 @@ export function resultOf(name: WindowFunction, total: number, weight: number): n
   return Number.isFinite(result) ? result : NaN;
 }
 
-/** The earliest time at which a result can change without a reading. */
+/** The earliest listening time at which a result can change without a reading. */
 export interface Horizon {
   changesAt: number;
 }
 
+/** The values at which no level of a check is in breach. */
 export interface Bounds {
   readonly low: number;
   readonly high: number;
-  /** Whether no value is out of bounds too. */
+  /** Whether the lack of a value is a breach too. */
   readonly needsValue: boolean;
 }

@@ -32,7 +32,7 @@ const UNCAPTURED: Inputs = {
   many: { pattern: 'b.*.*', matches: /^b\./, isMany: true },
 };
 
-const AGGREGATES = ['avg', 'min', 'max', 'sum', 'count'] as const;
+const AGGREGATES = ['avg', 'min', 'max', 'median', 'sum', 'count'] as const;
 /** From the weakest to the strongest, as in C. */
 const PRECEDENCE = ['||', '&&', '== !=', '< <= > >=', '+ -', '* /'].map((ops) => ops.split(' '));
 
@@ -106,14 +106,19 @@ function textOf(tree: Tree, weakest = 0): string {
       return own < weakest ? `(${text})` : text;
     }
     case 'window':
-      return `${tree.name}(${tree.input}, ${tree.ms / 1_000}s)`;
+      return asItIs(tree.name, `${tree.name}(${tree.input}, ${tree.ms / 1_000}s)`);
     case 'held':
       return `held(${textOf(tree.of)}, ${tree.ms}ms)`;
     case 'across':
-      return `${tree.name}(${textOf(tree.of)})`;
+      return asItIs(tree.name, `${tree.name}(${textOf(tree.of)})`);
     case 'default':
       return `default(${textOf(tree.of)}, ${tree.value})`;
   }
+}
+
+/** Inside arithmetic, an incomplete total is used as it is. `point-times.test.ts` covers its comparisons. */
+function asItIs(name: string, call: string): string {
+  return ['sum', 'count', 'delta'].includes(name) ? `(${call} + 0)` : call;
 }
 
 const levels: fc.Arbitrary<ExpressionCheck['levels']> = fc
@@ -140,41 +145,47 @@ function sketchesOf(inputs: Inputs): fc.Arbitrary<Sketch> {
     { count: 2, readings: 3 },
     { count: 3, readings: 32 },
   );
-  return fc
-    .record({
-      value: fc.oneof(trees(inputs, 0), trees(inputs, 2), trees(inputs, 2)),
-      when: rarely<Tree | null>(trees(inputs, 2), null),
-      isWhenAlone: fc.boolean(),
-      policy: fc.record({
-        levels,
-        forMs: rarely(duration, 0),
-        among: isNamed ? fc.constant(null) : rarely<ExpressionCheck['among']>(counted, null),
-        keepFiringMs: rarely(duration, 0),
-        cooldownMs: rarely(duration, 0),
-        staleAfterMs: fc.constantFrom(1_000, 3_000, 600_000),
-        noData: fc.constantFrom('keep', 'resolve', 'fire'),
-      }),
-    })
-    .map(({ isWhenAlone, policy, value, when }): Sketch => {
-      const check: ExpressionCheck = {
-        ...expressionCheck({ name: 'Random' }),
-        ...policy,
-        ...(policy.among === null ? {} : { forMs: 0 }),
-        ...(isWhenAlone && when !== null ? { levels: [{ severity: null, threshold: null }] } : {}),
-        inputs: Object.entries(inputs).map(([name, { pattern }]) => ({ name, pattern })),
-        isNamed,
-        value: textOf(value),
-        when: when === null ? null : textOf(when),
-      };
-      const isOneInstance = inputs === UNCAPTURED;
-      const feeds: Sketch['feeds'] = (series) =>
-        Object.entries(inputs).flatMap(([name, { matches }]) => {
-          const found = matches.exec(series);
-          return found === null ? [] : [[name, found[1] ?? null] as const];
-        });
-      return { check, value, when, feeds, isOneInstance };
-    })
-    .filter(({ check }) => (`${check.value}${check.when}`.match(/\ds\)|ms\)/g) ?? []).length <= 8);
+  return (
+    fc
+      .record({
+        value: fc.oneof(trees(inputs, 0), trees(inputs, 2), trees(inputs, 2)),
+        when: rarely<Tree | null>(trees(inputs, 2), null),
+        isWhenAlone: fc.boolean(),
+        policy: fc.record({
+          levels,
+          forMs: rarely(duration, 0),
+          among: isNamed ? fc.constant(null) : rarely<ExpressionCheck['among']>(counted, null),
+          keepFiringMs: rarely(duration, 0),
+          cooldownMs: rarely(duration, 0),
+          staleAfterMs: fc.constantFrom(1_000, 3_000, 600_000),
+          noData: fc.constantFrom('keep', 'resolve', 'fire'),
+        }),
+      })
+      .map(({ isWhenAlone, policy, value, when }): Sketch => {
+        const check: ExpressionCheck = {
+          ...expressionCheck({ name: 'Random' }),
+          ...policy,
+          ...(policy.among === null ? {} : { forMs: 0 }),
+          ...(isWhenAlone && when !== null
+            ? { levels: [{ severity: null, threshold: null }] }
+            : {}),
+          inputs: Object.entries(inputs).map(([name, { pattern }]) => ({ name, pattern })),
+          isNamed,
+          value: textOf(value),
+          when: when === null ? null : textOf(when),
+        };
+        const isOneInstance = inputs === UNCAPTURED;
+        const feeds: Sketch['feeds'] = (series) =>
+          Object.entries(inputs).flatMap(([name, { matches }]) => {
+            const found = matches.exec(series);
+            return found === null ? [] : [[name, found[1] ?? null] as const];
+          });
+        return { check, value, when, feeds, isOneInstance };
+      })
+      // An input without captures passes its readings on once a second, which only the times of a function over series show.
+      .filter(({ value, when }) => /across|^(?!.*"d")/.test(JSON.stringify([value, when])))
+      .filter(({ check }) => (`${check.value}${check.when}`.match(/\ds\)|ms\)/g) ?? []).length <= 8)
+  );
 }
 
 export const sketches: fc.Arbitrary<Sketch> = fc.oneof(

@@ -39,10 +39,9 @@ function feed(desk: Desk, ...values: readonly number[]): Desk {
 }
 
 describe('windows', () => {
-  it('judge a young window on what it has, and again when a bucket leaves', () => {
+  it('judge a young window on what it has, and end no alert while they only shrink', () => {
     const desk = feed(deskWith({ value: 'avg(series, 100s)', above: 50 }), 100, 20);
-    desk.at('5:00');
-    expect(alertsOf(desk)).toEqual([`0:00 firing ${A}`, `1:50 resolved ${A}: recovered`]);
+    expect(alertsOf(desk.at('5:00'))).toEqual([`0:00 firing ${A}`]);
   });
 
   it('take the new reading as the rise of a counter that fell', () => {
@@ -50,14 +49,14 @@ describe('windows', () => {
     expect(valuesOf(desk)).toEqual([20]);
   });
 
-  it('need no timer while no bucket that leaves would begin a breach', () => {
+  it('need no timer while silence would not begin a breach', () => {
     const desk = feed(deskWith({ value: 'avg(series, 1m)', above: 50 }), 1, 2, 3, 4, 5, 6, 7, 8);
     expect(desk.state.foldTimers).toEqual({});
   });
 
   it('count an empty window as 0', () => {
     const desk = feed(deskWith({ value: 'count(series, 100s)', below: 1 }), 1).at('5:00');
-    expect(alertsOf(desk)).toEqual([`1:50 firing ${A}`]);
+    expect(alertsOf(desk)).toEqual([`3:20 firing ${A}`]);
   });
 });
 
@@ -109,7 +108,7 @@ describe('named inputs', () => {
     expect(alertsOf(desk)).toEqual(['0:02 firing HighCpu(a)', '0:02 firing HighCpu(b)']);
   });
 
-  it('count no series as 0, and leave stale ones out', () => {
+  it('leave stale series out of a count', () => {
     const desk = deskWith({
       series: { cpu: '*.cpu' },
       value: 'count(cpu)',
@@ -118,7 +117,7 @@ describe('named inputs', () => {
     });
     desk.at('0:10').readings({ 'a.cpu': 1, 'b.cpu': 1 }).at('0:50').reading('a.cpu', 1).at('1:30');
     expect(desk.timeline('firing', 'resolved').map((line) => line.split(' ', 2).join(' '))).toEqual(
-      ['0:00 firing', '0:10 resolved', '1:10.001 firing'],
+      ['1:10.001 firing'],
     );
   });
 

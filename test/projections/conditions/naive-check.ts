@@ -6,7 +6,7 @@
 import type { Condition } from '../../../src/commands/config.ts';
 import type { ExpressionCheck } from '../../../src/commands/expression-checks.ts';
 
-type Aggregate = 'avg' | 'min' | 'max' | 'sum' | 'count';
+type Aggregate = 'avg' | 'min' | 'max' | 'median' | 'sum' | 'count';
 
 export type Tree =
   | { readonly is: 'number'; readonly value: number }
@@ -226,7 +226,12 @@ export class NaiveCheck {
         return this.#valueOf(tree.of, scope) ?? tree.value;
       case 'window': {
         const readings = this.#seriesOf(tree.input, scope)[0]?.readings ?? [];
-        if (tree.name !== 'missing') return overTime(tree.name, readings, tree.ms, now);
+        if (tree.name !== 'missing') {
+          const step = stepOf(readings);
+          const emptyAfterMs = tree.ms + (step === 0 ? tree.ms : Math.ceil(1.5 * step));
+          const isEmpty = this.#isOver(readings.at(-1)?.at ?? -Infinity, emptyAfterMs, now);
+          return overTime(tree.name, isEmpty ? [] : readings, tree.ms);
+        }
         return Number(this.#isOver(readings.at(-1)?.at ?? instance.began, tree.ms, now));
       }
       case 'held': {
@@ -259,16 +264,27 @@ export class NaiveCheck {
   }
 }
 
+/** The median of the last three distances between readings; of two distances the shorter; 0 without one. */
+function stepOf(readings: Series['readings']): number {
+  const times = [...new Set(readings.map(({ logTime }) => logTime))].slice(-4);
+  const distances = times.slice(1).map((time, i) => time - (times[i] as number));
+  return distances.sort((a, b) => a - b)[distances.length === 3 ? 1 : 0] ?? 0;
+}
+
+/** The time of a reading is its arrival. A sum or a count reaches back over what a gap has lost. */
 function overTime(
   name: Aggregate | 'rate' | 'delta',
   readings: Series['readings'],
   ms: number,
-  now: number,
 ): Value {
-  const bucket = (at: number): number => Math.floor(at / (ms / 10));
-  const steps = readings
-    .map((reading, i) => ({ ...reading, before: readings[i - 1] }))
-    .filter(({ at }) => bucket(now) - bucket(at) < 11);
+  const all = readings.map((reading, i) => ({ ...reading, before: readings[i - 1] }));
+  let edge = (all.at(-1)?.logTime ?? 0) - ms;
+  for (const [i, { at, before, logTime }] of [...all.entries()].reverse()) {
+    if (before === undefined || logTime <= edge || (name !== 'sum' && name !== 'count')) break;
+    const [step, silentMs] = [stepOf(readings.slice(0, i)), logTime - before.logTime];
+    if (silentMs > at - before.at && step > 0 && silentMs > 1.5 * step) edge -= silentMs - step;
+  }
+  const steps = all.filter(({ logTime }) => logTime > edge);
   if (name !== 'rate' && name !== 'delta') {
     return aggregate(
       name,
@@ -294,6 +310,10 @@ function aggregate(name: Aggregate, values: readonly number[]): Value {
   if (values.length === 0) return null;
   if (name === 'min') return Math.min(...values);
   if (name === 'max') return Math.max(...values);
+  if (name === 'median') {
+    const [ordered, middle] = [values.toSorted((a, b) => a - b), (values.length - 1) / 2];
+    return (ordered[Math.floor(middle)] as number) / 2 + (ordered[Math.ceil(middle)] as number) / 2;
+  }
   const sum = values.reduce((a, b) => a + b, 0);
   return name === 'sum' ? sum : sum / values.length;
 }

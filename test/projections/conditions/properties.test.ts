@@ -137,10 +137,11 @@ function compare(sketch: Sketch, all: readonly Step[]): number {
   const naive = new NaiveCheck(sketch, START, (event, key, level) =>
     expected.push(`+${history.now - START} ${event} ${nameOfLevel(key, level)}`),
   );
+  const isOverSeries = JSON.stringify([sketch.value, sketch.when]).includes('across');
   const judgedAt = new Map<string, number>();
   // The fold may choose when the second of an instance begins, but not skip a change after it.
   const mayJudge = (key: string): boolean => {
-    if (!random.isNamed) return true;
+    if (!random.isNamed || !isOverSeries) return true;
     const [[, row] = []] = [...entries(history.projection.state.instances)].filter(
       ([, each]) => each.checkId === checkId && each.captures.join() === key,
     );

@@ -10,7 +10,7 @@ import { InvalidArgumentError, Option, type Command } from 'commander';
 import { fingerprint, labelPairs, type Labels } from '../../../commands/labels.ts';
 import { matcherText } from '../../../commands/matchers.ts';
 import { labelsOfLevel } from '../../../projections/conditions/compiled-checks.ts';
-import { instanceKey } from '../../../projections/conditions/named-instances.ts';
+import { instanceKey } from '../../../projections/conditions/instance-rows.ts';
 import { instancesOf } from '../../../projections/conditions/views.ts';
 import { alertLabels, checksOf } from '../../../projections/match/checks.ts';
 import { matchesAll } from '../../../projections/match/matching.ts';

@@ -97,12 +97,6 @@ function* misusesOf(
     if (given.when !== undefined) yield [['when'], 'cannot be used with missing', hint];
     if (among !== null)
       yield [['for'], 'cannot count readings that are missing', 'write a duration'];
-  } else if (isNamed && among !== null) {
-    yield [
-      ['for'],
-      'N of M needs a single pattern',
-      'named inputs are not judged at each reading: write a duration',
-    ];
   }
 }
 

@@ -86,7 +86,7 @@ function spanOf(node: Expression): number {
     case 'number':
       return 0;
     case 'window':
-      return Math.ceil(node.ms * 1.1);
+      return Math.ceil(node.ms * 1.1) + spanOf(node.of);
     case 'missing':
     case 'held':
       return node.ms + spanOf(node.of);
@@ -94,6 +94,7 @@ function spanOf(node: Expression): number {
       return Math.max(spanOf(node.left), spanOf(node.right));
     case 'not':
     case 'negate':
+    case 'abs':
     case 'aggregate':
     case 'default':
       return spanOf(node.of);

@@ -4,7 +4,7 @@ import {
   checkWithId,
   expressionChecksOf,
 } from '../../../../projections/conditions/compiled-checks.ts';
-import { instanceKey } from '../../../../projections/conditions/named-instances.ts';
+import { instanceKey } from '../../../../projections/conditions/instance-rows.ts';
 import type { State } from '../../../../projections/state.ts';
 import {
   EMPTY_LIST,
@@ -23,13 +23,15 @@ export interface InstanceNames {
 }
 
 export function instanceNames(state: State, { names }: Words): InstanceNames {
-  const capturesIn = ({ captures, checkId }: NamedInstance): readonly string[] => {
+  const capturesIn = ({ captures, checkId, sharedInput }: NamedInstance): readonly string[] => {
     const { formula } = checkWithId(expressionChecksOf(state), checkId);
-    return captures.map((value, i) => names.value(formula.captures[i] ?? '', value));
+    const labels =
+      formula.inputs[sharedInput ?? -1]?.captures.map(({ name }) => name) ?? formula.captures;
+    return captures.map((value, i) => names.value(labels[i] ?? '', value));
   };
   const key = (old: string): string => {
     const row = existing(state.instances, old);
-    return instanceKey(row.checkId, capturesIn(row));
+    return instanceKey(row.checkId, capturesIn(row), row.sharedInput);
   };
   return {
     key,

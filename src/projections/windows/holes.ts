@@ -1,0 +1,48 @@
+/**
+ * Holes: stretches of a series whose points were lost because no node listened.
+ *
+ * Promise: a hole does not lower a `sum` or a `count`, because their windows reach further back by the lost time. So a restart
+ * is not taken for a drop in traffic. Each late point that fills a hole gives one step of that time back.
+ */
+
+import { endOfSection, HOLES, spliceSection, STEP } from './layout.ts';
+import type { Samples } from './samples.ts';
+
+/** A hole is three numbers: the times of the points on both sides of it, and the time that is lost between them. */
+const FROM = 0;
+const TO = 1;
+const LOST_MS = 2;
+const HOLE_LENGTH = 3;
+
+/** Enough for a rolling restart within one window. A further hole replaces the oldest. */
+const HOLES_MAX = 4;
+
+export function addHole(samples: number[], from: number, to: number, lostMs: number): void {
+  if (samples[HOLES] === 1 + HOLES_MAX * HOLE_LENGTH)
+    spliceSection(samples, HOLES, HOLES + 1, HOLE_LENGTH);
+  spliceSection(samples, HOLES, endOfSection(samples, HOLES), 0, from, to, lostMs);
+}
+
+/** Accounts for a late point. */
+export function fillHole(samples: number[], time: number): void {
+  for (let at = HOLES + 1; at < endOfSection(samples, HOLES); at += HOLE_LENGTH) {
+    if (time <= (samples[at + FROM] as number) || time >= (samples[at + TO] as number)) continue;
+    const leftMs = (samples[at + LOST_MS] as number) - (samples[STEP] as number);
+    samples[at + LOST_MS] = Math.max(0, leftMs);
+  }
+}
+
+/** The old edge of a window of `ms` that ends at the point time `end`, without the time that is lost in holes. */
+export function edgeBeforeHoles(samples: Samples, end: number, ms: number): number {
+  let edge = end - ms;
+  for (let at = endOfSection(samples, HOLES) - HOLE_LENGTH; at > HOLES; at -= HOLE_LENGTH) {
+    const to = samples[at + TO] as number;
+    if (to > edge && to <= end) edge -= samples[at + LOST_MS] as number;
+  }
+  return edge;
+}
+
+export function dropHolesBefore(samples: number[], edge: number): void {
+  while (samples[HOLES] !== 1 && (samples[HOLES + 1 + TO] as number) <= edge)
+    spliceSection(samples, HOLES, HOLES + 1, HOLE_LENGTH);
+}

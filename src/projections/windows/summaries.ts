@@ -1,0 +1,121 @@
+/**
+ * Summaries: what a window keeps of the points that no longer fit into its samples. One summary covers one time slot.
+ *
+ * Promise: the size of a window does not depend on the rate of its points. A slot is a tenth of the window, and for a median
+ * at most a 64th.
+ */
+
+import { endOfSection, sectionOf, SLOT_MS, spliceSection, SUMMARIES } from './layout.ts';
+import { combined, storable, takesDifferences, type Samples, type Window } from './samples.ts';
+
+export interface Summary {
+  /** The times of its oldest and its newest point. A median keeps only the oldest time. */
+  readonly first: number;
+  readonly last: number;
+  /** For `median`, `rate` and `delta` the value of its oldest point; otherwise the total of the function. */
+  readonly amount: number;
+  /** For `rate` the sum of the values after which the counter fell; otherwise the number of its points. */
+  readonly weight: number;
+}
+
+/** The positions within a summary. */
+export const FIRST = 0;
+export const AMOUNT = 1;
+export const WEIGHT = 2;
+export const LAST = 3;
+
+const SLOTS = 10;
+const MEDIAN_SLOTS = 64;
+/** The slots of a median begin shorter by this factor and double, so that a young window is not represented by one point. */
+const MEDIAN_SLOT_GROWTH = 1_024;
+
+export function summaryLength({ name }: Window): number {
+  return name === 'median' ? LAST : LAST + 1;
+}
+
+/** The most numbers that the summaries of a window take. Both edges may cut a slot. */
+export function summariesLengthMax(window: Window): number {
+  return ((window.name === 'median' ? MEDIAN_SLOTS : SLOTS) + 2) * summaryLength(window);
+}
+
+export function summariesOf(samples: Samples, window: Window): readonly Summary[] {
+  const section = sectionOf(samples, window);
+  const [length, end] = [summaryLength(window), endOfSection(samples, section)];
+  const all: Summary[] = [];
+  for (let at = section + SUMMARIES; at < end; at += length) {
+    const [first = 0, amount = 0, weight = 0, last = first] = samples.slice(at, at + length);
+    all.push({ first, last, amount, weight });
+  }
+  return all;
+}
+
+/** Adds a summary to a window, where it joins the summary of the same slot if there is one. */
+export function addSummary(samples: number[], window: Window, summary: Summary): void {
+  const section = sectionOf(samples, window);
+  const isMedian = window.name === 'median';
+  const longestMs = window.ms / (isMedian ? MEDIAN_SLOTS : SLOTS);
+  if (samples[section] === SUMMARIES)
+    samples[section + SLOT_MS] = isMedian ? longestMs / MEDIAN_SLOT_GROWTH : longestMs;
+  insert(samples, section, window, summary);
+  while (
+    (samples[section] as number) > SUMMARIES + MEDIAN_SLOTS * summaryLength(window) &&
+    (samples[section + SLOT_MS] as number) < longestMs
+  ) {
+    const all = summariesOf(samples, window);
+    spliceSection(samples, section, section + SUMMARIES, all.length * summaryLength(window));
+    samples[section + SLOT_MS] = 2 * (samples[section + SLOT_MS] as number);
+    for (const each of all) insert(samples, section, window, each);
+  }
+}
+
+function insert(samples: number[], section: number, window: Window, summary: Summary): void {
+  const { amount, first, last, weight } = summary;
+  const [length, slotMs] = [summaryLength(window), samples[section + SLOT_MS] as number];
+  const slot = Math.floor(first / slotMs);
+  let at = endOfSection(samples, section) - length;
+  while (at >= section + SUMMARIES && Math.floor((samples[at] as number) / slotMs) > slot)
+    at -= length;
+  if (at < section + SUMMARIES || Math.floor((samples[at] as number) / slotMs) < slot) {
+    const numbers = [first, storable(amount), storable(weight), last].slice(0, length);
+    return spliceSection(samples, section, at + length, 0, ...numbers);
+  }
+  if (window.name !== 'median' && !takesDifferences(window))
+    samples[at + AMOUNT] = storable(
+      combined(window.name, samples[at + AMOUNT] as number, 1, amount),
+    );
+  else if (first < (samples[at + FIRST] as number)) samples[at + AMOUNT] = amount;
+  samples[at + WEIGHT] = storable((samples[at + WEIGHT] as number) + weight);
+  samples[at + FIRST] = Math.min(samples[at + FIRST] as number, first);
+  if (length > LAST) samples[at + LAST] = Math.max(samples[at + LAST] as number, last);
+}
+
+/** Whether a summary of `rate` that begins before a time has a fall of the counter, which may lie after that time. */
+export function hasFallAround(samples: Samples, window: Window, time: number): boolean {
+  return (summariesOf(samples, window).findLast(({ first }) => first <= time)?.weight ?? 0) !== 0;
+}
+
+/** Removes the summaries that lie before a point time. `next` is the time of the oldest point that is not summarized. */
+export function dropSummariesBefore(
+  samples: number[],
+  window: Window,
+  edge: number,
+  next: number,
+): void {
+  const section = sectionOf(samples, window);
+  const [length, at] = [summaryLength(window), section + SUMMARIES];
+  while (samples[section] !== SUMMARIES) {
+    const isOnly = samples[section] === SUMMARIES + length;
+    if ((isOnly ? next : (samples[at + length + FIRST] as number)) > edge) return;
+    spliceSection(samples, section, at, length);
+  }
+}
+
+/** Moves all times of the summaries of a window. */
+export function shiftSummaries(samples: number[], window: Window, ms: number): void {
+  const section = sectionOf(samples, window);
+  const length = summaryLength(window);
+  for (let at = section + SUMMARIES; at < endOfSection(samples, section); at += length) {
+    samples[at + FIRST] = (samples[at + FIRST] as number) + ms;
+    if (length > LAST) samples[at + LAST] = (samples[at + LAST] as number) + ms;
+  }
+}

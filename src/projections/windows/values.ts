@@ -1,0 +1,118 @@
+/**
+ * The values of windows that hold points by their own time.
+ *
+ * A window of the duration D is (T − D, T], where T is the time of the newest point. While a series is silent its window keeps
+ * its value, until the window would be empty: a relay may have stalled, so a window that only shrinks proves nothing.
+ */
+
+import { edgeBeforeHoles } from './holes.ts';
+import { endOfSection, pointsAt, sectionOf, SINCE, STEP, SUMMARIES } from './layout.ts';
+import { paceOf } from './points.ts';
+import {
+  combined,
+  needsFullWindow,
+  resultOf,
+  takesDifferences,
+  type Samples,
+  type Window,
+} from './samples.ts';
+import { AMOUNT, FIRST, LAST, summariesOf, summaryLength, WEIGHT } from './summaries.ts';
+
+/** How long after the last arrival a window is empty. It begins to move when the next point is half a step overdue. */
+export function emptyAfterMs(samples: Samples, { ms }: Window): number {
+  const pace = paceOf(samples);
+  return (pace === 0 ? ms : Math.ceil(1.5 * pace)) + ms;
+}
+
+/** The value of the window that ends with the point before the position `end`; NaN for no value. */
+export function valueOfPoints(samples: Samples, window: Window, end: number): number {
+  const edge = edgeOf(samples, window, end);
+  if (window.name === 'median') return medianOfPoints(samples, window, edge, end);
+  if (takesDifferences(window)) return valueOfDifferences(samples, window, edge, end);
+  const { name } = window;
+  const section = sectionOf(samples, window);
+  const [length, sectionEnd] = [summaryLength(window), endOfSection(samples, section)];
+  let total = 0;
+  let weight = 0;
+  for (let at = section + SUMMARIES; at < sectionEnd; at += length) {
+    const [first, last] = [samples[at + FIRST] as number, samples[at + LAST] as number];
+    if (last <= edge) continue;
+    const [amount, all] = [samples[at + AMOUNT] as number, samples[at + WEIGHT] as number];
+    // Where the edge cuts a summary, its points are taken to be evenly spaced.
+    const inside = first > edge ? all : Math.ceil(((last - edge) * (all - 1)) / (last - first));
+    const isWhole = inside === all || name === 'min' || name === 'max';
+    total = combined(name, total, weight, isWhole ? amount : (amount * inside) / all);
+    weight += inside;
+  }
+  for (let at = pointsAt(samples); at < end; at += 2) {
+    if ((samples[at] as number) > edge)
+      total = combined(name, total, weight++, samples[at + 1] as number);
+  }
+  return resultOf(name, total, weight);
+}
+
+/** Whether a window lacks points from before the first point that it got, so that its result is too near to 0. */
+export function isIncomplete(samples: Samples, window: Window, end: number): boolean {
+  if (!needsFullWindow(window)) return false;
+  const since = samples[sectionOf(samples, window) + SINCE] as number;
+  // A `delta` needs the point before its window too.
+  const newestLacking = window.name === 'delta' ? since : since - (samples[STEP] as number);
+  return newestLacking > edgeOf(samples, window, end);
+}
+
+function edgeOf(samples: Samples, { ms, name }: Window, end: number): number {
+  const newest = samples[end - 2] as number;
+  return name === 'sum' || name === 'count' ? edgeBeforeHoles(samples, newest, ms) : newest - ms;
+}
+
+/** Each point of the window counts with its difference from the point before it. */
+function valueOfDifferences(samples: Samples, window: Window, edge: number, end: number): number {
+  const isRate = window.name === 'rate';
+  const first = pointsAt(samples);
+  let rise = 0;
+  let at = end - 2;
+  for (; at > first && (samples[at] as number) > edge; at -= 2) {
+    const [before, after] = [samples[at - 1] as number, samples[at + 1] as number];
+    rise += isRate && after < before ? after : after - before;
+  }
+  let [time, value] = [samples[at] as number, samples[at + 1] as number];
+  const section = sectionOf(samples, window);
+  const length = summaryLength(window);
+  let summary = endOfSection(samples, section) - length;
+  for (; summary >= section + SUMMARIES && time > edge; summary -= length) {
+    const [began, before] = [
+      samples[summary + FIRST] as number,
+      samples[summary + AMOUNT] as number,
+    ];
+    const falls = samples[summary + WEIGHT] as number;
+    const own = isRate && value + falls < before ? value : value + falls - before;
+    rise += began < edge ? (own * (time - edge)) / (time - began) : own;
+    time = Math.max(began, edge);
+    value = before;
+  }
+  const spanMs = (samples[end - 2] as number) - time;
+  return resultOf(window.name, rise, isRate ? spanMs : spanMs + (end - 2 - at));
+}
+
+function medianOfPoints(samples: Samples, window: Window, edge: number, end: number): number {
+  const weighted = summariesOf(samples, window)
+    .filter(({ first }) => first > edge)
+    .map(({ amount, weight }): readonly [number, number] => [amount, weight]);
+  for (let at = pointsAt(samples); at < end; at += 2) {
+    if ((samples[at] as number) > edge) weighted.push([samples[at + 1] as number, 1]);
+  }
+  weighted.sort((a, b) => a[0] - b[0]);
+  const count = weighted.reduce((sum, [, weight]) => sum + weight, 0);
+  return medianOf(count, (rank) => {
+    let passed = 0;
+    return weighted.find(([, weight]) => (passed += weight) > rank)?.[0];
+  });
+}
+
+/** The median of so many values; of an even number the mean of the middle two, as in Graphite. NaN without a value. */
+export function medianOf(count: number, valueAt: (rank: number) => number | undefined): number {
+  if (count === 0) return NaN;
+  const low = valueAt(Math.floor((count - 1) / 2)) ?? NaN;
+  const high = valueAt(Math.floor(count / 2)) ?? NaN;
+  return low === high ? low : low / 2 + high / 2;
+}
