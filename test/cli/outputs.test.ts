@@ -145,6 +145,8 @@ test('every kind of event has its schema', async () => {
   desk.append(...evaluationOf(desk.state, desk.now, 'no answer'));
   const escalations = [{ name: 'ops', steps: [{ notify: ['team'], waitMs: null }] }];
   desk.config({ ...model, route: { ...quick, escalation: 'ops' }, escalations });
+  desk.push({ alertname: 'Paged' }).wait('2s');
+  desk.push({ alertname: 'Paged' }, { until: desk.clock() });
   const alerts = desk
     .push({ alertname: 'Paged' })
     .wait('2s')
