@@ -27,8 +27,28 @@ export interface Oracle<Answer> {
 
 export function recordedAnswers<Answer>(
   queries: readonly string[],
-  { ask, context, kept, program }: Oracle<Answer>,
+  oracle: Oracle<Answer>,
 ): readonly Answer[] {
+  const { complete, open } = lookUp(queries, oracle);
+  return complete(open.length === 0 ? [] : oracle.ask(open));
+}
+
+/** The same for a program that runs as a server. */
+export async function recordedAnswersAsync<Answer>(
+  queries: readonly string[],
+  oracle: Omit<Oracle<Answer>, 'ask'> & {
+    readonly ask: (queries: readonly string[]) => Promise<readonly Answer[]>;
+  },
+): Promise<readonly Answer[]> {
+  const { complete, open } = lookUp(queries, oracle);
+  return complete(open.length === 0 ? [] : await oracle.ask(open));
+}
+
+/** The program must be asked the `open` queries. `complete` takes its answers, and gives the answers to all queries. */
+function lookUp<Answer>(
+  queries: readonly string[],
+  { context, kept, program }: Omit<Oracle<Answer>, 'ask'>,
+) {
   const name = path.relative(TESTS, expect.getState().testPath ?? '').replace(/\.test\.ts$/, '');
   const file = path.join(TESTS, 'recorded', `${name.replaceAll(path.sep, '-')}.tsv`);
   const recording = recordings.get(file) ?? read(file);
@@ -40,17 +60,19 @@ export function recordedAnswers<Answer>(
     const fix = `On Debian, TOCSIN_RECORD=1 npm test -- test/${name}.test.ts records them`;
     throw new Error(`${program} is needed for ${open.length} cases. ${fix}`);
   }
-  const answers = open.length === 0 ? [] : ask(open);
-  const asked = new Map(open.map((query, i) => [query, answers[i] as Answer]));
-  if (isRecording) {
-    for (const [query, answer] of asked) {
-      recording.set(digestOf(query), JSON.stringify(kept(answer)));
+  const complete = (answers: readonly Answer[]): readonly Answer[] => {
+    const asked = new Map(open.map((query, i) => [query, answers[i] as Answer]));
+    if (isRecording) {
+      for (const [query, answer] of asked) {
+        recording.set(digestOf(query), JSON.stringify(kept(answer)));
+      }
+      write(file, recording);
     }
-    write(file, recording);
-  }
-  return queries.map(
-    (query) => asked.get(query) ?? (JSON.parse(recording.get(digestOf(query)) ?? '') as Answer),
-  );
+    return queries.map(
+      (query) => asked.get(query) ?? (JSON.parse(recording.get(digestOf(query)) ?? '') as Answer),
+    );
+  };
+  return { open, complete };
 }
 
 /** Each line has an answer, and after a tab the digests of the queries that get it. */

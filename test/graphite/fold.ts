@@ -1,0 +1,38 @@
+/** Gives the points to the fold, and reads the values of checks as the API shows them. */
+
+import { readConfig } from '../../src/io/config/read.ts';
+import { instancesOfCheck } from '../../src/io/queries/instances.ts';
+import { checksNamed, type AnyCheck } from '../../src/projections/census/checks.ts';
+import { finished } from '../../src/projections/store/steps.ts';
+import { BASE } from '../config/reading.ts';
+import { Desk } from '../support/scenario.ts';
+import { STEP_SECONDS, type Delivery } from './points.ts';
+import type { Values } from './windows.ts';
+
+const STARTS_AT = '2026-01-05T00:00:00Z';
+
+/** `checks` are items of the file. */
+export function deskWith(checks: readonly object[]): Desk {
+  const read = readConfig(`${BASE}checks: ${JSON.stringify(checks)}`, { file: 'tocsin.yml' });
+  if (!read.ok) throw new Error(JSON.stringify(read.problems));
+  return new Desk({ config: null, startsAt: STARTS_AT }).append({
+    kind: 'config',
+    ...read.command,
+  });
+}
+
+/** The points arrive a second after the time of the newest point. Then a third of a step passes. */
+export function deliver(desk: Desk, { points, step }: Pick<Delivery, 'points' | 'step'>): void {
+  const timeOf = (at: number): number => Date.parse(STARTS_AT) + at * STEP_SECONDS * 1_000;
+  desk.until(timeOf(step) + 1_000);
+  desk.points(points.map((point) => [point.series, point.value, timeOf(point.step)]));
+  desk.wait(`${STEP_SECONDS / 3}s`);
+}
+
+export function valuesOf({ now, state }: Desk, name: string): Values {
+  const check = checksNamed(state, name)[0] as AnyCheck;
+  const { items } = finished(
+    instancesOfCheck(state, check, { text: '', offset: 0, countMax: 100 }, now),
+  );
+  return Object.fromEntries(items.map((instance) => [instance.name, instance.value]));
+}
