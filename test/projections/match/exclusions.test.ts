@@ -128,7 +128,8 @@ describe.each(Object.entries(WAYS))('exclude in the %s', (_, apply) => {
   });
 
   it('takes a series out of a function over series', () => {
-    const keys = "series: {used: 'srv.*.used'}, value: sum(used), above: 100";
+    // In the first `stale_after` of an instance, a sum over series is incomplete and ends no alert.
+    const keys = "series: {used: 'srv.*.used'}, value: sum(used), above: 100, stale_after: 20s";
     const desk = feed(deskWith(keys), 3);
     expect(desk.firing()).toHaveLength(1);
     expect(feed(apply(desk, `${keys}, exclude: [srv.alpha.used]`), 3).firing()).toEqual([]);
