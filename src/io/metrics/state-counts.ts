@@ -46,7 +46,14 @@ export function* countsInSteps(state: State, now: number): Steps<StateCounts> {
   yield* countInto(alerts, state.alerts, now, alertsIn);
   const silences = { pending: 0, active: 0, expired: 0 };
   yield* countInto(silences, state.silences, now, silencesIn);
-  const notifications = { owed: 0, trying: 0, delivered: 0, rejected: 0, replaced: 0 };
+  const notifications = {
+    owed: 0,
+    trying: 0,
+    unconfirmed: 0,
+    delivered: 0,
+    rejected: 0,
+    replaced: 0,
+  };
   yield* countInto(notifications, state.notifications, now, notificationsIn);
   return { alerts, silences, notifications };
 }
