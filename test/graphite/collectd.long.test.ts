@@ -116,6 +116,8 @@ it.skipIf(!['collectd', 'carbon-c-relay'].every(hasTool))(
     const measuring = setInterval(measure, 100);
     onTestFinished(() => clearInterval(measuring));
     const collectdFile = await written(collectdConfig(folder, relayPort));
+    // collectd rounds the time of each value to a second. If it read at the half second, the values of one step would get two times.
+    await sleep((1_600 - (Date.now() % 1_000)) % 1_000);
     const collectd = spawn('collectd', ['-f', '-C', collectdFile], { stdio: 'ignore' });
     onTestFinished(() => void collectd.kill('SIGKILL'));
 
