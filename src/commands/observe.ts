@@ -189,11 +189,13 @@ const SHORT_MS_MAX = 35;
 /** A number has seven bits in each byte, the lowest first. The high bit says that another byte follows. */
 const NUMBER_BYTES_MAX = 7;
 
-/** The space in which times are packed: the longest code for each point of the largest command. */
-const packing = new Uint8Array((1 + NUMBER_BYTES_MAX) * LIMITS.readingsPerCommand);
+/** The space in which times are packed. It grows to the longest code for each point of the largest command so far. */
+let packing = new Uint8Array(0);
 
 /** Packs whole epoch milliseconds up to {@link POINT_TIME_MAX}, and {@link NO_TIME}. */
 function packTimes(times: Float64Array): Uint8Array {
+  const bytesMax = (1 + NUMBER_BYTES_MAX) * times.length;
+  if (packing.length < bytesMax) packing = new Uint8Array(bytesMax);
   let length = 0;
   let lastTime = 0;
   for (let i = 0; i < times.length;) {

@@ -8,6 +8,7 @@
 
 import { BATCH_VERSION, OBSERVE_TAG } from '../commands/command.ts';
 import { LIMITS } from '../commands/limits.ts';
+import type { Observe } from '../commands/observe.ts';
 import { itemEnd, tokenBytes } from './tokens.ts';
 
 /** Before the list of commands: the list of three, the version, and the time with its token. */
@@ -25,7 +26,10 @@ export type TakeColumns = (
   count: number,
   ids: Int32Array,
   values: Float64Array,
+  timing: Timing,
 ) => void;
+
+type Timing = Pick<Observe, 'replaces' | 'times'>;
 
 /**
  * Calls `take` with the readings of each command of a batch, and gives the time of the batch; null where it must be
@@ -55,10 +59,10 @@ export function takeEncoded(
   }
   if (count < 0 || position !== bytes.length) return null;
   const at = new DataView(bytes.buffer, bytes.byteOffset).getFloat64(3);
-  for (const { count: length, idsAt, valuesAt } of found) {
+  for (const { count: length, idsAt, timing, valuesAt } of found) {
     idBytes.set(bytes.subarray(idsAt, idsAt + 4 * length));
     valueBytes.set(bytes.subarray(valuesAt, valuesAt + 8 * length));
-    take(at, length, ids, values);
+    take(at, length, ids, values, timing);
   }
   return at;
 }
@@ -67,9 +71,10 @@ interface Columns {
   readonly count: number;
   readonly idsAt: number;
   readonly valuesAt: number;
+  readonly timing: Timing;
 }
 
-/** Reads the fields at a position: source, names, ids, values, and in later versions more. */
+/** Reads the fields at a position: source, names, ids, values, and in later versions generation, times and `replaces`. */
 function columnsAt(bytes: Uint8Array, position: number): Columns | null {
   const sourceAt = position + 1;
   const namesAt = sourceAt + tokenBytes(bytes, sourceAt);
@@ -81,8 +86,19 @@ function columnsAt(bytes: Uint8Array, position: number): Columns | null {
   const count = (idsEnd - idsAt) / 4;
   const isWhole =
     Number.isInteger(count) && valuesEnd - valuesAt === 8 * count && valuesEnd <= bytes.length;
-  return isWhole && count <= LIMITS.readingsPerCommand ? { count, idsAt, valuesAt } : null;
+  if (!isWhole || count > LIMITS.readingsPerCommand) return null;
+  const fieldCount = listLength(bytes, position);
+  const timesAt = valuesEnd + tokenBytes(bytes, valuesEnd);
+  const timesEnd = timesAt + tokenBytes(bytes, timesAt);
+  const head = fieldCount > 5 ? binaryHead(bytes[timesAt]) : Number.NaN;
+  const timing = {
+    times: Number.isNaN(head) ? undefined : bytes.subarray(timesAt + head, timesEnd),
+    replaces: fieldCount > 6 && bytes[timesEnd] === TRUE,
+  };
+  return { count, idsAt, valuesAt, timing };
 }
+
+const TRUE = 0xc3;
 
 const NO_NAMES = 0x90;
 

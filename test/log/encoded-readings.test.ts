@@ -3,16 +3,22 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Batch } from '../../src/commands/command.ts';
+import type { Observe } from '../../src/commands/observe.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
 import { takeEncoded } from '../../src/log/encoded-readings.ts';
 import { batches } from '../commands/arbitraries.ts';
 
-type Reading = readonly [at: number, id: number, value: number];
+type Reading = readonly [at: number, id: number, value: number, timing: string];
+
+function timingText({ replaces = false, times }: Pick<Observe, 'replaces' | 'times'>): string {
+  return `${replaces} ${times?.join()}`;
+}
 
 function taken(bytes: Uint8Array): readonly Reading[] | null {
   const readings: Reading[] = [];
-  const at = takeEncoded(bytes, (time, count, ids, values) => {
-    for (let i = 0; i < count; i++) readings.push([time, ids[i] ?? 0, values[i] ?? 0]);
+  const at = takeEncoded(bytes, (time, count, ids, values, timing) => {
+    for (let i = 0; i < count; i++)
+      readings.push([time, ids[i] ?? 0, values[i] ?? 0, timingText(timing)]);
   });
   return at === null ? null : readings;
 }
@@ -20,7 +26,10 @@ function taken(bytes: Uint8Array): readonly Reading[] | null {
 function decoded({ at, commands }: Batch): readonly Reading[] {
   return commands.flatMap((command) =>
     command.kind === 'observe'
-      ? Array.from(command.ids, (id, i) => [at, id, command.values[i] ?? 0] as const)
+      ? Array.from(
+          command.ids,
+          (id, i) => [at, id, command.values[i] ?? 0, timingText(command)] as const,
+        )
       : [],
   );
 }

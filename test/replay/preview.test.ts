@@ -369,3 +369,15 @@ describe('a preview', () => {
     expect(result).toMatchObject({ status: 400, message: expect.stringContaining('"nobody"') });
   });
 });
+
+it('a preview orders pushed and polled points by their recorded times', async () => {
+  const desk = deskWith().at('1:00').reading('servers.a.cpu', 95, '1:00');
+  desk.at('1:10').reading('servers.a.cpu', 5, '0:50');
+  desk.at('1:20').reading('servers.a.cpu', 5, '1:20').at('5:00');
+  const polled = [
+    ['servers.a.cpu', 95, '4:50'],
+    ['servers.a.cpu', 5, '5:00'],
+  ] as const;
+  desk.points(polled, { replaces: true }).at('6:00');
+  expect(linesOf(desk, await previewOf(desk, HIGH))).toEqual(['servers.a.cpu 1:00-1:20']);
+});

@@ -4,6 +4,7 @@
  */
 
 import type { Command } from '../../../commands/command.ts';
+import { sentTimes } from '../../../commands/observe.ts';
 import type { LogEntry } from '../../../log/entry.ts';
 import type { Alert, State } from '../../../projections/state.ts';
 import { rowAt, rowsOf } from '../../../projections/store/pages.ts';
@@ -57,7 +58,7 @@ export class FoldingReader extends Reader {
       this.#forget(at, this.#positions.keys(), before, after);
     }
     if (command.kind !== 'observe') return;
-    const { generation = 0, ids, names, values } = command;
+    const { generation = 0, ids, names, replaces, values } = command;
     // The limit of series may have refused a name.
     const named = names.map((name) =>
       this.#fold.seriesId(name) < 0 ? -1 : this.#positionOf(name),
@@ -69,7 +70,7 @@ export class FoldingReader extends Reader {
           ? (named[-1 - id] ?? -1)
           : (this.#positions[id] ?? this.#positionOfId(id, rowAt(after.series, id)));
       if (position < 0 || (id >= 0 && (rowAt(after.generations, id) ?? 0) > generation)) continue;
-      this.inputs.addReading(at, position, values[i] as number);
+      this.inputs.addReading(at, position, values[i] as number, sentTimes(command)?.[i], replaces);
     }
   }
 

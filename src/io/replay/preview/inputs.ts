@@ -6,6 +6,7 @@
 
 import type { Command } from '../../../commands/command.ts';
 import type { Labels } from '../../../commands/labels.ts';
+import { NO_TIME, timeOrArrival } from '../../../commands/observe.ts';
 import { PREVIEW_LIMITS } from '../../ports/preview.ts';
 
 /** Commands that a preview folds as they were recorded. */
@@ -35,6 +36,10 @@ export class Inputs {
   /** Positions in `names`. */
   series = new Uint16Array(4_096);
   values = new Float64Array(4_096);
+  /** The own time of each point, or `NO_TIME`. */
+  times = new Float64Array(4_096);
+  /** 1 for a polled point, which replaces the earlier point of its series and time. */
+  replaces = new Uint8Array(4_096);
   readonly events: InputEvent[] = [];
   /** The limit that was reached, and when: nothing from that time on is complete. */
   full: { readonly what: string; readonly at: number } | null = null;
@@ -58,7 +63,13 @@ export class Inputs {
     return this.names.push(name) - 1;
   }
 
-  addReading(at: number, position: number, value: number): void {
+  addReading(
+    at: number,
+    position: number,
+    value: number,
+    sentTime = NO_TIME,
+    replaces = false,
+  ): void {
     if (position < 0) return;
     if (at < this.from) {
       if (this.#existing.has(position)) return;
@@ -72,6 +83,8 @@ export class Inputs {
     }
     this.series[this.#count] = position;
     this.values[this.#count] = value;
+    this.times[this.#count] = timeOrArrival(sentTime, at) === sentTime ? sentTime : NO_TIME;
+    this.replaces[this.#count] = replaces ? 1 : 0;
     this.rowEnds[this.rowTimes.length - 1] = ++this.#count;
   }
 
@@ -91,6 +104,10 @@ export class Inputs {
     series.set(this.series);
     values.set(this.values);
     [this.series, this.values] = [series, values];
+    const [times, replaces] = [new Float64Array(length), new Uint8Array(length)];
+    times.set(this.times);
+    replaces.set(this.replaces);
+    [this.times, this.replaces] = [times, replaces];
     return true;
   }
 

@@ -7,7 +7,7 @@
 import type { Command } from '../../../commands/command.ts';
 import type { Labels } from '../../../commands/labels.ts';
 import type { Lead } from '../../../commands/leadership.ts';
-import type { Observe } from '../../../commands/observe.ts';
+import { timesField, type Observe } from '../../../commands/observe.ts';
 import { INITIAL_STATE } from '../../../projections/initial.ts';
 import { Projection, seriesIdsOf } from '../../../projections/projection.ts';
 import { REDUCERS_MAX, THIS_BUILD } from '../../../projections/reducers.ts';
@@ -138,15 +138,28 @@ export class Play {
       // Between steps, deadlines and ticks wait for the next one, too.
       const isNextStep = this.#hasBegun && at - this.at < 2 * this.stepMs;
       if (!isNextStep) this.#advanceTo(at);
-      this.#append(at, [this.#observe(begin, rowEnds[row] as number)]);
+      this.#append(at, this.#commands(begin, rowEnds[row] as number));
       if (isNextStep) this.#leader.start(at);
       if (this.stepMs > 0 && this.#hasBegun) this.#leader.advanceTo(at + 1);
     }
     return end;
   }
 
+  /** The readings from `begin` to before `end`. Polled and pushed points are in separate commands. */
+  #commands(begin: number, end: number): readonly Observe[] {
+    const { replaces } = this.#inputs;
+    const commands: Observe[] = [];
+    let first = begin;
+    for (let i = begin + 1; i <= end; i++) {
+      if (i < end && replaces[i] === replaces[first]) continue;
+      commands.push(this.#observe(first, i));
+      first = i;
+    }
+    return commands;
+  }
+
   #observe(begin: number, end: number): Observe {
-    const names: string[] = [];
+    const newIds = new Map<string, number>();
     const ids = new Int32Array(end - begin);
     for (let i = begin; i < end; i++) {
       const position = this.#inputs.series[i] as number;
@@ -155,13 +168,22 @@ export class Play {
         const name = this.#inputs.names[position] as string;
         this.series.add(position);
         id = this.#ids[position] = this.#projection.seriesId(name);
-        if (id < 0) id = -names.push(name);
+        if (id < 0) newIds.set(name, (id = newIds.get(name) ?? -1 - newIds.size));
       }
       ids[i - begin] = id;
     }
     const values = this.#inputs.values.subarray(begin, end);
     const generation = seriesGenerationOf(this.#projection.state.facts);
-    return { kind: 'observe', source: 'preview', names, ids, values, generation };
+    return {
+      kind: 'observe',
+      source: 'preview',
+      names: [...newIds.keys()],
+      ids,
+      values,
+      generation,
+      ...timesField(this.#inputs.times.subarray(begin, end)),
+      replaces: this.#inputs.replaces[begin] === 1,
+    };
   }
 
   #playEvent(event: InputEvent): void {

@@ -6,7 +6,8 @@
  */
 
 import { tagOf, type Command } from '../../../commands/command.ts';
-import type { Observe } from '../../../commands/observe.ts';
+import { LIMITS } from '../../../commands/limits.ts';
+import { sentTimes, unpackTimes, type Observe } from '../../../commands/observe.ts';
 import { decodeBatch } from '../../../log/codec.ts';
 import { takeEncoded, type TakeColumns } from '../../../log/encoded-readings.ts';
 import type { LogEntry } from '../../../log/entry.ts';
@@ -31,6 +32,8 @@ export class Scanner extends Reader {
   readonly #selects: (name: string) => boolean;
   #present: ReadonlyMap<string, PresentSeries> = new Map();
   #hasFreedIds = false;
+  /** The times of one command, unpacked only if the command has a selected series. */
+  readonly #times = new Float64Array(LIMITS.readingsPerCommand);
   /** By id: the position of its name from 1, or 0. */
   #positions = new Uint16Array(0);
   /** The series that exist, each with the generation in which it came by name; null if it is from the snapshot. */
@@ -89,13 +92,23 @@ export class Scanner extends Reader {
     return at;
   }
 
-  readonly #takeKnown: TakeColumns = (at, count, ids, values) => {
+  readonly #takeKnown: TakeColumns = (at, count, ids, values, { replaces, times }) => {
+    let isUnpacked = false;
     const positions = this.#positions;
     this.readings += count;
     for (let i = 0; i < count; i++) {
       const id = ids[i] as number;
       if (id >= positions.length || positions[id] === 0) continue;
-      this.inputs.addReading(at, (positions[id] as number) - 1, values[i] as number);
+      if (times !== undefined && !isUnpacked) unpackTimes(times, this.#times);
+      isUnpacked = true;
+      const time = times === undefined ? undefined : this.#times[i];
+      this.inputs.addReading(
+        at,
+        (positions[id] as number) - 1,
+        values[i] as number,
+        time,
+        replaces,
+      );
     }
   };
 
@@ -110,12 +123,14 @@ export class Scanner extends Reader {
     }
   }
 
-  #observe(at: number, { generation = 0, ids, names, values }: Observe): void {
+  #observe(at: number, command: Observe): void {
+    const { generation = 0, ids, names, replaces, values } = command;
     const named = names.map((name) => (this.#selects(name) ? this.#named(name, generation) : -1));
     this.readings += ids.length;
     for (const [i, id] of ids.entries()) {
       const position = id < 0 ? (named[-1 - id] ?? -1) : (this.#positions[id] ?? 0) - 1;
-      this.inputs.addReading(at, position, values[i] as number);
+      if (position < 0) continue;
+      this.inputs.addReading(at, position, values[i] as number, sentTimes(command)?.[i], replaces);
     }
   }
 

@@ -52,6 +52,7 @@ export class SeriesNames {
   #translated(command: Observe, sides: Sides): Observe {
     const { a, b } = sides;
     const names = [...command.names];
+    const addedIds = new Map<string, number>();
     const ids: number[] = [];
     const positions: number[] = [];
     const generation = seriesGenerationOf(b.state.facts);
@@ -64,7 +65,8 @@ export class SeriesNames {
         if (own < 0) {
           const name = rowAt(a.series, id);
           if (name === undefined) continue;
-          own = -names.push(name);
+          own = addedIds.get(name) ?? -names.push(name);
+          addedIds.set(name, own);
         }
       }
       ids.push(own);
