@@ -95,6 +95,26 @@ const action = fc.oneof(
 const RANGE = ['--from', '2026-01-05T00:04:00Z', '--to', '2026-01-05T00:20:00Z'];
 
 describe('tocsin test --record', () => {
+  test('writes a late point with its own time, so that it does not resolve the alert', async () => {
+    const desk = new Desk({ config: null }).append(config).at('4:00');
+    for (let step = 0; step < 30; step++) {
+      desk.wait('10s').reading('servers.a.cpu', 95, desk.now);
+      if (step === 12) desk.reading('servers.a.cpu', 5, '3:00');
+    }
+    const [data, folder] = [await temporaryFolder(), await temporaryFolder()];
+    await record(data, { batches: desk.log, snapshotsAt: [] });
+    const file = path.join(folder, 'late.yml');
+
+    const range = ['--from', '2026-01-05T00:04:00Z', '--to', '2026-01-05T00:08:00Z'];
+    expect((await run('--record', data, ...range, file)).code).toBe(0);
+
+    const text = await readFile(file, 'utf8');
+    expect(text).toContain('- {series: servers.a.cpu, at: 2m10s, time: -1m, values: "5"}');
+    expect(text).toContain('first notification');
+    expect(text).not.toContain('all alerts resolved');
+    expect((await run(file)).code).toBe(0);
+  });
+
   test('writes a test that passes and has the notifications of the record', async () => {
     const data = await temporaryFolder();
     await record(data, { batches: incident().log, snapshotsAt: [20] });

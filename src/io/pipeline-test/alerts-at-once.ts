@@ -31,6 +31,7 @@ export function firstNotifications(
     endMs: waits.reduce((max, each) => Math.max(max, each), SECOND_MS),
     intervalMs: SECOND_MS,
     series: [],
+    points: [],
     alerts: alerts.map((labels) => ({ atMs: 0, forMs: null, labels, annotations: [] })),
     pings: [],
     results: [],

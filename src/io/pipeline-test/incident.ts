@@ -11,6 +11,7 @@ import type { Ping } from '../../commands/heartbeats.ts';
 import { definitionKey } from '../../commands/definitions.ts';
 import { labelsText, type Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
+import { timeOfPoint } from '../../commands/observe.ts';
 import { decodeBatch } from '../../log/codec.ts';
 import { fileCommandOf } from '../../projections/definitions/lists.ts';
 import { INITIAL_STATE } from '../../projections/initial.ts';
@@ -52,6 +53,9 @@ export interface Incident {
 
 export interface Reading {
   readonly at: number;
+  /** The time of the point, which is `at` if its sender gave it none. */
+  readonly time: number;
+  readonly replaces: boolean;
   readonly value: number;
 }
 
@@ -415,7 +419,9 @@ async function readingsOf(
         if (readings === undefined) continue;
         // Of those before the range only the last one counts.
         if (at <= from) readings.length = 0;
-        readings.push({ at: Math.max(at, from), value: command.values[i] ?? 0 });
+        const time = at < from ? from : timeOfPoint(command, i, at);
+        const [value, replaces] = [command.values[i] ?? 0, command.replaces === true];
+        readings.push({ at: Math.max(at, from), time, replaces, value });
         if (++count > READINGS_MAX) return bad(`over ${READINGS_MAX} readings`, SHORTER);
       }
     }

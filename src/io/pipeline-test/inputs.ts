@@ -4,15 +4,21 @@ import { ACKS_PER_COMMAND } from '../../commands/acks.ts';
 import type { PushAlerts } from '../../commands/alerts.ts';
 import type { Command } from '../../commands/command.ts';
 import { LIMITS } from '../../commands/limits.ts';
-import type { Observe } from '../../commands/observe.ts';
+import { POINT_TIME_MAX, timesField, type Observe } from '../../commands/observe.ts';
 import { OVERRIDE_KEEP_MS } from '../../commands/overrides.ts';
 import { matchesAll } from '../../projections/match/matching.ts';
 import type { State } from '../../projections/state.ts';
 import { entries } from '../../projections/store/table.ts';
 import { matchersText } from './matchers-text.ts';
-import type { UserAction, PipelineTest, TestAlert, TestOverride } from './pipeline-test.ts';
+import type {
+  UserAction,
+  PipelineTest,
+  TestPoint,
+  TestAlert,
+  TestOverride,
+} from './pipeline-test.ts';
 
-/** The inputs at one time. Readings come first, then alerts, pings, actions of users, and overrides. */
+/** The inputs at one time. The values of `series` come first, then `points`, alerts, pings, actions of users, and overrides. */
 export interface Input {
   /** Milliseconds since the start of the test. */
   readonly atMs: number;
@@ -54,7 +60,11 @@ function eventsOf(test: PipelineTest): readonly Input[] {
     overrideInputs(override, `#${i + 1}`, startAt, endAt),
   );
   // The sort is stable: alerts remain before actions of users.
-  return together([...pushed, ...pinged, ...done, ...overridden].sort((a, b) => a.atMs - b.atMs));
+  return together(
+    [...pointInputs(test), ...pushed, ...pinged, ...done, ...overridden].sort(
+      (a, b) => a.atMs - b.atMs,
+    ),
+  );
 }
 
 /** The creation of an override, and its cancellation if it has one. */
@@ -81,6 +91,37 @@ function overrideInputs(
   };
   if (cancelledMs === null) return [created];
   return [created, { atMs: cancelledMs, commands: [{ kind: 'cancelOverride', schedule, id }] }];
+}
+
+/** The points that arrive together are one command, like a frame of a relay or the answer to a poll. */
+function pointInputs({ points, startAt }: PipelineTest): readonly Input[] {
+  const batches: TestPoint[][] = [];
+  for (const point of points.toSorted((a, b) => a.atMs - b.atMs)) {
+    const batch = batches.at(-1) ?? [];
+    const [first] = batch;
+    const joins = first?.atMs === point.atMs && first.replaces === point.replaces;
+    if (joins && batch.length < LIMITS.readingsPerCommand) batch.push(point);
+    else batches.push([point]);
+  }
+  return batches.map((batch) => {
+    const { atMs, replaces } = batch[0] as TestPoint;
+    const names = [...new Set(batch.map(({ series }) => series))];
+    const idOf = new Map(names.map((name, position) => [name, -1 - position]));
+    const command: Observe = {
+      kind: 'observe',
+      source: 'test',
+      names,
+      ids: Int32Array.from(batch, ({ series }) => idOf.get(series) as number),
+      values: Float64Array.from(batch, ({ value }) => value),
+      ...timesField(batch.map(({ timeMs }) => loggable(startAt + timeMs))),
+      ...(replaces && { replaces }),
+    };
+    return { atMs, commands: [command] };
+  });
+}
+
+function loggable(time: number): number {
+  return Math.max(1, Math.min(time, POINT_TIME_MAX));
 }
 
 /** All inputs at one time are one entry, because thousands of alerts may start together. */
@@ -160,9 +201,9 @@ function silenceId(position: number): string {
   return `#${position + 1}`;
 }
 
-/** The samples of all series at one step. A known name is sent as its id, as by a monitor. */
+/** The samples of all series at one step, with the time of that step. A known name is sent as its id, as by a monitor. */
 function readingsOf(
-  { series }: PipelineTest,
+  { intervalMs, series, startAt }: PipelineTest,
   step: number,
   seriesId: (name: string) => number,
 ): readonly Observe[] {
@@ -171,7 +212,8 @@ function readingsOf(
   const finish = (): void => {
     if (ids.length === 0) return;
     const columns = { ids: Int32Array.from(ids), values: Float64Array.from(values) };
-    commands.push({ kind: 'observe', source: 'test', names, ...columns });
+    const times = new Float64Array(ids.length).fill(loggable(startAt + step * intervalMs));
+    commands.push({ kind: 'observe', source: 'test', names, ...columns, ...timesField(times) });
     [names, ids, values] = [[], [], []];
   };
   for (const { name, samples } of series) {

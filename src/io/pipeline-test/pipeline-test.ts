@@ -30,6 +30,7 @@ export interface PipelineTest {
   /** Between two samples of a series. */
   readonly intervalMs: number;
   readonly series: readonly TestSeries[];
+  readonly points: readonly TestPoint[];
   readonly alerts: readonly TestAlert[];
   readonly pings: readonly TestPing[];
   readonly results: readonly TestResult[];
@@ -42,6 +43,18 @@ export interface PipelineTest {
 export interface TestSeries {
   readonly name: string;
   readonly samples: Samples;
+}
+
+/** A point whose own time may differ from its arrival. */
+export interface TestPoint {
+  readonly series: string;
+  readonly value: number;
+  /** Its arrival. */
+  readonly atMs: number;
+  /** Its own time; negative before the start of the test. */
+  readonly timeMs: number;
+  /** It was polled, and replaces the earlier point of its series and time. */
+  readonly replaces: boolean;
 }
 
 /** An alert that is pushed, as Prometheus does it. */

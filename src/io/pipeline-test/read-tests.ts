@@ -46,6 +46,7 @@ export interface ReadTestsOptions {
 
 /** Samples of all series of one test. */
 const SAMPLES_MAX = 20_000_000;
+const POINTS_MAX = 100_000;
 const PINGS_MAX = 100_000;
 const SUCCESS = { signal: 'success', exitStatus: null } as const;
 const EMPTY_HINT = 'add config: tocsin.yml and tests: [{name: …, expect: …}]';
@@ -117,6 +118,7 @@ class TestReader {
       startAt: written.start ?? DEFAULT_START_AT,
       intervalMs,
       series: this.#series(written),
+      points: this.#points(written, intervalMs),
       alerts: alerts.map(({ annotations = [], at: atMs, for: forMs = null, labels }, i) => {
         const alert = { atMs, forMs, labels, annotations };
         this.#refuseUnfit(alert, ['alerts', i]);
@@ -158,6 +160,27 @@ class TestReader {
       count += samples.length;
       if (count > SAMPLES_MAX) this.#problem(path, `a test has over ${SAMPLES_MAX} samples`);
       return { name: name ?? written, samples };
+    });
+  }
+
+  #points({ points = [] }: WrittenTest, intervalMs: number): PipelineTest['points'] {
+    let count = 0;
+    return points.flatMap(({ at: atMs, replaces = false, series, time = atMs, values }, i) => {
+      const name = normalSeriesName(series);
+      if (name === null) {
+        const hint = 'write servers.a.cpu, or cpu;host=a';
+        this.#problem(['points', i, 'series'], 'is not the name of a series', hint);
+      }
+      count += values.length;
+      if (count > POINTS_MAX) {
+        const hint = 'write the points that are on time under series';
+        this.#problem(['points', i], `a test has over ${POINTS_MAX} points`, hint);
+        return [];
+      }
+      return values.flatMap((value, step) => {
+        const timeMs = time + step * intervalMs;
+        return value === null ? [] : [{ series: name ?? series, value, atMs, timeMs, replaces }];
+      });
     });
   }
 
@@ -297,6 +320,7 @@ function endOf(test: Omit<PipelineTest, 'endMs'>, config: Config): number {
   const moments = [
     ...series.map(({ samples }) => (samples.length - 1) * intervalMs),
     ...alerts.map(({ atMs, forMs }) => atMs + (forMs ?? 0)),
+    test.points.reduce((last, { atMs }) => Math.max(last, atMs), 0),
     ...pings.map(({ atMs }) => atMs),
     // A result takes effect at an evaluation, and so does its end.
     ...results.map(({ at, group, rule }) => {

@@ -8,12 +8,22 @@
 import { labelPairs } from '../../commands/labels.ts';
 import { MINUTE_MS, SECOND_MS } from '../lib/time/durations.ts';
 import type { Incident, Reading, RecordedAttempt } from './incident.ts';
-import type { UserAction, PipelineTest, TestOverride, TestReceiver } from './pipeline-test.ts';
+import type {
+  UserAction,
+  PipelineTest,
+  TestOverride,
+  TestPoint,
+  TestReceiver,
+} from './pipeline-test.ts';
 import type { Samples } from './series-notation.ts';
 import type { Span } from './test-times.ts';
 
 /** Common intervals; the longest one that loses no reading is used. */
 const INTERVALS_MS = [1, 2, 5, 10, 15, 20, 30, 60].map((seconds) => seconds * SECOND_MS);
+/** A point that arrives more steps late than this, beyond the usual delay of its series, is written with its own time. */
+const LATE_STEPS = 2;
+/** Such points take a line each, so a test gets only this many. */
+const POINTS_MAX = 10_000;
 /** A shorter answer counts as immediate. */
 const LATENCY_MS_MIN = SECOND_MS;
 
@@ -22,18 +32,18 @@ export function testOfIncident(name: string, incident: Incident): PipelineTest {
   const startAt = wholeSeconds(from);
   const endMs = wholeSeconds(to - startAt) + SECOND_MS;
   const intervalMs = intervalOf([...series.values()]);
+  const placed = [...series]
+    .filter(([, readings]) => readings.length > 0)
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([each, readings]) => placeReadings(each, readings, { startAt, endMs, intervalMs }));
   return {
     name,
     line: 1,
     startAt,
     endMs,
     intervalMs,
-    series: [...series]
-      .filter(([, readings]) => readings.length > 0)
-      .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(([each, readings]) => {
-        return { name: each, samples: samplesOf(readings, { startAt, endMs, intervalMs }) };
-      }),
+    series: placed.map(({ name: each, samples }) => ({ name: each, samples })),
+    points: placed.flatMap(({ points }) => points).slice(0, POINTS_MAX),
     alerts: alerts.map(({ from: firesAt, labels, to: endsAt }) => {
       const atMs = wholeSeconds(firesAt - startAt);
       const forMs =
@@ -58,7 +68,9 @@ function wholeSeconds(ms: number): number {
 /** By the usual distance of two readings of one series. */
 function intervalOf(all: readonly (readonly Reading[])[]): number {
   const distances = all.flatMap((readings) =>
-    readings.slice(1).map(({ at }, i) => at - (readings[i]?.at ?? at)),
+    [...new Set(readings.map(({ time }) => time))]
+      .sort((a, b) => a - b)
+      .flatMap((time, i, times) => (i === 0 ? [] : [time - (times[i - 1] ?? time)])),
   );
   if (distances.length === 0) return MINUTE_MS;
   const median = distances.sort((a, b) => a - b)[distances.length >>> 1] ?? 0;
@@ -66,18 +78,38 @@ function intervalOf(all: readonly (readonly Reading[])[]): number {
   return INTERVALS_MS.findLast((each) => each <= median * 1.05) ?? SECOND_MS;
 }
 
-/** The last reading of each step; at a step of two, the later one counts. */
-function samplesOf(
+/**
+ * Puts each reading at the step of its own time; at a step of two, the later one counts. A reading that came late or out of
+ * order becomes a point with its own arrival.
+ */
+function placeReadings(
+  name: string,
   readings: readonly Reading[],
   { endMs, intervalMs, startAt }: Pick<PipelineTest, 'endMs' | 'intervalMs' | 'startAt'>,
-): Samples {
+): { readonly name: string; readonly samples: Samples; readonly points: readonly TestPoint[] } {
   const steps = Math.floor(endMs / intervalMs) + 1;
   const samples = Array.from({ length: steps }, (): number | null => null);
-  for (const { at, value } of readings) {
-    const step = Math.min(steps - 1, Math.ceil((at - startAt) / intervalMs));
-    samples[step] = value;
+  const points: TestPoint[] = [];
+  // The sender's clock may be wrong, so all its times move by the usual delay, in whole steps.
+  const delays = readings.map(({ at, time }) => at - time).sort((a, b) => a - b);
+  const shiftMs = Math.trunc((delays[delays.length >>> 1] ?? 0) / intervalMs) * intervalMs;
+  let [newestTime, newestStep] = [-Infinity, 0];
+  for (const { at, replaces, time, value } of readings) {
+    // A reading without a time of its own stays at its arrival.
+    const sinceStartMs = time === at ? at - startAt : time + shiftMs - startAt;
+    const step = Math.min(steps - 1, Math.ceil(sinceStartMs / intervalMs));
+    const isOnTime = time > newestTime && at - time - shiftMs <= LATE_STEPS * intervalMs;
+    if (time === at || (isOnTime && step >= 0)) {
+      samples[step] = value;
+      newestStep = step;
+    } else {
+      const atMs = Math.max(wholeSeconds(at - startAt), newestStep * intervalMs);
+      points.push({ series: name, value, atMs, timeMs: step * intervalMs, replaces });
+    }
+    if (time !== at || shiftMs === 0) newestTime = Math.max(newestTime, time);
   }
-  return samples.slice(0, samples.findLastIndex((value) => value !== null) + 1);
+  const end = samples.findLastIndex((value) => value !== null) + 1;
+  return { name, samples: samples.slice(0, end), points };
 }
 
 function acksOf({ acks }: Incident, startAt: number): readonly UserAction[] {

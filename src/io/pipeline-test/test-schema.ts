@@ -16,6 +16,7 @@ import {
   duration,
   exclusive,
   fields,
+  flag,
   leaf,
   list,
   listOr,
@@ -99,6 +100,19 @@ const alert = fields({
   for: maybe(duration),
   labels: labels.transform(labelsFrom),
   annotations: maybe(labels.transform(annotationsFrom)),
+});
+
+const points = fields({
+  series: name(LIMITS.seriesName),
+  at: duration,
+  time: maybe(
+    leaf((value) => {
+      const parsed = parseDuration(value.replace(/^-/, ''));
+      return parsed.ok && value.startsWith('-') ? good(-parsed.value) : parsed;
+    }),
+  ),
+  values: leaf(parseSamples),
+  replaces: maybe(flag),
 });
 
 const ping = fields({
@@ -234,6 +248,7 @@ const test = fields({
   ),
   end: maybe(duration),
   series: maybe(record(leaf(parseSamples))),
+  points: maybe(list(points)),
   alerts: maybe(list(alert)),
   pings: maybe(list(ping)),
   results: maybe(list(result)),

@@ -12,6 +12,7 @@ import type {
   TestAlert,
   TestOverride,
   TestPing,
+  TestPoint,
   TestReceiver,
 } from './pipeline-test.ts';
 import { samplesText } from './series-notation.ts';
@@ -32,6 +33,7 @@ export function testText(
       'series',
       Object.fromEntries(series.map((each) => [each.name, samplesText(each.samples)])),
     ),
+    ...some('points', test.points.map(pointOf)),
     ...some('alerts', alerts.map(alertOf)),
     ...some('pings', test.pings.map(pingOf)),
     ...some('people', people.map(actionOf)),
@@ -46,7 +48,8 @@ export function testText(
   const document = new Document({ config, tests: [written] });
   document.commentBefore = remarks.map((remark) => ` ${remark}`).join('\n');
   const [first] = listIn(document.contents, 'tests');
-  for (const key of ['alerts', 'pings', 'people', 'overrides']) onOneLine(listIn(first, key));
+  for (const key of ['points', 'alerts', 'pings', 'people', 'overrides'])
+    onOneLine(listIn(first, key));
   for (const key of ['pages', 'none', 'withheld']) onOneLine(listIn(valueIn(first, 'expect'), key));
   const failing = valueIn(first, 'receivers');
   if (isMap(failing)) onOneLine(failing.items.map(({ value }) => value));
@@ -56,6 +59,17 @@ export function testText(
 /** The field, unless it is empty. */
 function some(name: string, value: object): Readonly<Record<string, object>> {
   return Object.keys(value).length === 0 ? {} : { [name]: value };
+}
+
+function pointOf({ atMs, replaces, series, timeMs, value }: TestPoint): object {
+  const time = `${timeMs < 0 ? '-' : ''}${durationText(Math.abs(timeMs))}`;
+  return {
+    series,
+    at: durationText(atMs),
+    time,
+    values: String(value),
+    ...(replaces && { replaces }),
+  };
 }
 
 function alertOf({ annotations, atMs, forMs, labels }: TestAlert): object {
