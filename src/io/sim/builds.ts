@@ -87,6 +87,9 @@ const READ_SINCE: Partial<Record<CommandKind, number>> = {
 export function canRead(place: number, command: Command): boolean {
   const { reducersMax } = buildAt(place);
   if (reducersMax < (READ_SINCE[command.kind] ?? 1)) return false;
+  if (command.kind === 'observe' && (command.times ?? command.replaces) !== undefined) {
+    return reducersMax >= 9;
+  }
   if (command.kind === 'admin' && command.action === 'finalizeUpgrade') return reducersMax >= 8;
   if (command.kind === 'silence' && command.updatedAt !== undefined) return reducersMax >= 8;
   if (command.kind === 'ping' && (command.runId ?? command.outputEnd) !== undefined) {

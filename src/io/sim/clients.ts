@@ -2,6 +2,8 @@
 
 import type { Command } from '../../commands/command.ts';
 import { labelsFrom } from '../../commands/labels.ts';
+import { NO_TIME, timesField } from '../../commands/observe.ts';
+import { hasRule } from '../../projections/rules.ts';
 import type { Proposed } from '../ports/ingest.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import type { Host } from './host.ts';
@@ -18,11 +20,14 @@ export class Clients {
   readonly #modules: ClientsModules;
   /** Their own random numbers, so that leaving out a fault does not change their actions. */
   readonly #random: SeededRandom;
+  /** Separate numbers for the times of points, which thus change nothing in a cluster that logs no times. */
+  readonly #delays: SeededRandom;
   #commands = 0;
 
   constructor(seed: number, modules: ClientsModules) {
     this.#modules = modules;
     this.#random = new SeededRandom(seed ^ 0xc11e);
+    this.#delays = new SeededRandom(seed ^ 0x71de);
   }
 
   work(pauseMsMax: number): void {
@@ -34,10 +39,28 @@ export class Clients {
     const series = `servers.${Math.floor(this.#random.next() * 4)}.cpu`;
     if (host !== undefined) {
       if (isPush) this.#push(host, `op-${++this.#commands}`);
-      else offerReading(host, series, value, (code) => count(`reading lost: ${code}`));
+      else
+        offerReading(
+          host,
+          series,
+          value,
+          (code) => count(`reading lost: ${code}`),
+          this.#timesOfBatch(host),
+        );
     }
     const pauseMs = 1 + this.#random.next() ** 4 * pauseMsMax;
     cluster.time.after(pauseMs, () => this.work(pauseMsMax));
+  }
+
+  /** Most points are on time. Some are late, so that they follow newer points, and some come in a batch. */
+  #timesOfBatch({ process }: Host): readonly number[] {
+    const node = process?.node;
+    if (node === undefined) return [];
+    const isBatch = hasRule(node.view().state, 'pointTimes') && this.#delays.next() < 0.2;
+    return Array.from({ length: isBatch ? 3 : 1 }, () => {
+      const delayMs = Math.floor(this.#delays.next() ** 8 * 30) * 1_000;
+      return Math.max(1, Math.floor(node.time().at) - delayMs);
+    });
   }
 
   #push(host: Host, alertname: string): void {
@@ -53,12 +76,13 @@ export class Clients {
   }
 }
 
-/** Gives one reading to the node of a host, as its carbon port does. */
+/** Gives a value to the node of a host, once for each of these times, as its carbon port does. */
 export function offerReading(
   host: Host,
   series: string,
   value: number,
   onLost: (code: string) => void,
+  times: readonly number[] = [NO_TIME],
 ): void {
   const { node } = host.process ?? {};
   if (node === undefined) return;
@@ -69,8 +93,9 @@ export function offerReading(
       kind: 'observe',
       source: 'carbon',
       names: id < 0 ? [series] : [],
-      ids: Int32Array.of(id < 0 ? -1 : id),
-      values: Float64Array.of(value),
+      ids: new Int32Array(times.length).fill(id < 0 ? -1 : id),
+      values: new Float64Array(times.length).fill(value),
+      ...timesField(times),
       ...(generation > 0 && { generation }),
     },
     ({ code }) => onLost(code),

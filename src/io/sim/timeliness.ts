@@ -47,6 +47,8 @@ function expectNewestValues(state: State, { commands }: Batch, count: Count): vo
     for (const [i, id] of command.ids.entries()) newest.set(id, command.values[i] as number);
   }
   for (const [id, value] of newest) {
+    // The last reading was older than the newest point of the breach.
+    if (rowAt(state.newestPoints, id)?.older !== undefined) continue;
     for (const breach of rowAt(state.breaches, id) ?? []) {
       if (breach.value !== value) count('value changed in a breach');
       if (valueOfBreach(state, breach, rowAt(state.values, id)) === value) continue;
