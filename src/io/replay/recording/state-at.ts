@@ -2,9 +2,10 @@
 
 import type { State } from '../../../projections/state.ts';
 import { PageHashes } from '../../snapshots/root.ts';
+import { COMMANDS } from './fold.ts';
 import { isBefore, type Point } from './point.ts';
 import { earliestKnown, entryUpTo } from './range.ts';
-import { recordedState, type Recording } from './recording.ts';
+import { recordedState, type ManifestHead, type Recording } from './recording.ts';
 import { Replay } from './run.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 
@@ -32,7 +33,7 @@ export async function stateAt(
   }: { readonly damages?: string[]; readonly onProgress?: () => void } = {},
 ): Promise<StateAt | null> {
   const entry = await entryUpTo(recording, point);
-  if (entry === null) return null;
+  if (entry === null) return point.kind === 'time' ? snapshotAt(recording, point.at) : null;
   const exact = { kind: 'index', index: entry.index } as const;
   const range = { from: exact, to: exact };
   const replay = new Replay(recording, { range, alertFilter: null, onProgress });
@@ -45,12 +46,43 @@ export async function stateAt(
   return { state, root, index: tally.lastIndex, term: entry.term, at: tally.lastAt, replay };
 }
 
+/** The state at a time between the snapshot with which a log begins, as an export does, and the first entry of that log. */
+async function snapshotAt(recording: Recording, time: number): Promise<StateAt | null> {
+  const manifest = manifestBeforeLog(recording);
+  if (manifest === undefined || manifest.at > time) return null;
+  const { at, index, term } = manifest;
+  // A missing or damaged entry may lie before `time`.
+  if (!(await beginsIntact(recording, index + 1))) return null;
+  const range = {
+    from: { kind: 'index', index: index + 1 },
+    to: { kind: 'index', index },
+  } as const;
+  const replay = new Replay(recording, { range, alertFilter: null, onProgress: () => undefined });
+  for await (const _ of replay.events()) continue;
+  const { root, state } = replay;
+  return state === null || root === null ? null : { state, root, index, term, at, replay };
+}
+
+function manifestBeforeLog({ manifests, segments }: Recording): ManifestHead | undefined {
+  return manifests.find(({ index }) => index + 1 === segments[0]);
+}
+
+/** Whether the log is whole from the index `first` to the first entry that has a time. */
+async function beginsIntact(recording: Recording, first: number): Promise<boolean> {
+  let next = first;
+  for await (const item of recording.read({ from: first })) {
+    if (item.kind !== 'entry' || item.entry.index !== next++) return false;
+    if (item.entry.type === COMMANDS) return true;
+  }
+  return false;
+}
+
 /** The snapshot directly before a log that begins late, as an export has it, where `from` lies between both. */
 export async function stateBeforeLog(
   recording: Recording,
   from: number,
 ): Promise<Pick<StateAt, 'state' | 'index' | 'at'> | null> {
-  const manifest = recording.manifests.find(({ index }) => index + 1 === recording.segments[0]);
+  const manifest = manifestBeforeLog(recording);
   if (manifest === undefined || manifest.at > from) return null;
   if ((await entryUpTo(recording, { kind: 'time', at: from - 1 })) !== null) return null;
   const state = await recordedState(recording, manifest, new PageHashes());
