@@ -123,8 +123,8 @@ export class AttemptQueue {
         });
         if (isUrgent(row)) this.#addUrgent(key);
         if (isRateLimited(row)) {
-          const since = get(failures, row.integration)?.since ?? row.lastAt;
-          this.#shared.of(row.integration)?.noteRateLimit(row.lastAt, since);
+          const hasRetryAfter = (get(failures, row.integration)?.quietUntil ?? 0) > row.lastAt;
+          this.#shared.of(row.integration)?.noteRateLimit(row.lastAt, hasRetryAfter);
         }
       }
       if (++count % CHANGES_PER_STEP === 0) yield;
@@ -350,6 +350,8 @@ export class AttemptQueue {
       // No earlier time while all attempts fail: those that cause it would stay in front of all others.
       const at = isDown(get(this.#failures, row.integration)) ? Infinity : waiting.at;
       positions.set(successorKey(row), { at, isUntried });
+    } else if (row !== undefined && row.tries > 0) {
+      this.#shared.of(row.integration)?.noteAttempt(row.lastAt);
     }
     this.#waiting.delete(key);
     this.#removeUrgent(key);

@@ -1,8 +1,8 @@
 /**
  * The queues of integrations that share a rate limit, such as all topics of one ntfy server.
  *
- * Promise: once the service has answered 429, these integrations take turns, with one attempt at a time and a pause after
- * each further 429. Urgent notifications go first, and the others do not take the capacity for which an urgent one waits.
+ * Promise: once the service has answered 429, these integrations take turns, with one attempt at a time and at about
+ * the rate that the service has allowed. Urgent notifications go first, and the others do not take the capacity for which an urgent one waits.
  */
 
 import type { Config } from '../../commands/config.ts';
@@ -34,8 +34,13 @@ const CONCURRENT_MAX: Readonly<Record<string, number>> = { ntfy: 8, pushover: 2 
 
 /** For how long after the last 429 a queue has one attempt at a time. */
 const THROTTLED_MS = 60_000;
-/** The pause after a 429. Other notifications than urgent ones wait as long as their integration has failed, within bounds. */
+/** The pause after a 429. For notifications that are not urgent, it doubles with each 429 in a row. */
 const PAUSE_MS = { urgent: 500, min: 1_000, max: 5_000 };
+/**
+ * The gap between the attempts that follow a 429. It begins a little longer than the measured time between two deliveries,
+ * and shrinks to nothing over a number of attempts, so that the queue notices when the limit is lifted.
+ */
+const GAP = { factor: 1.3, msMax: 6_500, attempts: 12 };
 /** For how long an urgent notification that only gets 429 holds back the others. Its limit may be its own. */
 const HOLD_MS_MAX = 5 * 60_000;
 
@@ -56,6 +61,13 @@ export class SharedQueue {
   /** The time of the last 429, and the pause that follows it. */
   #limitedAt = -Infinity;
   #pauseMs = 0;
+  /** The time of the first 429 of the last series of them. The service had no capacity left then. */
+  #exhaustedAt = -Infinity;
+  /** The attempts that have begun since the last 429, and the time of the last attempt. */
+  #attempts = 0;
+  #attemptedAt = -Infinity;
+  /** The first gap after a 429; 0 while the rate of the service is not known. */
+  #gapMs = 0;
   /** Until when only urgent notifications are attempted. */
   #heldUntil = 0;
 
@@ -63,11 +75,26 @@ export class SharedQueue {
     this.#concurrentMax = concurrentMax;
   }
 
-  /** Called when an attempt got a 429 at `at`; its integration has failed since `since`. */
-  noteRateLimit(at: number, since: number): void {
-    if (at < this.#limitedAt) return;
+  noteAttempt(at: number): void {
+    this.#attempts++;
+    this.#attemptedAt = Math.max(this.#attemptedAt, at);
+  }
+
+  /** Called when the attempt at `at` got a 429. A service that sends a Retry-After sets the pace itself. */
+  noteRateLimit(at: number, hasRetryAfter: boolean): void {
+    if (at <= this.#limitedAt) return;
+    const passed = this.#attempts - 1;
+    const isFirst = at >= this.#limitedAt + THROTTLED_MS;
+    if (isFirst || hasRetryAfter) {
+      [this.#gapMs, this.#pauseMs, this.#exhaustedAt] = [0, PAUSE_MS.min, at];
+    } else if (passed > 0) {
+      this.#gapMs = Math.min(GAP.msMax, (GAP.factor * (at - this.#exhaustedAt)) / passed);
+      [this.#pauseMs, this.#exhaustedAt] = [PAUSE_MS.min, at];
+    } else if (passed === 0) {
+      this.#pauseMs = Math.min(PAUSE_MS.max, 2 * this.#pauseMs);
+    }
     this.#limitedAt = at;
-    this.#pauseMs = Math.min(PAUSE_MS.max, Math.max(PAUSE_MS.min, at - since));
+    this.#attempts = 0;
   }
 
   /** Called for an integration whose urgent notification waits for capacity. */
@@ -82,7 +109,9 @@ export class SharedQueue {
   /** The time before which no attempt begins. */
   pausedUntil(urgent: boolean): number {
     if (urgent) return this.#limitedAt + PAUSE_MS.urgent;
-    return Math.max(this.#heldUntil, this.#limitedAt + this.#pauseMs);
+    const gapMs = Math.round(this.#gapMs * (1 - this.#attempts / GAP.attempts));
+    const pacedUntil = gapMs > 0 ? this.#attemptedAt + gapMs : 0;
+    return Math.max(this.#heldUntil, this.#limitedAt + this.#pauseMs, pacedUntil);
   }
 
   /** How many attempts may run when a further one has begun. */

@@ -48,11 +48,11 @@ test('a step gets the next free place although warnings wait, and every warning 
   });
   await world.start();
   await world.push(...Array.from({ length: 30 }, (_, i) => ({ alertname: `Warning${i}` })));
-  await (await world.wait('11s')).push({ alertname: 'Down' });
+  await (await world.wait('8s')).push({ alertname: 'Down' });
   await world.wait('2m');
-  expect(arrived.filter(({ atMs }) => atMs > 11_000)[0]?.receiver).toBe('ana');
-  expect(arrived.find(({ receiver }) => receiver === 'ana')?.atMs).toBeLessThan(19_000);
+  expect(arrived.filter(({ atMs }) => atMs >= 8_000)[0]?.receiver).toBe('ana');
+  expect(arrived.find(({ receiver }) => receiver === 'ana')?.atMs).toBeLessThan(12_000);
   expect(arrived).toHaveLength(31);
-  // The backlog lasts 105 s. The whole queue tries about once a second, however many notifications wait.
-  expect(refused).toBeLessThan(120);
+  // The backlog lasts 105 s. The queue learns the rate of the server, so it causes fewer refusals than it has warnings.
+  expect(refused).toBeLessThan(30);
 });
