@@ -115,7 +115,7 @@ export const UNREADABLE_DETAIL = 'answered what is no HTTP';
 export const OWN_FAULT_STATUS = 2;
 
 /** The start of the detail of a `rejected` outcome for a message that a service had accepted. */
-export const UNDELIVERED_DETAIL = 'reached nobody';
+export const UNDELIVERED_DETAIL = 'not delivered';
 
 export const outcomeSchema = record({
   notification: text(64),

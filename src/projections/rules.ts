@@ -253,6 +253,9 @@ export const RULES = {
   /** A message that a service has only accepted is unconfirmed, and is followed in the table `followed`. */
   followedMessages: { since: 9 },
 
+  /** An escalation records its start if its group has notified before. */
+  ownDeliveries: { since: 9 },
+
   /** A digest does not repeat what the digest before it has delivered. */
   digestsOnce: { since: 9 },
 

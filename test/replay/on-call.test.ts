@@ -126,7 +126,9 @@ describe('the record', () => {
     expect(
       report.onCall?.flatMap(({ people, what }) => people.map((name) => `${what} ${name}`)),
     ).toEqual(['step anabel', 'step anabel', 'ack anabel', 'step benedict', 'ack benedict']);
-    expect((await ask(reportCommand, folder, '-o', 'md')).text).toContain('Who was tried');
+    expect((await ask(reportCommand, folder, '-o', 'md')).text).toMatch(
+      /Who was tried[^]*step 2 tries benedict; reached benedict/,
+    );
     const { text } = await ask(replayCommand, folder, '--receiver', 'benedict', '-o', 'json');
     const [id] = replaySchema
       .parse(JSON.parse(text))
@@ -334,7 +336,7 @@ test.each(['00:01:00', '00:03:00', '00:15:00'])(
       at: Date.parse(`2026-01-05T${clock}Z`),
     });
     expect(JSON.stringify(last?.state ?? null)).not.toMatch(secret);
-    expect(last).not.toBeNull();
+    expect(last?.state.alerts.size).toBeGreaterThan(0);
   },
 );
 

@@ -126,9 +126,12 @@ export const reportSchema = z.object({
         people: z
           .array(z.string())
           .readonly()
-          .describe(
-            'The author, or those whom a step has tried. `notifications` has who was reached.',
-          ),
+          .describe('The author, or those whom a step has tried.'),
+        reached: z
+          .array(z.string())
+          .readonly()
+          .optional()
+          .describe('Those whom a confirmed delivery of a step has reached; absent without any.'),
         alerts: fingerprints.describe('At most 100.'),
         moreAlerts: z.number().optional().describe('Alerts that `alerts` leaves out.'),
         text: z.string(),

@@ -124,9 +124,9 @@ export function notifiedAndTried(group: Group): {
   readonly notified: readonly string[];
   readonly tried?: readonly string[];
 } {
-  const { alerts = [], reached = [] } = group.escalation ?? {};
+  const { reached = [] } = group.escalation ?? {};
   const keys = reached.filter(({ status }) => status !== 'waiting').map((each) => each.integration);
-  const notified = new Set(keys.filter((key) => hasReached(group, key, alerts)).map(receiverOfKey));
+  const notified = new Set(keys.filter((key) => hasReached(group, key)).map(receiverOfKey));
   const tried = [...new Set(keys.map(receiverOfKey))].filter((name) => !notified.has(name));
   return { notified: [...notified], ...(tried.length > 0 && { tried }) };
 }

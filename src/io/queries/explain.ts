@@ -308,7 +308,7 @@ function recipientsJson(
   const reached = (escalation?.reached ?? []).map(({ isDueForReturn: _isDue, ...reach }) => ({
     ...reach,
     status:
-      reach.status === 'notified' && !hasReached(group, reach.integration, escalation?.alerts ?? [])
+      reach.status === 'notified' && !hasReached(group, reach.integration)
         ? ('tried' as const)
         : reach.status,
     receiver: receiverOfKey(reach.integration),

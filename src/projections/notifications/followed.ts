@@ -12,10 +12,11 @@ import type { Alert, Group, LastNotified, Notification } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import { FOLLOWED_MAX } from '../tables/followed.ts';
 import type { Unconfirmed } from '../tables/groups.ts';
+import { attemptResult } from '../tables/notifications.ts';
 import type { Transaction } from '../transaction.ts';
 
 /** The accepted notifications that a group remembers for each integration. The end of an older one does not affect the group. */
-const UNCONFIRMED_KEPT = 16;
+export const UNCONFIRMED_KEPT = 16;
 
 /** Alerts that are read between two pauses. */
 const ALERTS_PER_STEP = 1_024;
@@ -60,6 +61,17 @@ export function endsFollowing(tx: Transaction, outcome: FinalOutcome): boolean {
     result !== 'retry' &&
     status !== OWN_FAULT_STATUS
   );
+}
+
+/** A followed notification with its end, which is also the result of its last attempt. */
+export function withEnd(row: Notification, outcome: FinalOutcome, at: number): Notification {
+  const { detail, result } = outcome;
+  const status = result === 'delivered' || result === 'rejected' ? result : 'unconfirmed';
+  const lastResult = `${status}${outcome.status === 0 ? '' : ` ${outcome.status}`}: ${detail}`;
+  const attempts = row.attempts?.map((each, i, all) =>
+    i < all.length - 1 ? each : { ...each, result: attemptResult(lastResult) },
+  );
+  return { ...row, status, lastResult, lastAt: at, ...(attempts && { attempts }) };
 }
 
 /** A group that has recorded an accepted notification, and the present key of the integration. */
@@ -166,12 +178,11 @@ function isOfPresentStep(
   return reach.round === onCall?.round && reach.step === onCall.step;
 }
 
-/** Whether an integration is known to have got one of these alerts as firing. */
-export function hasReached(
-  { told }: Group,
-  integration: string,
-  alerts: readonly string[],
-): boolean {
-  const confirmed = new Set(confirmedAlerts(told[integration]));
-  return alerts.some((each) => confirmed.has(each));
+/** Whether an integration is known to have got an alert of the group's escalation as firing, since that escalation began. */
+export function hasReached({ escalation, told }: Group, integration: string): boolean {
+  const last = told[integration];
+  if (escalation === undefined || last === undefined) return false;
+  if ((last.unconfirmed?.deliveredAt ?? last.at) < (escalation.startedAt ?? 0)) return false;
+  const confirmed = new Set(confirmedAlerts(last));
+  return escalation.alerts.some((each) => confirmed.has(each));
 }

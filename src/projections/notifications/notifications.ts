@@ -17,10 +17,11 @@ import {
   type Outcome,
   type Receipt,
 } from '../../commands/delivery.ts';
+import { attemptResult } from '../tables/notifications.ts';
 import { reusableKey, repeatsContent } from './uncertain-deliveries.ts';
 import { markUncertain, markFailed, markNotified } from '../alerts/groups.ts';
 import { noteAttempt } from './failures.ts';
-import { asUnconfirmed, endsFollowing, follow, settleGroups } from './followed.ts';
+import { asUnconfirmed, endsFollowing, follow, settleGroups, withEnd } from './followed.ts';
 import { catchUp, hasMissedTick } from '../alerts/missed-ticks.ts';
 import { noteRefusal } from '../on-call/escalations.ts';
 import { digestOutcome } from '../on-call/digest-outcomes.ts';
@@ -53,9 +54,8 @@ const NAMED_ALERTS_KEPT = 1_000_000;
 const FINAL_KEEP_IN_STORM_MS = 60_000;
 /** Longer, because a notification is followed only while it has its row. */
 const UNCONFIRMED_KEEP_IN_STORM_MS = 15 * 60_000;
-/** How many of its last attempts a notification has, and the length of the result of each. */
+/** How many of its last attempts a notification has. */
 const ATTEMPTS_KEPT = 10;
-const RESULT_MAX = 200;
 /** The pause before the second attempt; it grows with each further one. */
 const BACKOFF_FIRST_MS = 500;
 /** {@link hashOf} gives a number below this. */
@@ -266,13 +266,11 @@ function* endFollowedAttempt(
   row: Notification,
   command: FinalOutcome,
 ): Steps<void> {
-  const { detail, result } = command;
-  const status = result === 'delivered' || result === 'rejected' ? result : 'unconfirmed';
-  const ended: Notification = { ...row, status, lastResult: `${status}: ${detail}`, lastAt: tx.at };
+  const ended = withEnd(row, command, tx.at);
   tx.remove('followed', id);
   tx.put('notifications', id, ended);
   note(tx, id, ended, ended.lastResult, { outcome: command, wasAccepted: true });
-  if (status === 'unconfirmed') return;
+  if (ended.status === 'unconfirmed') return;
   noteAttempt(tx, ended, command);
   yield* settleGroups(tx, id, ended);
 }
@@ -285,8 +283,7 @@ function withAttempt(
   lastResult: string,
 ): Pick<Notification, 'attempts'> {
   if (!hasRule(tx, 'attempts')) return {};
-  const result = lastResult.slice(0, RESULT_MAX).toWellFormed();
-  const ended = { startedAt, tookMs, node, result };
+  const ended = { startedAt, tookMs, node, result: attemptResult(lastResult) };
   return { attempts: [...attempts.slice(1 - ATTEMPTS_KEPT), ended] };
 }
 

@@ -3,6 +3,7 @@
 import type { Flush } from '../../commands/decisions.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import { isOver } from '../life-cycle/successors.ts';
+import { hasRule } from '../rules.ts';
 import type { Group } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Escalation } from '../tables/groups.ts';
@@ -38,6 +39,7 @@ export function* withDecided(tx: Transaction, group: Group, command: Flush): Ste
     isSameAlerts && before !== undefined
       ? before.alerts
       : yield* withAwaited(tx, before, command, firing);
+  const startedAt = change.isStart ? startToRecord(tx, group) : before?.startedAt;
   const escalation = {
     name,
     round,
@@ -47,6 +49,7 @@ export function* withDecided(tx: Transaction, group: Group, command: Flush): Ste
     alerts,
     index: tx.index,
     ...(reviewAt !== undefined && { reviewAt }),
+    ...(startedAt !== undefined && { startedAt }),
   };
   const about = { group: key, groupLabels: group.labels };
   if (before?.pause !== undefined && !change.isStart) {
@@ -61,6 +64,11 @@ export function* withDecided(tx: Transaction, group: Group, command: Flush): Ste
   const after = { ...rest, escalation };
   moveOffTick(tx, key, rest, after);
   return reached.some(({ isOffCall }) => isOffCall === true) ? withoutOwedSteps(tx, after) : after;
+}
+
+/** The `startedAt` of an escalation that begins now. */
+function startToRecord(tx: Transaction, { told }: Group): number | undefined {
+  return hasRule(tx, 'ownDeliveries') && Object.keys(told).length > 0 ? tx.at : undefined;
 }
 
 /** A leader ends an escalation because its alerts are muted, or because they have not returned. */

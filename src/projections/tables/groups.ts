@@ -77,6 +77,8 @@ export interface Escalation extends NonNullable<EscalationChange['next']> {
   readonly alerts: readonly string[];
   /** The log index of its last change. An alert that has fired again since is not one of `alerts`. */
   readonly index: number;
+  /** When it began. Present only if its group had notified before, so that those deliveries do not count as its own. */
+  readonly startedAt?: number;
   /** Absent while it runs. During a pause, `nextAt` and each `dueAt` stay as they were when the pause began. */
   readonly pause?: Pause;
 }

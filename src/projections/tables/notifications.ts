@@ -127,3 +127,10 @@ export const NOTIFICATIONS = {
     ],
   ),
 } as const;
+
+const ATTEMPT_RESULT_MAX = 200;
+
+/** The result of an attempt, cut to the length that a notification keeps. */
+export function attemptResult(text: string): string {
+  return text.slice(0, ATTEMPT_RESULT_MAX).toWellFormed();
+}

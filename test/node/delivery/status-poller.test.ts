@@ -2,8 +2,10 @@
 
 import { describe, expect, test } from 'vitest';
 import type { Config, Receiver } from '../../../src/commands/config.ts';
+import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
 import type { MessageStatus } from '../../../src/io/ports/notifier.ts';
 import { FOLLOWED_TYPE } from '../../../src/io/sim/receivers.ts';
+import { notifiedAndTried } from '../../../src/io/queries/acks.ts';
 import { checkState } from '../../../src/projections/invariants.ts';
 import { entries } from '../../../src/projections/store/table.ts';
 import { config, receiver, route, span } from '../../support/scenario-config.ts';
@@ -83,6 +85,14 @@ describe('an accepted message', () => {
     expect(world.state.followed.size).toBe(0);
   });
 
+  test('has the result of its acceptance once it is delivered, also in its attempt', async () => {
+    const world = await (await worldOf(model(), 'delivered')).wait('10s');
+    const result = 'delivered 200: HTTP 200; delivered';
+    expect([...entries(world.state.notifications)]).toMatchObject([
+      [expect.anything(), { lastResult: result, attempts: [{ result }] }],
+    ]);
+  });
+
   test('that reached nobody uses the fallback at once, and is not sent again', async () => {
     const world = await (await worldOf(model(), 'undelivered')).wait('2m');
     expect(sent(world)).toEqual([FIRST, '0:03 mail | fallback | firing A']);
@@ -111,6 +121,23 @@ describe('an accepted message', () => {
     await world.propose(configCommand(model({}, { route: { ...child, routes: [other, child] } })));
     await world.wait('20s');
     expect(sent(world)).toEqual([FIRST, '0:03 mail | fallback | firing A']);
+  });
+
+  test('uses the fallback when a reload has merged its group with another', async () => {
+    const [apart, merged] = [model({}, { route: route({ wait: '0s', interval: '10s' }) }), model()];
+    const people = [...ESCALATING.receivers.slice(2), ...merged.receivers];
+    // Whichever group the merge begins with, one of the two worlds has the lost SMS in the other group.
+    for (const ends of [
+      ['delivered', 'pending'],
+      ['pending', 'delivered'],
+    ] as const) {
+      const world = await worldOf({ ...apart, receivers: people }, ...ends);
+      await (await world.wait('1s')).push(B);
+      await world.wait('5s');
+      await world.propose(configCommand({ ...merged, receivers: people }));
+      await world.wait('2m');
+      expect(sent(world).slice(2)).toEqual([expect.stringMatching(/^1:0\d mail \| fallback/)]);
+    }
   });
 
   test('does not hold back the next one, whose deadline its late receipt does not end', async () => {
@@ -152,6 +179,18 @@ describe('an accepted message', () => {
 });
 
 describe('a step', () => {
+  test('has only tried a person whom an earlier escalation of the alert has reached', async () => {
+    const world = await (await worldOf(ESCALATING, 'delivered', 'undelivered')).wait('10s');
+    const people = () => [...entries(world.state.groups)].map(([, row]) => notifiedAndTried(row));
+    expect(people()).toEqual([{ notified: ['ana'] }]);
+    const alerts = [fingerprint(labelsFrom([['alertname', 'A']]))];
+    const terms = { author: 'ana', comment: '', durationMs: 5_000, before: 1_000 };
+    await world.propose({ kind: 'ack', alerts, ...terms });
+    await world.wait('20s');
+    expect(statuses(world)).toEqual(['delivered', 'rejected']);
+    expect(people()).toEqual([{ notified: [], tried: ['ana'] }]);
+  });
+
   const LADDER = [
     '0:00 ana[0] | escalation step | firing A',
     '0:20 ana[1] | escalation step | firing A',

@@ -5,7 +5,7 @@ import type { Group, State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { entries, get } from '../../../projections/store/table.ts';
 import { nameHash, type AckLink } from '../../lib/ack-links.ts';
-import { ackInForce, firingAmong } from '../../queries/acks.ts';
+import { ackInForce, firingAmong, notifiedAndTried } from '../../queries/acks.ts';
 
 export interface Coverage {
   /** The person or receiver that the message was sent to. */
@@ -23,6 +23,9 @@ export interface Coverage {
   readonly newer: number;
   /** Whether an escalation of the group runs. */
   readonly isEscalating: boolean;
+  /** The people and receivers that the escalation of the group has reached, and those that it has only tried. */
+  readonly reached: readonly string[];
+  readonly tried: readonly string[];
 }
 
 /** The author after a reload has removed the addressee, and the row of the notification is gone. */
@@ -66,7 +69,16 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
     uncovered.add(key);
     if (ackInForce(state, now, key) === undefined) newer++;
   }
+  const [reached, tried] = [new Set<string>(), new Set<string>()];
+  for (const group of groups) {
+    const names = notifiedAndTried(group);
+    for (const name of names.notified) reached.add(name);
+    for (const name of names.tried ?? []) tried.add(name);
+    yield;
+  }
   return {
+    reached: [...reached],
+    tried: [...tried].filter((name) => !reached.has(name)),
     inDip,
     hasFiredAgain: row?.firing.some((key) => uncovered.has(key)) === true,
     newer,

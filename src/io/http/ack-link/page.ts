@@ -20,7 +20,7 @@ import { html, Markup } from '../../template/markup.ts';
 import type { Coverage } from './coverage.ts';
 
 const ALERTS_SHOWN = 20;
-const AUTHORS_SHOWN = 3;
+const NAMES_SHOWN = 3;
 /** Characters of a summary, and of the labels of an alert. */
 const TEXT_MAX = 400;
 const DURATIONS = ['30m', '1h', '2h', '4h', '8h', '1d'];
@@ -66,7 +66,9 @@ export function* ackPage({
   newer,
   now,
   outcome,
+  reached,
   state,
+  tried,
 }: Shown): Steps<string> {
   const open: string[] = [];
   const taken: string[] = [];
@@ -82,8 +84,7 @@ export function* ackPage({
   const shown = [...open, ...taken].slice(0, ALERTS_SHOWN);
   const [first = ''] = shown;
   const rest = alerts.length - 1;
-  const moreAuthors = others.size > AUTHORS_SHOWN ? ` and ${others.size - AUTHORS_SHOWN} more` : '';
-  const names = [...others].slice(0, AUTHORS_SHOWN).join(', ') + moreAuthors;
+  const names = namesText([...others]);
   const title =
     open.length > 0
       ? `${counted(open.length, 'alert')} to acknowledge`
@@ -103,11 +104,18 @@ export function* ackPage({
     <p>${lead}</p>
     ${hasReplaced ? html`<p class="dim">An edit has replaced alerts of this message. This page has their successors.</p>` : ''}
     ${hasForm ? form(state, author, open.length > 0, own) : ''}
+    ${reached.length > 0 ? html`<p class="dim">The escalation has reached ${namesText(reached)}.</p>` : ''}
+    ${tried.length > 0 ? html`<p class="dim">The escalation has tried ${namesText(tried)}, without a confirmed delivery.</p>` : ''}
     <ul>
       ${items}
     </ul>
     ${alerts.length > shown.length ? html`<p>and ${alerts.length - shown.length} more</p>` : ''}`;
   return page(heading, body);
+}
+
+function namesText(names: readonly string[]): string {
+  const more = names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : '';
+  return names.slice(0, NAMES_SHOWN).join(', ') + more;
 }
 
 function newerWarning({

@@ -123,7 +123,7 @@ export class StatusPoller {
       const fields = { notification: id, integration, detail: answer.detail };
       logger.warn('notification not confirmed: its status cannot be read', fields);
     }
-    const end = endOf(answer, ageMs);
+    const end = endOf(answer, row, ageMs);
     if (end === null) return;
     const detail = end.detail.slice(0, LIMITS.detail).toWellFormed();
     const tookMs = Math.round(ageMs) + (row.attempts?.at(-1)?.tookMs ?? 0);
@@ -133,7 +133,7 @@ export class StatusPoller {
         notification: id,
         try: tries,
         result: end.result,
-        status: 0,
+        status: end.status ?? 0,
         detail,
         tookMs,
       },
@@ -172,14 +172,20 @@ function presentKey(
 /** Null while the message is still followed. */
 function endOf(
   answer: MessageStatus | null,
+  { lastResult }: Notification,
   ageMs: number,
-): Pick<FinalOutcome, 'detail' | 'result'> | null {
+): (Pick<FinalOutcome, 'detail' | 'result'> & { readonly status?: number }) | null {
   if (answer === null) {
     const detail = 'its status cannot be read: the service gave no id, or its integration is gone';
     return { result: 'unknown', detail };
   }
   const { detail, status } = answer;
-  if (status === 'delivered') return { result: 'delivered', detail };
+  if (status === 'delivered') {
+    // A delivery keeps the HTTP status and the text of its acceptance, which scripts read.
+    const [, code, accepted] = /^accepted (\d+): (.*)/.exec(lastResult) ?? [];
+    if (accepted === undefined) return { result: 'delivered', detail };
+    return { result: 'delivered', status: Number(code), detail: `${accepted}; ${detail}` };
+  }
   if (status === 'undelivered') {
     return { result: 'rejected', detail: `${UNDELIVERED_DETAIL}: ${detail}` };
   }

@@ -12,7 +12,7 @@ import { logTimeOf } from '../../../projections/client-time.ts';
 import { intervalHolds, type LocalTimeIn } from '../../../projections/suppressors/muting.ts';
 import { silenceStatus } from '../../../projections/suppressors/silences.ts';
 import type { AppliedConfig, State } from '../../../projections/state.ts';
-import { entries } from '../../../projections/store/table.ts';
+import { entries, get } from '../../../projections/store/table.ts';
 import type { Folded } from '../recording/fold.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
 import { ReportedAlerts, type Span } from './alerts.ts';
@@ -153,6 +153,8 @@ export class Facts {
         return;
       case 'outcome':
         this.notifications.answered(event, state);
+        if (event.result === 'delivered' && state !== null)
+          this.onCall.delivered(get(state.notifications, event.notification));
         return;
       case 'replaced':
         this.notifications.givenUp(event, state);

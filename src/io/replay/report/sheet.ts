@@ -16,6 +16,7 @@ import { omissionsOf } from './omissions.ts';
 import type { SectionContext } from './section-context.ts';
 import type { Report } from './report.ts';
 import { ReportTimes, spanText, ticksOf } from './times.ts';
+import { onCallRowText } from './on-call.ts';
 
 /** Rows of one table: what is more is counted, and in the JSON. */
 const ROWS_MAX = 250;
@@ -289,11 +290,7 @@ function onCallSection({ names, report, times }: SectionContext): readonly Secti
   if (all.length === 0) return [];
   const rows = all
     .slice(0, ROWS_MAX)
-    .map(({ alerts, at, moreAlerts, text }) => [
-      times.time(at),
-      names.all(alerts, moreAlerts),
-      text,
-    ]);
+    .map((row) => [times.time(row.at), names.all(row.alerts, row.moreAlerts), onCallRowText(row)]);
   const blocks = [table(['Time', 'Of', 'What'], rows, all.length - rows.length, more)];
   return [{ id: 'on-call', title: 'Who was tried, and who acknowledged', blocks }];
 }

@@ -273,9 +273,11 @@ export class AlertStory {
     if (acceptedFor === undefined && (result === 'delivered' || result === 'rejected'))
       progress.owed = null;
     switch (result) {
-      case 'delivered':
-        this.#grow(progress, event, noteDelivered(progress, event, this.fingerprint, reason));
-        return;
+      case 'delivered': {
+        const line = noteDelivered(progress, event, this.fingerprint, reason);
+        const receipt = acceptedFor === undefined ? '' : '; reached, as the service confirms';
+        return void this.#grow(progress, event, { ...line, text: line.text + receipt });
+      }
       case 'rejected': {
         const text = acceptedFor === undefined ? `refused it: ${answer}` : `tried: ${answer}`;
         const line = this.#grow(progress, event, { what: 'refused', text });
