@@ -186,10 +186,44 @@ describe('a link', () => {
       410,
       expect.stringContaining('Escalation paused'),
     ]);
-    expect((await desk.request(link, { method: 'POST' })).text).toContain('Escalation ended');
+    expect((await desk.request(link, { method: 'POST' })).text).toMatch(
+      /has ended their paused escalation\. If they fire again, they are not acknowledged/,
+    );
     await push(desk, 'A');
     const again = await desk.get(link);
     expect([again.status, again.text]).toEqual([410, expect.stringContaining('Firing again')]);
+  });
+
+  it('says that a duration which is given in a dip covers the return', async () => {
+    const desk = await escalating();
+    const link = linkOf(desk);
+    for (const name of ['A', 'B'])
+      await push(desk, name, { startsAt: time(-MINUTE), endsAt: time(0) });
+    const post = () =>
+      desk.request(link, { method: 'POST', body: new URLSearchParams({ duration: '8h' }) });
+    expect((await post()).text).toContain('within 30m, they stay acknowledged until 8h from now');
+    expect((await post()).text).toMatch(/still covers a return.*just now, for another 8h/);
+    await push(desk, 'A');
+    expect(await authors(desk)).toEqual({ A: '<ana>' });
+  });
+
+  it('does not call an escalation paused that another acknowledgement has ended', async () => {
+    const desk = await escalating();
+    await push(desk, 'A', { startsAt: time(-MINUTE), endsAt: time(0) });
+    await desk.post(ACKS, { alerts: [print('B')], author: 'ben' });
+    await push(desk, 'B', { startsAt: time(-MINUTE), endsAt: time(0) });
+    expect((await desk.get(linkOf(desk))).text).toContain('<h1>Nothing to acknowledge</h1>');
+    expect((await desk.request(linkOf(desk), { method: 'POST' })).text).not.toContain('paused');
+  });
+
+  it('offers the duration of ack_timeout as a choice, which outlasts dips', async () => {
+    const desk = await openDesk({}, { ...MODEL, ackTimeoutMs: 8 * HOUR });
+    desk.node.fold([{ kind: 'linkKey', key: 'the key' }]);
+    await push(desk, 'A');
+    desk.node.decide();
+    expect((await desk.get(linkOf(desk))).text).toMatch(
+      /<option value="">until it resolves, at most 8h<[^]*<option>8h</,
+    );
   });
 
   it("renders the annotations of a check's alert", async () => {

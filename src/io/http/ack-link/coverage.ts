@@ -1,9 +1,11 @@
 /** What a link covers: the alerts of its group that fired when its message was decided, and still do; and the successors of the alerts that an edit has replaced. */
 
 import { isAnswerableInDip } from '../../../projections/on-call/acks.ts';
+import { suspendedAck } from '../../../projections/on-call/dips.ts';
 import type { Group, State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { entries, get } from '../../../projections/store/table.ts';
+import type { Ack } from '../../../projections/tables/acks.ts';
 import { nameHash, type AckLink } from '../../lib/ack-links.ts';
 import { ackInForce, firingAmong, notifiedAndTried } from '../../queries/acks.ts';
 
@@ -17,6 +19,8 @@ export interface Coverage {
   readonly hasReplaced: boolean;
   /** Resolved alerts of the message whose return an escalation waits for. An answer covers them too. */
   readonly inDip: readonly string[];
+  /** An acknowledgement that covers a resolved alert of the message if that alert returns. */
+  readonly waitingAck: Ack | undefined;
   /** Whether an alert of the message has resolved and fires again, as an occurrence that the link does not cover. */
   readonly hasFiredAgain: boolean;
   /** How many alerts of the group fire without an acknowledgement, and are not covered by the link. */
@@ -26,6 +30,8 @@ export interface Coverage {
   /** The people and receivers that the escalation of the group has reached, and those that it has only tried. */
   readonly reached: readonly string[];
   readonly tried: readonly string[];
+  /** Whether an escalation of the group is paused, and waits for one of `inDip`. */
+  readonly isPaused: boolean;
 }
 
 /** The author after a reload has removed the addressee, and the row of the notification is gone. */
@@ -57,8 +63,16 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
   const alerts = new Set([...own, ...firing]);
   const notified = row?.firing ?? groups.flatMap(({ escalation }) => escalation?.alerts ?? []);
   const inDip: string[] = [];
+  const paused = new Set(
+    groups.flatMap(({ escalation }) =>
+      now < (escalation?.pause?.until ?? 0) ? (escalation?.alerts ?? []) : [],
+    ),
+  );
+  let waitingAck: Ack | undefined;
   for (const key of notified) {
-    if (isAnswerableInDip(get(state.alerts, key), link.index, now)) inDip.push(key);
+    const alert = get(state.alerts, key);
+    waitingAck ??= suspendedAck(alert?.dip, now);
+    if (isAnswerableInDip(alert, link.index, now)) inDip.push(key);
     yield;
   }
   const uncovered = new Set<string>();
@@ -80,6 +94,8 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
     reached: [...reached],
     tried: [...tried].filter((name) => !reached.has(name)),
     inDip,
+    waitingAck,
+    isPaused: inDip.some((key) => paused.has(key)),
     hasFiredAgain: row?.firing.some((key) => uncovered.has(key)) === true,
     newer,
     isEscalating: groups.some(

@@ -7,6 +7,7 @@
 import { createHash } from 'node:crypto';
 import { ACK_COMMENT_MAX } from '../../../commands/acks.ts';
 import { labelValue } from '../../../commands/labels.ts';
+import { DIP_MS_MAX } from '../../../projections/on-call/dips.ts';
 import type { Alert, State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { existing } from '../../../projections/store/table.ts';
@@ -130,44 +131,75 @@ function newerWarning({
   </p>`;
 }
 
-/** The page of a link none of whose alerts is firing. `hasAnswered`: this request has answered for alerts in a dip. */
+/** What a request has done by acknowledging alerts that are in a dip. */
+export interface AnswerInDip {
+  readonly hasEndedPause: boolean;
+  readonly durationMs: number | null;
+}
+
+/** The page of a link none of whose alerts is firing. */
 export function endedPage(
-  state: State,
-  coverage: Coverage,
-  outcome: Outcome,
-  hasAnswered: boolean,
+  { now, outcome, state, ...coverage }: Shown,
+  answer: AnswerInDip | undefined,
 ): string {
-  const { author, hasFiredAgain, inDip, isEscalating, newer } = coverage;
-  const canAnswer = inDip.length > 0 && !isEscalating;
-  const [title, text] = hasFiredAgain
-    ? ['Firing again', 'An alert of this message has fired again, and this link does not cover it.']
-    : hasAnswered && !isEscalating
-      ? [
-          'Escalation ended',
-          'The alerts of this message are not firing now. Your answer has ended their paused escalation.',
-        ]
-      : canAnswer
-        ? [
-            'Escalation paused',
-            'The alerts of this message have resolved. If they return soon, their escalation resumes, unless you answer now. With a duration, your acknowledgement also covers their return.',
-          ]
-        : [
-            'Nothing to acknowledge',
-            newer > 0
-              ? 'This link covers no alert that fires now.'
-              : 'The alerts of this message have resolved.',
-          ];
+  const [title, text] =
+    answer === undefined ? endedTexts(coverage, now) : answeredTexts(coverage.author, answer);
   const body = html`<h1>${title}</h1>
     ${typeof outcome === 'string' ? '' : html`<p class="bad" role="alert">${outcome.problem}</p>`}
     <p>${text}</p>
-    ${newerWarning(coverage)} ${canAnswer ? form(state, author, true, undefined) : ''}`;
+    ${newerWarning(coverage)}
+    ${coverage.isPaused ? form(state, coverage.author, true, undefined) : ''}`;
   return page(title, body);
+}
+
+type TitleAndText = readonly [title: string, text: string];
+
+const DIP_TEXT = durationText(DIP_MS_MAX);
+
+function answeredTexts(author: string, { durationMs, hasEndedPause }: AnswerInDip): TitleAndText {
+  const done = hasEndedPause ? ' Your acknowledgement has ended their paused escalation.' : '';
+  const onReturn =
+    durationMs === null
+      ? 'If they fire again, they are not acknowledged, and people are paged again.'
+      : `If they fire again within ${DIP_TEXT}, they stay acknowledged until ${durationText(durationMs)} from now.`;
+  return [
+    hasEndedPause ? 'Escalation ended' : `Acknowledged by ${author}`,
+    `The alerts of this message are not firing now.${done} ${onReturn}`,
+  ];
+}
+
+function endedTexts(
+  { hasFiredAgain, isPaused, newer, waitingAck }: Coverage,
+  now: number,
+): TitleAndText {
+  if (isPaused) {
+    return [
+      'Escalation paused',
+      'The alerts of this message have resolved. If they return soon, their escalation resumes, unless you acknowledge now. With a duration, your acknowledgement also covers their return.',
+    ];
+  }
+  if (hasFiredAgain) {
+    return [
+      'Firing again',
+      'An alert of this message has fired again, and this link does not cover it.',
+    ];
+  }
+  const ended =
+    newer > 0
+      ? 'This link covers no alert that fires now.'
+      : 'The alerts of this message have resolved.';
+  const onReturn =
+    waitingAck === undefined
+      ? ''
+      : ` An acknowledgement still covers a return after less than ${DIP_TEXT}. ${ackText(waitingAck, now)}`;
+  return ['Nothing to acknowledge', ended + onReturn];
 }
 
 /** Without an action it posts to the page's own address, which also holds behind a proxy. */
 function form(state: State, author: string, hasOpen: boolean, own: Ack | undefined): Markup {
   const timeoutMs = state.config?.command.config.ackTimeoutMs;
-  const usual = timeoutMs === undefined ? 'until it resolves' : durationText(timeoutMs);
+  // Only a chosen duration outlasts dips, so the list also has the duration of `ack_timeout`.
+  const usual = `until it resolves${timeoutMs === undefined ? '' : `, at most ${durationText(timeoutMs)}`}`;
   return html`<form method="post">
     <button class="${hasOpen ? 'go' : ''}">
       ${hasOpen ? `Acknowledge as ${author}` : 'Change comment and duration'}
@@ -182,7 +214,7 @@ function form(state: State, author: string, hasOpen: boolean, own: Ack | undefin
     <label for="duration">Duration</label>
     <select id="duration" name="duration">
       <option value="">${usual}</option>
-      ${DURATIONS.filter((each) => each !== usual).map((each) => html`<option>${each}</option>`)}
+      ${DURATIONS.map((each) => html`<option>${each}</option>`)}
     </select>
   </form>`;
 }

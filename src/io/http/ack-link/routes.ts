@@ -16,7 +16,7 @@ import { readingTime, type HttpModules } from '../modules.ts';
 import { pageHeaders } from '../page.ts';
 import { proposeAcks, readTerms } from '../tocsin/acks.ts';
 import { coverageOf, type Coverage } from './coverage.ts';
-import { ackPage, endedPage, noticePage, POLICY, type Outcome } from './page.ts';
+import { ackPage, endedPage, noticePage, POLICY, type AnswerInDip, type Outcome } from './page.ts';
 
 /** Enough for the longest comment, in any script. */
 const FORM_BYTES_MAX = 16_384;
@@ -49,7 +49,7 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
   }
   const covered = (): Promise<Coverage> =>
     c.get('work').steps(coverageOf(node.view().state, readingTime(node), link));
-  let hasAnsweredInDip = false;
+  let answerInDip: AnswerInDip | undefined = undefined;
   const show = async (outcome: Outcome, status: ContentfulStatusCode = 200): Promise<Response> => {
     const coverage = await covered();
     if (coverage.alerts.length === 0 && coverage.hasReplaced) {
@@ -57,23 +57,16 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
         'An edit has replaced the alerts of this message, and their check has not been evaluated since. Try again later.';
       return notice(c, 410, 'Nothing to acknowledge yet', text);
     }
-    if (coverage.alerts.length === 0) {
-      return c.html(endedPage(node.view().state, coverage, outcome, hasAnsweredInDip), 410);
-    }
-    const page = ackPage({
-      state: node.view().state,
-      now: readingTime(node),
-      outcome,
-      ...coverage,
-    });
-    return c.html(await c.get('work').steps(page), status);
+    const shown = { state: node.view().state, now: readingTime(node), outcome, ...coverage };
+    if (coverage.alerts.length === 0) return c.html(endedPage(shown, answerInDip), 410);
+    return c.html(await c.get('work').steps(ackPage(shown)), status);
   };
   if (c.req.method !== 'POST') return show('asked');
   const form = await formBody(c, FORM_BYTES_MAX);
   if (!form.ok) return show({ problem: form.message }, form.status);
   const terms = readTerms(form.value('comment'), form.value('duration').trim() || undefined);
   if (!terms.ok) return show({ problem: terms.message }, 400);
-  const { alerts: firing, author, before, inDip } = await covered();
+  const { alerts: firing, author, before, inDip, isPaused } = await covered();
   const ack = {
     alerts: [...firing, ...inDip],
     author,
@@ -82,7 +75,8 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
     actor: c.get('actor'),
   };
   const proposed = await proposeAcks(node, ack);
-  hasAnsweredInDip = inDip.length > 0 && proposed?.ok === true;
+  if (inDip.length > 0 && proposed?.ok === true)
+    answerInDip = { hasEndedPause: isPaused, durationMs: terms.value.durationMs };
   if (proposed?.ok !== false) return show('posted');
   const { status } = refused(c, proposed);
   return show({ problem: `${proposed.message}; try again` }, status as ContentfulStatusCode);
