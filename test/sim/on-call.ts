@@ -22,13 +22,13 @@ const ON_CALL: Config = {
   receivers: [
     { ...receiver('team'), fallback: { receiver: 'mail', afterMs: 2_000 } },
     { ...receiver('mail'), digest: { limit: 1, perMs: 8_000, except: [] } },
-    ...['ana', 'ben', 'cy'].map(person),
+    ...['ana', 'ben', 'cy', 'dan'].map(person),
   ],
   schedules: [
     {
       name: 'primary',
       zone: 'Europe/Berlin',
-      rotations: [rotation({ start: 0, shiftMs: 11_000 })],
+      rotations: [rotation({ people: ['ana', 'ben', 'dan'], start: 0, shiftMs: 11_000 })],
     },
     { name: 'empty', zone: 'UTC', rotations: [rotation({ start: 0, end: 1 })] },
   ],

@@ -10,9 +10,13 @@ import type { Flush } from '../../commands/decisions.ts';
 import { offTickAt } from '../../projections/on-call/off-ticks.ts';
 import type { State } from '../../projections/state.ts';
 import { entries, get } from '../../projections/store/table.ts';
+import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
 import type { Transition } from '../../projections/transitions.ts';
 import type { AppliedEntry } from '../ports/node.ts';
 import { LawBroken } from './checker.ts';
+import type { SimulatedCluster } from './cluster.ts';
+import { ClimbingLaw } from './on-call/climbing-law.ts';
+import { OffCallLaw } from './on-call/off-call-law.ts';
 
 const NEXT_STEP = 'an open alert has a next step';
 const NOT_LOST = 'no step is lost';
@@ -37,9 +41,15 @@ interface Running {
   readonly undelivered: Map<string, number>;
 }
 
+interface World {
+  readonly cluster: SimulatedCluster;
+  readonly count: (condition: string) => void;
+}
+
 export class EscalationLaws {
   readonly #config: Config;
   readonly #count: (condition: string) => void;
+  readonly #furtherLaws: readonly (ClimbingLaw | OffCallLaw)[];
   readonly #running = new Map<string, Running>();
   /** Log indexes: by alert when it began to fire and when it last became open, by group its last tick. */
   readonly #fired = new Map<string, number>();
@@ -51,14 +61,17 @@ export class EscalationLaws {
   /** The time of the last entry. */
   #at = 0;
 
-  constructor(config: Config, count: (condition: string) => void) {
+  constructor(config: Config, { cluster, count }: World, localTimeIn: LocalTimeIn) {
     this.#config = config;
     this.#count = count;
+    this.#furtherLaws = [new ClimbingLaw(count), new OffCallLaw(cluster, localTimeIn, count)];
   }
 
   /** Called when the first node folds an entry. */
-  applied({ batch, index, transitions }: AppliedEntry, state: State | undefined): void {
+  applied(entry: AppliedEntry, state: State | undefined): void {
     if (this.#config.escalations === undefined) return;
+    for (const law of this.#furtherLaws) law.applied(entry, state);
+    const { batch, index, transitions } = entry;
     this.#at = batch.at;
     const ticks = new Set<Flush>();
     for (const fact of transitions) {

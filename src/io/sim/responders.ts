@@ -5,6 +5,7 @@ import type { Config } from '../../commands/config.ts';
 import { fingerprint, labelsFrom, type Labels } from '../../commands/labels.ts';
 import { RECURRING_LABEL } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
+import { Disturbances } from './on-call/disturbances.ts';
 import { SeededRandom } from './seeded-random.ts';
 
 const PAUSE_MS_MAX = 1_500;
@@ -21,25 +22,33 @@ export class Responders {
   readonly #config: Config;
   readonly #cluster: SimulatedCluster;
   readonly #random: SeededRandom;
+  readonly #seed: number;
   #silences = 0;
 
   constructor(config: Config, seed: number, cluster: SimulatedCluster) {
     this.#config = config;
     this.#cluster = cluster;
+    this.#seed = seed;
     this.#random = new SeededRandom(seed ^ 0xac5);
   }
 
+  start(untilMs: number): void {
+    if (this.#config.escalations === undefined) return;
+    new Disturbances(this.#cluster, this.#seed, untilMs).start();
+    this.#act(untilMs);
+  }
+
   /** They act through any member, also through one that lags. */
-  act(untilMs: number): void {
+  #act(untilMs: number): void {
     const { time } = this.#cluster;
-    if (this.#config.escalations === undefined || time.nowMs > untilMs) return;
+    if (time.nowMs > untilMs) return;
     const node = this.#pick(this.#cluster.living())?.process?.node;
     const labels = this.#pick(ALERTS) ?? [];
     if (node !== undefined) {
       for (const command of this.#commands(labels, node.time().at, node.view().index))
         void node.propose([command]);
     }
-    time.after(1 + this.#random.next() * PAUSE_MS_MAX, () => this.act(untilMs));
+    time.after(1 + this.#random.next() * PAUSE_MS_MAX, () => this.#act(untilMs));
   }
 
   #commands(labels: Labels, now: number, seenIndex: number): readonly Command[] {

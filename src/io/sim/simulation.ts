@@ -185,7 +185,7 @@ class Simulation implements Witness {
     this.#editors = new Editors(config, seed, world);
     this.#pushers = new Pushers(config, seed, world);
     this.#rules = new RulePollers(config, seed, world);
-    this.#escalations = new EscalationLaws(config, world.count);
+    this.#escalations = new EscalationLaws(config, world, modules.localTimeIn);
     this.#pollers = new PollerLaw(this.#cluster, world.count);
     this.#senders = new Senders(config, seed, world);
     const drawn = scheduleOf({
@@ -243,7 +243,7 @@ class Simulation implements Witness {
     if (this.#options.hasEditors === true) this.#editors.act(faultyMs);
     if (this.#options.hasRelabellers === true) this.#relabellers.act(faultyMs);
     if (this.#options.hasPushers === true) this.#pushers.push();
-    new Responders(config, seed, this.#cluster).act(faultyMs);
+    new Responders(config, seed, this.#cluster).start(faultyMs);
     await this.#pass(faultyMs);
     this.#faults.end();
     this.#note('the faults end');
