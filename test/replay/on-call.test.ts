@@ -168,6 +168,25 @@ describe('the record', () => {
     expect(storiesSchema.parse(JSON.parse(text)).stories[0]?.whyNot?.text).toContain(why);
   });
 
+  const whyNot = async (desk: Desk, alertname: string, name: string): Promise<string> =>
+    (await ask(explainCommand, await recorded(desk), alertname, '--why-not', name)).text;
+
+  test('blames an `after` only until it has passed', async () => {
+    const source = FILE.replace('group_by: [alertname]', 'group_by: []');
+    const desk = deskWith(source).push({ alertname: 'Disk' }).at('1:00');
+    expect(await whyNot(desk, 'Disk', 'anabel/webhook[1]')).toContain(
+      'its `after` has not passed; it is due at 2026-01-05T00:02',
+    );
+    desk.at('2:30').push({ alertname: 'Load' });
+    expect(await whyNot(desk, 'Load', 'anabel/webhook[1]')).toContain('or the next tick');
+  });
+
+  test('says who was on call, also when a later step names the same person', async () => {
+    const source = FILE.replace('notify: [benedict]', 'notify: [anabel]');
+    const desk = deskWith(source).push({ alertname: 'Disk' }).at('12:00');
+    expect(await whyNot(desk, 'Disk', 'cyrus')).toContain('anabel was on call in frontline');
+  });
+
   test('says that nobody is on call', async () => {
     const empty = FILE.replace('2026-01-05T09', '2027-01-05T09').replace(
       '[benedict]',
@@ -226,6 +245,29 @@ test('a live explanation has the escalation and the acknowledgement', () => {
     ack: { author: 'anabel' },
     groups: [{ policy: 'operations' }],
   });
+});
+
+test('a live explanation has a paused escalation in place of a running one', () => {
+  const desk = deskWith(FILE).push({ alertname: 'Disk' }).at('1:00');
+  desk.push({ alertname: 'Disk' }, { from: '0:00', until: '1:00' });
+  const group = () => {
+    const view = { state: desk.state, now: desk.now, localTimeIn };
+    const answer = finished(explain(view, { fingerprint: keyOf('Disk') }, ''));
+    return explanationSchema.parse({ index: 1, term: 1, now: null, ...answer }).alerts[0]
+      ?.groups[0];
+  };
+  expect(group()?.escalation).toBeUndefined();
+  expect(group()?.pausedEscalation).toEqual({
+    name: 'operations',
+    round: 1,
+    step: 1,
+    cause: 'resolved',
+    since: '2026-01-05T00:01:00.000Z',
+    until: '2026-01-05T00:31:00.000Z',
+  });
+  desk.at('2:00').push({ alertname: 'Disk' });
+  expect(group()?.pausedEscalation).toBeUndefined();
+  expect(group()?.escalation).toMatchObject({ step: 1, nextAt: '2026-01-05T00:11:00.000Z' });
 });
 
 describe('a what-if', () => {
