@@ -56,11 +56,16 @@ export function* mutedAmong(
 
 /** Makes a decision about the escalation of a group due at once. */
 export function wake(tx: Transaction, key: string): void {
-  const group = tx.get('groups', key);
   // A storm of alerts must not outdate one decision after the other.
-  if (group?.escalation === undefined || (group.escalation.reviewAt ?? Infinity) <= tx.at) return;
-  // The new index makes the fold ignore a decision that was made before this entry.
-  const after = { ...group, escalation: { ...group.escalation, reviewAt: tx.at, index: tx.index } };
+  if ((tx.get('groups', key)?.escalation?.reviewAt ?? Infinity) > tx.at) decideAgain(tx, key);
+}
+
+/** Makes a decision due at once, and makes the fold ignore any decision that was made before this entry. */
+function decideAgain(tx: Transaction, key: string): void {
+  const group = tx.get('groups', key);
+  if (group?.escalation === undefined) return;
+  const reviewAt = Math.min(group.escalation.reviewAt ?? Infinity, tx.at);
+  const after = { ...group, escalation: { ...group.escalation, reviewAt, index: tx.index } };
   moveOffTick(tx, key, group, after);
   tx.put('groups', key, after);
 }
@@ -81,7 +86,9 @@ export function* wakeAffected(tx: Transaction): Steps<void> {
   // The order of a table differs between members.
   for (const key of yield* sorted([...affected.keys()], (a, b) => (a < b ? -1 : 1))) {
     yield* tx.pauseAmong('flushTimers');
-    wake(tx, key);
+    // A hand-over that was decided before an override changed may name the wrong person.
+    if (affected.get(key)?.escalation?.pause === undefined) decideAgain(tx, key);
+    else wake(tx, key);
   }
 }
 

@@ -259,6 +259,14 @@ describe('a change of the person on call', () => {
     ]);
   });
 
+  it('drops a hand-over that the cancellation of its override has overtaken', () => {
+    const desk = override(deskOf().push(A).at('1:00'), 'cy', 2, 50).at('1:59');
+    const cancel = () => desk.commit({ kind: 'cancelOverride', id: 'o', schedule: 'primary' });
+    expect(toPeople(desk.decidesWhile(cancel).at('2:30'))).toEqual([
+      '0:00 ana | escalation step | firing A',
+    ]);
+  });
+
   it('gives up what is not delivered to the former person', () => {
     const desk = deskOf()
       .answers('ana', ...Array.from({ length: 99 }, () => 503))
