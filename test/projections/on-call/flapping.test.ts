@@ -56,12 +56,12 @@ describe('an escalation whose alert dips', () => {
       '13:00 round 1 step 2',
     ]);
     expect(desk.notified()).toEqual([
-      '0:00 team | first notification | firing A',
       '0:00 ana | escalation step | firing A',
+      '0:00 team | first notification | firing A',
       '6:00 team | all alerts resolved | resolved A',
       '6:00 ana | all alerts resolved | resolved A',
-      '7:00 team | first notification | firing A',
       '7:00 ana | new alerts added | firing A',
+      '7:00 team | first notification | firing A',
       '13:00 ben | escalation step | firing A',
     ]);
   });
@@ -235,8 +235,8 @@ describe('a change of the person on call', () => {
       '58:00 ana/webhook[1] | escalation step | firing A',
       '1:00:00 cy | hand-over | firing A',
       '1:02:00 cy | new alerts added | firing A B',
-      '1:05:00 cy | some alerts resolved | firing B | resolved A',
       '1:05:00 cy/webhook[1] | escalation step | firing B',
+      '1:05:00 cy | some alerts resolved | firing B | resolved A',
       '1:05:00 ana | all alerts resolved | resolved A',
     ]);
   });
