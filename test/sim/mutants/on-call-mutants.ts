@@ -27,6 +27,18 @@ export const ON_CALL_MUTANTS: readonly Mutant[] = [
     'this.#takeStep();',
   ),
   mutant(
+    'a dip ends an escalation',
+    'pauses',
+    'return policy?.resumeWithinMs ?? RESUME_WITHIN_MS_DEFAULT;',
+    'return policy?.resumeWithinMs ?? 0 * RESUME_WITHIN_MS_DEFAULT;',
+  ),
+  mutant(
+    'somebody who has gone off call is told of new alerts',
+    'announced',
+    "status !== 'waiting' && isOffCall !== true",
+    "status !== 'waiting' || isOffCall === true",
+  ),
+  mutant(
     'an acknowledgement takes whichever occurrence fires',
     'acks',
     'isOccurrenceBefore(alert, command.before)',
