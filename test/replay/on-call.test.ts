@@ -351,7 +351,7 @@ describe('a what-if', () => {
   });
 });
 
-test.each(['00:01:00', '00:03:00', '00:15:00'])(
+test.each(['00:01:00', '00:03:00', '00:16:00'])(
   'a redacted export from %s names nobody, and has the same decisions',
   async (clock) => {
     const [own, out] = [await recorded(STORM), path.join(await temporaryFolder(), 'export')];
