@@ -5,6 +5,7 @@ import os from 'node:os';
 import { VirtualTimeScheduler, asyncScheduler, type SchedulerLike } from 'rxjs';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { Monitor } from '../../src/commands/config.ts';
+import { timeOfPoint } from '../../src/commands/observe.ts';
 import { listenCarbon } from '../../src/io/monitors/carbon/carbon.ts';
 import { demoWave } from '../../src/io/monitors/host/host-monitor.ts';
 import { IngestCounters } from '../../src/io/monitors/ingest-counters.ts';
@@ -217,6 +218,11 @@ describe('a graphite monitor', () => {
       ['home.up', 1],
       ['a.load', 3],
       ['home.up', 1],
+    ]);
+    const [first] = ingest.offered;
+    expect([first?.replaces, timeOfPoint(first!, 0, Date.now())]).toEqual([
+      true,
+      1_000 * (at + 160),
     ]);
   });
 

@@ -288,10 +288,10 @@ interface ValidatedReadings {
 function validated({ readings, faults = [] }: PollResult, tag: string): ValidatedReadings {
   const valid: Reading[] = [];
   const more: Fault[] = [];
-  for (const [given, value] of readings) {
+  for (const [given, value, ...time] of readings) {
     const name = monitorSeriesName(given + tag);
     const reason = name === null ? 'bad-name' : Number.isFinite(value) ? null : 'not-a-number';
-    if (name !== null && reason === null) valid.push([name, value]);
+    if (name !== null && reason === null) valid.push([name, value, ...time]);
     else if (reason !== null) more.push({ reason, count: 1, sample: `${given} ${value}` });
   }
   return { readings: valid, faults: [...faults, ...more] };
