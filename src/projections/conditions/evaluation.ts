@@ -10,7 +10,7 @@ import { sorted, type Steps } from '../store/steps.ts';
 import type { Instance } from '../tables/conditions.ts';
 import { valueOfBuckets } from '../windows/buckets.ts';
 import { EMPTY_STEP_WINDOW, endOfPointsUntil, hasPointTimes, pointsAt } from '../windows/layout.ts';
-import { withPoint } from '../windows/points.ts';
+import { overtakenWaitMs, withPoint } from '../windows/points.ts';
 import {
   combined,
   NEVER,
@@ -21,7 +21,13 @@ import {
   type Samples,
   type Window,
 } from '../windows/samples.ts';
-import { emptyAfterMs, isIncomplete, medianOf, valueOfPoints } from '../windows/values.ts';
+import {
+  emptyAfterMs,
+  hasSkippedPoint,
+  isIncomplete,
+  medianOf,
+  valueOfPoints,
+} from '../windows/values.ts';
 import { TIME_FUNCTIONS_MAX } from './expression.ts';
 import type { Aggregate, Formula, Term } from './formula.ts';
 import {
@@ -109,6 +115,8 @@ export class Evaluation implements Horizon {
   #isIncomplete = false;
   /** The slots of the windows over expressions whose expression was evaluated, as bits. */
   #steppedSlots = 0;
+  /** The same for the windows whose expression is an incomplete total. */
+  #incompleteSlots = 0;
   /** Series since the last pause, each by the cost of its formula. */
   #work = 0;
 
@@ -208,7 +216,8 @@ export class Evaluation implements Horizon {
       value: ordered ? medianOf(weight, (rank) => ordered[rank]) : resultOf(name, total, weight),
       range: rangeBetween(resultOf(name, low, weight), resultOf(name, high, weight)),
       // One young window among many must not leave the result open, or a fleet whose hosts come and go would never alert.
-      isIncomplete: name !== 'count' && incomplete > 0 && (incomplete === weight || name === 'min'),
+      isIncomplete:
+        name !== 'count' && incomplete > 0 && (2 * incomplete >= weight || name === 'min'),
       changesAt: this.changesAt,
       doubts: this.#doubts,
     };
@@ -304,11 +313,22 @@ export class Evaluation implements Horizon {
       return empty;
     }
     if (!hasPointTimes(samples)) return valueOfBuckets(samples, window, this.#now, this);
-    if (this.#isOver(samples[READ_AT] as number, emptyAfterMs(samples, window))) return empty;
+    if (this.#isEmpty(samples, window)) return empty;
     const end = this.#endOf(samples);
     if (end === pointsAt(samples)) return NaN;
-    this.#isIncomplete = isIncomplete(samples, window, end);
+    this.#isIncomplete = isIncomplete(samples, window, end) || this.#awaitsPoint(samples, window);
     return valueOfPoints(samples, window, end);
+  }
+
+  #isEmpty(samples: Samples, window: Window): boolean {
+    const waitMs = emptyAfterMs(samples, window, this.#staleAfterMs);
+    return this.#isOver(samples[READ_AT] as number, waitMs);
+  }
+
+  /** Whether a total lacks the point before its newest point, which may still come in a moment. */
+  #awaitsPoint(samples: Samples, { name }: Window): boolean {
+    if ((name !== 'sum' && name !== 'count') || !hasSkippedPoint(samples)) return false;
+    return !this.hasCome((samples[READ_AT] as number) + overtakenWaitMs(samples));
   }
 
   #overSteps({ of, slot, window }: Term & { readonly kind: 'overSteps' }): number {
@@ -319,13 +339,14 @@ export class Evaluation implements Horizon {
       this.#series = -1;
       const value = this.valueOf(of);
       this.#series = series;
+      if (this.#isIncomplete) this.#incompleteSlots |= 1 << slot;
       if (!Number.isNaN(value) && this.#range === null) this.#addStep(slot, window, value);
     }
     this.#range = null;
-    this.#isIncomplete = false;
+    this.#isIncomplete = (this.#incompleteSlots & (1 << slot)) !== 0;
     const samples = this.stepWindows?.[slot];
     if (!this.#isRead(samples)) return NaN;
-    if (this.#isOver(samples[READ_AT] as number, emptyAfterMs(samples, window))) return NaN;
+    if (this.#isEmpty(samples, window)) return NaN;
     const end = endOfPointsUntil(samples, this.step?.time ?? Infinity);
     return end === pointsAt(samples) ? NaN : valueOfPoints(samples, window, end);
   }

@@ -50,7 +50,8 @@ export function quietUntil(range: QuietRange, samples: Samples, now: number): nu
   if (window !== null && !hasPointTimes(samples)) return withinUntil(samples, window, now, range);
   const readAt = samples[READ_AT] as number;
   if (readAt === NEVER) return now;
-  const endsAt = readAt + (window === null ? staleAfterMs + 1 : emptyAfterMs(samples, window));
+  const endsAt =
+    readAt + (window === null ? staleAfterMs + 1 : emptyAfterMs(samples, window, staleAfterMs));
   if (endsAt <= now) return now;
   const value =
     window === null ? (samples[READING] as number) : valueOfPoints(samples, window, samples.length);

@@ -28,6 +28,8 @@ const SERIES_PER_PAUSE = 2_048;
 /** A series whose step is longer than the step of the others by more than this factor keeps its value, and is not awaited. */
 const SAME_STEP_FACTOR = 1.5;
 
+const SECOND_MS = 1_000;
+
 /** Where some series stand. Only series whose sender gives times take part, because equal times of arrival are chance. */
 export class Positions {
   /** By the time of their newest point: the shortest step among those series, or 0 if a step is not known. */
@@ -94,13 +96,23 @@ export class Positions {
     if (!hasSenderTimes(samples)) return Infinity;
     let held = Infinity;
     forHoldableTimes(samples, this.#now, (time, next, endsAt, isLastChance) => {
-      const step = this.#awaitedStep(time);
+      const step = this.#awaitedStep(time) ?? this.#awaitedStepNear(time, next);
       if (step === undefined || step > SAME_STEP_FACTOR * (next - time)) return;
       if (step === 0 && isLastChance) return;
       held = time;
       horizon.changesAt = Math.min(horizon.changesAt, endsAt);
     });
     return held;
+  }
+
+  /**
+   * The same for series that stand a second beside that time: a sender may read its clock for each line. With short steps, that second
+   * could belong to either step. Shared series are left out, because {@link sharedKey} knows only equal times.
+   */
+  #awaitedStepNear(time: number, next: number): number | undefined {
+    const hasShared = this.#shared !== null && this.#shared.#stepsByNewest.size > 0;
+    if (hasShared || next - time <= 2 * SECOND_MS) return undefined;
+    return this.#stepsByNewest.get(time - SECOND_MS) ?? this.#stepsByNewest.get(time + SECOND_MS);
   }
 
   /** The step of the series that are awaited at a time; undefined if none is. */
@@ -117,7 +129,7 @@ export class Positions {
 }
 
 function hasSenderTimes(samples: Samples): boolean {
-  return newestTime(samples) !== 0 && samples[CLOCK] === CLOCKS.sender;
+  return newestTime(samples) !== 0 && samples[CLOCK] !== CLOCKS.arrival;
 }
 
 /**

@@ -35,7 +35,14 @@ import {
   trackTimer,
   withTimer,
 } from './instance-timers.ts';
-import { alertOfLevel, judged, mayPresume, type Occasion, type Subject } from './levels.ts';
+import {
+  alertOfLevel,
+  hasFired,
+  judged,
+  mayPresume,
+  type Occasion,
+  type Subject,
+} from './levels.ts';
 import { joinInstance, leaveInstance } from './instance-rows.ts';
 import { markInstance } from './named-instances.ts';
 import { quietUntil } from './quiet-series.ts';
@@ -76,12 +83,13 @@ export function startTrack(
   return { checkId: compiled.id, input, samples, instance: own };
 }
 
-/** Folds one reading. */
+/** Folds one reading. `isPast`: the same poll has a later point of this series. */
 export function trackReading(
   tx: Transaction,
   checks: ExpressionChecks,
   id: number,
   point: Point,
+  isPast = false,
 ): void {
   const tracks = tx.rowAt('tracks', id);
   if (tracks === undefined) return;
@@ -93,11 +101,22 @@ export function trackReading(
     const samples = isTimed
       ? withPoint(withPointTimes(before, retention.windows), retention, point)
       : withReading(before, retention.windows, point.value, point.now, point.logTime);
-    if (samples === before) return track;
     visitRows(compiled.formula.cost);
     let { instance } = track;
-    if (typeof instance === 'string') markInstance(tx, compiled, instance, samples, point.time);
-    else if (isTimed) instance = judgedPoint(tx, compiled, id, before, samples, instance, point);
+    const time = Math.min(point.time, newestTime(samples) || Infinity);
+    if (typeof instance === 'string') {
+      if (samples !== before) markInstance(tx, compiled, instance, samples, time);
+    } else if (isTimed)
+      instance = judgedPoint(
+        tx,
+        compiled,
+        id,
+        before,
+        samples,
+        instance,
+        { ...point, time },
+        isPast,
+      );
     else instance = judgedSeries(tx, compiled, id, samples, instance, 'reading');
     return { checkId, input, samples, instance };
   });
@@ -113,10 +132,17 @@ function judgedPoint(
   samples: Samples,
   earlier: Instance,
   point: Point,
+  isPast: boolean,
 ): Instance {
   const { check, formula } = compiled;
+  // A poll repeats its newest point after older points, and only then are they judged.
+  if (samples === before)
+    return isPast ? earlier : judgedSeries(tx, compiled, id, samples, earlier, 'timer');
   const instance =
     formula.stepWindows === 0 ? earlier : withSteps(tx, compiled, id, samples, earlier, point);
+  // The past of a poll can restart `for`. It must not end an alert that is in breach again, nor begin an alert that is over.
+  const isPending = instance.alerts.length > 0 && !instance.alerts.some(hasFired);
+  if (isPast && check.among === null && !isPending) return instance;
   if (point.time >= newestTime(samples)) {
     const isRevision = point.replaces && point.time === newestTime(before);
     return judgedSeries(tx, compiled, id, samples, instance, isRevision ? 'revision' : 'reading');

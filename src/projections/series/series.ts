@@ -86,7 +86,8 @@ function trackFrom(
     const sent = times?.[i] ?? NO_TIME;
     const [time, value] = [timeOrArrival(sent, logTime), values[i] as number];
     const hasOwnTime = time === sent;
-    trackReading(tx, checks, id, { time, value, hasOwnTime, replaces, pollMs, now, logTime });
+    const point = { time, value, hasOwnTime, replaces, pollMs, now, logTime };
+    trackReading(tx, checks, id, point, laterValueOfPoll(command, i) !== undefined);
     if (tx.transitions.length >= pauseAt || rowsVisited() >= workMax) return i + 1;
   }
   return ids.length;

@@ -42,6 +42,14 @@ export function edgeBeforeHoles(samples: Samples, end: number, ms: number): numb
   return edge;
 }
 
+/** Whether the point with this time is the first point after a hole. */
+export function endsHole(samples: Samples, time: number): boolean {
+  for (let at = HOLES + 1; at < endOfSection(samples, HOLES); at += HOLE_LENGTH) {
+    if (samples[at + TO] === time && samples[at + LOST_MS] !== 0) return true;
+  }
+  return false;
+}
+
 export function dropHolesBefore(samples: number[], edge: number): void {
   while (samples[HOLES] !== 1 && (samples[HOLES + 1 + TO] as number) <= edge)
     spliceSection(samples, HOLES, HOLES + 1, HOLE_LENGTH);

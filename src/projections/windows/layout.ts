@@ -21,14 +21,16 @@ export const BURST_AT = 7;
 export const BEFORE_BURST = 8;
 /** The listening time since which only points older than the newest point have arrived; 0 if the last point was not older. */
 export const OLDER_SINCE = 9;
+/** How many points in a row have arrived *live*: as long after the point before them as their times say. */
+export const LIVE_POINTS = 10;
 /** The section of the holes. */
-export const HOLES = 10;
+export const HOLES = 11;
 
 export const CLOCKS = {
   /** The sender gave no time. */
   arrival: 0,
   sender: 1,
-  /** The point was stored before its own time was kept, so its arrival stands in until the next point shows the sender's clock. */
+  /** Its own time was not kept, or its clock seemed to jump. The time follows from its arrival, until the next point shows the sender's clock. */
   assumed: 2,
 } as const;
 
@@ -42,7 +44,7 @@ export const SUMMARIES = 3;
 export const POINTS_MAX = 68;
 
 export function emptyPoints(windows: readonly Window[]): number[] {
-  const samples = [NEVER, 0, 0, -(HOLES + 1 + SUMMARIES * windows.length), 0, 0, 0, 0, 0, 0, 1];
+  const samples = [NEVER, 0, 0, -(HOLES + 1 + SUMMARIES * windows.length), 0, 0, 0, 0, 0, 0, 0, 1];
   for (let i = 0; i < windows.length; i++) samples.push(SUMMARIES, 0, 0);
   return samples;
 }

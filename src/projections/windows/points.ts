@@ -13,6 +13,7 @@ import {
   emptyPoints,
   endOfPointsUntil,
   HOLES,
+  LIVE_POINTS,
   newestTime,
   OLDER_SINCE,
   POINTS_MAX,
@@ -77,15 +78,23 @@ const MINUTE_MS = 60_000;
 /** The points that a sender writes together arrive within this time. */
 const MOMENT_MS_MAX = 5_000;
 
+/** A clock has jumped if a point is ahead by so many steps and by so long, after so many points that arrived live. */
+const JUMP_STEPS_MIN = 5;
+const JUMP_MS_MIN = 10_000;
+const LIVE_POINTS_MIN = 3;
+
 /** Returns `before` itself if the point tells nothing new, as when a poll repeats it. */
 export function withPoint(before: Samples, retention: Retention, point: Point): Samples {
-  const { time, value } = point;
   if (point.replaces && isKnown(before, retention, point)) return before;
   let samples = before.slice();
   if (samples[CLOCK] === CLOCKS.assumed && !point.replaces) adoptClock(samples, retention, point);
+  // The next point shows whether the clock has jumped for good, or only this point had a wrong time.
+  const hasJumped = hasClockJumped(samples, point);
+  const time = hasJumped ? expectedTime(samples, point) : point.time;
+  const { value } = point;
   if (isClockSetBack(samples, point)) samples = emptyPoints(retention.windows);
   const newest = newestTime(samples);
-  if (time > newest) noteHole(samples, point, newest);
+  if (time > newest && !hasJumped) noteHole(samples, point, newest);
   const end = endOfPointsUntil(samples, time);
   const isOldest = end === pointsAt(samples);
   // Snapshots have no minus zero.
@@ -99,7 +108,15 @@ export function withPoint(before: Samples, retention: Retention, point: Point): 
     if (time > newest) noteBurst(samples, point, newest);
     if (isOldest) noteOldest(samples, retention, time);
   }
+  if (time !== newest) {
+    const silentMs = point.logTime - (samples[READ_AT_LOG_TIME] as number);
+    const isLive = Math.abs(time - newest - silentMs) < (samples[STEP] as number) / 2;
+    samples[LIVE_POINTS] = isLive
+      ? Math.min(LIVE_POINTS_MIN, (samples[LIVE_POINTS] as number) + 1)
+      : 0;
+  }
   if (time >= newest) samples[CLOCK] = point.hasOwnTime ? CLOCKS.sender : CLOCKS.arrival;
+  if (hasJumped) samples[CLOCK] = CLOCKS.assumed;
   samples[OLDER_SINCE] = time >= newest ? 0 : (samples[OLDER_SINCE] as number) || point.now;
   samples[POLL_MS] = point.pollMs;
   samples[READING] = samples[samples.length - 1] as number;
@@ -127,8 +144,13 @@ export function momentMs(samples: Samples): number {
   return Math.min(Math.ceil((samples[STEP] as number) / 2), MOMENT_MS_MAX);
 }
 
+/** How long a window waits for a point that its newest point has overtaken. */
+export function overtakenWaitMs(samples: Samples): number {
+  return Math.min(samples[STEP] as number, MOMENT_MS_MAX);
+}
+
 /** The time from one arrival of a series to the next; 0 while that is not known. */
-export function paceOf(samples: Samples): number {
+function paceOf(samples: Samples): number {
   return Math.max(samples[STEP] as number, samples[POLL_MS] as number);
 }
 
@@ -144,9 +166,26 @@ function isKnown(
   return hasSummaries || time < newestTime(samples) - keepMs;
 }
 
-/** Moves the stored times onto the sender's clock, which may be behind ours. */
-function adoptClock(samples: number[], { windows }: Retention, { logTime, time }: Point): void {
-  const ms = time - (logTime - (samples[READ_AT_LOG_TIME] as number)) - newestTime(samples);
+/** The time that a point would have if the clock of its sender had gone on evenly: a whole number of steps after the newest point. */
+function expectedTime(samples: Samples, { logTime }: Point): number {
+  const [silentMs, step] = [
+    logTime - (samples[READ_AT_LOG_TIME] as number),
+    samples[STEP] as number,
+  ];
+  return newestTime(samples) + (step === 0 ? silentMs : step * Math.round(silentMs / step));
+}
+
+/** Whether the points of a series have arrived one by one, and this point is much further ahead than the silence before it explains. */
+function hasClockJumped(samples: Samples, point: Point): boolean {
+  if (point.replaces || samples[CLOCK] !== CLOCKS.sender) return false;
+  const aheadMs = point.time - expectedTime(samples, point);
+  if (aheadMs < Math.max(JUMP_STEPS_MIN * (samples[STEP] as number), JUMP_MS_MIN)) return false;
+  return samples[LIVE_POINTS] === LIVE_POINTS_MIN;
+}
+
+/** Moves the stored times onto the clock that this point shows. */
+function adoptClock(samples: number[], { windows }: Retention, point: Point): void {
+  const ms = point.time - expectedTime(samples, point);
   for (let at = pointsAt(samples); at < samples.length; at += 2)
     samples[at] = (samples[at] as number) + ms;
   for (const window of windows) {

@@ -5,9 +5,18 @@
  * its value, until the window would be empty: a relay may have stalled, so a window that only shrinks proves nothing.
  */
 
-import { edgeBeforeHoles } from './holes.ts';
-import { endOfSection, pointsAt, sectionOf, SINCE, STEP, SUMMARIES } from './layout.ts';
-import { paceOf } from './points.ts';
+import { edgeBeforeHoles, endsHole } from './holes.ts';
+import {
+  CLOCK,
+  CLOCKS,
+  endOfSection,
+  pointsAt,
+  POLL_MS,
+  sectionOf,
+  SINCE,
+  STEP,
+  SUMMARIES,
+} from './layout.ts';
 import {
   combined,
   needsFullWindow,
@@ -18,10 +27,22 @@ import {
 } from './samples.ts';
 import { AMOUNT, FIRST, LAST, summariesOf, summaryLength, WEIGHT } from './summaries.ts';
 
-/** How long after the last arrival a window is empty. It begins to move when the next point is half a step overdue. */
-export function emptyAfterMs(samples: Samples, { ms }: Window): number {
-  const pace = paceOf(samples);
-  return (pace === 0 ? ms : Math.ceil(1.5 * pace)) + ms;
+/**
+ * How long after the last arrival a window is empty. It begins to move when the next point is half a step overdue. The distance
+ * between rare events is no step, so that wait is limited by `staleAfterMs` or the window, whichever is longer.
+ */
+export function emptyAfterMs(samples: Samples, { ms }: Window, staleAfterMs: number): number {
+  const step = samples[STEP] as number;
+  const stepWaitMs = step === 0 ? ms : Math.min(1.5 * step, Math.max(ms, staleAfterMs));
+  return Math.ceil(Math.max(stepWaitMs, 1.5 * (samples[POLL_MS] as number))) + ms;
+}
+
+/** Whether the sender left out a point just before its newest point. That point may only have been overtaken. */
+export function hasSkippedPoint(samples: Samples): boolean {
+  const { length } = samples;
+  if (samples[CLOCK] !== CLOCKS.sender || length - pointsAt(samples) < 4) return false;
+  const distance = (samples[length - 2] as number) - (samples[length - 4] as number);
+  return distance > 1.5 * (samples[STEP] as number);
 }
 
 /** The value of the window that ends with the point before the position `end`; NaN for no value. */
@@ -73,7 +94,11 @@ function valueOfDifferences(samples: Samples, window: Window, edge: number, end:
   let at = end - 2;
   for (; at > first && (samples[at] as number) > edge; at -= 2) {
     const [before, after] = [samples[at - 1] as number, samples[at + 1] as number];
-    rise += isRate && after < before ? after : after - before;
+    const [from, to] = [samples[at - 2] as number, samples[at] as number];
+    const own = isRate && after < before ? after : after - before;
+    // Of the difference across a hole, a `delta` counts only the share that lies in its window.
+    const isCut = !isRate && from < edge && endsHole(samples, to);
+    rise += isCut ? (own * (to - edge)) / (to - from) : own;
   }
   let [time, value] = [samples[at] as number, samples[at + 1] as number];
   const section = sectionOf(samples, window);

@@ -228,7 +228,13 @@ export class NaiveCheck {
         const readings = this.#seriesOf(tree.input, scope)[0]?.readings ?? [];
         if (tree.name !== 'missing') {
           const step = stepOf(readings);
-          const emptyAfterMs = tree.ms + (step === 0 ? tree.ms : Math.ceil(1.5 * step));
+          const emptyAfterMs =
+            tree.ms +
+            (step === 0
+              ? tree.ms
+              : Math.ceil(
+                  Math.min(1.5 * step, Math.max(tree.ms, this.#sketch.check.staleAfterMs)),
+                ));
           const isEmpty = this.#isOver(readings.at(-1)?.at ?? -Infinity, emptyAfterMs, now);
           return overTime(tree.name, isEmpty ? [] : readings, tree.ms);
         }
@@ -291,11 +297,15 @@ function overTime(
       steps.map(({ value }) => value),
     );
   }
-  const pairs = steps.flatMap(({ before, logTime, value }) => {
+  const pairs = steps.toReversed().flatMap(({ at, before, logTime, value }) => {
     if (before === undefined) return [];
     // A counter also rises while no node listens.
     const fell = name === 'rate' && value < before.value;
-    return [{ rise: fell ? value : value - before.value, ms: logTime - before.logTime }];
+    const [rise, spanMs] = [fell ? value : value - before.value, logTime - before.logTime];
+    const step = stepOf(readings.slice(0, readings.indexOf(before) + 1));
+    const isHole = spanMs > at - before.at && step > 0 && spanMs > 1.5 * step;
+    const isCut = name === 'delta' && isHole && before.logTime < edge;
+    return [{ rise: isCut ? (rise * (logTime - edge)) / spanMs : rise, ms: spanMs }];
   });
   const sum = (key: 'rise' | 'ms'): Value =>
     aggregate(

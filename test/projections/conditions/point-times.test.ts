@@ -135,6 +135,69 @@ describe('a window', () => {
     expect(checked.events).toEqual([]);
   });
 
+  it('counts of a difference across an outage only its own share', () => {
+    const checked = new Checked({ value: 'delta(series, 20s)', outside: [19, 21] });
+    checked.live(every(2, 0, 100), (time) => time).desk.dies();
+    checked.at(143).desk.leads('b');
+    expect(checked.live(every(2, 144, 200), (time) => time).events).toEqual([]);
+  });
+
+  it('waits a moment for a point that was overtaken', () => {
+    const checked = new Checked({ value: 'sum(series, 10s)', below: 45 });
+    checked
+      .live([...every(2, 0, 20), 24], () => 10)
+      .at(24.7)
+      .get([[CPU, 10, 22]]);
+    expect(checked.live([26, 30], () => 10).at(33).events).toEqual(['0:32 firing']);
+  });
+
+  it('does not take the time between rare events for a step', () => {
+    const checked = new Checked({ value: 'sum(series, 5m)', above: 2, noData: 'resolve' });
+    checked.live([0], () => 1).live([7_200], () => 5);
+    expect(checked.at(9_000).events).toEqual(['2:00:00 firing', '2:15:00 resolved']);
+  });
+
+  it('is not frozen by one point from the future', () => {
+    const checked = new Checked({ value: 'avg(series, 4s)', above: 50 });
+    checked.live(every(2, 0, 20), () => 0).get([[CPU, 0, 75]]);
+    expect(checked.live([22, 24], () => 100).events).toEqual(['0:24 firing']);
+  });
+
+  it.each([
+    ['sum(series, 10s)', () => 10, 50],
+    ['rate(series, 10s)', (time: number) => 5 * time, 5],
+  ])('keeps %s when the clock of the sender is set forward', (value, reading, expected) => {
+    const checked = new Checked({ value, outside: [expected - 1, expected + 1] });
+    for (const time of every(2, 600, 630)) checked.at(time).get([[CPU, reading(time), time - 600]]);
+    expect(checked.live(every(2, 632, 660), reading).events).toEqual([]);
+  });
+
+  it('judges the past of a poll only with its newest point', () => {
+    const checked = new Checked({ value: 'avg(series, 10s)', above: 5 })
+      .at(10)
+      .get([[CPU, 9, 10]], true);
+    checked.at(40).get(
+      [
+        [CPU, 0, 20],
+        [CPU, 9, 30],
+        [CPU, 9, 40],
+      ],
+      true,
+    );
+    expect(checked.events).toEqual(['0:10 firing']);
+    expect(
+      checked
+        .get(
+          [
+            [CPU, 0, 35],
+            [CPU, 9, 40],
+          ],
+          true,
+        )
+        .events.at(-1),
+    ).toBe('0:40 resolved');
+  });
+
   it('starts anew when the clock of the sender is set back, and alerts stay', () => {
     const checked = new Checked({ value: 'sum(series, 30s)', above: 20 });
     checked.live(every(10, 3_600, 3_700), () => 10);
@@ -202,6 +265,15 @@ describe('an incomplete total', () => {
     expect([fleet(4), fleet(2)]).toEqual([[], ['10:00 firing']]);
   });
 
+  it.each(['avg(sum(x), 10s)', 'median(sum(x, 10s))'])('stays incomplete in %s', (value) => {
+    const checked = new Checked({ series: { x: '*.x' }, value, below: 25 });
+    for (const time of every(2, 2, 30)) {
+      const hosts = every(1, 1, Math.min(3, time / 2));
+      checked.at(time).get(hosts.map((host) => [`h${host}.x`, 10, time]));
+    }
+    expect(checked.events).toEqual([]);
+  });
+
   it('of one new host does not hide the breach of another', () => {
     const checked = new Checked({ series: { x: '*.x' }, when: 'max(sum(x, 1h) > 5)' }).at(5);
     expect(
@@ -238,6 +310,21 @@ describe('named inputs', () => {
     expect(checked.answer.text).toContain('the newest point of produced waits');
     checked.live([50, 60], (time) => 100 * time, 'produced');
     expect(checked.events).toEqual(['0:55 firing']);
+  });
+
+  it('stay in step when the second turns over between two lines', () => {
+    const checked = new Checked({ ...LAG, outside: [0, 100] });
+    for (const time of times) {
+      checked.at(time + 1).get([['produced', 100 * time, time]]);
+      checked.at(time + 1.1).get([['consumed', 100 * time, time + Number(time % 40 < 20)]]);
+    }
+    expect(checked.events).toEqual([]);
+  });
+
+  it('stay in step after one point from the future', () => {
+    const checked = new Checked({ ...LAG, above: 100 }).queue([10, 20, 30, 40, 50], () => 5);
+    checked.get([['produced', 5_005, 105]]).queue(every(10, 60, 150), () => 5);
+    expect(checked.events).toEqual([]);
   });
 
   it('wait while the spool of one series comes before the spool of the other', () => {
