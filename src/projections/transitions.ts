@@ -307,7 +307,7 @@ type CalendarLinkChanged = {
   readonly actor: Actor | null;
 } & ({ readonly kind: 'calendarLinkCreated' } | { readonly kind: 'calendarLinkRevoked' });
 
-/** A step was taken, or the escalation of a group has paused, resumed or ended. */
+/** A step was taken, or the escalation of a group has paused, resumed, moved or ended. */
 type EscalationChanged = {
   readonly group: string;
   readonly groupLabels: Labels;
@@ -316,6 +316,7 @@ type EscalationChanged = {
   | { readonly kind: 'escalated' }
   | { readonly kind: 'escalationPaused'; readonly pause: Pause }
   | { readonly kind: 'escalationResumed' }
+  | { readonly kind: 'escalationMoved'; readonly from: string }
   | { readonly kind: 'escalationEnded'; readonly cause: EscalationEndCause }
 );
 

@@ -94,3 +94,36 @@ longIt(
     );
   },
 );
+
+longIt('a reload that strands an override says so in its answer and in the log', async () => {
+  const folder = await scratch();
+  const text = (...names: readonly string[]): string =>
+    JSON.stringify({
+      route: { receiver: 'team' },
+      receivers: [{ name: 'team' }],
+      people: names.map((name) => ({
+        name,
+        webhook_configs: [{ url: `http://127.0.0.1:1/${name}` }],
+      })),
+      schedules: [
+        {
+          name: 'primary',
+          rotations: [{ people: ['ana'], start: '2026-01-05T00:00', shift: '1d' }],
+        },
+      ],
+    });
+  const config = await configFile(folder, text('ana', 'ben'));
+  const daemon = await start({ config, dataDir: path.join(folder, 'data') });
+  await daemon.getWhenReady('/tocsin/v1/schedules');
+  const override = {
+    person: 'ben',
+    endsAt: new Date(Date.now() + 3_600_000).toISOString(),
+    author: 'ana',
+  };
+  const created = await daemon.post('/tocsin/v1/schedules/primary/overrides', override);
+  expect(created.ok).toBe(true);
+  await configFile(folder, text('ana'));
+  const answer = await daemon.post('/-/reload', '');
+  expect(await answer.text()).toMatch(/^OK\n[^]*warning: the override .* has no person "ben"/);
+  await daemon.logged(String.raw`has no person \"ben\"`);
+});

@@ -146,6 +146,9 @@ test('every kind of event has its schema', async () => {
   const escalations = [{ name: 'ops', steps: [{ notify: ['team'], waitMs: null }] }];
   desk.config({ ...model, route: { ...quick, escalation: 'ops' }, escalations });
   desk.push({ alertname: 'Paged' }).wait('2s');
+  const regrouped = route({ by: ['alertname', 'team'], wait: '1s', interval: '10s' });
+  const paging = { ...regrouped, escalation: 'ops' };
+  desk.config({ ...model, route: { ...paging, routes: [paging] }, escalations });
   desk.push({ alertname: 'Paged' }, { until: desk.clock() });
   const alerts = desk
     .push({ alertname: 'Paged' })

@@ -229,6 +229,44 @@ describe('the record', () => {
   });
 });
 
+describe('across a reload that renames and regroups', () => {
+  const changed = FILE.replaceAll('anabel', 'anna')
+    .replaceAll('frontline', 'first')
+    .replaceAll('name: chatroom', 'name: room')
+    .replace('receiver: chatroom, group_by: [alertname]', 'receiver: room, group_by: [team]');
+  // Renames are recognised by destinations, so each integration needs its own.
+  const withUrls = (text: string, count = 0) => text.replaceAll(':1/', () => `:1/${count++}`);
+  const desk = deskWith(withUrls(FILE)).push({ alertname: 'Disk' }).at('1:00');
+  const applied = deskWith(withUrls(changed)).state.config;
+  if (applied !== null) desk.append({ kind: 'config', ...applied.command });
+  ack(desk.at('4:00'), 'Disk', 'anna').at('5:00');
+
+  test('explain and the report show the move, and --why-not knows both names', async () => {
+    const folder = await recorded(desk);
+    const whyNot = async (name: string, ...range: readonly string[]) =>
+      (await ask(explainCommand, folder, 'Disk', '--why-not', name, ...range)).text;
+    const told = await whyNot('cyrus');
+    expect(told).toContain('cyrus was not reached: anna was on call in first');
+    expect(told).toMatch(/chatroom is now named room, anabel is now named anna/);
+    expect(told).toContain('escalation operations moved after step 1 to the group {}:{}');
+    expect(told).not.toContain('instead of');
+    for (const name of ['anna', 'anna/webhook[0]', 'anabel', 'room', 'chatroom'])
+      expect(await whyNot(name)).toMatch(/why not \S+: it was notified at \S*00:00:00/);
+    expect(await whyNot('room', '--from', '2026-01-05T00:00:30Z')).toContain('it was notified at');
+    const report = await ask(reportCommand, folder, '-o', 'json');
+    const { onCall = [] } = reportSchema.parse(JSON.parse(report.text));
+    expect(onCall.map(({ what }) => what)).toEqual(['step', 'moved', 'ack', 'stopped']);
+  });
+
+  test('a what-if without the reload pages as often', async () => {
+    const index = String(desk.state.config?.index);
+    const flags = ['--without', `config:${index}`, '-o', 'json'];
+    const { talk, text } = await ask(replayCommand, await recorded(desk), ...flags);
+    const { people = [] } = whatIfSchema.parse(JSON.parse(text || JSON.stringify(talk)));
+    expect(people.map(({ a, b, name }) => `${name} ${a} ${b}`)).toEqual(['anabel 1 2', 'anna 1 0']);
+  });
+});
+
 test('a live explanation has the escalation and the acknowledgement', () => {
   const desk = deskWith(FILE).push({ alertname: 'Disk' }).at('1:00');
   const explained = () => {

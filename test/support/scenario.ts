@@ -50,6 +50,8 @@ export type Answer =
   | number
   | 'unreadable'
   | 'hangs'
+  /** A service takes it, and reports its end later. */
+  | 'accepted'
   | 'dies before'
   | 'dies after'
   /** Takes it and identifies its message. */
@@ -444,7 +446,7 @@ export class Desk {
     const row = this.#trying(id);
     const answer = this.#answers.get(row.integration)?.shift() ?? 'ok';
     if (this.#leader === null || answer === 'hangs') return;
-    const isTaken = typeof answer === 'object' && 'receipt' in answer;
+    const isTaken = answer === 'accepted' || (typeof answer === 'object' && 'receipt' in answer);
     if (isTaken || answer === 'ok' || answer === 'unreadable' || answer === 'dies after') {
       this.#deliver(id);
     }
@@ -492,7 +494,7 @@ function outcomeOf(id: string, tryNumber: number, answer: Ending): Command {
   };
 }
 
-const STATUSES = { ok: 200, unknown: 0, unreadable: UNREADABLE_STATUS } as const;
+const STATUSES = { ok: 200, accepted: 201, unknown: 0, unreadable: UNREADABLE_STATUS } as const;
 
 function statusOf(answer: Ending): number {
   if (typeof answer === 'object') return 'receipt' in answer ? 200 : 429;
@@ -503,6 +505,7 @@ function statusOf(answer: Ending): number {
 function resultOf(answer: Ending) {
   if (typeof answer === 'object') return 'receipt' in answer ? 'delivered' : 'retry';
   if (answer === 'ok') return 'delivered';
+  if (answer === 'accepted') return answer;
   if (answer === 'unknown' || answer === 'unreadable') return 'unknown';
   return answer >= 500 ? 'retry' : 'rejected';
 }
@@ -552,6 +555,8 @@ function transitionText(transition: Transition): string {
       return `round ${transition.escalation.round} step ${transition.escalation.step}`;
     case 'escalationPaused':
       return `escalation paused: ${transition.pause.cause}`;
+    case 'escalationMoved':
+      return 'escalation moved';
     case 'escalationResumed':
       return 'escalation resumed';
     case 'escalationEnded':

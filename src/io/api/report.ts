@@ -122,7 +122,7 @@ export const reportSchema = z.object({
       z.object({
         at: time,
         index: z.number(),
-        what: z.enum(['ack', 'unack', 'step', 'stopped', 'paused', 'resumed']),
+        what: z.enum(['ack', 'unack', 'step', 'stopped', 'paused', 'resumed', 'moved']),
         people: z
           .array(z.string())
           .readonly()

@@ -35,7 +35,7 @@ import {
 } from '../on-call/fallbacks.ts';
 import { usesOnCall } from '../on-call/group-parts.ts';
 import { offTickAt } from '../on-call/off-ticks.ts';
-import { ESCALATION_ENDED } from '../on-call/owed-steps.ts';
+import { ESCALATION_ENDED, OFF_CALL } from '../on-call/owed-steps.ts';
 import { hasRule } from '../rules.ts';
 import { configOf, integrationsOf, routeOfGroup, routingOf } from '../match/routing.ts';
 import type { Alert, Group, LastNotified } from '../state.ts';
@@ -243,6 +243,9 @@ function withoutVerdict(tx: Transaction, group: Group, integration: string): Giv
   if (!exists) return { cause: 'integration gone', replacedBy: null };
   const isOfStep =
     group.fallbacks?.[integration] === undefined && receiverOfKey(integration) !== group.receiver;
+  // The person has gone off call, and a step has named them again in the same decision: their `after` begins anew.
+  const reach = group.escalation?.reached.find((each) => each.integration === integration);
+  if (isOfStep && reach?.status === 'waiting' && hasRule(tx, 'pauses')) return OFF_CALL;
   return isOfStep ? ESCALATION_ENDED : { cause: 'newer decision', replacedBy: null };
 }
 

@@ -130,7 +130,15 @@ class PreviousGroups {
   /** Those of the routes of the API's definitions, by key. */
   readonly defined = new LargeMap<string, Group>();
 
+  /** Only the keys that are not the route and the text of their group. */
+  readonly #otherKeys = new Map<Group, string>();
+
+  keyOf(group: Group): string {
+    return this.#otherKeys.get(group) ?? `${group.route} ${group.text}`;
+  }
+
   add(key: string, group: Group): void {
+    if (key !== this.keyOf(group)) this.#otherKeys.set(group, key);
     if (group.route >= FIRST_DEFINED_ROUTE) this.defined.set(key, group);
     const { receiver, text } = group;
     const same = this.of(receiver, text);

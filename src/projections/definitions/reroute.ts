@@ -14,6 +14,7 @@ import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
 import { withoutEscalation } from '../on-call/escalations.ts';
 import { usesOnCall, withDeparted } from '../on-call/group-parts.ts';
 import { RELOAD } from '../reload/merges.ts';
+import { moveDips } from '../reload/rerouted-dips.ts';
 import { moveNotified } from '../reload/rerouted.ts';
 import { sorted, type Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
@@ -25,6 +26,7 @@ export function* reroute(tx: Transaction, names: ReadonlySet<string>): Steps<voi
     names.has(labelValue(labels, 'alertname')),
   );
   const [alerts, groups] = [new Set(own.keys()), new Set<string>()];
+  yield* moveDips(tx, own);
   yield* moveAlerts(tx, alerts);
   for (const fingerprint of alerts) {
     yield;

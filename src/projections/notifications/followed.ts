@@ -40,7 +40,7 @@ export function asUnconfirmed(told: LastNotified, before: LastNotified | undefin
 }
 
 /** The firing alerts that are known to have reached an integration. */
-function confirmedAlerts(told: LastNotified | undefined): readonly string[] {
+export function confirmedAlerts(told: LastNotified | undefined): readonly string[] {
   if (told?.unconfirmed === undefined) return told?.firing ?? [];
   const unconfirmed = new Set(told.unconfirmed.alerts);
   return told.firing.filter((each) => !unconfirmed.has(each));
@@ -135,17 +135,46 @@ function markConfirmed(
   if (group === undefined || before === undefined) return;
   const later = before.notifications.slice(before.notifications.indexOf(id) + 1);
   const alerts = before.alerts.filter((each) => !listed.has(each));
-  const unconfirmed = { ...before, notifications: later, alerts, deliveredAt: tx.at };
-  const last = later.length === 0 ? told : { ...told, unconfirmed };
+  const earlier = stillNeeded(tx, before.notifications, id, alerts);
+  const notifications = [...earlier, ...later];
+  const isRejected = (each: string): boolean =>
+    tx.get('notifications', each)?.status === 'rejected';
+  const notification = notifications.at(-1);
+  const isUndelivered = later.length > 0 ? before.isUndelivered : isRejected(notification ?? '');
+  const unconfirmed: Unconfirmed = {
+    notifications,
+    alerts,
+    deliveredAt: tx.at,
+    ...(isUndelivered === true && { isUndelivered }),
+  };
+  const last = notification === undefined ? told : { ...told, notification, unconfirmed };
   let after: Group = { ...group, told: { ...group.told, [integration]: last } };
-  // If a later notification has reached nobody, the fallback stays in use.
-  if (later.length === 0 || before.isUndelivered !== true) {
+  // If a notification that is still needed has reached nobody, the fallback stays in use.
+  if (isUndelivered !== true && !earlier.some(isRejected)) {
     after = withoutDeadline(tx, key, after, integration);
-    const next = tx.get('notifications', later[0] ?? group.owed[integration] ?? '');
+    const next = tx.get('notifications', notifications[0] ?? group.owed[integration] ?? '');
     if (next !== undefined && next.firing.length > 0)
       after = withDeadline(tx, key, after, integration, next.decidedAt);
   }
   tx.put('groups', key, after);
+}
+
+/**
+ * The notifications before `id` that list an unconfirmed alert which the last notification lacks. Only a merged group has
+ * such notifications, because each notification of a group lists all of its firing alerts.
+ */
+function stillNeeded(
+  tx: Transaction,
+  notifications: readonly string[],
+  id: string,
+  alerts: readonly string[],
+): readonly string[] {
+  const firingOf = (each = ''): readonly string[] => tx.get('notifications', each)?.firing ?? [];
+  const earlier = notifications.slice(0, notifications.indexOf(id));
+  if (earlier.length === 0 || alerts.length === 0) return [];
+  const lacking = new Set(alerts);
+  for (const each of firingOf(notifications.at(-1))) lacking.delete(each);
+  return earlier.filter((each) => firingOf(each).some((alert) => lacking.has(alert)));
 }
 
 const NOT_TOLD: LastNotified = { at: 0, firing: [], resolved: [], notification: '' };

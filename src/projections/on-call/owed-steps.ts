@@ -6,7 +6,7 @@ import type { GivenUp } from '../transitions.ts';
 
 export const ESCALATION_ENDED: GivenUp = { cause: 'escalation ended', replacedBy: null };
 const ESCALATION_PAUSED: GivenUp = { cause: 'escalation paused', replacedBy: null };
-const OFF_CALL: GivenUp = { cause: 'off call', replacedBy: null };
+export const OFF_CALL: GivenUp = { cause: 'off call', replacedBy: null };
 
 function isStep({ reason }: Notification): boolean {
   return reason === 'escalation step' || reason === 'hand-over';

@@ -15,6 +15,7 @@ import {
 import { replaceNotification } from '../notifications/notifications.ts';
 import { directoryOf } from '../on-call/directory.ts';
 import { isEmptied } from '../on-call/emptied-groups.ts';
+import { withPause } from '../on-call/escalation-ends.ts';
 import { hasRule } from '../rules.ts';
 import type { Group } from '../state.ts';
 import type { LargeMap } from '../store/large-map.ts';
@@ -33,6 +34,7 @@ interface Reload {
   readonly previous: {
     readonly all: readonly (readonly Group[])[];
     of(receiver: string, text: string): Group[] | undefined;
+    keyOf(group: Group): string;
   };
 }
 
@@ -88,7 +90,8 @@ export function* continuations(tx: Transaction, reload: Reload): Steps<Continuat
     const policies = policy === undefined ? [] : [policy, newName(pairing.policies, policy)];
     const same = sameKeys.get(group) ?? ofDeadlines.get(group);
     const alerts = [...new Set(group.alerts.concat(group.escalation?.alerts ?? []))];
-    const moves = yield* movesOf(tx, { group, policies, same, wasIn, alerts, awaitedIn });
+    const about = { group, key: previous.keyOf(group), policies, same };
+    const moves = yield* movesOf(tx, { ...about, wasIn, alerts, awaitedIn });
     if (moves.length === 0) removed.push([group]);
     for (const [key, share] of moves) {
       const list = shares.get(key) ?? [];
@@ -153,7 +156,7 @@ function routeOfEmptied(tx: Transaction, before: Config, group: Group): RouteNod
 }
 
 /** The key of the group of these labels on a route. A missing group is created without alerts, and added to `created`. */
-function ensureGroup(
+export function ensureGroup(
   tx: Transaction,
   node: RouteNode,
   alertLabels: Labels,
@@ -182,5 +185,8 @@ export function settleEmptied(tx: Transaction, key: string): void {
   const group = tx.get('groups', key);
   if (group === undefined || !isEmptied(group)) return;
   for (const id of Object.values(group.owed)) replaceNotification(tx, id, RELOAD);
-  removeUnlessPaused(tx, key, { ...group, owed: {} });
+  const idle = { ...group, owed: {} };
+  // An escalation that was running has only brought alerts in a dip to this group.
+  const isPaused = group.escalation?.pause !== undefined;
+  removeUnlessPaused(tx, key, isPaused ? idle : withPause(tx, key, idle, 'resolved'));
 }

@@ -7,13 +7,13 @@
  */
 
 import { REACHED_MAX } from '../../commands/decisions.ts';
-import { UNCONFIRMED_KEPT } from '../notifications/followed.ts';
+import { confirmedAlerts, UNCONFIRMED_KEPT } from '../notifications/followed.ts';
 import { withUncertain } from '../notifications/uncertain-deliveries.ts';
 import { recordedKeys } from '../on-call/announced.ts';
 import { withPart } from '../on-call/group-parts.ts';
 import type { Group, LastNotified, UncertainDelivery } from '../state.ts';
-import { sorted, type Steps } from '../store/steps.ts';
-import type { Escalation, Unconfirmed } from '../tables/groups.ts';
+import type { Steps } from '../store/steps.ts';
+import type { Escalation } from '../tables/groups.ts';
 import type { Transaction } from '../transaction.ts';
 import type { GivenUp } from '../transitions.ts';
 import { INCIDENT_TYPES } from './destinations.ts';
@@ -165,10 +165,9 @@ function* shortest<Paused extends { readonly leftMs: number }>(all: Some<Paused>
 function* mergedTold(all: Some<LastNotified>): Steps<LastNotified> {
   const unresolved = yield* united(all.map((each) => each.unresolved ?? []));
   const leftUntold = yield* united(all.map((each) => each.leftUntold ?? []));
-  const unconfirmed = yield* mergedUnconfirmed(all.flatMap((each) => each.unconfirmed ?? []));
   return {
     ...all[0],
-    ...(unconfirmed && { unconfirmed, notification: unconfirmed.notifications.at(-1) ?? '' }),
+    ...(yield* mergedUnconfirmed(all)),
     ...(leftUntold.length > 0 && { leftUntold }),
     at: all.reduce((first, { at }) => Math.min(first, at), Infinity),
     firing: yield* united(all.map(({ firing }) => firing)),
@@ -177,21 +176,26 @@ function* mergedTold(all: Some<LastNotified>): Steps<LastNotified> {
   };
 }
 
-/** The merged group waits for the messages that any of its rows waited for, so a lost SMS still uses the fallback. */
-function* mergedUnconfirmed(all: readonly Unconfirmed[]): Steps<Unconfirmed | undefined> {
-  // An id begins with the log index of its decision.
-  const lastIndex = ({ notifications }: Unconfirmed): number =>
-    Number.parseInt(notifications.at(-1) ?? '0', 10);
-  const oldestFirst = yield* sorted(all, (a, b) => lastIndex(a) - lastIndex(b));
-  const newest = oldestFirst.at(-1);
-  if (newest === undefined) return undefined;
-  const ids = yield* united(oldestFirst.map(({ notifications }) => notifications));
-  const earlier = ids.filter((id) => !newest.notifications.includes(id));
-  return {
-    ...newest,
-    notifications: [...earlier, ...newest.notifications].slice(-UNCONFIRMED_KEPT),
-    alerts: yield* united(all.map(({ alerts }) => alerts)),
+/** The merged group follows the accepted notifications of all rows. An undelivered notification counts as the last one. */
+function* mergedUnconfirmed(
+  all: Some<LastNotified>,
+): Steps<Pick<LastNotified, 'notification' | 'unconfirmed'> | null> {
+  const open = all.flatMap(({ unconfirmed }) => unconfirmed ?? []);
+  const undelivered = open.filter(({ isUndelivered }) => isUndelivered === true);
+  const ordered = open.filter(({ isUndelivered }) => isUndelivered !== true).concat(undelivered);
+  const notification = ordered.at(-1)?.notifications.at(-1);
+  if (notification === undefined) return null;
+  const ids = yield* united(ordered.map(({ notifications }) => notifications));
+  const confirmed = new Set(yield* united(all.map(confirmedAlerts)));
+  const alerts = yield* united(open.map((each) => each.alerts));
+  const others = ids.filter((each) => each !== notification);
+  const unconfirmed = {
+    notifications: [...others.slice(1 - UNCONFIRMED_KEPT), notification],
+    alerts: alerts.filter((each) => !confirmed.has(each)),
+    deliveredAt: open.reduce((last, { deliveredAt }) => Math.max(last, deliveredAt), 0),
+    ...(undelivered.length > 0 && { isUndelivered: true as const }),
   };
+  return { notification, unconfirmed };
 }
 
 /** What a row without a doubt has notified is certain, so it counts among `surely` where another row has a doubt. */

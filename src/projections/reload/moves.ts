@@ -16,6 +16,7 @@ import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
 import type { Group } from '../state.ts';
 import { sorted, type Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
+import { redirectFollowed } from './notified.ts';
 import {
   sentText,
   sharesOf,
@@ -26,6 +27,8 @@ import {
 
 export interface FormerGroup {
   readonly group: Group;
+  /** The key that it had. */
+  readonly key: string;
   /** The names under which its policy may go on; empty without a policy. */
   readonly policies: readonly string[];
   /** The key of the group with the same receiver and group key, if there is one. */
@@ -70,9 +73,26 @@ export function* movesOf(tx: Transaction, former: FormerGroup): Steps<readonly M
     yield* divided(tx, escalating, same, ofPolicy),
     hasPolicy,
   );
-  if (!isDivided) return all;
-  const own = withoutEscalationPart(withIntegrations(group, isOfReceiver));
-  return [...(yield* divided(tx, own, same, ofReceiver)), ...all];
+  const own = isDivided ? withoutEscalationPart(withIntegrations(group, isOfReceiver)) : null;
+  const result = own === null ? all : [...(yield* divided(tx, own, same, ofReceiver)), ...all];
+  for (const [key, share] of result) {
+    yield;
+    if (share.isHeir) redirectFollowed(tx, share.group, former.key, key);
+    noteMove(tx, former.key, key, share.group.escalation);
+  }
+  return result;
+}
+
+/** Notes that an escalation goes on in another group. It names the alerts that go with it. */
+export function noteMove(
+  tx: Transaction,
+  from: string,
+  key: string,
+  escalation: Group['escalation'],
+): void {
+  if (escalation === undefined || key === from) return;
+  const groupLabels = tx.get('groups', key)?.labels ?? [];
+  tx.note({ kind: 'escalationMoved', from, group: key, groupLabels, escalation });
 }
 
 /** Alerts that are routed between two pauses. */
@@ -135,11 +155,11 @@ function* divided(
 /** A share keeps the escalation if it has some of its alerts, and its group is the same or has the same policy. */
 function* withEscalationsKept(
   tx: Transaction,
-  { group, same }: FormerGroup,
+  { group, key: formerKey, same }: FormerGroup,
   moves: readonly Move[],
   hasPolicy: Test,
 ): Steps<readonly Move[]> {
-  const { escalation, labels, route, text } = group;
+  const { escalation, labels } = group;
   if (escalation === undefined) return moves;
   const after: Move[] = [];
   for (const [key, share] of moves) {
@@ -153,7 +173,7 @@ function* withEscalationsKept(
     }
   }
   if (after.every(([, share]) => share.group.escalation === undefined)) {
-    const about = { group: `${route} ${text}`, groupLabels: labels, escalation };
+    const about = { group: formerKey, groupLabels: labels, escalation };
     tx.note({ kind: 'escalationEnded', ...about, cause: 'reload' });
   }
   return after;

@@ -3,6 +3,7 @@
 import { replaceNotification } from '../notifications/notifications.ts';
 import type { Group } from '../state.ts';
 import { isEmpty } from '../store/pages.ts';
+import { get } from '../store/table.ts';
 import type { Transaction } from '../transaction.ts';
 import type { GivenUp } from '../transitions.ts';
 
@@ -11,6 +12,21 @@ export function disown(tx: Transaction, id: string, givenUp: GivenUp): void {
   const row = tx.get('notifications', id);
   if (row !== undefined && !replaceNotification(tx, id, givenUp))
     tx.put('notifications', id, { ...row, group: '' });
+}
+
+/** Gives the followed notifications of a former group the key of its heir, so that the heir learns how they end. */
+export function redirectFollowed(
+  tx: Transaction,
+  { told }: Group,
+  formerKey: string,
+  key: string,
+): void {
+  if (key === formerKey) return;
+  for (const id of Object.values(told).flatMap((each) => each.unconfirmed?.notifications ?? [])) {
+    const row = tx.get('notifications', id);
+    if (row !== undefined && get(tx.base.notifications, id)?.group === formerKey)
+      tx.put('notifications', id, { ...row, group: key });
+  }
 }
 
 export function withDoubts(group: Group, doubts: NonNullable<Group['doubts']>): Group {

@@ -16,7 +16,7 @@ import { withPart } from '../on-call/group-parts.ts';
 import { moveOffTick } from '../on-call/off-ticks.ts';
 import { renameOverrides } from '../on-call/overrides.ts';
 import { hasRule } from '../rules.ts';
-import type { Group, Notification } from '../state.ts';
+import type { Group, Notification, State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import type { DigestWindow } from '../tables/digests.ts';
 import type { OnCallContext } from '../tables/notifications.ts';
@@ -27,12 +27,20 @@ import { newKey, newName, NOTHING_CHANGED, pairingOf, type Pairing } from './pai
 
 const INTEGRATION_GONE: GivenUp = { cause: 'integration gone', replacedBy: null };
 
+/** How the fold pairs the configuration `before` with the configuration of a state. */
+export function* pairingSince(
+  state: Pick<State, 'config' | 'reducers'>,
+  before: Config | undefined,
+): Steps<Pairing> {
+  const { config } = configOf(state).command;
+  if (before === undefined || !hasRule(state, 'pairedReloads')) return NOTHING_CHANGED;
+  if (!directoryOf(before).isInUse && !directoryOf(config).isInUse) return NOTHING_CHANGED;
+  return yield* pairingOf(before, config);
+}
+
 /** Call when the new configuration is applied and the groups are still those of `before`. */
 export function* followRenames(tx: Transaction, before: Config | undefined): Steps<Pairing> {
-  const { config } = configOf(tx).command;
-  if (before === undefined || !hasRule(tx, 'pairedReloads')) return NOTHING_CHANGED;
-  if (!directoryOf(before).isInUse && !directoryOf(config).isInUse) return NOTHING_CHANGED;
-  const pairing = yield* pairingOf(before, config);
+  const pairing = yield* pairingSince(tx, before);
   const { integrations, policies, receivers, schedules } = pairing;
   if (integrations.size + policies.size + receivers.size + schedules.size === 0) return pairing;
   for (const row of tx.walk('groups')) {

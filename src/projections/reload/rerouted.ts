@@ -26,6 +26,7 @@ export function* moveNotified(
   const policy = routeOfGroup(tx, stored).route.escalation;
   const moves = yield* movesOf(tx, {
     group: stored,
+    key,
     policies: policy === undefined ? [] : [policy],
     same: key,
     wasIn: (alert, other) => get(tx.base.alerts, alert)?.groups.includes(other) === true,

@@ -103,6 +103,9 @@ function withAlertsOf(group: Group, part: Part): Group {
     resolved: part(each.resolved),
     ...(each.unresolved && { unresolved: part(each.unresolved) }),
     ...(each.leftUntold && { leftUntold: part(each.leftUntold) }),
+    ...(each.unconfirmed && {
+      unconfirmed: { ...each.unconfirmed, alerts: part(each.unconfirmed.alerts) },
+    }),
   }));
   const doubts = mapped(group.doubts, (each): UncertainDelivery => ({
     ...each,
@@ -137,9 +140,15 @@ function copyOf(tx: Transaction, group: Group, part: Part): Group {
   );
   return {
     ...withPart(withDoubts(rest, doubts), 'held', held),
-    told: mapped(group.told, ({ receipt: _receipt, ...told }) => told),
+    told: mapped(group.told, copiedTold),
     owed: {},
   };
+}
+
+/** The end of a followed notification reaches a copy only through the firing alerts, so a copy without any does not wait for it. */
+function copiedTold({ receipt: _receipt, ...told }: LastNotified): LastNotified {
+  const { unconfirmed, ...rest } = told;
+  return unconfirmed === undefined || told.firing.length > 0 ? told : { ...rest, notification: '' };
 }
 
 /** The row with only the integrations that `keeps` selects. The escalation is left as it is. */

@@ -15,7 +15,7 @@ import type { Group } from '../state.ts';
 import { sorted, type Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 import { furthestOf } from './merges.ts';
-import { routeOfKey } from './moves.ts';
+import { noteMove, routeOfKey } from './moves.ts';
 import { owedSteps, withStepsDue } from './notified.ts';
 import { withoutEscalationPart } from './shares.ts';
 
@@ -63,6 +63,7 @@ function* follow(tx: Transaction, key: string): Steps<void> {
       { ...escalation, alerts },
       ...(before.escalation === undefined ? [] : [before.escalation]),
     ];
+    noteMove(tx, key, target, { ...escalation, alerts });
     const furthest = (yield* furthestOf(tx, all)) ?? escalation;
     // A fallback goes on counting for a step that is not delivered yet.
     const deadlines = {
@@ -80,7 +81,7 @@ function* follow(tx: Transaction, key: string): Steps<void> {
   store(tx, key, group, rest);
 }
 
-function store(tx: Transaction, key: string, before: Group, after: Group): void {
+export function store(tx: Transaction, key: string, before: Group, after: Group): void {
   moveOffTick(tx, key, before, after);
   tx.put('groups', key, after);
   tx.escalationsToReview.add(key);

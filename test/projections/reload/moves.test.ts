@@ -89,7 +89,31 @@ it('a paused escalation resumes in the new group of its alert', () => {
   ]);
 });
 
+it.each([
+  ['before its resolution is sent', '5:40'],
+  ['after its resolution', '8:00'],
+])('a definition of the API moves a paused escalation %s', (_, time) => {
+  const cpu = (by: string) =>
+    define(put(check({ name: 'A' }), ownRoute({ escalation: 'ops', groupBy: [by] })));
+  const [calm, changed] = ['alertname', 'series'].map((by) => {
+    const site = new Site().append(cpu('alertname')).reading('servers.a.cpu', 99);
+    site.at('5:30').reading('servers.a.cpu', 1).at(time).append(cpu(by));
+    return site.at('10:30').reading('servers.a.cpu', 99).at('16:00').ledger();
+  });
+  expect(changed).toContain('15:00 ben-push escalation step: A');
+  expect(changed).toEqual(calm);
+});
+
 describe('groups that merge or split', () => {
+  it('keep the escalation of an alert that is in a dip while the others fire', () => {
+    const site = new Site(edited(FILE, TOGETHER)).push(A).push(B).at('4:30').resolve(B);
+    site.at('6:00').reload(FILE).at('7:00').push(B).at('12:00');
+    expect(site.ledger('ben')).toEqual([
+      '10:00 ben-push escalation step: A',
+      '11:00 ben-push escalation step: B',
+    ]);
+  });
+
   it('keep the furthest escalation', () => {
     const site = new Site().push(A).at('8:00').push(B).at('11:30').reload(edited(FILE, TOGETHER));
     expect(site.at('41:00').timeline('escalated').slice(2)).toEqual([

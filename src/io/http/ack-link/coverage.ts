@@ -47,17 +47,21 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
     Math.ceil(byId.decidedAt / 1_000) * 1_000 === link.decidedAt;
   const row = isSame ? byId : undefined;
   const known = row === undefined ? undefined : get(state.groups, row.group);
-  const groups =
+  const withKey =
     known !== undefined && (known.formerText ?? known.text) === row?.groupText
       ? [known]
       : yield* groupsOf(state, link);
+  const hasMoved = withKey.length === 0 || withKey.some((each) => each.formerText !== undefined);
+  // After a merge, the group has alerts that were no part of the message.
+  const listed = hasMoved ? row?.firing : undefined;
+  const groups = [...new Set(withKey.concat(yield* escalatingGroupsOf(state, listed ?? [])))];
   // The row still names the alerts after a reload has put them into other groups.
   const members = [...groups.flatMap(({ alerts }) => alerts), ...(row?.firing ?? [])];
   const departed = groups.flatMap((group) => group.departed ?? []);
-  const own = yield* firingAmong(state, now, members, link.index);
+  const own = yield* firingAmong(state, now, listed ?? members, link.index);
   const { before, firing, hasReplaced } = yield* successorsOf(
     state,
-    [...members, ...departed],
+    [...(listed ?? members), ...departed],
     link.index,
   );
   const alerts = new Set([...own, ...firing]);
@@ -132,6 +136,18 @@ function* successorsOf(
     before = Math.max(before, (alert.firedIndex ?? 0) + 1);
   }
   return { before, firing, hasReplaced: successors.size > 0 };
+}
+
+function* escalatingGroupsOf(state: State, alerts: readonly string[]): Steps<readonly Group[]> {
+  const found: Group[] = [];
+  for (const fingerprint of alerts) {
+    for (const key of get(state.alerts, fingerprint)?.groups ?? []) {
+      const group = get(state.groups, key);
+      if (group?.escalation !== undefined) found.push(group);
+    }
+    yield;
+  }
+  return found;
 }
 
 /** By text, because a reload changes the keys of groups. */

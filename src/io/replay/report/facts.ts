@@ -164,6 +164,7 @@ export class Facts {
       case 'step':
       case 'paused':
       case 'resumed':
+      case 'moved':
       case 'stopped':
         this.onCall.take(event);
         return;

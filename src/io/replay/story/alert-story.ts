@@ -6,12 +6,10 @@
  */
 
 import type { Story } from '../../api/stories.ts';
-import type { Config } from '../../../commands/config.ts';
 import { labelPairs, type Labels } from '../../../commands/labels.ts';
 import { routesOfLabels, routingOf } from '../../../projections/match/routing.ts';
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
-import type { AlertLimit } from '../../../projections/transitions.ts';
 import { valueOf } from '../../../projections/series/values.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import { droppedText } from '../timeline/events/alerts.ts';
@@ -40,6 +38,7 @@ import {
   owedLines,
   type Progress,
 } from './progress.ts';
+import { Renames } from './renames.ts';
 import { StageClock } from './stage-clock.ts';
 import {
   END_NOT_KNOWN,
@@ -48,18 +47,10 @@ import {
   type Line,
   type LineContent,
 } from './story-lines.ts';
-import { deferredText } from './waiting.ts';
+import { deferredText, type Beginning } from './waiting.ts';
 import { whyNot, type RangeEnd } from './why-not.ts';
 
 type Decision = EventOf<'notify' | 'withhold'>;
-
-/** What a history needs of the state before its range. */
-interface Beginning {
-  /** That of the entry before the range. */
-  readonly index: number;
-  readonly limit: AlertLimit | null;
-  readonly config: Config | undefined;
-}
 
 const ENDED = { state: 'ended', firesAt: null, endedAt: null, limit: null } as const;
 
@@ -71,6 +62,7 @@ export class AlertStory {
   readonly #labels: Labels;
   readonly #lines = new StoryLines();
   readonly #trail = new EscalationTrail();
+  readonly #renames: Renames;
   /** By integration. */
   readonly #progress = new Map<string, Progress>();
   /** Null while the alert is resolved, or was not seen to begin. */
@@ -96,6 +88,7 @@ export class AlertStory {
   constructor(fingerprint: string, labels: Labels, state: State | null) {
     this.fingerprint = fingerprint;
     this.#labels = labels;
+    this.#renames = new Renames(state);
     this.#receivers = this.#receiversIn(state);
     const row = state === null ? undefined : get(state.alerts, fingerprint);
     if (state === null || row === undefined) return;
@@ -309,7 +302,10 @@ export class AlertStory {
 
   /** A configuration was applied: it matters where it leads the alert elsewhere. */
   configured(event: EventOf<'config' | 'definition'>, state: State | null): void {
-    const before = this.#receivers;
+    const renamed = this.#renames.take(event.index, state, this.#progress, this.#trail);
+    if (renamed !== null && !this.#isIdle) this.#lines.add(event, renamed);
+    const before = this.#renames.receiversAfter(this.#receivers);
+    this.#receiversAtEnd &&= this.#renames.receiversAfter(this.#receiversAtEnd);
     if (!this.#isIdle && keepsReceivers(state, this.fingerprint)) return;
     const after = this.#receiversIn(state);
     this.#receivers = after;
@@ -395,6 +391,7 @@ export class AlertStory {
     for (const [position, line] of owedLines(this.#progress, state))
       this.#lines.add(position, line);
     const lines = this.#lines.all.toSorted((a, b) => a.index - b.index);
+    const asked = this.#renames.asked(why ?? '');
     const about = {
       fingerprint: this.fingerprint,
       end,
@@ -409,8 +406,9 @@ export class AlertStory {
       breach,
       trail: this.#trail,
       // A firing that begins in the range needs a notification of its own.
-      notifiedAt: why === null || this.#firings > 0 ? undefined : this.#notifiedBefore.get(why),
+      notifiedAt: this.#firings > 0 ? undefined : this.#renames.timeOf(this.#notifiedBefore, asked),
     };
+    const named = this.#renames.withLastNames(lines);
     return {
       fingerprint: this.fingerprint,
       labels: Object.fromEntries(labelPairs(this.#labels)),
@@ -429,7 +427,7 @@ export class AlertStory {
       whyNot:
         why === null
           ? null
-          : { receiver: why, ...whyNot(integrationName(why, state), lines, about) },
+          : { receiver: why, ...whyNot(integrationName(asked, state), named, about) },
     };
   }
 

@@ -2,10 +2,12 @@
 
 import type { Config, Route } from '../../../commands/config.ts';
 import { routingOf } from '../../../projections/match/routing.ts';
+import { newKey, newName, type Pairing } from '../../../projections/reload/pairing.ts';
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import {
   ackText,
+  movedText,
   pausedText,
   resumedText,
   stepText,
@@ -24,7 +26,9 @@ import {
 import { receiverOf } from './names.ts';
 import type { LineContent } from './story-lines.ts';
 
-export type OnCallEvent = EventOf<'ack' | 'unack' | 'step' | 'paused' | 'resumed' | 'stopped'>;
+export type OnCallEvent = EventOf<
+  'ack' | 'unack' | 'step' | 'paused' | 'resumed' | 'moved' | 'stopped'
+>;
 
 export function onCallText(event: OnCallEvent): string {
   switch (event.what) {
@@ -38,6 +42,8 @@ export function onCallText(event: OnCallEvent): string {
       return `escalation ${event.escalation} ${pausedText(event)}`;
     case 'resumed':
       return `escalation ${event.escalation} ${resumedText(event)}`;
+    case 'moved':
+      return `escalation ${event.escalation} ${movedText(event)}`;
     case 'stopped':
       return `escalation ${event.escalation} ${stoppedText(event)}`;
   }
@@ -79,6 +85,20 @@ export class EscalationTrail {
     [this.#config, this.#routes] = [config, routes];
   }
 
+  /** Called when a configuration has renamed people, schedules or integrations. */
+  renamed(pairing: Pairing): void {
+    const reached = [...this.#reached.values()].map(({ name, schedule }) => ({
+      name: newName(pairing.receivers, name),
+      schedule: schedule === null ? null : newName(pairing.schedules, schedule),
+    }));
+    this.#reached.clear();
+    this.#note(reached);
+    this.#integrations = this.#integrations.flatMap((reach) => {
+      const integration = newKey(pairing, reach.integration);
+      return integration === null ? [] : [{ ...reach, integration }];
+    });
+  }
+
   /** The line of an event; none for an event that the end of the alert implies. */
   take(event: OnCallEvent): readonly LineContent[] {
     if (event.what === 'unack' && event.cause === 'resolved') return [];
@@ -92,7 +112,7 @@ export class EscalationTrail {
       this.#note(event.reached);
     } else if (event.what === 'resumed') {
       this.#last = event;
-    } else if (['inhibited', 'muted', 'reload'].includes(event.cause)) {
+    } else if (event.what !== 'moved' && ['inhibited', 'muted', 'reload'].includes(event.cause)) {
       this.#last = null;
     }
     return [{ what: 'escalation', text: onCallText(event) }];

@@ -194,6 +194,7 @@ export class StoryTeller {
       case 'step':
       case 'paused':
       case 'resumed':
+      case 'moved':
       case 'stopped':
         if (event.effectUnknown === true) return;
         for (const story of this.#named(

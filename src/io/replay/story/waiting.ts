@@ -1,5 +1,6 @@
 /** A breach whose alert has not fired, in words. */
 
+import type { Config } from '../../../commands/config.ts';
 import type { AlertLimit } from '../../../projections/transitions.ts';
 import type { Story, WaitsFor } from '../../api/stories.ts';
 
@@ -37,4 +38,12 @@ export function breachText(
   if (endedAt === null) return 'did not fire: its check was changed or removed';
   const why = limit === null ? ENDED_TOO_EARLY[waitsFor ?? 'for'] : 'while its alert was deferred';
   return `did not fire: the breach ended at ${time(endedAt)}, ${why}`;
+}
+
+/** What a history needs of the state before its range. */
+export interface Beginning {
+  /** The index of the entry before the range. */
+  readonly index: number;
+  readonly limit: AlertLimit | null;
+  readonly config: Config | undefined;
 }

@@ -60,6 +60,7 @@ const DEFINITIONS = [
   onCall.step,
   onCall.paused,
   onCall.resumed,
+  onCall.moved,
   onCall.stopped,
   notifications.decision,
   notifications.attempt,

@@ -251,6 +251,32 @@ export function resumedText(event: { readonly round: number; readonly step: numb
   return `resumed after ${stepName(event)}`;
 }
 
+/** A reload, a definition or an edit has put `alerts` into the group `group`, and their escalation goes on there. */
+export const moved = defineEvent(
+  'moved',
+  { ...ESCALATION_FIELDS, formerGroup: z.string() },
+  {
+    ...ABOUT_ESCALATION,
+    text: (event) => `${movedText(event)}; its former group was ${groupText(event.formerGroup)}`,
+    fromTransition: {
+      escalationMoved({ escalation: { alerts, name, round, step }, from, group }, position) {
+        // A route that only has another position keeps its groups.
+        if (groupText(from) === groupText(group)) return [];
+        const fields = { group, escalation: name, round, step, alerts, formerGroup: from };
+        return [{ ...position, what: 'moved', ...fields }];
+      },
+    },
+  },
+);
+
+export function movedText(event: {
+  readonly round: number;
+  readonly step: number;
+  readonly group: string;
+}): string {
+  return `moved after ${stepName(event)} to the group ${groupText(event.group)}`;
+}
+
 const ESCALATION_ENDS: Readonly<Record<EscalationEndCause, string>> = {
   acknowledged: 'its alerts are acknowledged',
   resolved: 'its alerts have resolved',

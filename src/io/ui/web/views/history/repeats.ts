@@ -59,6 +59,7 @@ const WORDS: Readonly<Record<string, string>> = {
   step: 'escalated',
   paused: 'escalation paused',
   resumed: 'escalation resumed',
+  moved: 'escalation moved',
   stopped: 'escalation ended',
 };
 

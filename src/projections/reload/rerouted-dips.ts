@@ -1,0 +1,119 @@
+/**
+ * Moves the escalations that wait for alerts in a dip, after a definition of the API has given these alerts other routes.
+ *
+ * Promise: an alert that returns finds its escalation in its new group, if the route has the same policy. The former group
+ * still sends the resolutions that it owes.
+ */
+
+import { configOf, routesOfAlert, routingOf } from '../match/routing.ts';
+import { isAwaitedBack } from '../on-call/dips.ts';
+import { recipientOf } from '../on-call/directory.ts';
+import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
+import { withPart } from '../on-call/group-parts.ts';
+import { hasRule } from '../rules.ts';
+import type { Alert, Group, LastNotified } from '../state.ts';
+import { sorted, type Steps } from '../store/steps.ts';
+import type { Escalation } from '../tables/groups.ts';
+import type { Transaction } from '../transaction.ts';
+import { ensureGroup, settleEmptied } from './continuations.ts';
+import { furthestOf } from './merges.ts';
+import { noteMove } from './moves.ts';
+import { withoutEscalationPart } from './shares.ts';
+import { store } from './successor-escalations.ts';
+
+/** `alerts` are all alerts of the changed definitions, by fingerprint. */
+export function* moveDips(tx: Transaction, alerts: ReadonlyMap<string, Alert>): Steps<void> {
+  if (!hasRule(tx, 'movedGroups') || configOf(tx).command.config.escalations === undefined) return;
+  const isInDip = (each: string): boolean => isAwaitedBack(alerts.get(each), tx.at);
+  const waiting = yield* tx.selected(
+    'groups',
+    ({ escalation }) => escalation?.alerts.some(isInDip) === true,
+  );
+  const touched: string[] = [];
+  // The order of a table differs between members.
+  for (const key of yield* sorted([...waiting.keys()], (a, b) => (a < b ? -1 : 1)))
+    yield* moveFrom(tx, key, isInDip, touched);
+  for (const key of touched) {
+    yield* tx.pauseAmong('flushTimers');
+    settleEmptied(tx, key);
+  }
+}
+
+/** Adds the groups that may be left without alerts to `touched`. */
+function* moveFrom(
+  tx: Transaction,
+  key: string,
+  isInDip: (fingerprint: string) => boolean,
+  touched: string[],
+): Steps<void> {
+  const group = tx.get('groups', key);
+  if (group?.escalation === undefined) return;
+  const { escalation } = group;
+  const routing = routingOf(configOf(tx).command.config);
+  const alertsByGroup = new Map<string, string[]>([[key, []]]);
+  for (const fingerprint of escalation.alerts) {
+    yield* tx.pauseAmong('flushTimers');
+    const alert = isInDip(fingerprint) ? tx.get('alerts', fingerprint) : undefined;
+    const nodes = (alert === undefined ? [] : routesOfAlert(routing, alert)).filter(
+      ({ route }) => route.escalation === escalation.name,
+    );
+    const node = nodes.find(({ index }) => index === group.route) ?? nodes[0];
+    const target = alert && node ? ensureGroup(tx, node, alert.labels, touched) : key;
+    if (alertsByGroup.get(target)?.push(fingerprint) === undefined)
+      alertsByGroup.set(target, [fingerprint]);
+  }
+  const staying = alertsByGroup.get(key) ?? [];
+  alertsByGroup.delete(key);
+  if (alertsByGroup.size === 0) return;
+  const untold = yield* untoldOf(tx, group, escalation);
+  for (const [target, alerts] of alertsByGroup) {
+    yield* tx.pauseAmong('flushTimers');
+    noteMove(tx, key, target, { ...escalation, alerts });
+    yield* takeOver(tx, target, group, { ...escalation, alerts }, untold);
+  }
+  const rest =
+    staying.length === 0
+      ? withoutOwedSteps(tx, withoutEscalationPart(group))
+      : { ...group, escalation: { ...escalation, alerts: staying, index: tx.index } };
+  store(tx, key, group, rest);
+  touched.push(key);
+}
+
+/** For each integration that the escalation has notified, the alerts of whose end it is not told. */
+type Untold = ReadonlyMap<string, ReadonlySet<string>>;
+
+function* untoldOf(tx: Transaction, { told }: Group, { reached }: Escalation): Steps<Untold> {
+  const untold = new Map<string, ReadonlySet<string>>();
+  for (const { integration } of reached) {
+    yield;
+    if (told[integration] === undefined) continue;
+    const { firing, leftUntold = [] } = told[integration];
+    const recipient = recipientOf(configOf(tx).command.config, integration);
+    const getsEnds = recipient?.integration.sendResolved === true;
+    untold.set(integration, new Set(getsEnds ? leftUntold : leftUntold.concat(firing)));
+  }
+  return untold;
+}
+
+/** Gives the group `key` the escalation. An integration that gets the end of an alert will also get its return. */
+function* takeOver(
+  tx: Transaction,
+  key: string,
+  former: Group,
+  moved: Escalation,
+  untold: Untold,
+): Steps<void> {
+  const before = tx.get('groups', key) as Group;
+  const all = before.escalation === undefined ? [moved] : [moved, before.escalation];
+  const escalation = (yield* furthestOf(tx, all)) ?? moved;
+  const told: Record<string, LastNotified> = { ...before.told };
+  for (const [integration, alerts] of untold) {
+    const last = told[integration] ?? { at: tx.at, firing: [], resolved: [], notification: '' };
+    const leftUntold = (last.leftUntold ?? []).concat(
+      moved.alerts.filter((each) => alerts.has(each)),
+    );
+    told[integration] = { ...last, ...(leftUntold.length > 0 && { leftUntold }) };
+  }
+  const paused = { ...former.pausedDeadlines, ...before.pausedDeadlines };
+  store(tx, key, before, withPart({ ...before, told, escalation }, 'pausedDeadlines', paused));
+}
