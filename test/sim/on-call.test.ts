@@ -20,6 +20,7 @@ test.for(SEEDS)('seed %i', { timeout: 600_000 }, async (seed) => {
   expect(problem).toBeNull();
   expect(counts.get('tick with an open alert')).toBeGreaterThan(5);
   expect(counts.get('delivered: hand-over')).toBeGreaterThan(0);
+  expect(counts.get('escalation moved')).toBeGreaterThan(0);
   expect(counts.get('step taken')).toBeGreaterThan(5);
   expect(counts.get('delivered: escalation step')).toBeGreaterThan(5);
 });

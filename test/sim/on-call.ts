@@ -16,6 +16,15 @@ function person(name: string): Receiver {
   return { name, integrations: [...integrations, ...later], isPerson: true, resolvesAlways: true };
 }
 
+/** Reloads recognise an integration by its destination. */
+function withOwnUrls(each: Receiver): Receiver {
+  const integrations = each.integrations.map((integration) => ({
+    ...integration,
+    settings: JSON.stringify({ url: `http://127.0.0.1:1/${each.name}/${integration.position}` }),
+  }));
+  return { ...each, integrations };
+}
+
 const ON_CALL: Config = {
   ...CONFIG,
   route: { ...CONFIG.route, escalation: 'ops' },
@@ -23,7 +32,7 @@ const ON_CALL: Config = {
     { ...receiver('team'), fallback: { receiver: 'mail', afterMs: 2_000 } },
     { ...receiver('mail'), digest: { limit: 1, perMs: 8_000, except: [] } },
     ...['ana', 'ben', 'cy', 'dan'].map(person),
-  ],
+  ].map(withOwnUrls),
   schedules: [
     {
       name: 'primary',

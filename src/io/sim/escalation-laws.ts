@@ -1,14 +1,16 @@
 /**
  * The laws of acknowledgements and escalations, for a configuration whose routes all have its first policy.
  *
- * Promise: reports an open alert without a next step, a step that is lost, early or taken twice, and an acknowledgement
- * that covers a later occurrence. It keeps its own account of the transitions, and trusts no index in a row.
+ * Promise: reports an open alert without a next step, a step that is lost, early or taken twice, an acknowledgement that
+ * covers a later occurrence, and a reload that ends an escalation or repeats a page. It keeps its own account of the
+ * transitions, and trusts no index in a row. It knows an integration by its settings, which must be unique.
  */
 
-import { integrationKey, type Config } from '../../commands/config.ts';
-import type { Flush } from '../../commands/decisions.ts';
+import type { Config } from '../../commands/config.ts';
+import type { Flush, Reason } from '../../commands/decisions.ts';
+import { recipientOf } from '../../projections/on-call/directory.ts';
 import { offTickAt } from '../../projections/on-call/off-ticks.ts';
-import type { State } from '../../projections/state.ts';
+import type { Notification, State } from '../../projections/state.ts';
 import { entries, get } from '../../projections/store/table.ts';
 import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
 import type { Transition } from '../../projections/transitions.ts';
@@ -23,6 +25,7 @@ const NOT_LOST = 'no step is lost';
 const ONCE = 'no step is taken twice';
 const CLIMBS = 'an alert that flaps climbs';
 const ONE_OCCURRENCE = 'an acknowledgement covers one occurrence';
+const SAME_MEANING = 'a reload that means the same changes nothing';
 
 /** In a cluster without faults. */
 const LATE_MS_MAX = 2_000;
@@ -30,6 +33,15 @@ const LATE_MS_MAX = 2_000;
 const DELIVERED_WITHIN_MS = 25_000;
 
 type Fact<Kind> = Extract<Transition, { readonly kind: Kind }>;
+
+interface Page {
+  /** The log index of its decision. */
+  readonly index: number;
+  readonly row: Notification;
+}
+
+/** The reasons that say that an integration does not know an alert yet. */
+const NEWS: readonly Reason[] = ['first notification', 'new alerts added', 'escalation step'];
 
 interface Running {
   readonly startedAt: number;
@@ -39,6 +51,10 @@ interface Running {
   readonly pausedAt?: number;
   /** By integration, the time of the first step that it has not got. */
   readonly undelivered: Map<string, number>;
+  /** By integration, the last page that it has got since the last step or pause. */
+  readonly paged: Map<string, Page>;
+  /** The time of that step or pause. */
+  readonly pagedFrom: number;
 }
 
 interface World {
@@ -47,7 +63,9 @@ interface World {
 }
 
 export class EscalationLaws {
-  readonly #config: Config;
+  #config: Config;
+  /** The log index of the last reload. */
+  #reloadedAt = 0;
   readonly #count: (condition: string) => void;
   readonly #furtherLaws: readonly (ClimbingLaw | OffCallLaw)[];
   readonly #running = new Map<string, Running>();
@@ -100,7 +118,14 @@ export class EscalationLaws {
   }
 
   #follow(fact: Transition, index: number, at: number): void {
-    if (fact.kind === 'firing') {
+    if (fact.kind === 'config') {
+      [this.#config, this.#reloadedAt] = [fact.config, index];
+    } else if (fact.kind === 'escalationMoved') {
+      this.#count('escalation moved');
+      const running = this.#running.get(fact.from);
+      this.#running.delete(fact.from);
+      if (running !== undefined) this.#running.set(fact.group, running);
+    } else if (fact.kind === 'firing') {
       // An alert that returns to its escalation may still be acknowledged as the occurrence before its dip.
       if (!this.#dipped.delete(fact.fingerprint)) this.#fired.set(fact.fingerprint, index);
       this.#opened.set(fact.fingerprint, index);
@@ -117,11 +142,12 @@ export class EscalationLaws {
       this.#opened.set(fact.fingerprint, index);
     } else if (fact.kind === 'escalationEnded') {
       this.#count(`escalation ended: ${fact.cause}`);
+      if (fact.cause === 'reload') throw new LawBroken(SAME_MEANING, `${fact.group} has ended`);
       this.#running.delete(fact.group);
     } else if (fact.kind === 'escalationPaused' || fact.kind === 'escalationResumed') {
       this.#onPause(fact, at);
     } else if (fact.kind === 'escalated') this.#onStep(fact, at);
-    else if (fact.kind === 'notification') this.#onNotification(fact);
+    else if (fact.kind === 'notification') this.#onNotification(fact, index);
   }
 
   /** A pause postpones the next step by its own length and no more, so the times of firing add up to the waits. */
@@ -132,7 +158,11 @@ export class EscalationLaws {
     const running = this.#running.get(group);
     if (running === undefined)
       throw new LawBroken(ONCE, `${group} pauses or resumes without a start`);
-    const { pausedAt = at, ...rest } = running;
+    const { pausedAt = at, ...rest } = {
+      ...running,
+      paged: new Map<string, Page>(),
+      pagedFrom: at,
+    };
     if (kind === 'escalationPaused') {
       this.#count('escalation paused');
       this.#running.set(group, { ...rest, nextAt: escalation.nextAt, pausedAt: at });
@@ -165,22 +195,50 @@ export class EscalationLaws {
     const { startedAt = at, undelivered = new Map<string, number>() } = before ?? {};
     for (const each of this.#integrationsOf(steps[step - 1]?.notify))
       if (!undelivered.has(each)) undelivered.set(each, at);
-    this.#running.set(group, { startedAt, round, step, nextAt, undelivered });
+    this.#running.set(group, {
+      startedAt,
+      round,
+      step,
+      nextAt,
+      undelivered,
+      paged: new Map(),
+      pagedFrom: at,
+    });
     this.#count('step taken');
   }
 
-  #onNotification({ givenUp, id, row }: Fact<'notification'>): void {
+  #onNotification({ givenUp, id, row }: Fact<'notification'>, index: number): void {
     const running = this.#running.get(row.group);
+    const settings = recipientOf(this.#config, row.integration)?.integration.settings ?? '';
+    const decidedAt = Number.parseInt(id, 10);
+    if (decidedAt === index && NEWS.includes(row.reason) && !row.uncertain)
+      this.#expectNews(running?.paged.get(settings), row, `${id} to ${row.integration}`);
     if (row.status === 'delivered' || row.status === 'unconfirmed') {
       this.#count(`${row.status}: ${row.reason}`);
-      if (row.decidedAt >= (running?.undelivered.get(row.integration) ?? Infinity))
-        running?.undelivered.delete(row.integration);
+      if (row.decidedAt >= (running?.undelivered.get(settings) ?? Infinity))
+        running?.undelivered.delete(settings);
+      // An earlier decision may be delivered after the step.
+      if (row.decidedAt >= (running?.pagedFrom ?? Infinity))
+        running?.paged.set(settings, { index: decidedAt, row });
     }
     const isExcused = givenUp?.cause === 'escalation paused' || givenUp?.cause === 'off call';
     const isDropped =
       row.reason === 'escalation step' && givenUp?.replacedBy === null && !isExcused;
     if (isDropped && row.decidedAt >= (running?.startedAt ?? Infinity))
       throw new LawBroken(NOT_LOST, `${id} to ${row.integration}: ${givenUp.cause}`);
+  }
+
+  /** A page after a reload must have an alert that the last page before that reload lacked. */
+  #expectNews(last: Page | undefined, row: Notification, facts: string): void {
+    const { firing } = row;
+    if (last === undefined || last.index > this.#reloadedAt || firing.length === 0) return;
+    // The notification of a step may come after a page for another reason: it waits for its `after`, or for a running attempt.
+    const stepOf = ({ onCall, reason }: Notification): string =>
+      `${reason} ${onCall?.round} ${onCall?.step}`;
+    if (row.reason === 'escalation step' && stepOf(row) !== stepOf(last.row)) return;
+    const isKnown = (alert: string): boolean =>
+      last.row.firing.includes(alert) && (this.#opened.get(alert) ?? 0) < last.index;
+    if (firing.every(isKnown)) throw new LawBroken(SAME_MEANING, `${facts} repeats a page`);
   }
 
   /** What changed since the last tick may have been folded after this one was decided. */
@@ -201,14 +259,12 @@ export class EscalationLaws {
       throw new LawBroken(NEXT_STEP, `${open} in ${group} at ${index}`);
   }
 
-  /** Those of receivers and people that are notified at once. */
+  /** The settings of the integrations that are notified at once. */
   #integrationsOf(names: readonly string[] = []): readonly string[] {
     return this.#config.receivers
       .filter(({ name }) => names.includes(name))
-      .flatMap(({ integrations, name }) =>
-        integrations
-          .filter(({ afterMs }) => afterMs === undefined)
-          .map((each) => integrationKey(name, each)),
+      .flatMap(({ integrations }) =>
+        integrations.filter(({ afterMs }) => afterMs === undefined).map(({ settings }) => settings),
       );
   }
 }

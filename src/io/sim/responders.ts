@@ -93,19 +93,64 @@ export class Responders {
     };
   }
 
-  /** Only the waits change, so the laws know the steps. */
+  /** Apart from the waits, the configuration means the same, so the laws know the steps. */
   #reload(waitMs: number): Command {
-    const escalations = (this.#config.escalations ?? []).map(({ name, steps }) => ({
+    const variant = variantOf(this.#config, waitMs);
+    const escalations = (variant.escalations ?? []).map(({ name, steps }) => ({
       name,
       steps: steps.map(({ notify }) => ({ notify, waitMs })),
     }));
-    const config = { ...this.#config, escalations };
+    const config = { ...variant, escalations };
     return { kind: 'config', origin: 'tocsin.yml', source: '', externalUrl: null, config };
   }
 
   #pick<Item>(items: readonly Item[]): Item | undefined {
     return items[Math.floor(this.#random.next() * items.length)];
   }
+}
+
+/** A configuration with the same meaning. Each of the three lowest bits of `choice` selects one change. */
+function variantOf(config: Config, choice: number): Config {
+  const changes = [withOtherNames, withIntegrationsReversed, withChildRoute];
+  return changes.reduce((each, change, bit) => ((choice >> bit) & 1 ? change(each) : each), config);
+}
+
+/** Renames all people, schedules and policies. */
+function withOtherNames(config: Config): Config {
+  const { escalations = [], receivers, route, schedules = [] } = config;
+  const people = receivers.filter(({ isPerson }) => isPerson === true);
+  const names = new Set([...people, ...schedules, ...escalations].map(({ name }) => name));
+  const other = (name: string): string => (names.has(name) ? `new-${name}` : name);
+  return {
+    ...config,
+    route: { ...route, escalation: other(route.escalation ?? '') },
+    receivers: receivers.map((each) => ({ ...each, name: other(each.name) })),
+    schedules: schedules.map(({ name, rotations, ...rest }) => ({
+      ...rest,
+      name: other(name),
+      rotations: rotations.map((each) => ({ ...each, people: each.people.map(other) })),
+    })),
+    escalations: escalations.map(({ name, steps }) => ({
+      name: other(name),
+      steps: steps.map((each) => ({ ...each, notify: each.notify.map(other) })),
+    })),
+  };
+}
+
+/** All integrations of a simulated receiver have one type. */
+function withIntegrationsReversed(config: Config): Config {
+  const receivers = config.receivers.map((receiver) => ({
+    ...receiver,
+    integrations: receiver.integrations
+      .toReversed()
+      .map((each, position) => ({ ...each, position })),
+  }));
+  return { ...config, receivers };
+}
+
+/** A child that takes all alerts gives every group another key. */
+function withChildRoute(config: Config): Config {
+  return { ...config, route: { ...config.route, routes: [config.route] } };
 }
 
 function push(labels: Labels, startsAt: number, endsAt: number): Command {

@@ -5,6 +5,9 @@
  * directly or they were on call a moment ago. The law asks the schedules, and trusts no row of an escalation.
  */
 
+import type { Config } from '../../../commands/config.ts';
+import { configOf, routingOf } from '../../../projections/match/routing.ts';
+import { recipientOf } from '../../../projections/on-call/directory.ts';
 import { personOnCall } from '../../../projections/on-call/schedules.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { Notification, State } from '../../../projections/state.ts';
@@ -18,13 +21,22 @@ const ON_CALL = 'nobody who is off call gets a new firing alert';
 /** How long after the end of a shift an attempt may still begin: the hand-over is a decision, which takes time. */
 const HAND_OVER_MS = 2_000;
 
+/** What stays of a person when a reload changes their name and the order of their integrations. */
+function identityOf(config: Config, person: string): string {
+  const integrations = routingOf(config).receivers.get(person)?.integrations ?? [];
+  return integrations
+    .map(({ settings }) => settings)
+    .sort()
+    .join();
+}
+
 export class OffCallLaw {
   readonly #cluster: SimulatedCluster;
   readonly #localTimeIn: LocalTimeIn;
   readonly #count: (condition: string) => void;
-  /** By person, the log time of the last entry at which they were on call. */
+  /** By {@link identityOf} a person, the log time of the last entry at which they were on call. */
   readonly #onCallAt = new Map<string, number>();
-  /** By integration, the alerts that it may take for firing. */
+  /** By the settings of an integration, the alerts that it may take for firing. */
   readonly #known = new Map<string, Set<string>>();
 
   constructor(
@@ -41,14 +53,16 @@ export class OffCallLaw {
   applied({ batch, transitions }: AppliedEntry, state: State | undefined): void {
     const config = state?.config?.command.config;
     if (state === undefined || config?.escalations === undefined) return;
-    for (const person of this.#onCall(state, batch.at, 0)) this.#onCallAt.set(person, batch.at);
+    for (const person of this.#onCall(state, batch.at, 0))
+      this.#onCallAt.set(identityOf(config, person), batch.at);
     const named = config.escalations.flatMap(({ steps }) => steps.flatMap(({ notify }) => notify));
     for (const fact of transitions) {
       if (fact.kind !== 'notification') continue;
       const person = fact.row.onCall?.person;
       if (person === undefined || named.includes(person)) continue;
-      const known = this.#known.get(fact.row.integration) ?? new Set<string>();
-      this.#known.set(fact.row.integration, known);
+      const settings = recipientOf(config, fact.row.integration)?.integration.settings ?? '';
+      const known = this.#known.get(settings) ?? new Set<string>();
+      this.#known.set(settings, known);
       const { firing, resolved, status } = fact.row;
       if (status === 'trying') this.#onAttempt(state, batch.at, fact.row, known);
       if (status === 'delivered') for (const alert of resolved) known.delete(alert);
@@ -61,8 +75,8 @@ export class OffCallLaw {
   #onAttempt(state: State, at: number, row: Notification, known: ReadonlySet<string>): void {
     const { firing, integration, reason, receiver: person } = row;
     const isOnCall =
-      at - (this.#onCallAt.get(person) ?? -Infinity) <= HAND_OVER_MS ||
-      this.#onCall(state, at, HAND_OVER_MS).includes(person);
+      at - (this.#onCallAt.get(identityOf(configOf(state).command.config, person)) ?? -Infinity) <=
+        HAND_OVER_MS || this.#onCall(state, at, HAND_OVER_MS).includes(person);
     if (isOnCall || !hasRule(state, 'promptHandOvers')) return;
     this.#count('attempt to a person who is off call');
     const alert = firing.find((each) => !known.has(each));
