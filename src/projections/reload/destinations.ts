@@ -49,3 +49,8 @@ export const INCIDENT_TYPES: readonly string[] = [
   'pagerduty',
   'victorops',
 ];
+
+/** Whether the integration with this key has one of the {@link INCIDENT_TYPES}. */
+export function keepsIncidents(key: string): boolean {
+  return INCIDENT_TYPES.includes(key.slice(key.lastIndexOf('/') + 1, key.lastIndexOf('[')));
+}

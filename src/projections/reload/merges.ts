@@ -16,7 +16,7 @@ import type { Steps } from '../store/steps.ts';
 import type { Escalation } from '../tables/groups.ts';
 import type { Transaction } from '../transaction.ts';
 import type { GivenUp } from '../transitions.ts';
-import { INCIDENT_TYPES } from './destinations.ts';
+import { keepsIncidents } from './destinations.ts';
 import { disown, owedSteps, withDoubts, withOpenAlertsDue, withStepsDue } from './notified.ts';
 import { sentText, withIntegrations, withoutEscalationPart, type Share } from './shares.ts';
 
@@ -61,10 +61,6 @@ export function* merged(tx: Transaction, target: Group, all: readonly Share[]): 
   group = withStepsDue(tx, withOpenAlertsDue(tx, group, [...withoutIncident]), [...stepsDue]);
   const { formerText: _formerText, ...rest } = group;
   return { group: text === target.text ? rest : { ...rest, formerText: text }, remainders };
-}
-
-function keepsIncidents(key: string): boolean {
-  return INCIDENT_TYPES.includes(key.slice(key.lastIndexOf('/') + 1, key.lastIndexOf('[')));
 }
 
 /**
