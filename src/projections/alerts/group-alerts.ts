@@ -77,7 +77,8 @@ export function* alertsNow(
   const departed = group.departed === undefined ? [] : yield* rowsOf(state, group.departed);
   const departedEnds = departed.filter(([, alert]) => isOver(alert)).map(([key]) => key);
   const ends = mutedEnds.map(({ fingerprint }) => fingerprint).concat(departedEnds);
-  const alerts = { firing, resolved, mutedEnds: ends };
+  const departedFiring = departed.filter(([, alert]) => !isOver(alert)).map(([key]) => key);
+  const alerts = { firing, resolved, mutedEnds: ends, departedFiring };
   const count = visited - waiting + replaced.size;
   const isOnlyReplaced = waiting > 0 && count === 0;
   return { alerts, muted, mutedEnds, mutedFiring, departedEnds, replaced, isOnlyReplaced, count };

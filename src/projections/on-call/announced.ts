@@ -8,6 +8,7 @@
 import type { Config, Receiver } from '../../commands/config.ts';
 import type { Reach } from '../../commands/decisions.ts';
 import { certainlyNotified } from '../notifications/uncertain-deliveries.ts';
+import { keepsIncidents } from '../reload/destinations.ts';
 import type { Group, LastNotified } from '../state.ts';
 import { recipientOf, type Recipient } from './directory.ts';
 import { usesOnCall } from './group-parts.ts';
@@ -20,6 +21,8 @@ export interface Selection {
 /** The alerts of a decision: those that are not muted, and the muted or departed ones that have resolved. */
 export interface DecidedAlerts extends Selection {
   readonly mutedEnds: readonly string[];
+  /** The departed alerts that still fire. Only a leader lists them, when it decides whom to notify. */
+  readonly departedFiring?: readonly string[];
 }
 
 /** The alerts that an integration may have been told of as firing, and not since as resolved. */
@@ -58,6 +61,10 @@ export function selectionFor(
   const announced = announcedTo(group, key);
   const known = (list: readonly string[]): readonly string[] =>
     list.filter((each) => announced.has(each));
+  // A group with only departed alerts sends only resolutions, and the first resolution closes the whole incident.
+  const isIncidentOpen =
+    group.alerts.length === 0 && keepsIncidents(key) && known(all.departedFiring ?? []).length > 0;
+  if (isIncidentOpen) return { firing: [], resolved: [] };
   return {
     firing: isOwn || isActive ? all.firing : known(all.firing),
     resolved: [

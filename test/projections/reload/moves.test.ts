@@ -136,6 +136,27 @@ describe('groups that merge or split', () => {
     ]);
   });
 
+  it.each([
+    ['the route', `webhook_configs: [${hook('chat-room')}]`],
+    ['a step', `webhook_configs: [${PUSH}, ${CALL}]`],
+  ])('close a further incident of %s once, when its last alert resolves', (_, integrations) => {
+    const apart = edited(FILE, [integrations, 'pagerduty_configs: [{routing_key: pd}]']);
+    const ofHost = (host: string) => [critical('A', { host }), critical('B', { host })];
+    const site = new Site(apart);
+    for (const alert of [...ofHost('1'), ...ofHost('2')]) site.push(alert);
+    site.at('1:30').reload(edited(apart, TOGETHER)).at('2:10');
+    for (const alert of ofHost('1')) site.resolve(alert);
+    const closed = () =>
+      site.messages
+        .filter(({ alerts, to }) => to === 'pd' && alerts.every(({ resolved }) => resolved))
+        .map(({ groupKey }) => /alertname="(.)"/.exec(groupKey)?.[1] ?? '');
+    site.at('5:10');
+    expect(closed()).toEqual([]);
+    for (const alert of ofHost('2')) site.resolve(alert);
+    site.at('8:00');
+    expect(closed().toSorted()).toEqual(['A', 'B']);
+  });
+
   it('close every incident that was opened', () => {
     const apart = edited(FILE, [
       `webhook_configs: [${hook('chat-room')}]`,
