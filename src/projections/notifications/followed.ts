@@ -207,11 +207,17 @@ function isOfPresentStep(
   return reach.round === onCall?.round && reach.step === onCall.step;
 }
 
-/** Whether an integration is known to have got an alert of the group's escalation as firing, since that escalation began. */
-export function hasReached({ escalation, told }: Group, integration: string): boolean {
+/** Whether an integration has had a confirmed delivery of the group's escalation. */
+export function hasReached({ escalation, owed, told }: Group, integration: string): boolean {
   const last = told[integration];
   if (escalation === undefined || last === undefined) return false;
-  if ((last.unconfirmed?.deliveredAt ?? last.at) < (escalation.startedAt ?? 0)) return false;
-  const confirmed = new Set(confirmedAlerts(last));
-  return escalation.alerts.some((each) => confirmed.has(each));
+  const deliveredAt = last.unconfirmed?.deliveredAt ?? last.at;
+  if (deliveredAt === 0 || deliveredAt < (escalation.startedAt ?? 0)) return false;
+  // After a dip, the record has the alert as resolved, or as left without a resolution.
+  const known = new Set([...confirmedAlerts(last), ...last.resolved, ...(last.leftUntold ?? [])]);
+  if (escalation.alerts.some((each) => known.has(each))) return true;
+  // Other alerts have replaced the delivered alerts. The integration was reached unless a later notification has failed.
+  const isSettled = last.unconfirmed === undefined && owed[integration] === undefined;
+  const reach = escalation.reached.find((each) => each.integration === integration);
+  return isSettled && last.notification !== '' && reach?.status === 'notified';
 }

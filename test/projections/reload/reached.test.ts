@@ -1,0 +1,25 @@
+/** Who counts as reached after the alerts of an escalation have dipped, and another person has gone on call. */
+
+import { expect, it } from 'vitest';
+import { notifiedAndTried } from '../../../src/io/queries/acks.ts';
+import { entries } from '../../../src/projections/store/table.ts';
+import { critical, edited, FILE, hook, PUSH, Site } from './site.ts';
+
+const [OLD, NEW] = [critical('A', { pod: 'old' }), critical('A', { pod: 'new' })];
+const people = ({ state }: Site) =>
+  [...entries(state.groups)].map(([, group]) => notifiedAndTried(group));
+
+it.each([
+  ['with', FILE],
+  ['without', edited(FILE, [PUSH, hook('ana-push', ', send_resolved: false')])],
+])('a person %s resolutions stays reached after a dip', (_, file) => {
+  const site = new Site(file).push(OLD).at('0:30').resolve(OLD).at('2:00');
+  site.override('primary', 'cem').push(OLD).at('2:30');
+  expect(people(site)).toEqual([{ notified: ['ana', 'cem'] }]);
+});
+
+it('a person stays reached when the escalation no longer waits for the alert that they got', () => {
+  const site = new Site().push(OLD).at('0:30').resolve(OLD).override('primary', 'cem');
+  site.push(NEW).at('35:00');
+  expect(people(site)).toEqual([{ notified: ['ana', 'cem', 'ben'] }]);
+});
