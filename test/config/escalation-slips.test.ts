@@ -25,7 +25,30 @@ const check = (severity: string) => ({
   more: `checks: [{name: A, series: x.y, above: 1, labels: {severity: ${severity}}, routes: [{${CONTINUE}}]}]`,
 });
 
+const topics = (...names: readonly string[]): string =>
+  `ntfy_configs: [${names.map((name) => `{api_url: 'http://127.0.0.1:1', topic: '${name}'}`).join()}]`;
+const withPeople = (ana: string, ben: string): string =>
+  file('').replace(`ana, ${HOOK}`, `ana, ${ana}`).replace(`ben, ${HOOK}`, `ben, ${ben}`);
+const FALLS_BACK = 'deliver_within: 1m, fallback: chat';
+const excepting = (matchers: string): string =>
+  withPeople(`${HOOK}, digest: {limit: 1, per: 1h, except: [${matchers}]}`, HOOK);
+
 test.each([
+  [
+    'policies that no route names',
+    file('').replace('escalation: ops, ', ''),
+    /no route of this file names an escalation/,
+  ],
+  ...['team=db', 'team=~"web|db"'].flatMap((narrow) =>
+    ['team=~"db|web|app"', 'team!=app'].map((wide): [string, string, RegExp] => [
+      `a policy for ${narrow} behind ${wide}`,
+      file(`${on(wide)}, ${on(narrow, 'escalation: db')}`),
+      /no alert reaches this route/,
+    ]),
+  ),
+  ['a copied person', withPeople(topics('a', 'b'), topics('a')), /"ana" gets the pages of "ben"/],
+  ['a copied fallback', withPeople(`${HOOK}, ${FALLS_BACK}`, HOOK), /both fail together/],
+  ['an exception with two values', excepting('s=a, s=b'), /no alert matches both s="a" and s="b"/],
   [
     'two routes with different labels',
     file(`${on('team=db', CONTINUE)}, ${on('severity=page')}`),
@@ -81,6 +104,13 @@ test.each([
 });
 
 test.each([
+  [
+    'a policy for more values than the route above it takes',
+    file(`${on('team=~"db|app"')}, ${on('team=~"db|web"', 'escalation: db')}`),
+  ],
+  ['people who share one of their topics', withPeople(topics('a', 'team'), topics('b', 'team'))],
+  ['a fallback to another service', withPeople(`${topics('a')}, ${FALLS_BACK}`, HOOK)],
+  ['an exception with two labels', excepting('s=a, t=b')],
   ['routes that do not continue', file(`${on('team=db')}, ${on('severity=page')}`)],
   ['values that exclude each other', file(`${on('team=db', CONTINUE)}, ${on('team=web')}`)],
   [

@@ -19,6 +19,7 @@ import { jsonOf } from '../files/json.ts';
 import { labelFields, type LabelFields } from '../label-fields.ts';
 import type { Reader } from '../reader.ts';
 import { warnOfIntegration } from '../slips/integrations.ts';
+import { warnOfReceivers } from '../slips/receivers.ts';
 import { NOTIFIED, type Names } from './names.ts';
 import { period, promiseFields } from './on-call-fields.ts';
 import {
@@ -93,6 +94,7 @@ export function readReceivers(
   names.requireUnique(NOTIFIED);
   refuseFallbackCycles(reader, placed);
   warnOfEmptyFallbacks(reader, placed);
+  if (reader.problems.length === 0) warnOfReceivers(reader, placed);
   return [...placed.keys()];
 }
 

@@ -1,8 +1,10 @@
 /** Warnings of policies, and of routes with a policy, that are legal and would page other people than their author meant. */
 
 import type { Config, Route } from '../../../commands/config.ts';
-import { matcherText } from '../../../commands/matchers.ts';
+import { matcherText, type Matcher } from '../../../commands/matchers.ts';
 import type { OnCallSchedule } from '../../../commands/on-call.ts';
+import { matches } from '../../../projections/match/matching.ts';
+import { routingOf } from '../../../projections/match/routing.ts';
 import { pathText } from '../problems.ts';
 import type { Reader } from '../reader.ts';
 import type { AlertSource } from '../sections/own-routes.ts';
@@ -40,8 +42,21 @@ export function warnOfEscalations(
     }
   };
   visit(config.route);
+  warnOfUnusedPolicies(reader, config);
   warnOfDoublePages(reader, config, written, sources);
   warnOfSteps(reader, config, silent);
+}
+
+/** One unused policy among used policies gets no warning, since it may be meant for a definition of the API. */
+function warnOfUnusedPolicies(reader: Reader, config: Config): void {
+  const [first] = config.escalations ?? [];
+  if (first === undefined) return;
+  if (routingOf(config).nodes.some(({ route }) => route.escalation !== undefined)) return;
+  reader.warning(
+    ['escalations'],
+    'no route of this file names an escalation, so these escalations start only if a definition of the API names them',
+    `write escalation: ${first.name} on the route whose alerts should page`,
+  );
 }
 
 /** A route to a receiver without integrations is meant to drop alerts, but an inherited policy still pages. */
@@ -64,7 +79,7 @@ function warnOfSilentReceiver(
   );
 }
 
-/** An earlier sibling takes all alerts of a route if it does not continue, and has no matcher that the route lacks. */
+/** An earlier sibling takes all alerts of a route if it does not continue, and each of its matchers follows from a matcher of the route. */
 function warnOfUnreachable(
   reader: Reader,
   route: Route,
@@ -74,11 +89,15 @@ function warnOfUnreachable(
   const { escalation, matchers } = route;
   if (escalation === undefined) return;
   const own = new Set(matchers.map(matcherText));
+  const valuesByLabel = new Map(matchers.map((matcher) => [matcher.name, listedValues(matcher)]));
+  const follows = (matcher: Matcher): boolean =>
+    own.has(matcherText(matcher)) ||
+    valuesByLabel.get(matcher.name)?.every((value) => matches(matcher, value)) === true;
   const taker = earlier.find(
     (each) =>
       !each.continue &&
       each.isOfDefinition === route.isOfDefinition &&
-      each.matchers.every((matcher) => own.has(matcherText(matcher))),
+      each.matchers.every(follows),
   );
   const [takerPath, path] = [taker && written.get(taker)?.path, written.get(route)?.path];
   if (takerPath === undefined || path === undefined) return;
@@ -87,6 +106,12 @@ function warnOfUnreachable(
     `no alert reaches this route and its escalation "${escalation}", because ${pathText(takerPath)} takes them all first`,
     `move this route above ${pathText(takerPath)}, or write continue: true there`,
   );
+}
+
+/** All values that meet a matcher such as `a="x"` or `a=~"x|y"`; undefined for any other matcher. */
+function listedValues({ op, value }: Matcher): readonly string[] | undefined {
+  if (op === '=') return [value];
+  return op === '=~' && /^[\w|-]{1,256}$/.test(value) ? value.split('|') : undefined;
 }
 
 function warnOfSteps(reader: Reader, config: Config, silent: ReadonlySet<string>): void {

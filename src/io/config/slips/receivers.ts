@@ -1,0 +1,77 @@
+/** Warnings of people, fallbacks and digests that are legal and would not do what their author meant. No warning quotes a destination. */
+
+import type { Integration, Receiver } from '../../../commands/config.ts';
+import { matcherText } from '../../../commands/matchers.ts';
+import { matches } from '../../../projections/match/matching.ts';
+import { destinationOf } from '../../../projections/reload/destinations.ts';
+import type { Path } from '../../schema/tree.ts';
+import type { Reader } from '../reader.ts';
+
+/** The types whose destination is usually the phone or the mailbox of one person. */
+const PERSONAL_TYPES: readonly string[] = ['email', 'ntfy', 'pushover', 'telegram', 'twilio'];
+
+type Placed = ReadonlyMap<Receiver, Path>;
+
+/** The file must have no problems. */
+export function warnOfReceivers(reader: Reader, placed: Placed): void {
+  warnOfCopiedPeople(reader, placed);
+  warnOfCopiedFallbacks(reader, placed);
+  for (const [receiver, path] of placed) warnOfEmptyException(reader, receiver, path);
+}
+
+/** People may share a destination, such as the phone of the team, if each of them has another destination too. */
+function warnOfCopiedPeople(reader: Reader, placed: Placed): void {
+  const ownerByDestination = new Map<string, string>();
+  for (const [{ integrations, isPerson, name }, path] of placed) {
+    if (isPerson !== true) continue;
+    const destinations = integrations
+      .filter(({ type }) => PERSONAL_TYPES.includes(type))
+      .map(destinationOf)
+      // A template may give each person another destination.
+      .filter((destination) => !destination.includes('{{'));
+    const owners = destinations.flatMap((each) => ownerByDestination.get(each) ?? []);
+    if (owners.length > 0 && owners.length === integrations.length) {
+      reader.warning(
+        path,
+        `"${name}" has only destinations that other people have too, so "${owners[0]}" gets the pages of "${name}"`,
+        `write the number, address or topic of "${name}"`,
+      );
+    }
+    for (const each of destinations)
+      if (!ownerByDestination.has(each)) ownerByDestination.set(each, name);
+  }
+}
+
+/** All settings are compared, because another account or mail server is a sound way to the same destination. */
+function warnOfCopiedFallbacks(reader: Reader, placed: Placed): void {
+  const byName = new Map([...placed.keys()].map((each) => [each.name, each]));
+  const textOf = ({ settings, type }: Integration): string => `${type} ${settings}`;
+  for (const [{ fallback, integrations, name }, path] of placed) {
+    const standIn = fallback && byName.get(fallback.receiver);
+    if (standIn === undefined || standIn.integrations.length === 0) continue;
+    const own = new Set(integrations.map(textOf));
+    if (!standIn.integrations.every((each) => own.has(textOf(each)))) continue;
+    reader.warning(
+      [...path, 'fallback'],
+      `"${standIn.name}" has only integrations that "${name}" has too, so both fail together`,
+      `give "${standIn.name}" another destination`,
+    );
+  }
+}
+
+function warnOfEmptyException(reader: Reader, { digest }: Receiver, path: Path): void {
+  const except = digest?.except ?? [];
+  const equalities = new Map(
+    except.filter(({ op }) => op === '=').map((each) => [each.name, each]),
+  );
+  for (const matcher of except) {
+    const equality = equalities.get(matcher.name);
+    if (equality === undefined || matches(matcher, equality.value)) continue;
+    reader.warning(
+      [...path, 'digest', 'except'],
+      `no alert matches both ${matcherText(matcher)} and ${matcherText(equality)}, so the digest excepts no alert`,
+      `an alert must match all matchers; to except several values, write one matcher such as ${matcher.name}=~"a|b"`,
+    );
+    return;
+  }
+}
