@@ -1,7 +1,7 @@
 /** Reloads while a service has accepted a message and has not reported its end. */
 
 import { expect, it } from 'vitest';
-import { hasReached } from '../../../src/projections/notifications/followed.ts';
+import { confirmedAlerts } from '../../../src/projections/notifications/followed.ts';
 import { entries } from '../../../src/projections/store/table.ts';
 import { keyOf } from '../life-cycle/desk.ts';
 import { critical, edited, EVERYTHING, FILE, renamed, Site } from './site.ts';
@@ -22,7 +22,9 @@ const accepting = (file: string) => new Site(file).answers('chat', 'accepted', '
 function reached({ state }: Site): readonly string[] {
   const groups = [...entries(state.groups)].map(([, group]) => group);
   return [A, B]
-    .filter((labels) => groups.some((each) => hasReached(each, 'chat/webhook[0]', [keyOf(labels)])))
+    .filter((labels) =>
+      groups.some((each) => confirmedAlerts(each.told['chat/webhook[0]']).includes(keyOf(labels))),
+    )
     .map(({ alertname }) => alertname);
 }
 
