@@ -125,6 +125,8 @@ describe('alerts', () => {
       status,
       currently_triggered_metrics: metrics,
     });
+    // A sum ends no alert before its window is full.
+    if (metric === 'm:sum') await observe({ m: 0 }).then(() => pass(30));
     await observe({ m: bad });
     if ('time_period' in alert_criteria)
       expect(await get(`alerts/${id}`)).toMatchObject(statusOf('healthy', []));
