@@ -69,7 +69,7 @@ function staysQuiet(
   const now = listeningTime(tx.facts, tx.at);
   const until = quietUntil(quiet, samples, now);
   const row = until > now ? tx.get('instances', key) : undefined;
-  if (row === undefined || !row.hadValue || row.alerts.length > 0 || row.presumed) return false;
+  if (row === undefined || !isClear(row)) return false;
   return !needsTimer(row, logTimeOfDeadline(tx, until));
 }
 
@@ -131,7 +131,10 @@ export function* judgeInstances(tx: Transaction): Steps<void> {
         row = isComposite(tx, compiled)
           ? yield* judgedComposite(tx, compiled, row, evaluation, uncounted)
           : judged(tx, subjectOf(compiled, row), row, evaluation, uncounted);
-        dueAt = Math.max(logTimeOfDeadline(tx, evaluation.changesAt), row.judgedAt + intervalMs);
+        dueAt = Math.max(
+          logTimeOfDeadline(tx, deadlineOf(tx, compiled, row, evaluation)),
+          row.judgedAt + intervalMs,
+        );
       } else if (occasion !== 'start') {
         row = yield* passedOn(tx, row, occasion);
       }
@@ -139,6 +142,25 @@ export function* judgeInstances(tx: Transaction): Steps<void> {
     if (needsTimer(row, dueAt)) row = withTimer(tx, instanceTimer(key), row, dueAt);
     if (row !== before) tx.put('instances', key, row);
   }
+}
+
+/** The listening time of the next evaluation without a reading. A quiet instance needs none, unless silence would begin a breach. */
+function deadlineOf(
+  tx: Transaction,
+  compiled: CompiledExpressionCheck,
+  row: NamedInstance,
+  { changesAt, samples: [samples] }: Evaluation,
+): number {
+  const { quiet } = compiled;
+  if (quiet === null || samples === undefined || !isClear(row) || !hasRule(tx, 'timedWindows'))
+    return changesAt;
+  const now = listeningTime(tx.facts, tx.at);
+  const until = quietUntil(quiet, samples, now);
+  return until > now ? until : changesAt;
+}
+
+function isClear({ alerts, hadValue, presumed }: NamedInstance): boolean {
+  return hadValue && alerts.length === 0 && presumed === undefined;
 }
 
 /** Marks the instances that a shared row serves, and returns that row. */
