@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { freezeStates } from '../../src/projections/transaction.ts';
 import { thorough } from '../support/thorough.ts';
-import { runOnCall } from './on-call.ts';
+import { hasSms, runOnCall } from './on-call.ts';
 
 const SEEDS = thorough(
   Array.from({ length: 40 }, (_, i) => i + 1),
@@ -23,4 +23,5 @@ test.for(SEEDS)('seed %i', { timeout: 600_000 }, async (seed) => {
   expect(counts.get('escalation moved')).toBeGreaterThan(0);
   expect(counts.get('step taken')).toBeGreaterThan(5);
   expect(counts.get('delivered: escalation step')).toBeGreaterThan(5);
+  expect(counts.has('unconfirmed: escalation step')).toBe(hasSms(seed));
 });

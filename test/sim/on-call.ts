@@ -4,6 +4,7 @@ import type { Config, Receiver } from '../../src/commands/config.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { NEWEST_BUILD } from '../../src/io/sim/builds.ts';
+import { FOLLOWED_TYPE } from '../../src/io/sim/receivers.ts';
 import { ACTIONS, RECEIVER_ACTIONS } from '../../src/io/sim/schedule.ts';
 import { simulate, type SimulationResult } from '../../src/io/sim/simulation.ts';
 import { receiver } from '../support/scenario-config.ts';
@@ -52,12 +53,27 @@ const ON_CALL: Config = {
   ],
 };
 
+/** The same, but cy gets an SMS, which is delivered, lost or never confirmed, and has a fallback. */
+const WITH_SMS: Config = {
+  ...ON_CALL,
+  receivers: ON_CALL.receivers.map((each) => {
+    if (each.name !== 'cy') return each;
+    const integrations = each.integrations.map((webhook) => ({ ...webhook, type: FOLLOWED_TYPE }));
+    return { ...each, integrations, fallback: { receiver: 'mail', afterMs: 5_000 } };
+  }),
+};
+
+/** Whether a seed runs the configuration with an SMS. */
+export function hasSms(seed: number): boolean {
+  return seed % 3 === 2;
+}
+
 /** Every fourth seed has the faults of receivers in place of the others. */
 export function runOnCall(seed: number): Promise<SimulationResult> {
   return simulate(
     {
       seed,
-      config: ON_CALL,
+      config: hasSms(seed) ? WITH_SMS : ON_CALL,
       founder: NEWEST_BUILD,
       members: 3,
       faultyMs: 60_000,
