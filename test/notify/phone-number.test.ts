@@ -1,7 +1,7 @@
 /** What is stripped from a phone number does not change whom it reaches. */
 
 import { expect, test } from 'vitest';
-import { phoneNumber } from '../../src/io/schema/phone-number.ts';
+import { phoneNumber } from '../../src/projections/reload/phone-number.ts';
 
 test.each([
   ['+44 (0)7700 900124', '+447700900124'],

@@ -1,6 +1,6 @@
 /** Warnings of settings of Tocsin's own integrations that are legal and would reach nobody. No warning quotes a setting. */
 
-import { phoneNumber } from '../../schema/phone-number.ts';
+import { phoneNumber } from '../../../projections/reload/phone-number.ts';
 import { isFields, Scalar, type Path, type Value } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
 

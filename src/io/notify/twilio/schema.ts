@@ -3,7 +3,7 @@
 import { exclusive, leaf, maybe, refuse, secret, templated, url } from '../../schema/fields.ts';
 import { bad, good } from '../../lib/parsed.ts';
 import { integrationSchema, isGiven, plainText } from '../integration-schema.ts';
-import { phoneNumber } from '../../schema/phone-number.ts';
+import { phoneNumber } from '../../../projections/reload/phone-number.ts';
 
 function numberHint(text: string): string {
   if (/\d.*[,;+].*\d{6}/.test(text.replace(/[ ().-]/g, ''))) {

@@ -19,7 +19,7 @@ import {
 import { readSecret, UnsendableText, UnusableSetting } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
 import type { Integration, IntegrationContext } from '../integration.ts';
-import { phoneNumber } from '../../schema/phone-number.ts';
+import { phoneNumber } from '../../../projections/reload/phone-number.ts';
 import { twilioSchema } from './schema.ts';
 import { shortSms, wholeSms } from './sms.ts';
 import { speechOf, twiml } from './speech.ts';
