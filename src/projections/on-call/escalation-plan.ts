@@ -157,7 +157,10 @@ class Planner {
       if (recipient === undefined || hasStepDue || !isToldOfNewAlerts(reach)) continue;
       // The receiver of the route learns of the return at its own tick.
       if (recipient.receiver.name === group.receiver) continue;
-      if (takenForFiring(group, key, recipient).some((each) => isOpen.has(each))) continue;
+      const unconfirmed = group.told[key]?.unconfirmed;
+      const lost = new Set(unconfirmed?.isUndelivered === true ? unconfirmed.alerts : []);
+      const taken = takenForFiring(group, key, recipient);
+      if (taken.some((each) => isOpen.has(each) && !lost.has(each))) continue;
       this.#reached.set(key, { ...reach, dueAt, isDueForReturn: true });
     }
   }

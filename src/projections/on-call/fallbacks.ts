@@ -192,8 +192,36 @@ export function isFallbackOvertaken({ deadlines }: Group, { overdue = [] }: Flus
   return overdue.some((key) => (deadlines?.[key] ?? FALLEN_BACK) === FALLEN_BACK);
 }
 
-/** The group with the fallbacks of a decision. One between ticks also uses up the deadlines that have nothing to tell. */
+/** The group with the fallbacks and the deadlines that follow from a decision. */
 export function withFallbacks(tx: Transaction, group: Group, command: Flush): Group {
+  return withResumedDeadlines(tx, withDecidedFallbacks(tx, group, command), command);
+}
+
+/**
+ * Resumes the deadlines of unconfirmed messages whose alerts fire again after a dip, a silence or an inhibition. The
+ * integration counts as notified of these alerts, so no new notification would resume its deadline.
+ */
+function withResumedDeadlines(tx: Transaction, group: Group, command: Flush): Group {
+  let after = group;
+  let firing: ReadonlySet<string> | undefined;
+  let recipients: Recipients | undefined;
+  for (const [key, { unconfirmed }] of Object.entries(group.told)) {
+    if (unconfirmed === undefined || group.deadlines?.[key] !== undefined) continue;
+    const { config } = configOf(tx).command;
+    if (recipientOf(config, key)?.receiver.fallback === undefined) continue;
+    if (command.verdicts.some(({ integration, notify }) => notify && integration === key)) continue;
+    const unmuted = (firing ??= new Set(command.firing));
+    recipients ??= recipientsOf(config, group);
+    if (!recipients.has(key) || !unconfirmed.alerts.some((each) => unmuted.has(each))) continue;
+    // A message that has reached nobody has no time left.
+    const decidedAt = unconfirmed.isUndelivered === true ? -Infinity : tx.at;
+    after = withDeadline(tx, command.group, after, key, decidedAt);
+  }
+  return after;
+}
+
+/** A decision between ticks also uses up the deadlines that have nothing to tell. */
+function withDecidedFallbacks(tx: Transaction, group: Group, command: Flush): Group {
   if (group.deadlines === undefined) return group;
   const { isOffTick, overdue = [], tick, verdicts } = command;
   const deadlines = filtered(

@@ -1,4 +1,4 @@
-/** Who counts as reached after the alerts of an escalation have dipped, and another person has gone on call. */
+/** Who counts as reached after the alerts of an escalation have dipped, or a reload has merged their groups. */
 
 import { expect, it } from 'vitest';
 import { notifiedAndTried } from '../../../src/io/queries/acks.ts';
@@ -16,6 +16,12 @@ it.each([
   const site = new Site(file).push(OLD).at('0:30').resolve(OLD).at('2:00');
   site.override('primary', 'cem').push(OLD).at('2:30');
   expect(people(site)).toEqual([{ notified: ['ana', 'cem'] }]);
+});
+
+it('a person whose messages are unconfirmed stays tried after a merge', () => {
+  const site = new Site().answers('ana', 'accepted', 'accepted').push(OLD).push(critical('B'));
+  site.at('0:30').reload(edited(FILE, ['group_by: [alertname]', 'group_by: [severity]']));
+  expect(people(site.at('2:00'))).toEqual([{ notified: [], tried: ['ana'] }]);
 });
 
 it('a person stays reached when the escalation no longer waits for the alert that they got', () => {
