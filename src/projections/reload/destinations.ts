@@ -6,6 +6,7 @@
  */
 
 import type { Integration } from '../../commands/config.ts';
+import { phoneNumber } from './phone-number.ts';
 
 /** Each key also stands for its `_file` form. */
 const DESTINATION_KEYS: Readonly<Record<string, readonly string[]>> = {
@@ -38,7 +39,15 @@ export function destinationOf({ settings, type }: Integration): string {
   const keys = DESTINATION_KEYS[type];
   if (keys === undefined) return `${type} ${settings}`;
   const values = JSON.parse(settings) as Readonly<Record<string, unknown>>;
-  return `${type} ${JSON.stringify(keys.flatMap((key) => [values[key], values[`${key}_file`]]))}`;
+  const parts = keys.flatMap((key) => [plainForm(type, key, values[key]), values[`${key}_file`]]);
+  return `${type} ${JSON.stringify(parts)}`;
+}
+
+/** One form for all spellings of a phone number, or of the base URL of a service. */
+function plainForm(type: string, key: string, value: unknown): unknown {
+  if (typeof value !== 'string') return value;
+  if (type === 'twilio' && key === 'to') return phoneNumber(value) ?? value;
+  return key === 'api_url' && value.endsWith('/') ? value.slice(0, -1) : value;
 }
 
 /** These services keep one incident for each group key. */
