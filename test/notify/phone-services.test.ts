@@ -209,6 +209,18 @@ describe('a message of ntfy', () => {
     expect([requests.length, result.result]).toEqual([0, 'delivered']);
   });
 
+  test('a resolution beside firing alerts begins with RESOLVED, also as an SMS', async () => {
+    const alerts = [
+      alert({ alertname: 'DiskFull', host: 'a' }),
+      alert({ alertname: 'DiskFull', host: 'b' }, { resolved: true }),
+    ];
+    const some = { notification: notification({ reason: 'some alerts resolved', alerts }) };
+    expect((await viaNtfy(NTFY, some)).body['title']).toMatch(/^\[RESOLVED:1\] \[FIRING:1\]/);
+    expect((await viaTwilio(SMS, some)).form['Body']).toBe(
+      'RESOLVED DiskFull on b; 1 still firing',
+    );
+  });
+
   test('without a link has no button, and takes its keys as templates', async () => {
     const keys = `${API}, topic: 'to-{{ .CommonLabels.host }}', tags: 'a, b,', priority: '{{ .Status }}'`;
     const { body, result } = await viaNtfy(keys, {});

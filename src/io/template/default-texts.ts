@@ -117,8 +117,18 @@ const ON_CALL = String.raw`
   {{- with .CommonAnnotations.summary }}: {{ . }}{{ end }}
 {{- end }}
 
-{{- define "twilio.default.message" }}{{ template "__kind" . }}{{ toUpper .Status }}
-  {{- if gt (len .Alerts.Firing) 1 }} ({{ len .Alerts.Firing }}){{ end }} {{ template "__brief" . }}
+{{- define "ntfy.default.title" }}
+  {{- if eq .NotificationReason "some alerts resolved" }}[RESOLVED:{{ len .Alerts.Resolved }}] {{ end }}{{ template "__title" . }}
+{{- end }}
+{{- define "twilio.default.message" }}{{ template "__kind" . }}
+  {{- if and (eq .NotificationReason "some alerts resolved") .Alerts.Resolved }}RESOLVED
+    {{- range $i, $alert := .Alerts.Resolved }}
+      {{- if eq $i 3 }} and more{{ break }}{{ end }}
+      {{- if $i }},{{ end }} {{ template "__alert_name" $alert }}
+    {{- end }}; {{ len .Alerts.Firing }} still firing
+  {{- else }}{{ toUpper .Status }}
+    {{- if gt (len .Alerts.Firing) 1 }} ({{ len .Alerts.Firing }}){{ end }} {{ template "__brief" . }}
+  {{- end }}
   {{- with .Tocsin.AckURL }}{{ "\n" }}Ack: {{ . }}{{ end }}
 {{- end }}
 {{- define "twilio.default.speech" }}This is Tocsin. {{ template "__why" . }}
@@ -178,7 +188,7 @@ AlertmanagerUrl:
 
 /** Names that render what some shared parts render. */
 const SAME_AS: Readonly<Record<string, string>> = {
-  __title: `ntfy.default.title slack.default.title rocketchat.default.title mattermost.default.title
+  __title: `slack.default.title rocketchat.default.title mattermost.default.title
     pagerduty.default.description opsgenie.default.message victorops.default.entity_display_name
     pushover.default.title discord.default.title msteams.default.title msteams.default.summary
     msteamsv2.default.title sns.default.subject email.default.subject jira.default.summary`,
