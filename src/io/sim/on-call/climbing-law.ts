@@ -53,6 +53,9 @@ export class ClimbingLaw {
       if (fact.kind === 'decision') this.#onDecision(fact.flush, state);
       else if (fact.kind === 'acknowledged') this.#forgetGroupOf(fact.fingerprint);
       else if (fact.kind === 'firing') begun.add(fact.fingerprint);
+      // A decision between ticks may find a silence, and have no verdict that reports it.
+      else if (fact.kind === 'escalationEnded' && fact.cause === 'muted')
+        for (const alert of fact.escalation.alerts) this.#climbs.delete(alert);
     }
     const waitsMs = steps
       .slice(0, -1)
@@ -71,9 +74,12 @@ export class ClimbingLaw {
     for (const { fingerprint } of muted) this.#forgetGroupOf(fingerprint);
     if ((escalation?.next ?? null) === null) return;
     const escalated = new Set(get(state.groups, group)?.escalation?.alerts);
+    // A wait that is already running may come from an earlier configuration, so the count begins when that wait ends.
+    const nextAt = escalation?.isStart === true ? 0 : (escalation?.next?.nextAt ?? 0);
+    const openMs = -Math.max(0, nextAt - this.#at);
     for (const alert of firing) {
       if (this.#climbs.has(alert) || !escalated.has(alert)) continue;
-      if (get(state.acks, alert) === undefined) this.#climbs.set(alert, { openMs: 0, waitsMs: 0 });
+      if (get(state.acks, alert) === undefined) this.#climbs.set(alert, { openMs, waitsMs: 0 });
     }
   }
 
