@@ -1,5 +1,6 @@
 /** Queries of acknowledgements and of running escalations. */
 
+import type { Reach } from '../../commands/decisions.ts';
 import type { Matcher } from '../../commands/matchers.ts';
 import { matchesAll } from '../../projections/match/matching.ts';
 import { hasReached } from '../../projections/notifications/followed.ts';
@@ -125,10 +126,19 @@ export function notifiedAndTried(group: Group): {
   readonly tried?: readonly string[];
 } {
   const { reached = [] } = group.escalation ?? {};
-  const keys = reached.filter(({ status }) => status !== 'waiting').map((each) => each.integration);
+  const keys = reached
+    .filter((reach) => reach.status !== 'waiting' && !wasNotifiedElsewhere(group, reach))
+    .map((each) => each.integration);
   const notified = new Set(keys.filter((key) => hasReached(group, key)).map(receiverOfKey));
   const tried = [...new Set(keys.map(receiverOfKey))].filter((name) => !notified.has(name));
   return { notified: [...notified], ...(tried.length > 0 && { tried }) };
+}
+
+/** After an edit has moved an escalation to the group of a successor, only the former group knows the outcomes of earlier steps. */
+function wasNotifiedElsewhere({ doubts, owed, told }: Group, reach: Reach): boolean {
+  const { integration, isOffCall, status } = reach;
+  const record = told[integration] ?? owed[integration] ?? doubts?.[integration];
+  return record === undefined && status === 'notified' && isOffCall !== true;
 }
 
 function* openAlerts(

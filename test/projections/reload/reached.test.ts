@@ -29,3 +29,11 @@ it('a person stays reached when the escalation no longer waits for the alert tha
   site.push(NEW).at('35:00');
   expect(people(site)).toEqual([{ notified: ['ana', 'cem', 'ben'] }]);
 });
+
+it('a person with a delivered page is not listed as only tried after the check is renamed', () => {
+  const file = (name: string) =>
+    `${FILE}checks: [{name: ${name}, series: cpu, above: 90, severity: critical}]`;
+  const site = new Site(file('A')).reading('cpu', 99).at('1:00').reload(file('B')).at('2:00');
+  expect(site.ledger('ana')).toEqual(['0:00 ana-push escalation step: A']);
+  expect(people(site).flatMap(({ tried = [] }) => tried)).toEqual([]);
+});
