@@ -71,7 +71,7 @@ it('`noise` counts one firing with its whole length, and one acknowledgement', a
   expect(text.replaceAll(/\s/g, '')).toMatch(/"firings":1,.*"medianMs":300000,.*"acks":1,/);
 });
 
-it('an escalation that an edit ends does not say that its alerts have resolved', async () => {
+it('an escalation that goes on after an edit is not said to have ended', async () => {
   const escalating = (team: string) => ({
     ...load(team),
     route: { ...load(team).route, escalation: 'ops' },
@@ -79,7 +79,8 @@ it('an escalation that an edit ends does not say that its alerts have resolved',
   });
   const desk = new Desk({ config: escalating('web') }).reading('a', 9).at('1:00');
   const { text } = await ask(explainCommand, await recorded(desk.config(escalating('db'))), OLD);
-  expect(text).toContain('ended after step 1: an edit has replaced its alerts');
+  expect(text).toContain('replaced by an edit; its problem goes on');
+  expect(text).not.toMatch(/ended after|resolved/);
 });
 
 it('the History view has its own word for it', () => {

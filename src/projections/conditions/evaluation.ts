@@ -366,7 +366,13 @@ export class Evaluation implements Horizon {
     if (result === undefined) return NaN;
     this.#doubts |= result.doubts;
     this.#range = result.range;
-    this.#isIncomplete = result.isIncomplete || (isTotal && this.#isYoung(this.#staleAfterMs));
+    // An instance that continues an alert after an edit began with the series that were known, and waits only for their readings.
+    const { alerts, startedAt } = this.#instance;
+    const hasAll =
+      result.doubts === 0 &&
+      alerts.some(({ changedAt, isInBreach }) => isInBreach && changedAt < startedAt);
+    this.#isIncomplete =
+      result.isIncomplete || (isTotal && !hasAll && this.#isYoung(this.#staleAfterMs));
     return result.value;
   }
 
