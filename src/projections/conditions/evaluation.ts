@@ -30,6 +30,7 @@ import {
 } from '../windows/values.ts';
 import { TIME_FUNCTIONS_MAX } from './expression.ts';
 import type { Aggregate, Formula, Term } from './formula.ts';
+import { addPairs } from './held-times.ts';
 import {
   applied,
   rangeBetween,
@@ -480,24 +481,4 @@ function decidesAlone(operator: '&&' | '||', side: number): boolean {
 /** From when `missing` counts for an input without a reading. */
 export function silentSince({ missingFrom, startedAt }: Instance): number {
   return missingFrom ?? startedAt;
-}
-
-/** The `held` of an instance without the times of these series; the same list if it has none. */
-export function* heldWithout(
-  held: readonly number[],
-  series: ReadonlySet<number>,
-): Steps<readonly number[]> {
-  const kept: number[] = [];
-  for (let i = 0; i < held.length; i += 2) {
-    if (i > 0 && i % (2 * SERIES_PER_STEP) === 0) yield;
-    const key = held[i] as number;
-    if (!series.has(Math.floor(key / TIME_FUNCTIONS_MAX) - 1))
-      kept.push(key, held[i + 1] as number);
-  }
-  return kept.length === held.length ? held : kept;
-}
-
-function addPairs(map: Map<number, number>, pairs: readonly number[]): Map<number, number> {
-  for (let i = 0; i < pairs.length; i += 2) map.set(pairs[i] as number, pairs[i + 1] as number);
-  return map;
 }

@@ -21,7 +21,8 @@ import {
 } from './compiled-checks.ts';
 import { isComposite, withCause } from './composites.ts';
 import { withCountedSteps } from './counted-steps.ts';
-import { heldWithout, type Evaluation } from './evaluation.ts';
+import type { Evaluation } from './evaluation.ts';
+import { heldWithout } from './held-times.ts';
 import { instanceKey, subjectOf } from './instance-rows.ts';
 import { instanceTimer, logTimeOfDeadline, needsTimer, withTimer } from './instance-timers.ts';
 import { fireLevel, judged, type Occasion } from './levels.ts';

@@ -1,0 +1,27 @@
+/** The list in which an instance keeps since when each `held` is true: pairs of a key and a listening time. */
+
+import type { Steps } from '../store/steps.ts';
+import { TIME_FUNCTIONS_MAX } from './expression.ts';
+
+/** Pairs that are read between two pauses: about a millisecond. */
+const PAIRS_PER_STEP = 2_048;
+
+/** The `held` of an instance without the times of these series; the same list if it has none. */
+export function* heldWithout(
+  held: readonly number[],
+  series: ReadonlySet<number>,
+): Steps<readonly number[]> {
+  const kept: number[] = [];
+  for (let i = 0; i < held.length; i += 2) {
+    if (i > 0 && i % (2 * PAIRS_PER_STEP) === 0) yield;
+    const key = held[i] as number;
+    if (!series.has(Math.floor(key / TIME_FUNCTIONS_MAX) - 1))
+      kept.push(key, held[i + 1] as number);
+  }
+  return kept.length === held.length ? held : kept;
+}
+
+export function addPairs(map: Map<number, number>, pairs: readonly number[]): Map<number, number> {
+  for (let i = 0; i < pairs.length; i += 2) map.set(pairs[i] as number, pairs[i + 1] as number);
+  return map;
+}
