@@ -79,7 +79,7 @@ const escalationChangeSchema = record(
   {
     /** The `index` of the escalation that the leader saw; 0 for none. */
     basedOn: time,
-    /** Whether it begins anew, after the end of the one that ran. */
+    /** Whether it begins anew, after the end of the escalation that ran. */
     isStart: flag,
     /** The running escalation from here on; null for its end or its pause. */
     next: optional(

@@ -39,7 +39,7 @@ export class Etcd {
     this.#args = args;
   }
 
-  /** Starts one that is stopped after the test. With `tls` it listens for https only. */
+  /** Starts the server, and stops it after the test. With `tls` it listens for https only. */
   static async start(tls?: EtcdFiles): Promise<Etcd> {
     const etcd = await Etcd.unstarted(tls);
     await etcd.start();

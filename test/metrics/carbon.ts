@@ -34,7 +34,7 @@ export class Carbon {
     this.whisperFolder = path.join(folder, 'whisper');
   }
 
-  /** Starts one that is stopped after the test. With `graphiteUrl`, it registers tagged series at that graphite-web. */
+  /** Starts the server, and stops it after the test. With `graphiteUrl`, it registers tagged series at that graphite-web. */
   static async start({ graphiteUrl = '', retention = '10s:1h' } = {}): Promise<Carbon> {
     const folder = await mkdtemp(path.join(tmpdir(), 'tocsin-carbon-'));
     const [line, pickle, query] = [await freePort(), await freePort(), await freePort()];

@@ -1,5 +1,5 @@
 /**
- * Which start a ping ends, when runs of one job overlap. The rules are those of healthchecks.
+ * Which start a ping ends, when runs of one job overlap. The rules are the same as in healthchecks.
  *
  * Promise: only the newest start is watched for an overrun. A success with another run id leaves that start watched, while a
  * failure or a success without a run id does not. A duration is measured between a start and an end with the same run id.

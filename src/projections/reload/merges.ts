@@ -24,7 +24,7 @@ import { sentText, withIntegrations, withoutEscalationPart, type Share } from '.
 export const RELOAD: GivenUp = { cause: 'reload', replacedBy: null };
 
 export interface Merged {
-  /** Its `alerts` are those of the shares. */
+  /** Its `alerts` are the alerts of the shares. */
   readonly group: Group;
   /** Former rows that have only integrations with an open incident under another key. */
   readonly remainders: readonly Group[];

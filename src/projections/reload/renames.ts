@@ -38,7 +38,7 @@ export function* pairingSince(
   return yield* pairingOf(before, config);
 }
 
-/** Call when the new configuration is applied and the groups are still those of `before`. */
+/** Call when the new configuration is applied and the groups are still the groups of `before`. */
 export function* followRenames(tx: Transaction, before: Config | undefined): Steps<Pairing> {
   const pairing = yield* pairingSince(tx, before);
   const { integrations, policies, receivers, schedules } = pairing;

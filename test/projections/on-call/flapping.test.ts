@@ -215,7 +215,7 @@ describe('an acknowledgement with a duration', () => {
     expect([steps(desk).length, desk.state.acks.size]).toEqual([1, 1]);
   });
 
-  it('is not one that ack_timeout has given', () => {
+  it('does not outlast a dip if ack_timeout has given it', () => {
     const desk = ack(
       deskOf(onCall({ ackTimeoutMs: 480 * MINUTE }))
         .push(A)

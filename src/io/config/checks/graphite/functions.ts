@@ -54,7 +54,7 @@ const COSMETIC = /^(?:alias(?:ByNode|ByMetric|ByTags|Sub)?|color|lineWidth|secon
 
 const STEP_NOTE = 'the numbers assume a point each minute: scale them to the step of the series';
 
-/** Null if only a poll gives the result of the target. The expression may still be one that the compiler refuses. */
+/** Null if only a poll gives the result of the target. The expression may still be refused by the compiler. */
 export function expressionOf(target: Target | undefined, into: Translating): string | null {
   if (target?.kind === 'path') {
     const { text } = target;

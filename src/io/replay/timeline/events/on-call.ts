@@ -196,7 +196,7 @@ export function stepText(event: {
   return `${stepName(event)} tries ${names.join(', ') || 'nobody'}`;
 }
 
-/** The clock of an escalation has stopped; `step` is the last one that it took. */
+/** The clock of an escalation has stopped; `step` is the last step that it took. */
 export const paused = defineEvent(
   'paused',
   {
@@ -230,7 +230,7 @@ export function pausedText(event: {
   return `paused after ${stepName(event)}: ${why}; it can resume until ${timeText(event.endsAt)}`;
 }
 
-/** A paused escalation runs again; `step` is the last one that it took before the pause. */
+/** A paused escalation runs again; `step` is the last step that it took before the pause. */
 export const resumed = defineEvent(
   'resumed',
   { ...ESCALATION_FIELDS, nextAt: timeField },
@@ -284,7 +284,7 @@ const ESCALATION_ENDS: Readonly<Record<EscalationEndCause, string>> = {
   reload: 'a reload has removed its policy or its group',
 };
 
-/** An escalation has ended; `step` is the last one that it took. */
+/** An escalation has ended; `step` is the last step that it took. */
 export const stopped = defineEvent(
   'stopped',
   {
