@@ -139,7 +139,7 @@ describe.skipIf(CHROMIUM === '')('the editor, in a browser', () => {
     expect(await text.inputValue()).toContain("key: '<secret>'");
     await text.fill((await text.inputValue()).replace('5m', '9m'));
     await text.press('Control+Enter');
-    await textOf(page.locator('.opened .definition').last()).toContain('grace: 9m');
+    await textOf(page.locator('.opened .halves > .definition')).toContain('grace: 9m');
     expect((await fetch(`${node.url}/ping/${key}`)).status).toBe(200);
     await page.getByRole('link', { name: 'Edit' }).click();
     await button('Delete').click();
