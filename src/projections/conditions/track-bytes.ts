@@ -20,6 +20,7 @@ import {
 } from './compiled-checks.ts';
 import type { Input } from './formula.ts';
 import { samplesLengthMax } from '../windows/points.ts';
+import { emptyPoints } from '../windows/layout.ts';
 
 /** The most that a window over an expression takes. */
 const STEP_WINDOW_BYTES =
@@ -65,12 +66,15 @@ export function* trackGrowthBy(config: Config, state: State, by: ChangedBy): Ste
   if (!added.some((compiled) => isStarted([compiled, 0]))) return growth;
   yield* forCandidates(state.series, [...added, ...removed].flatMap(globsOf), (name) => {
     const feeds = after.feedsOf(name);
-    const more = sumOf(feeds, worstBytes) - sumOf(before.feedsOf(name), worstBytes);
+    const earlier = before.feedsOf(name);
+    const more = sumOf(feeds, worstBytes) - sumOf(earlier, worstBytes);
     growth.worst += more;
     growth.largest = Math.max(growth.largest, more);
     growth.foldBytes += sumOf(
       feeds.filter(isStarted),
-      (feed) => presentBytes(feed) + ROW_BYTES.missingTimer,
+      // A track begins with the points of the earlier tracks of its series, or empty.
+      (feed) =>
+        presentBytes(feed) - (earlier.length > 0 ? 0 : pointBytes(feed)) + ROW_BYTES.missingTimer,
     );
   });
   return growth;
@@ -85,17 +89,26 @@ function trackBytes([{ formula }, input]: Feed): number {
   return ROW_BYTES.track + Float64Array.BYTES_PER_ELEMENT * numbers;
 }
 
+/** What the points and summaries of a track can take. */
+function pointBytes([{ formula }, input]: Feed): number {
+  const retention = formula.inputs[input] as Input;
+  const numbers = samplesLengthMax(retention) - emptyPoints(retention.windows).length;
+  return Float64Array.BYTES_PER_ELEMENT * numbers;
+}
+
 function presentBytes(feed: Feed): number {
   return trackBytes(feed) + (feed[0].check.isNamed ? 0 : ROW_BYTES.instance);
 }
 
 /**
  * With each level in breach, and with a second track, because a snapshot in progress keeps the one that a reading replaces.
+ * The most points that a track can have count once: that is also room for two tracks with half as many, which is the usual case.
  * Each series with captures may be an instance of its own.
  */
 function worstBytes(feed: Feed): number {
   const [{ check, formula }, input] = feed;
-  const bytes = presentBytes(feed) + trackBytes(feed) + formula.holds * ROW_BYTES.held;
+  const bytes =
+    presentBytes(feed) + trackBytes(feed) - pointBytes(feed) + formula.holds * ROW_BYTES.held;
   const alerts =
     ROW_BYTES.breachTimer +
     check.levels.length * ROW_BYTES.levelAlert +

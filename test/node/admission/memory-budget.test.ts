@@ -65,8 +65,8 @@ it.each([
     await world.start();
     await world.wait('1s');
     expect(await fill(world)).toContain('no room for the breaches');
-    expect(seriesTotal(world.state.facts)).toBeGreaterThan(500);
-    expect(seriesTotal(world.state.facts)).toBeLessThan(1_500);
+    expect(seriesTotal(world.state.facts)).toBeGreaterThan(100);
+    expect(seriesTotal(world.state.facts)).toBeLessThan(1_000);
     expect(world.state.facts.room).toBeGreaterThan(0);
   },
 );

@@ -118,8 +118,8 @@ test('windows on the known series are refused while a member lacks the memory fo
         expressionChecks: [expressionCheck({ series, value: 'avg(series, 5m)', above: 1 })],
       }),
     );
-  expect(await reload(fewGroups, windowed('web-*'))).toBe('proposed');
-  expect(await reload(fewGroups, windowed('web-*'), { others: 70 })).toMatch(
+  expect(await reload(fewGroups, windowed('web-1*'))).toBe('proposed');
+  expect(await reload(fewGroups, windowed('web-1*'), { others: 70 })).toMatch(
     /would start windows and instances .* has 10 MiB free: let them watch fewer series/,
   );
   expect(await reload(fewGroups, windowed('web-1'), { others: 95 })).toBe('proposed');
@@ -228,7 +228,7 @@ test('a reload that changes no group copies no alert', () => {
 });
 
 test('a definition is held to the memory of a reload, and its deletion to none', async () => {
-  const windowed = put(expressionCheck({ series: 'web-*', value: 'avg(series, 5m)', above: 1 }));
+  const windowed = put(expressionCheck({ series: 'web-1*', value: 'avg(series, 5m)', above: 1 }));
   expect(await reload(fewGroups, define(windowed))).toBe('proposed');
   expect(await reload(fewGroups, define(windowed), { others: 70 })).toMatch(
     /this definition would start windows/,
