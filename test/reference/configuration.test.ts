@@ -139,14 +139,18 @@ test('a default of the page, written out, changes nothing', () => {
     'delivery_failures: {receiver: team}',
     'shard: {name: a, of: [a]}',
     `people: [{name: a, webhook_configs: [{url: 'http://a'}]}]
-schedules: [{name: b, rotations: [{people: [a], start: 2026-01-01T00:00, shift: 1d}]}]`,
+schedules: [{name: b, rotations: [{people: [a], start: 2026-01-01T00:00, shift: 1d}]}]
+escalations: [{name: c, steps: [{notify: [b]}]}]`,
   ];
   const effectOf = (text: string): string => {
     const read = readMain(text);
     if (!read.ok) throw new Error(problemsOf(read).join('\n'));
     const { config, limits = DEFAULT_STATE_LIMITS } = read.command;
-    // This key is stored only when it is given.
-    return JSON.stringify([config, limits]).replace(/,?\\"skip_open_step\\":false/, '');
+    // These keys are stored only when they are given.
+    return JSON.stringify([config, limits]).replace(
+      /,?\\"skip_open_step\\":false|,"resumeWithinMs":1800000/,
+      '',
+    );
   };
   const changing = CONFIGURATION.rows.filter(({ fallback, key }) => {
     if (!fallback.startsWith('`')) return false;

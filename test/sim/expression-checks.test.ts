@@ -30,7 +30,7 @@ const SKETCHES: readonly ExpressionSketch[] = [
 
 const SEEDS = thorough(
   Array.from({ length: 40 }, (_, i) => i + 1),
-  [6],
+  [2],
 );
 
 /** The coverage of each run. */

@@ -226,6 +226,8 @@ describe('while members of an earlier build may be in the cluster', () => {
           generation: undefined,
           routeLabels: undefined,
           updatedAt: undefined,
+          times: undefined,
+          replaces: undefined,
         };
         const news = new Set(['imported', 'forgetSeries', 'lost', 'room', ...KINDS_SINCE_8]);
         const known = commands.filter(({ kind }) => !news.has(kind));
@@ -240,7 +242,7 @@ describe('while members of an earlier build may be in the cluster', () => {
   const before8 = (commands: readonly Command[]): readonly Command[] =>
     commands
       .filter(({ kind }) => !KINDS_SINCE_8.includes(kind))
-      .map((each) => without(each, ['routeLabels', 'updatedAt']));
+      .map((each) => without(each, ['routeLabels', 'updatedAt', 'times', 'replaces']));
 
   it('with version 4 nothing is written that needs version 5', () => {
     fc.assert(

@@ -260,7 +260,8 @@ it('a change acts as a reload of its part, ends are told, and members agree', TI
     play(desk, steps);
     expect(census(desk.state)).toEqual(census(reloaded(desk.state)));
     expectSamePages(desk);
-    deleteAll(calmed(desk), 'checks', 'heartbeats').wait('15m');
+    // A paused escalation keeps its group, and so its route, for half an hour.
+    deleteAll(calmed(desk), 'checks', 'heartbeats').wait('45m');
     expect(ends.untold(desk)).toEqual([]);
     deleteAll(desk, 'receivers', 'time_intervals').append(reload(FILE));
     expect(configOf(desk.state).command.config).toEqual(FILE);

@@ -99,7 +99,7 @@ export function oncallCommand(io: CommandIo): Command {
     .action((name: string, person: string | undefined, flags: LinkFlags) =>
       print(createLink(name, person, flags)),
     );
-  sub('links', 'list the secret links to calendars, without their URLs')
+  sub('links', 'show the secret links to calendars, without their URLs')
     .argument('[schedule]', 'list only the links to this schedule')
     .addOption(outputOption())
     .action((name: string | undefined, flags: LinksFlags) => print(listLinks(name, flags)));
