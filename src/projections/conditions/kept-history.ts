@@ -11,6 +11,7 @@ import { TIME_FUNCTIONS_MAX } from './expression.ts';
 import type { Term } from './formula.ts';
 import { needsFullWindow, type Window } from '../windows/samples.ts';
 import { EMPTY_STEP_WINDOW } from '../windows/layout.ts';
+import { canFill } from '../windows/conversion.ts';
 
 /** What a check computes, in a form in which two checks can be compared. */
 export interface Meaning {
@@ -111,9 +112,7 @@ export function keptInstance(
 /** How long after an edit some window of a check gives too small a number, so that "no breach" proves nothing. */
 export function incompleteForMs(before: Meaning, after: Meaning): number {
   const lackingMs = after.windows.filter(needsFullWindow).map((window) => {
-    const sources = before.windows.filter(
-      ({ ms, name }) => name === window.name && ms <= 5 * window.ms,
-    );
+    const sources = before.windows.filter((each) => canFill(each, window));
     return window.ms - Math.max(0, ...sources.map(({ ms }) => ms));
   });
   return Math.max(0, ...lackingMs);

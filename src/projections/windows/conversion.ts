@@ -111,7 +111,7 @@ function pointsIn(samples: Samples): number {
 }
 
 /** The summaries of a much longer window are too coarse: they would put old points into the new window. */
-function canFill(from: Window, to: Window): boolean {
+export function canFill(from: Window, to: Window): boolean {
   return from.name === to.name && from.ms <= 5 * to.ms;
 }
 
