@@ -51,7 +51,7 @@ export const expressionCheckSchema = record(
     cooldownMs: span,
     staleAfterMs: span,
     noData: oneOf(['keep', 'resolve', 'fire']),
-    /** `alertname`, `severity` without levels, and those of the file. */
+    /** `alertname`, `severity` without levels, and the labels that the file gives. */
     labels: labelsSchema,
     annotations: annotationsSchema,
   },

@@ -126,12 +126,14 @@ export const reportSchema = z.object({
         people: z
           .array(z.string())
           .readonly()
-          .describe('The author, or those whom a step has tried.'),
+          .describe('The author, or the people and receivers that a step has tried.'),
         reached: z
           .array(z.string())
           .readonly()
           .optional()
-          .describe('Those whom a confirmed delivery of a step has reached; absent without any.'),
+          .describe(
+            'The people and receivers that a step has reached with a confirmed delivery; absent without any.',
+          ),
         alerts: fingerprints.describe('At most 100.'),
         moreAlerts: z.number().optional().describe('Alerts that `alerts` leaves out.'),
         text: z.string(),

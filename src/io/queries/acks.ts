@@ -120,7 +120,7 @@ export function* escalationRows(at: StateAtTime, key?: string): Generator<Escala
   }
 }
 
-/** The people and receivers that the steps of a group have reached, and those that they have only tried. */
+/** The people and receivers that the steps of a group have reached, and the people and receivers that the steps have only tried. */
 export function notifiedAndTried(group: Group): {
   readonly notified: readonly string[];
   readonly tried?: readonly string[];

@@ -27,7 +27,7 @@ export interface Coverage {
   readonly newer: number;
   /** Whether an escalation of the group runs. */
   readonly isEscalating: boolean;
-  /** The people and receivers that the escalation of the group has reached, and those that it has only tried. */
+  /** The people and receivers that the escalation of the group has reached, and the people and receivers that it has only tried. */
   readonly reached: readonly string[];
   readonly tried: readonly string[];
   /** Whether an escalation of the group is paused, and waits for one of `inDip`. */

@@ -8,7 +8,7 @@ export interface OnCallRow {
   readonly at: number;
   readonly index: number;
   readonly what: OnCallEvent['what'];
-  /** The author, or those whom a step has tried. */
+  /** The author, or the people and receivers that a step has tried. */
   readonly people: readonly string[];
   /** The people and receivers that a confirmed delivery of a step has reached; absent without any. */
   reached?: readonly string[];
