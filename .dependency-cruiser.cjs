@@ -197,7 +197,7 @@ module.exports = {
       name: 'sim-brings-its-own-world',
       comment:
         'The simulator runs the production node and snapshot store on its own disks, network and clock.',
-      from: { path: '^src/io/sim/' },
+      from: { path: '^test/simulator/' },
       to: {
         path: '^src/io/',
         pathNot:

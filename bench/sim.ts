@@ -11,16 +11,16 @@
 import type { ApplyConfig } from '../src/commands/config.ts';
 import type { Observe } from '../src/commands/observe.ts';
 import { nodeDigest } from '../src/io/disk/digest.ts';
-import { createSimulatedDisk } from '../src/io/sim/simulated-disk.ts';
+import { createSimulatedDisk } from '../test/simulator/simulated-disk.ts';
 import type { NodeObserver } from '../src/io/ports/node.ts';
 import type { Logger } from '../src/io/ports/system.ts';
-import { openSnapshots, startProcess, type Process } from '../src/io/sim/process.ts';
-import { SimulatedDatabase } from '../src/io/sim/simulated-database.ts';
-import { Receivers } from '../src/io/sim/receivers.ts';
-import { FIRST_ACTIONS } from '../src/io/sim/schedule.ts';
-import { SeededRandom } from '../src/io/sim/seeded-random.ts';
-import { VirtualClock } from '../src/io/sim/virtual-clock.ts';
-import { VirtualTime } from '../src/io/sim/virtual-time.ts';
+import { openSnapshots, startProcess, type Process } from '../test/simulator/process.ts';
+import { SimulatedDatabase } from '../test/simulator/simulated-database.ts';
+import { Receivers } from '../test/simulator/receivers.ts';
+import { FIRST_ACTIONS } from '../test/simulator/schedule.ts';
+import { SeededRandom } from '../src/io/lib/seeded-random.ts';
+import { VirtualClock } from '../test/simulator/virtual-clock.ts';
+import { VirtualTime } from '../test/simulator/virtual-time.ts';
 import { freezeStates } from '../src/projections/transaction.ts';
 import { runCluster, type RunOptions } from '../test/sim/runs.ts';
 

@@ -10,7 +10,7 @@
 import { parseArgs } from 'node:util';
 import { localTimeIn } from '../src/io/lib/time/zone.ts';
 import { nodeDigest } from '../src/io/disk/digest.ts';
-import { simulate } from '../src/io/sim/simulation.ts';
+import { simulate } from '../test/simulator/simulation.ts';
 import type { LogEntry } from '../src/log/entry.ts';
 import { freezeStates } from '../src/projections/transaction.ts';
 import { nullWhatIf } from '../test/replay/null-what-if.ts';

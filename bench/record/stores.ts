@@ -9,7 +9,7 @@ import type { Observe } from '../../src/commands/observe.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { delivering } from '../../src/io/replay/what-if/outcome-models.ts';
 import { VirtualLeader } from '../../src/io/replay/what-if/virtual-leader.ts';
-import { SeededRandom } from '../../src/io/sim/seeded-random.ts';
+import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
 import { check, config, receiver, route } from '../../test/support/scenario-config.ts';
 import { RecordWriter } from './record-writer.ts';
 

@@ -15,7 +15,7 @@ import { alertsOf } from '../../src/io/cli/chaos/member-status.ts';
 import { verdictLines } from '../../src/io/cli/chaos/print.ts';
 import type { Replayed } from '../../src/io/cli/chaos/replays.ts';
 import { exitOf, spreadOf, chaosReportOn, type Seen } from '../../src/io/cli/chaos/report.ts';
-import { SeededRandom } from '../../src/io/sim/seeded-random.ts';
+import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
 
 const END = 10_000_000;
 

@@ -10,9 +10,9 @@ import { inParts } from '../../src/io/daemon/config/config-parts.ts';
 import type { ConfigThread } from '../../src/io/daemon/config/config-thread.ts';
 import { readConfiguration } from '../../src/io/daemon/config/configuration.ts';
 import { monitorStatus } from '../../src/io/queries/monitors.ts';
-import { NEWEST_BUILD } from '../../src/io/sim/builds.ts';
-import type { Host } from '../../src/io/sim/host.ts';
-import type { VirtualTime } from '../../src/io/sim/virtual-time.ts';
+import { NEWEST_BUILD } from '../simulator/builds.ts';
+import type { Host } from '../simulator/host.ts';
+import type { VirtualTime } from '../simulator/virtual-time.ts';
 import { alert, threeMembers } from '../sim/cluster-by-hand.ts';
 import { config } from '../support/scenario-config.ts';
 

@@ -4,7 +4,7 @@
  */
 
 import { nodeDigest } from '../../src/io/disk/digest.ts';
-import type { SimulatedDiskOptions } from '../../src/io/sim/simulated-disk.ts';
+import type { SimulatedDiskOptions } from '../simulator/simulated-disk.ts';
 import type {
   Compressor,
   Disk,

@@ -2,9 +2,9 @@
 
 import { describe, expect, test } from 'vitest';
 import { rootOf } from '../../src/io/snapshots/root.ts';
-import { SeededRandom } from '../../src/io/sim/seeded-random.ts';
-import { VirtualClock } from '../../src/io/sim/virtual-clock.ts';
-import { VirtualTime } from '../../src/io/sim/virtual-time.ts';
+import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
+import { VirtualClock } from '../simulator/virtual-clock.ts';
+import { VirtualTime } from '../simulator/virtual-time.ts';
 import { check, config, receiver, route } from '../support/scenario-config.ts';
 import { START, World } from './world.ts';
 

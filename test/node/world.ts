@@ -16,7 +16,7 @@ import {
   type DiskOperation,
   type Loss,
   type SimulatedDisk,
-} from '../../src/io/sim/simulated-disk.ts';
+} from '../simulator/simulated-disk.ts';
 import { entryTypeOf } from '../../src/io/node/consensus/entries.ts';
 import type { Proposed } from '../../src/io/ports/ingest.ts';
 import type { NodeObserver } from '../../src/io/ports/node.ts';
@@ -26,13 +26,13 @@ import {
   startProcess,
   type Process,
   type ProcessOptions,
-} from '../../src/io/sim/process.ts';
-import { SimulatedNetwork } from '../../src/io/sim/network.ts';
-import { FOLLOWED_TYPE, Receivers, type ReceivedNotification } from '../../src/io/sim/receivers.ts';
-import { SeededRandom } from '../../src/io/sim/seeded-random.ts';
-import { SimulatedDatabase } from '../../src/io/sim/simulated-database.ts';
-import { VirtualClock } from '../../src/io/sim/virtual-clock.ts';
-import { VirtualTime } from '../../src/io/sim/virtual-time.ts';
+} from '../simulator/process.ts';
+import { SimulatedNetwork } from '../simulator/network.ts';
+import { FOLLOWED_TYPE, Receivers, type ReceivedNotification } from '../simulator/receivers.ts';
+import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
+import { SimulatedDatabase } from '../simulator/simulated-database.ts';
+import { VirtualClock } from '../simulator/virtual-clock.ts';
+import { VirtualTime } from '../simulator/virtual-time.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
 import type { State } from '../../src/projections/state.ts';
 import type { Transition } from '../../src/projections/transitions.ts';

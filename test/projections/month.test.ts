@@ -13,7 +13,7 @@ import { SeriesExpiry } from '../../src/io/node/admission/series-expiry.ts';
 import type { Outcomes } from '../../src/io/replay/what-if/outcome-models.ts';
 import { VirtualLeader } from '../../src/io/replay/what-if/virtual-leader.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
-import { checkState } from '../../src/projections/invariants.ts';
+import { checkState } from '../invariants/state.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { seriesGenerationOf } from '../../src/projections/series/series-ids.ts';

@@ -4,7 +4,7 @@
  * The seed decides everything, so a failure is repeated by its seed alone.
  */
 
-import { describeConfig } from '../../src/raft/describe.ts';
+import { describeConfig } from './describe.ts';
 import { createRandom } from '../../src/raft/random.ts';
 import type { Random } from '../../src/raft/random.ts';
 import type { ConfChange, NodeId } from '../../src/raft/types.ts';

@@ -9,7 +9,7 @@
 import { emptyDisk } from '../../src/raft/bootstrap.ts';
 import { decodeConfState } from '../../src/raft/confchange.ts';
 import { createRaft } from '../../src/raft/core.ts';
-import { describeEffect, describeMessage } from '../../src/raft/describe.ts';
+import { describeEffect, describeMessage } from './describe.ts';
 import type {
   ConfigAt,
   Effect,

@@ -8,7 +8,7 @@ import {
   describeEntries,
   describeInput,
   describeMessage,
-} from '../../src/raft/describe.ts';
+} from './describe.ts';
 import type { Entry, Input } from '../../src/raft/types.ts';
 
 const entries: Entry[] = [1, 2, 3].map((index) => {

@@ -7,7 +7,7 @@ import type { Command } from 'commander';
 import type { Config } from '../../src/commands/config.ts';
 import type { CommandIo } from '../../src/io/cli/shared/command-io.ts';
 import { readConfig } from '../../src/io/config/read.ts';
-import { createSimulatedDisk } from '../../src/io/sim/simulated-disk.ts';
+import { createSimulatedDisk } from '../simulator/simulated-disk.ts';
 import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';
 import { Desk } from '../support/scenario.ts';

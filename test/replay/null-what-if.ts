@@ -9,7 +9,7 @@ import { Fold } from '../../src/io/replay/recording/fold.ts';
 import { delivering } from '../../src/io/replay/what-if/outcome-models.ts';
 import { NO_CHANGE } from '../../src/io/replay/what-if/change.ts';
 import { SecondFold } from '../../src/io/replay/what-if/second-fold/second-fold.ts';
-import { rootOf } from '../../src/io/sim/end-state.ts';
+import { rootOf } from '../simulator/end-state.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 

@@ -17,7 +17,7 @@ import {
   type Outcomes,
 } from '../../src/io/replay/what-if/outcome-models.ts';
 import { EntryLimitReached, VirtualLeader } from '../../src/io/replay/what-if/virtual-leader.ts';
-import { EPOCH_MS, SimulatedCluster } from '../../src/io/sim/cluster.ts';
+import { EPOCH_MS, SimulatedCluster } from '../simulator/cluster.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import type { State } from '../../src/projections/state.ts';
 import { entries } from '../../src/projections/store/table.ts';

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { toLogEntry } from '../../src/io/node/consensus/entries.ts';
-import { simulate } from '../../src/io/sim/simulation.ts';
+import { simulate } from '../simulator/simulation.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
 import { freezeStates, notificationId } from '../../src/projections/transaction.ts';
 import { check, config } from '../support/scenario-config.ts';

@@ -1,7 +1,7 @@
 /** A member catches up by a snapshot that is large for a frame, or for its heap. */
 
 import { expect, test } from 'vitest';
-import { NEWEST_BUILD } from '../../src/io/sim/builds.ts';
+import { NEWEST_BUILD } from '../simulator/builds.ts';
 import { observed } from '../node/world.ts';
 import { check, config, route } from '../support/scenario-config.ts';
 import { alert, threeMembers } from './cluster-by-hand.ts';

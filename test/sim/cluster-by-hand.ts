@@ -4,8 +4,8 @@ import type { Command } from '../../src/commands/command.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
-import { SimulatedCluster, type ClusterOptions } from '../../src/io/sim/cluster.ts';
-import { type Host, type Witness } from '../../src/io/sim/host.ts';
+import { SimulatedCluster, type ClusterOptions } from '../simulator/cluster.ts';
+import { type Host, type Witness } from '../simulator/host.ts';
 
 /**
  * A witness that ignores events without a handler; a process that fails or does not start ends the

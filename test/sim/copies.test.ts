@@ -3,8 +3,8 @@
 import { expect, test } from 'vitest';
 import type { PushedAlert } from '../../src/commands/alerts.ts';
 import { fingerprint } from '../../src/commands/labels.ts';
-import { NEWEST_BUILD } from '../../src/io/sim/builds.ts';
-import type { Host } from '../../src/io/sim/host.ts';
+import { NEWEST_BUILD } from '../simulator/builds.ts';
+import type { Host } from '../simulator/host.ts';
 import { get } from '../../src/projections/store/table.ts';
 import { threeMembers } from './cluster-by-hand.ts';
 import { CONFIG } from './runs.ts';

@@ -5,11 +5,11 @@
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { FAILED_TRANSFER_PAUSE_MS, TRANSFER_PAUSE_MS } from '../../src/io/node/cluster/fitness.ts';
-import { NEWEST_BUILD } from '../../src/io/sim/builds.ts';
-import type { SimulatedCluster } from '../../src/io/sim/cluster.ts';
-import type { Host } from '../../src/io/sim/host.ts';
-import { GRAY_ACTIONS } from '../../src/io/sim/schedule.ts';
-import { Coverage } from '../../src/io/sim/coverage.ts';
+import { NEWEST_BUILD } from '../simulator/builds.ts';
+import type { SimulatedCluster } from '../simulator/cluster.ts';
+import type { Host } from '../simulator/host.ts';
+import { GRAY_ACTIONS } from '../simulator/schedule.ts';
+import { Coverage } from '../simulator/coverage.ts';
 import { freezeStates } from '../../src/projections/transaction.ts';
 import { config, receiver, route } from '../support/scenario-config.ts';
 import { sampled, thorough } from '../support/thorough.ts';

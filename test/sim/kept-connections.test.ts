@@ -2,9 +2,9 @@
 
 import { expect, test } from 'vitest';
 import type { Delivery } from '../../src/io/ports/notifier.ts';
-import { Receivers } from '../../src/io/sim/receivers.ts';
-import { VirtualClock } from '../../src/io/sim/virtual-clock.ts';
-import { VirtualTime } from '../../src/io/sim/virtual-time.ts';
+import { Receivers } from '../simulator/receivers.ts';
+import { VirtualClock } from '../simulator/virtual-clock.ts';
+import { VirtualTime } from '../simulator/virtual-time.ts';
 
 const DELIVERY = {
   id: '7.0',

@@ -1,8 +1,8 @@
 /** After a linearizable read a member has every earlier commit; without a leader the read fails in time. */
 
 import { expect, test } from 'vitest';
-import { NEWEST_BUILD } from '../../src/io/sim/builds.ts';
-import type { Host } from '../../src/io/sim/host.ts';
+import { NEWEST_BUILD } from '../simulator/builds.ts';
+import type { Host } from '../simulator/host.ts';
 import { config } from '../support/scenario-config.ts';
 import { alert, threeMembers } from './cluster-by-hand.ts';
 

@@ -6,8 +6,8 @@
  */
 
 import { freezeStates } from '../../src/projections/transaction.ts';
-import { Coverage } from '../../src/io/sim/coverage.ts';
-import type { SimulationResult } from '../../src/io/sim/simulation.ts';
+import { Coverage } from '../simulator/coverage.ts';
+import type { SimulationResult } from '../simulator/simulation.ts';
 import { runRollout } from './rollouts.ts';
 import { runCluster } from './runs.ts';
 import { reportOn } from './shortest.ts';

@@ -1,7 +1,7 @@
 /** Members of this build in a cluster that stays at reducer version 1. */
 
 import { expect, test } from 'vitest';
-import { NEWEST_BUILD } from '../../src/io/sim/builds.ts';
+import { NEWEST_BUILD } from '../simulator/builds.ts';
 import { threeMembers } from './cluster-by-hand.ts';
 import { CONFIG } from './runs.ts';
 

@@ -3,10 +3,10 @@
 import type { Config, Receiver } from '../../src/commands/config.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
-import { NEWEST_BUILD } from '../../src/io/sim/builds.ts';
-import { FOLLOWED_TYPE } from '../../src/io/sim/receivers.ts';
-import { ACTIONS, RECEIVER_ACTIONS } from '../../src/io/sim/schedule.ts';
-import { simulate, type SimulationResult } from '../../src/io/sim/simulation.ts';
+import { NEWEST_BUILD } from '../simulator/builds.ts';
+import { FOLLOWED_TYPE } from '../simulator/receivers.ts';
+import { ACTIONS, RECEIVER_ACTIONS } from '../simulator/schedule.ts';
+import { simulate, type SimulationResult } from '../simulator/simulation.ts';
 import { receiver } from '../support/scenario-config.ts';
 import { rotation } from '../support/schedules.ts';
 import { CONFIG } from './runs.ts';

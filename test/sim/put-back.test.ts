@@ -4,8 +4,8 @@
  */
 
 import { expect, test } from 'vitest';
-import type { SimulatedCluster } from '../../src/io/sim/cluster.ts';
-import type { FolderCopy, FolderPart, Host, Witness } from '../../src/io/sim/host.ts';
+import type { SimulatedCluster } from '../simulator/cluster.ts';
+import type { FolderCopy, FolderPart, Host, Witness } from '../simulator/host.ts';
 import { CommittedConflict } from '../../src/raft/follower.ts';
 import { alert, threeMembers } from './cluster-by-hand.ts';
 import { CONFIG } from './runs.ts';

@@ -1,9 +1,9 @@
 /** A member that says that it is ready must not answer from a state that lacks acknowledged alerts. */
 
 import { expect, test } from 'vitest';
-import { NEWEST_BUILD } from '../../src/io/sim/builds.ts';
-import type { SimulatedCluster } from '../../src/io/sim/cluster.ts';
-import type { Host } from '../../src/io/sim/host.ts';
+import { NEWEST_BUILD } from '../simulator/builds.ts';
+import type { SimulatedCluster } from '../simulator/cluster.ts';
+import type { Host } from '../simulator/host.ts';
 import { config } from '../support/scenario-config.ts';
 import { alert, threeMembers } from './cluster-by-hand.ts';
 

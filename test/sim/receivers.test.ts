@@ -4,9 +4,9 @@
  */
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { NEWEST_BUILD } from '../../src/io/sim/builds.ts';
-import { Coverage } from '../../src/io/sim/coverage.ts';
-import { RECEIVER_ACTIONS } from '../../src/io/sim/schedule.ts';
+import { NEWEST_BUILD } from '../simulator/builds.ts';
+import { Coverage } from '../simulator/coverage.ts';
+import { RECEIVER_ACTIONS } from '../simulator/schedule.ts';
 import { freezeStates } from '../../src/projections/transaction.ts';
 import { runCluster } from './runs.ts';
 import { thorough } from '../support/thorough.ts';

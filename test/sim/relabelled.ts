@@ -1,7 +1,7 @@
 /** The simulated cluster in which people relabel and rename what fires, and a client pushes the same labels. */
 
-import { NEWEST_BUILD } from '../../src/io/sim/builds.ts';
-import type { SimulationResult } from '../../src/io/sim/simulation.ts';
+import { NEWEST_BUILD } from '../simulator/builds.ts';
+import type { SimulationResult } from '../simulator/simulation.ts';
 import { runCluster } from './runs.ts';
 
 export function runRelabelled(seed: number): Promise<SimulationResult> {

@@ -3,9 +3,9 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { Departures } from '../../src/io/node/cluster/departures.ts';
 import { PeerList } from '../../src/io/node/peer-list/peer-list.ts';
-import { RolloutLaws } from '../../src/io/sim/rollouts/laws.ts';
-import type { Pod } from '../../src/io/sim/rollouts/pod.ts';
-import type { Rollout } from '../../src/io/sim/rollouts/rollout.ts';
+import { RolloutLaws } from '../simulator/rollouts/laws.ts';
+import type { Pod } from '../simulator/rollouts/pod.ts';
+import type { Rollout } from '../simulator/rollouts/rollout.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { freezeStates } from '../../src/projections/transaction.ts';
 import { rollout, SEQUENCE_NAMES } from './rollouts.ts';

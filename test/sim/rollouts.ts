@@ -2,8 +2,8 @@
 
 import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
-import { Rollout, type RolloutResult } from '../../src/io/sim/rollouts/rollout.ts';
-import { SEQUENCES, type SequenceName } from '../../src/io/sim/rollouts/sequences.ts';
+import { Rollout, type RolloutResult } from '../simulator/rollouts/rollout.ts';
+import { SEQUENCES, type SequenceName } from '../simulator/rollouts/sequences.ts';
 import { config, route } from '../support/scenario-config.ts';
 
 export const SEQUENCE_NAMES = Object.keys(SEQUENCES) as readonly SequenceName[];

@@ -3,8 +3,8 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
-import { NEWEST_BUILD } from '../../src/io/sim/builds.ts';
-import { simulate } from '../../src/io/sim/simulation.ts';
+import { NEWEST_BUILD } from '../simulator/builds.ts';
+import { simulate } from '../simulator/simulation.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
 import { freezeStates } from '../../src/projections/transaction.ts';
 import { nullWhatIf } from '../replay/null-what-if.ts';

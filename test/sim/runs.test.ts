@@ -4,9 +4,9 @@
  */
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { NEWEST_BUILD } from '../../src/io/sim/builds.ts';
-import { FIRST_ACTIONS } from '../../src/io/sim/schedule.ts';
-import { Coverage } from '../../src/io/sim/coverage.ts';
+import { NEWEST_BUILD } from '../simulator/builds.ts';
+import { FIRST_ACTIONS } from '../simulator/schedule.ts';
+import { Coverage } from '../simulator/coverage.ts';
 import { freezeStates } from '../../src/projections/transaction.ts';
 import { SEED } from '../support/seed.ts';
 import { thorough } from '../support/thorough.ts';

@@ -6,7 +6,7 @@ import {
   simulate,
   type SimulationOptions,
   type SimulationResult,
-} from '../../src/io/sim/simulation.ts';
+} from '../simulator/simulation.ts';
 import { check, config, route, span } from '../support/scenario-config.ts';
 
 export const CONFIG = config({

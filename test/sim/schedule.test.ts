@@ -1,7 +1,7 @@
 /** The schedule of faults comes from the seed: known seeds keep their schedules. */
 
 import { expect, test } from 'vitest';
-import { FIRST_ACTIONS, scheduleOf, type ActionKind } from '../../src/io/sim/schedule.ts';
+import { FIRST_ACTIONS, scheduleOf, type ActionKind } from '../simulator/schedule.ts';
 
 const OPTIONS = { seed: 7, lengthMs: 20_000, perTenSeconds: 4 };
 

@@ -1,7 +1,7 @@
 /** Shards that live, pause, die and retire while the notifying cluster has random faults. */
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { NEWEST_BUILD } from '../../src/io/sim/builds.ts';
+import { NEWEST_BUILD } from '../simulator/builds.ts';
 import { freezeStates } from '../../src/projections/transaction.ts';
 import { thorough } from '../support/thorough.ts';
 import { runCluster } from './runs.ts';

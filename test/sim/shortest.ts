@@ -1,6 +1,6 @@
 /** The report on a run that failed, with as few of its faults as still make it fail. */
 
-import type { SimulationResult } from '../../src/io/sim/simulation.ts';
+import type { SimulationResult } from '../simulator/simulation.ts';
 import { runCluster } from './runs.ts';
 
 const LINES = 60;

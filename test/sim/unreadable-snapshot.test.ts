@@ -3,9 +3,9 @@
 import { expect, test } from 'vitest';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
-import { SimulatedCluster } from '../../src/io/sim/cluster.ts';
-import { type Witness } from '../../src/io/sim/host.ts';
-import { chunksOfSnapshot, rotChunk, snapshotIndexes } from '../../src/io/sim/stored-snapshots.ts';
+import { SimulatedCluster } from '../simulator/cluster.ts';
+import { type Witness } from '../simulator/host.ts';
+import { chunksOfSnapshot, rotChunk, snapshotIndexes } from '../simulator/stored-snapshots.ts';
 import { alert, witness } from './cluster-by-hand.ts';
 import { CONFIG } from './runs.ts';
 

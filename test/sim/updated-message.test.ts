@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { readConfig } from '../../src/io/config/read.ts';
-import { NEWEST_BUILD } from '../../src/io/sim/builds.ts';
+import { NEWEST_BUILD } from '../simulator/builds.ts';
 import { alert, threeMembers } from './cluster-by-hand.ts';
 
 const SOURCE = `

@@ -1,9 +1,9 @@
 /** When a cluster switches to a newer reducer version, and that no member is locked out by it. */
 
 import { expect, test } from 'vitest';
-import { FINALIZE_AFTER_MS, NEWEST_BUILD } from '../../src/io/sim/builds.ts';
-import type { SimulatedCluster } from '../../src/io/sim/cluster.ts';
-import type { Host } from '../../src/io/sim/host.ts';
+import { FINALIZE_AFTER_MS, NEWEST_BUILD } from '../simulator/builds.ts';
+import type { SimulatedCluster } from '../simulator/cluster.ts';
+import type { Host } from '../simulator/host.ts';
 import { auditEvents } from '../../src/projections/cluster/audit.ts';
 import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { config } from '../support/scenario-config.ts';

@@ -14,8 +14,8 @@ import {
   rootOfList,
 } from '../../src/io/snapshots/format.ts';
 import type { IncomingSnapshot, Manifest, SnapshotStore } from '../../src/io/ports/snapshots.ts';
-import { SimulatedDatabase } from '../../src/io/sim/simulated-database.ts';
-import { rotChunk, rotManifest } from '../../src/io/sim/stored-snapshots.ts';
+import { SimulatedDatabase } from '../simulator/simulated-database.ts';
+import { rotChunk, rotManifest } from '../simulator/stored-snapshots.ts';
 import { openStoreIn } from '../../src/io/snapshots/store.ts';
 import { flipped, inDatabase, openStore, temporaryFolder } from './store.ts';
 

@@ -20,7 +20,7 @@ import { keyOf } from '../../src/projections/notifications/uncertain-deliveries.
 import type { Ping } from '../../src/commands/heartbeats.ts';
 import { nextCommands, nextWakeAt } from '../../src/projections/next-commands.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
-import { checkSources } from '../../src/projections/invariants.ts';
+import { checkSources } from '../invariants/state.ts';
 import { hasRule } from '../../src/projections/rules.ts';
 import { receiptFor } from '../../src/projections/notifications/notifications.ts';
 import { Projection } from '../../src/projections/projection.ts';

@@ -125,7 +125,7 @@ describe('arrows: who may import whom', () => {
       ['queries-read-a-state', 'src/io/queries', '../http/b.ts'],
       ['api-is-schemas', 'src/io/api', '../http/b.ts'],
       ['node-knows-ports', 'src/io/node', '../disk/b.ts'],
-      ['sim-brings-its-own-world', 'src/io/sim', '../disk/b.ts'],
+      ['sim-brings-its-own-world', 'test/simulator', '../disk/b.ts'],
       ['daemon-knows-neither-sim-nor-cli', 'src/io/daemon', '../sim/b.ts'],
       ['cli-opens-the-daemon-the-sim-or-a-store', 'src/io/cli', '../notify/b.ts'],
       ['nothing-imports-cli', 'src/io/daemon', '../cli/b.ts'],

@@ -1,10 +1,10 @@
 /** Measured sync times of slow disks, hanging disks and single delays. */
 
 import { expect, test } from 'vitest';
-import { createSimulatedDisk, type SimulatedDisk } from '../../../src/io/sim/simulated-disk.ts';
+import { createSimulatedDisk, type SimulatedDisk } from '../../simulator/simulated-disk.ts';
 import { SyncTimes, timedDisk } from '../../../src/io/node/cluster/sync-times.ts';
-import { VirtualClock } from '../../../src/io/sim/virtual-clock.ts';
-import { VirtualTime } from '../../../src/io/sim/virtual-time.ts';
+import { VirtualClock } from '../../simulator/virtual-clock.ts';
+import { VirtualTime } from '../../simulator/virtual-time.ts';
 import type { DiskFile } from '../../../src/log/disk.ts';
 
 class Machine {

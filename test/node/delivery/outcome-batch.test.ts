@@ -6,8 +6,8 @@
 import { expect, test } from 'vitest';
 import type { Outcome } from '../../../src/commands/delivery.ts';
 import { OutcomeBatch } from '../../../src/io/node/delivery/outcome-batch.ts';
-import { VirtualClock } from '../../../src/io/sim/virtual-clock.ts';
-import { VirtualTime } from '../../../src/io/sim/virtual-time.ts';
+import { VirtualClock } from '../../simulator/virtual-clock.ts';
+import { VirtualTime } from '../../simulator/virtual-time.ts';
 
 function batches(): {
   readonly time: VirtualTime;

@@ -1,8 +1,8 @@
 /** Which outcomes a node records for attempts of processes that are gone, and for its own. */
 
 import { expect, test } from 'vitest';
-import { VirtualClock } from '../../../src/io/sim/virtual-clock.ts';
-import { VirtualTime } from '../../../src/io/sim/virtual-time.ts';
+import { VirtualClock } from '../../simulator/virtual-clock.ts';
+import { VirtualTime } from '../../simulator/virtual-time.ts';
 import { Sender } from '../../../src/io/node/delivery/sender.ts';
 import type { DeliveryResult, Notifier } from '../../../src/io/ports/notifier.ts';
 import { OWN_FAULT_STATUS, type Outcome } from '../../../src/commands/delivery.ts';

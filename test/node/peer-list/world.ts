@@ -3,9 +3,9 @@
 import type { PeerListFacts, PeerListOptions } from '../../../src/io/node/peer-list/options.ts';
 import { PeerList } from '../../../src/io/node/peer-list/peer-list.ts';
 import type { PeerListNetwork, Verdict } from '../../../src/io/ports/peer-list.ts';
-import { SeededRandom } from '../../../src/io/sim/seeded-random.ts';
-import { VirtualClock } from '../../../src/io/sim/virtual-clock.ts';
-import { VirtualTime } from '../../../src/io/sim/virtual-time.ts';
+import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
+import { VirtualClock } from '../../simulator/virtual-clock.ts';
+import { VirtualTime } from '../../simulator/virtual-time.ts';
 
 export interface Setup extends Partial<
   Pick<PeerListOptions, 'expect' | 'isOrder' | 'label' | 'mergesInto'>

@@ -5,8 +5,8 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import type { DiskOperation, Loss } from '../../../src/io/sim/simulated-disk.ts';
-import type { ReceivedNotification } from '../../../src/io/sim/receivers.ts';
+import type { DiskOperation, Loss } from '../../simulator/simulated-disk.ts';
+import type { ReceivedNotification } from '../../simulator/receivers.ts';
 import { labelValue } from '../../../src/commands/labels.ts';
 import { entries } from '../../../src/projections/store/table.ts';
 import { openAttempts } from '../../../src/projections/views.ts';

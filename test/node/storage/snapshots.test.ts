@@ -1,11 +1,7 @@
 /** Snapshots: taken during other work, used at a start, damaged, and compared with the log. */
 
-import { openSnapshots } from '../../../src/io/sim/process.ts';
-import {
-  chunksOfSnapshot,
-  rotChunk,
-  snapshotIndexes,
-} from '../../../src/io/sim/stored-snapshots.ts';
+import { openSnapshots } from '../../simulator/process.ts';
+import { chunksOfSnapshot, rotChunk, snapshotIndexes } from '../../simulator/stored-snapshots.ts';
 import { describe, expect, test } from 'vitest';
 import { CHUNK_KEYS } from '../../../src/io/snapshots/format.ts';
 import { rootOf } from '../../../src/io/snapshots/root.ts';

@@ -1,6 +1,6 @@
 /** How a single node starts and restarts. */
 
-import { snapshotIndexes } from '../../../src/io/sim/stored-snapshots.ts';
+import { snapshotIndexes } from '../../simulator/stored-snapshots.ts';
 import { describe, expect, test } from 'vitest';
 import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { check, config } from '../../support/scenario-config.ts';

@@ -6,8 +6,8 @@
 import { describe, expect, test } from 'vitest';
 import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import { nodeDigest } from '../../../src/io/disk/digest.ts';
-import { SimulatedCluster } from '../../../src/io/sim/cluster.ts';
-import { type Host } from '../../../src/io/sim/host.ts';
+import { SimulatedCluster } from '../../simulator/cluster.ts';
+import { type Host } from '../../simulator/host.ts';
 import { check, config, route } from '../../support/scenario-config.ts';
 import { witness } from '../../sim/cluster-by-hand.ts';
 import { observed, World } from '../world.ts';

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import type { PushAlerts } from '../../../src/commands/alerts.ts';
 import { withPassedEnds } from '../../../src/io/http/alertmanager/posted-alerts.ts';
-import { NEWEST_BUILD } from '../../../src/io/sim/builds.ts';
+import { NEWEST_BUILD } from '../../simulator/builds.ts';
 import { entries } from '../../../src/projections/store/table.ts';
 import { config } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';

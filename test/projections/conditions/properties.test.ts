@@ -7,7 +7,7 @@ import type { Config } from '../../../src/commands/config.ts';
 import { labelValue, type Labels } from '../../../src/commands/labels.ts';
 import { encodeBatch } from '../../../src/log/codec.ts';
 import { INITIAL_STATE } from '../../../src/projections/initial.ts';
-import { checkState } from '../../../src/projections/invariants.ts';
+import { checkState } from '../../invariants/state.ts';
 import { Projection } from '../../../src/projections/projection.ts';
 import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { listeningTime } from '../../../src/projections/series/gaps.ts';

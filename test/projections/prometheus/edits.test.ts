@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { Monitor } from '../../../src/commands/config.ts';
 import type { ReplicaStatus } from '../../../src/commands/evaluation.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
-import { checkState } from '../../../src/projections/invariants.ts';
+import { checkState } from '../../invariants/state.ts';
 import { isOver } from '../../../src/projections/life-cycle/successors.ts';
 import { evaluationCommands } from '../../../src/projections/prometheus/changes.ts';
 import { ruleIndexOf } from '../../../src/projections/prometheus/definitions.ts';

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import type { StateLimits } from '../../../src/commands/config.ts';
 import { alertTexts } from '../../../src/io/template/alert-texts.ts';
-import { checkState } from '../../../src/projections/invariants.ts';
+import { checkState } from '../../invariants/state.ts';
 import { Projection } from '../../../src/projections/projection.ts';
 import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { waitingSets } from '../../../src/projections/prometheus/views.ts';

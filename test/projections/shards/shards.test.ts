@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import type { Config } from '../../../src/commands/config.ts';
-import { SeededRandom } from '../../../src/io/sim/seeded-random.ts';
+import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
 import { unmatchedChecks } from '../../../src/projections/census/checks.ts';
 import { owns } from '../../../src/projections/shards/ownership.ts';
 import { rowsOf } from '../../../src/projections/store/pages.ts';

@@ -15,7 +15,7 @@
  * one search of a hundred thousand.
  */
 
-import { describeMessage } from '../../../src/raft/describe.ts';
+import { describeMessage } from '../describe.ts';
 import type { Message, NodeId } from '../../../src/raft/types.ts';
 import { checkElected, checkState, committedBy } from './invariants.ts';
 import type { History } from './invariants.ts';

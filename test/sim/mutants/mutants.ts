@@ -41,13 +41,13 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'leadership is confirmed before the connection is made',
     edits: [
       {
-        file: 'src/io/sim/receivers.ts',
+        file: 'test/simulator/receivers.ts',
         was: 'const connectMs = this.#options.connectMs?.() ?? 0;',
         becomes: `const connectMs = this.#options.connectMs?.() ?? 0;
     const early = (await delivery.confirm()).isFresh();`,
       },
       {
-        file: 'src/io/sim/receivers.ts',
+        file: 'test/simulator/receivers.ts',
         was: 'const confirmation = await delivery.confirm();',
         becomes: 'const confirmation = { isFresh: () => early };',
       },

@@ -7,7 +7,7 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { SeededRandom } from '../../sim/seeded-random.ts';
+import { SeededRandom } from '../../lib/seeded-random.ts';
 import { Cluster } from './cluster.ts';
 import { ALERT_LABEL, configText } from './config.ts';
 import { FaultMaker, nextFault, nextPauseMs, type FaultKind } from './faults.ts';

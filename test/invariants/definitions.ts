@@ -1,0 +1,71 @@
+/** What holds of definitions after every entry; `../invariants.ts` has the sentence. */
+
+/* oxlint-disable walks/in-steps -- Tests and the simulator call this, and no node does. */
+
+import { DEFINITION_KINDS, definitionKey, LISTS_OF } from '../../src/commands/definitions.ts';
+import { expressionCheckKey } from '../../src/projections/conditions/compiled-checks.ts';
+import { checkKey } from '../../src/projections/match/checks.ts';
+import { routeAt, routingOf } from '../../src/projections/match/routing.ts';
+import type { State } from '../../src/projections/state.ts';
+import { entries, get } from '../../src/projections/store/table.ts';
+import { definedIn, fileConfigOf, isInFile } from '../../src/projections/definitions/lists.ts';
+import { positionsOf } from '../../src/projections/definitions/own-routes.ts';
+import { referable } from '../../src/projections/definitions/refusals.ts';
+
+/** One line for each thing that does not hold. */
+export function* faultsOfDefinitions(state: State): Generator<string> {
+  const { definitions, facts } = state;
+  const config = state.config?.command.config;
+  if (config === undefined) return;
+  for (const [key, group] of entries(state.groups)) {
+    if (routeAt(routingOf(config), group.route) === undefined) yield `${key} has no route`;
+    const twice = group.departed?.find((each) => group.alerts.includes(each));
+    if (twice !== undefined) yield `${twice} is in ${key} and has left it`;
+  }
+  const listed = DEFINITION_KINDS.flatMap((kind) =>
+    LISTS_OF[kind].flatMap((list) =>
+      definedIn(config, list).map(({ name }) => definitionKey(kind, name)),
+    ),
+  );
+  const rows = [...entries(definitions)];
+  if (
+    !isSameSet(
+      listed,
+      rows.map(([key]) => key),
+    )
+  )
+    yield `the lists have ${listed.join()}, and the rows differ`;
+  if (config.defined === undefined) return;
+  const isKnown = referable(config);
+  for (const [key, { kind, name, uses }] of rows) {
+    if (isInFile(fileConfigOf(config), kind, name)) yield `${key} has two owners`;
+    for (const use of uses) if (!isKnown(use)) yield `${key} uses ${use}, which does not exist`;
+  }
+  const { nextRoute, routes } = config.defined;
+  const routed = routes.flatMap((own) =>
+    own.routes === null ? [] : definitionKey(own.kind, own.name),
+  );
+  if (
+    !isSameSet(
+      routed,
+      listed.filter((key) => /^(?:checks|heartbeats)\//.test(key)),
+    )
+  )
+    yield `there are routes for ${routed.join()}, and other definitions`;
+  for (const { kind, name, routes: own } of routes) {
+    const written = get(definitions, definitionKey(kind, name))?.routes;
+    if (own?.length !== written?.length) yield `${name} has other routes than its row`;
+  }
+  const positions = routes.flatMap((own) => positionsOf(own.routes ?? []));
+  if (new Set(positions).size < positions.length || positions.some((each) => each >= nextRoute))
+    yield `the positions ${positions.join()} are not all different and below ${nextRoute}`;
+  const keys = [
+    ...config.checks.map(checkKey),
+    ...(config.expressionChecks ?? []).map(expressionCheckKey),
+  ];
+  for (const key of keys) if (!Object.hasOwn(facts.checkIds, key)) yield `check ${key} has no id`;
+}
+
+function isSameSet(a: readonly string[], b: readonly string[]): boolean {
+  return a.toSorted().join('\n') === b.toSorted().join('\n');
+}

@@ -1,0 +1,164 @@
+/**
+ * The law of gray faults: a leader that cannot work transfers leadership to a member that can,
+ * within seconds, and at most once a minute.
+ *
+ * It is checked only without other faults: there is one leader, a network without partitions and
+ * loss, and a member without faults since before the problem began. The state of machines is read
+ * from the simulated world, never from the nodes that must detect it.
+ */
+
+import { buildAt } from './builds.ts';
+import { LawBroken } from './checker.ts';
+import type { SimulatedCluster } from './cluster.ts';
+import type { Host } from './host.ts';
+import { DESCRIPTORS_MIN, TRANSFER_PAUSE_MS } from '../../src/io/node/cluster/fitness.ts';
+import { FITNESS_LEVEL } from '../../src/io/node/consensus/wire.ts';
+import { FAIR_WEATHER } from './network.ts';
+
+/** The longest time from the loss of outgoing connections until notifications continue. */
+const WITHIN_MS = 12_000;
+/**
+ * The number of slow syncs or failed notifications that counts as a problem: a single one is
+ * ignored.
+ */
+const TROUBLES_MIN = 3;
+/** The tolerance for network delays and for ages in whole milliseconds. */
+const TOLERANCE_MS = 500;
+
+interface QuietPeriod {
+  readonly leader: Host;
+  readonly process: Host['process'];
+  readonly successor: Host;
+  readonly successorProcess: Host['process'];
+  /** The leader's counters when it last had no problem. */
+  troubles: number;
+  /** When the present problem was first visible. */
+  troubledAtMs: number | null;
+}
+
+interface LastTransfer {
+  readonly atMs: number;
+  readonly term: number;
+  /** Since when the same processes have run and no frame was lost. */
+  isHeardOf: boolean;
+}
+
+export class Gray {
+  readonly #cluster: SimulatedCluster;
+  #quiet: QuietPeriod | null = null;
+  #lastTransfer: LastTransfer | null = null;
+  /** The running processes. */
+  #processes = '';
+
+  constructor(cluster: SimulatedCluster) {
+    this.#cluster = cluster;
+  }
+
+  /** Called when a leader transfers leadership. */
+  transferring({ name, process }: Host): void {
+    const { nowMs } = this.#cluster.time;
+    const term = process?.node.raftStatus().term ?? 0;
+    const before = this.#lastTransfer;
+    this.#lastTransfer = { atMs: nowMs, term, isHeardOf: true };
+    this.#quiet = null;
+    // The same leader tries again, because its first transfer failed.
+    if (before === null || before.term === term || !before.isHeardOf) return;
+    const agoMs = nowMs - before.atMs;
+    if (agoMs >= TRANSFER_PAUSE_MS - TOLERANCE_MS) return;
+    throw new LawBroken(
+      'leadership is transferred once a minute at most',
+      `${name} transfers it ${Math.round(agoMs)} ms after the last time`,
+    );
+  }
+
+  look(): void {
+    const { nowMs } = this.#cluster.time;
+    if (this.#lastTransfer !== null && !this.#isUndisturbed()) this.#lastTransfer.isHeardOf = false;
+    const quiet = this.#mayTransfer() ? this.#quietNow() : null;
+    this.#quiet = quiet;
+    if (quiet === null) return;
+    const { successor, leader } = quiet;
+    if (isFine(leader)) quiet.troubles = leader.troubles;
+    if (leader.troubles - quiet.troubles < TROUBLES_MIN) {
+      quiet.troubledAtMs = null;
+      return;
+    }
+    quiet.troubledAtMs ??= nowMs;
+    if (nowMs - quiet.troubledAtMs <= WITHIN_MS) return;
+    throw new LawBroken(
+      'a leader that cannot work does not stay leader',
+      `${leader.name} leads, and ${successor.name} could`,
+    );
+  }
+
+  /**
+   * Whether no frame was lost, and no process has started, ended or been stopped, since the last
+   * check.
+   */
+  #isUndisturbed(): boolean {
+    const hosts = [...this.#cluster.hosts.values()];
+    const before = this.#processes;
+    this.#processes = JSON.stringify(hosts.map(({ nodeId, starts }) => [nodeId, starts]));
+    const stands = hosts.some(({ clock, process }) => process === null || clock.isFrozen);
+    return this.#processes === before && !stands && this.#isFair();
+  }
+
+  #isFair(): boolean {
+    const { network } = this.#cluster;
+    return network.weather === FAIR_WEATHER && !network.isCut;
+  }
+
+  #mayTransfer(): boolean {
+    const sinceMs = this.#cluster.time.nowMs - (this.#lastTransfer?.atMs ?? -Infinity);
+    return this.#isFair() && sinceMs > TRANSFER_PAUSE_MS;
+  }
+
+  /** The present time without other faults, or a new one; null while there are faults. */
+  #quietNow(): QuietPeriod | null {
+    const before = this.#quiet;
+    const leaders = this.#cluster.living().filter(({ process }) => process?.node.isServing());
+    const [leader] = leaders;
+    if (leader === undefined || leaders.length > 1 || !isAwake(leader)) return null;
+    if (
+      before?.leader === leader &&
+      before.process === leader.process &&
+      isSameSuccessor(before, leader)
+    ) {
+      return before;
+    }
+    const successor = this.#cluster
+      .living()
+      .find((host) => host !== leader && isWell(host, leader));
+    if (successor === undefined || !isFine(leader)) return null;
+    const { process, troubles } = leader;
+    return {
+      leader,
+      process,
+      successor,
+      successorProcess: successor.process,
+      troubles,
+      troubledAtMs: null,
+    };
+  }
+}
+
+function isSameSuccessor({ successor, successorProcess }: QuietPeriod, leader: Host): boolean {
+  return successor.process === successorProcess && isWell(successor, leader);
+}
+
+function isAwake({ build, clock }: Host): boolean {
+  return !clock.isFrozen && buildAt(build).framesLevel >= FITNESS_LEVEL;
+}
+
+function isFine({ descriptorsFree, trouble, way }: Host): boolean {
+  return way === 'open' && descriptorsFree >= DESCRIPTORS_MIN && trouble.takesMs === undefined;
+}
+
+/** A voter without any fault that has all committed entries. */
+function isWell(host: Host, leader: Host): boolean {
+  const raft = host.process?.node.raftStatus();
+  const { commitIndex = Infinity, config } = leader.process?.node.raftStatus() ?? {};
+  if (raft === undefined || raft.damaged || raft.stalled || !isAwake(host)) return false;
+  const votes = config?.confState.voters.includes(host.nodeId) === true;
+  return votes && isFine(host) && commitIndex - raft.appliedIndex < 20;
+}

@@ -1,0 +1,133 @@
+/**
+ * The laws of the life cycle of alerts that hold in every run. The checker keeps its own account of the transitions.
+ *
+ * Promise: reports a resolution that is owed while the alert or a successor fires, a source whose breach has no alert, an
+ * unchanged reload that ends something, and an outcome in the log that differs from what the receiver saw.
+ */
+
+import { labelsText } from '../../../src/commands/labels.ts';
+import { checkSources } from '../../invariants/state.ts';
+import { hasRule } from '../../../src/projections/rules.ts';
+import type { State } from '../../../src/projections/state.ts';
+import type { Transition } from '../../../src/projections/transitions.ts';
+import type { AppliedEntry } from '../../../src/io/ports/node.ts';
+import { LawBroken } from '../checker.ts';
+import type { SimulatedCluster } from '../cluster.ts';
+import { nameOf } from '../receivers.ts';
+
+type Fact<Kind> = Extract<Transition, { readonly kind: Kind }>;
+
+const OF_SOURCES: ReadonlySet<Transition['kind']> = new Set(['firing', 'resolved', 'definition']);
+
+interface AlertLawsModules {
+  readonly cluster: SimulatedCluster;
+  readonly count: (condition: string) => void;
+}
+
+export class AlertLaws {
+  readonly #modules: AlertLawsModules;
+  /** Whether the whole log is folded with the rule that lets an alert list its sources. */
+  readonly #knowsSources: boolean;
+  readonly #firing = new Set<string>();
+  /** For each replaced alert, the firing alerts in which its problem goes on. */
+  readonly #successors = new Map<string, Set<string>>();
+  /** The firing and the resolved alerts of each notification, as receivers name them. */
+  readonly #contents = new Map<string, readonly (readonly string[])[]>();
+  /** The last configuration, as JSON. */
+  #file = '';
+
+  /** `version` is the reducer version at the beginning of the log. */
+  constructor(version: number, modules: AlertLawsModules) {
+    this.#modules = modules;
+    this.#knowsSources = hasRule(version, 'sharedAlerts');
+  }
+
+  /** Called when the first node folds an entry. */
+  applied(entry: AppliedEntry, state: State | undefined): void {
+    for (const [position, fact] of entry.transitions.entries()) {
+      if (fact.kind === 'firing') {
+        this.#firing.add(fact.fingerprint);
+        this.#successors.delete(fact.fingerprint);
+      } else if (fact.kind === 'resolved') this.#resolved(fact);
+      else if (fact.kind === 'config') this.#reloaded(entry, fact, position);
+      else if (fact.kind === 'notification' && fact.outcome !== undefined) this.#answered(fact);
+      else if (fact.kind === 'notification' && fact.row.status === 'owed') this.#owed(fact);
+    }
+    if (!this.#knowsSources || state === undefined) return;
+    if (!entry.transitions.some(({ kind }) => OF_SOURCES.has(kind))) return;
+    try {
+      checkSources(state);
+    } catch (error) {
+      const facts = `entry ${entry.index}: ${String(error)}`;
+      throw new LawBroken('an alert fires as long as one of its sources does', facts);
+    }
+  }
+
+  #resolved({ fingerprint, replacedBy = [] }: Fact<'resolved'>): void {
+    this.#firing.delete(fingerprint);
+    const successors = replacedBy.filter((each) => this.#firing.has(each));
+    for (const open of this.#successors.values()) {
+      if (open.delete(fingerprint)) for (const each of successors) open.add(each);
+    }
+    if (successors.length === 0) return;
+    this.#successors.set(fingerprint, new Set(successors));
+    this.#modules.count('alert replaced');
+  }
+
+  #owed({ id, row }: Fact<'notification'>): void {
+    if (row.tries > 0) return;
+    const names = (isResolved: boolean): readonly string[] =>
+      row.alerts
+        .filter(({ resolved }) => resolved === isResolved)
+        .map(({ labels }) => nameOf(labels))
+        .sort();
+    this.#contents.set(id, [names(false), names(true)]);
+    for (const { fingerprint, labels, resolved } of row.alerts) {
+      if (!resolved) continue;
+      const successors = this.#successors.get(fingerprint);
+      if (this.#firing.has(fingerprint) || (successors?.size ?? 0) > 0) {
+        const facts = `${labelsText(labels)} in notification ${id}`;
+        throw new LawBroken('no end is notified while the alert or a successor fires', facts);
+      }
+      this.#modules.count(
+        `end of ${successors === undefined ? 'an' : 'a replaced'} alert notified`,
+      );
+    }
+  }
+
+  #reloaded({ batch, index, transitions }: AppliedEntry, fact: Fact<'config'>, at: number): void {
+    const before = this.#file;
+    this.#file = JSON.stringify(fact.config);
+    // Another command of the entry may end an alert, and so may a timer that was due before the reload.
+    if (this.#file !== before || batch.commands.at(-1)?.kind !== 'config') return;
+    if (transitions.findLast(({ kind }) => kind === 'config') !== fact) return;
+    this.#modules.count('reload that changes nothing');
+    const end = transitions.slice(at).find(endsBreach);
+    if (end === undefined) return;
+    const facts = `entry ${index}: ${JSON.stringify(end)}`;
+    throw new LawBroken('a reload that changes nothing ends nothing', facts);
+  }
+
+  #answered({ id, outcome, wasAccepted }: Fact<'notification'>): void {
+    if (outcome === undefined || outcome.result === 'unknown') return;
+    if (wasAccepted === true) {
+      const end = this.#modules.cluster.receivers.endOf(id);
+      if (end === (outcome.result === 'delivered' ? 'delivered' : 'undelivered')) return;
+      const facts = `${id} is ${outcome.result}, and its service reports ${end}`;
+      throw new LawBroken('the log has what the receivers saw', facts);
+    }
+    const got = this.#modules.cluster.receivers.notifications.findLast(
+      (each) => each.id === id && each.try === outcome.try,
+    );
+    const recorded = outcome.result === 'delivered' ? this.#contents.get(id) : null;
+    const seen = got?.accepted === true ? [got.firing, got.resolved] : null;
+    if (JSON.stringify(recorded) === JSON.stringify(seen)) return;
+    const facts = `${id}/${outcome.try} is ${outcome.result}, and its receiver took ${JSON.stringify(seen)}`;
+    throw new LawBroken('the log has what the receivers saw', facts);
+  }
+}
+
+function endsBreach(fact: Transition): boolean {
+  if (fact.kind === 'resolved') return fact.cause !== 'expired';
+  return fact.kind === 'recovered' || fact.kind === 'alertCleared';
+}

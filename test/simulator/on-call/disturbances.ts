@@ -1,0 +1,93 @@
+/** What disturbs escalations in a simulated cluster: an alert that flaps and that nobody answers, and overrides. */
+
+import type { Command } from '../../../src/commands/command.ts';
+import { labelsFrom } from '../../../src/commands/labels.ts';
+import { OVERRIDE_KEEP_MS } from '../../../src/commands/overrides.ts';
+import { overridesOf } from '../../../src/projections/on-call/overrides.ts';
+import type { State } from '../../../src/projections/state.ts';
+import { RECURRING_LABEL } from '../checker.ts';
+import type { SimulatedCluster } from '../cluster.ts';
+import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
+
+const FLAPPING = labelsFrom([
+  ['alertname', 'flapping'],
+  ['group', 'flapping'],
+  [RECURRING_LABEL, 'flapping'],
+]);
+/** Each occurrence is shorter than the sum of the waits. Some dips lie between two ticks, and some include a tick. */
+const OCCURRENCE_MS_MAX = 12_000;
+const DIP_MS_MAX = 4_000;
+const FIRES_MS = 3_600_000;
+
+const OVERRIDE_PAUSE_MS_MAX = 12_000;
+const OVERRIDE_MS_MAX = 10_000;
+const OVERRIDE_LEAD_MS_MAX = 4_000;
+
+export class Disturbances {
+  readonly #cluster: SimulatedCluster;
+  readonly #random: SeededRandom;
+  readonly #untilMs: number;
+  #overrides = 0;
+
+  constructor(cluster: SimulatedCluster, seed: number, untilMs: number) {
+    this.#cluster = cluster;
+    this.#random = new SeededRandom(seed ^ 0xf1a9);
+    this.#untilMs = untilMs;
+  }
+
+  start(): void {
+    this.#flap(true);
+    this.#changeOverrides();
+  }
+
+  /** The alert ends up firing. */
+  #flap(fires: boolean): void {
+    if (!fires && this.#cluster.time.nowMs > this.#untilMs) return;
+    this.#propose((_, now) => {
+      const times = fires
+        ? { startsAt: now, endsAt: now + FIRES_MS }
+        : { startsAt: now - 1, endsAt: now - 1 };
+      const alert = { labels: FLAPPING, annotations: [], generatorUrl: '', ...times };
+      return { kind: 'alerts', source: 'client', alerts: [alert] };
+    });
+    const lastsMs = this.#span(fires ? OCCURRENCE_MS_MAX : DIP_MS_MAX);
+    this.#cluster.time.after(lastsMs, () => this.#flap(!fires));
+  }
+
+  #changeOverrides(): void {
+    if (this.#cluster.time.nowMs > this.#untilMs) return;
+    this.#propose((state, now) => this.#overrideOrCancellation(state, now));
+    this.#cluster.time.after(this.#span(OVERRIDE_PAUSE_MS_MAX), () => this.#changeOverrides());
+  }
+
+  /** Only the first schedule gets overrides. Half of them begin at once. */
+  #overrideOrCancellation(state: State, now: number): Command | undefined {
+    const { receivers = [], schedules = [] } = state.config?.command.config ?? {};
+    const schedule = schedules[0]?.name;
+    const person = this.#pick(receivers.filter(({ isPerson }) => isPerson === true))?.name;
+    if (schedule === undefined || person === undefined) return undefined;
+    const last = overridesOf(state, schedule).at(-1);
+    if (last !== undefined && now < last.endsAt && this.#random.next() < 0.5)
+      return { kind: 'cancelOverride', schedule, id: last.id };
+    const startsAt = now + (this.#random.next() < 0.5 ? 0 : this.#span(OVERRIDE_LEAD_MS_MAX));
+    const endsAt = startsAt + this.#span(OVERRIDE_MS_MAX);
+    const id = `override-${++this.#overrides}`;
+    const terms = { author: person, comment: '', forgetAt: endsAt + OVERRIDE_KEEP_MS };
+    return { kind: 'override', schedule, id, person, startsAt, endsAt, ...terms };
+  }
+
+  /** Through any member, also through a member that lags. */
+  #propose(commandFor: (state: State, now: number) => Command | undefined): void {
+    const node = this.#pick(this.#cluster.living())?.process?.node;
+    const command = node && commandFor(node.view().state, node.time().at);
+    if (command !== undefined) void node?.propose([command]);
+  }
+
+  #span(maxMs: number): number {
+    return 1 + Math.floor(this.#random.next() * maxMs);
+  }
+
+  #pick<Item>(items: readonly Item[]): Item | undefined {
+    return items[Math.floor(this.#random.next() * items.length)];
+  }
+}

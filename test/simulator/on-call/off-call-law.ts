@@ -1,0 +1,98 @@
+/**
+ * The law that only people who are on call are woken.
+ *
+ * Promise: reports an attempt that brings a person a firing alert which is new to them, unless a step names the person
+ * directly or they were on call a moment ago. The law asks the schedules, and trusts no row of an escalation.
+ */
+
+import type { Config } from '../../../src/commands/config.ts';
+import { configOf, routingOf } from '../../../src/projections/match/routing.ts';
+import { recipientOf } from '../../../src/projections/on-call/directory.ts';
+import { personOnCall } from '../../../src/projections/on-call/schedules.ts';
+import { hasRule } from '../../../src/projections/rules.ts';
+import type { Notification, State } from '../../../src/projections/state.ts';
+import type { LocalTimeIn } from '../../../src/projections/suppressors/muting.ts';
+import type { AppliedEntry } from '../../../src/io/ports/node.ts';
+import { LawBroken } from '../checker.ts';
+import type { SimulatedCluster } from '../cluster.ts';
+
+const ON_CALL = 'nobody who is off call gets a new firing alert';
+
+/** How long after the end of a shift an attempt may still begin: the hand-over is a decision, which takes time. */
+const HAND_OVER_MS = 2_000;
+
+/** What stays of a person when a reload changes their name and the order of their integrations. */
+function identityOf(config: Config, person: string): string {
+  const integrations = routingOf(config).receivers.get(person)?.integrations ?? [];
+  return integrations
+    .map(({ settings }) => settings)
+    .sort()
+    .join();
+}
+
+export class OffCallLaw {
+  readonly #cluster: SimulatedCluster;
+  readonly #localTimeIn: LocalTimeIn;
+  readonly #count: (condition: string) => void;
+  /** By {@link identityOf} a person, the log time of the last entry at which they were on call. */
+  readonly #onCallAt = new Map<string, number>();
+  /** By the settings of an integration, the alerts that it may take for firing. */
+  readonly #known = new Map<string, Set<string>>();
+
+  constructor(
+    cluster: SimulatedCluster,
+    localTimeIn: LocalTimeIn,
+    count: (condition: string) => void,
+  ) {
+    this.#cluster = cluster;
+    this.#localTimeIn = localTimeIn;
+    this.#count = count;
+  }
+
+  /** Called when the first node folds an entry. */
+  applied({ batch, transitions }: AppliedEntry, state: State | undefined): void {
+    const config = state?.config?.command.config;
+    if (state === undefined || config?.escalations === undefined) return;
+    for (const person of this.#onCall(state, batch.at, 0))
+      this.#onCallAt.set(identityOf(config, person), batch.at);
+    const named = config.escalations.flatMap(({ steps }) => steps.flatMap(({ notify }) => notify));
+    for (const fact of transitions) {
+      if (fact.kind !== 'notification') continue;
+      const person = fact.row.onCall?.person;
+      if (person === undefined || named.includes(person)) continue;
+      const settings = recipientOf(config, fact.row.integration)?.integration.settings ?? '';
+      const known = this.#known.get(settings) ?? new Set<string>();
+      this.#known.set(settings, known);
+      const { firing, resolved, status } = fact.row;
+      if (status === 'trying') this.#onAttempt(state, batch.at, fact.row, known);
+      if (status === 'delivered') for (const alert of resolved) known.delete(alert);
+      const mayHaveArrived =
+        status === 'delivered' || status === 'unconfirmed' || fact.outcome?.result === 'unknown';
+      if (mayHaveArrived) for (const alert of firing) known.add(alert);
+    }
+  }
+
+  #onAttempt(state: State, at: number, row: Notification, known: ReadonlySet<string>): void {
+    const { firing, integration, reason, receiver: person } = row;
+    const isOnCall =
+      at - (this.#onCallAt.get(identityOf(configOf(state).command.config, person)) ?? -Infinity) <=
+        HAND_OVER_MS || this.#onCall(state, at, HAND_OVER_MS).includes(person);
+    if (isOnCall || !hasRule(state, 'promptHandOvers')) return;
+    this.#count('attempt to a person who is off call');
+    const alert = firing.find((each) => !known.has(each));
+    if (alert !== undefined)
+      throw new LawBroken(ON_CALL, `${integration} gets ${alert} (${reason}) at ${at}`);
+  }
+
+  /** Who was on call `agoMs` before an entry, by log time or by any clock that a leader may believe. */
+  #onCall(state: State, at: number, agoMs: number): readonly string[] {
+    const wallMs = this.#cluster.wallMs();
+    const errors = new Set([0, ...this.#cluster.living().map(({ clock }) => clock.now() - wallMs)]);
+    const times = [...errors].flatMap((errorMs) => [at + errorMs, wallMs + errorMs]);
+    return (state.config?.command.config.schedules ?? []).flatMap((schedule) =>
+      times.flatMap(
+        (time) => personOnCall(state, schedule, Math.floor(time - agoMs), this.#localTimeIn) ?? [],
+      ),
+    );
+  }
+}

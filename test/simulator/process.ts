@@ -1,0 +1,143 @@
+/**
+ * One process of a simulated world: the production node, started with the data on its disk.
+ *
+ * Promise: it starts by the same steps as the daemon. Killing its clock ends it as `kill -9` would,
+ * if its disk and stores use that clock for their delays. Everything that exists longer than the
+ * process belongs to the world and is passed in.
+ */
+
+import type { Compressor, Digest, Disk } from '../../src/log/disk.ts';
+import type { LogIdentity } from '../../src/log/entry.ts';
+import type { Log } from '../../src/log/log.ts';
+import type { LocalTimeIn } from '../../src/projections/suppressors/muting.ts';
+import { SyncTimes, timedDisk } from '../../src/io/node/cluster/sync-times.ts';
+import { Node } from '../../src/io/node/node.ts';
+import type { NodeOptions } from '../../src/io/node/options.ts';
+import { openData } from '../../src/io/node/storage/open.ts';
+import type { NodeObserver } from '../../src/io/ports/node.ts';
+import type { Notifier } from '../../src/io/ports/notifier.ts';
+import type { PeerListView } from '../../src/io/ports/peer-list.ts';
+import type { HeapUse } from '../../src/io/ports/status.ts';
+import type { Logger, Random } from '../../src/io/ports/system.ts';
+import type { Transport } from '../../src/io/ports/transport.ts';
+import type { SnapshotStore } from '../../src/io/ports/snapshots.ts';
+import type { Build } from '../../src/projections/reducers.ts';
+import { openStoreIn } from '../../src/io/snapshots/store.ts';
+import type { KeyValues } from '../../src/io/snapshots/key-value.ts';
+import type { VirtualClock } from './virtual-clock.ts';
+
+export interface ProcessOptions extends Omit<
+  NodeOptions,
+  'addresses' | 'externalUrl' | 'finalizeInMs' | 'version'
+> {
+  readonly version?: string;
+  /** At once when left out. */
+  readonly finalizeInMs?: number | null;
+  /** The owner of a new log. */
+  readonly identity: LogIdentity;
+  /** Whether a new log belongs to a new cluster. */
+  readonly founds: boolean;
+  readonly hasOthers: boolean;
+  readonly segmentBytesMax: number;
+}
+
+export interface ProcessModules {
+  readonly clock: VirtualClock;
+  readonly random: Random;
+  readonly disk: Disk;
+  /** The directory next to the log, with copies of its durable mark and its vote record. */
+  readonly witnessDisk: Disk;
+  readonly digest: Digest;
+  readonly snapshots: SnapshotStore;
+  readonly transport: Transport;
+  readonly notifiers: readonly Notifier[];
+  readonly localTimeIn: LocalTimeIn;
+  readonly logger: Logger;
+  readonly observer: NodeObserver;
+  readonly peerList?: () => PeerListView | null;
+  /** File descriptors that the process may still open; not known when left out. */
+  readonly descriptorsFree?: () => number;
+  /** How full the heap is; not known when left out. */
+  readonly heapPercent?: () => number | undefined;
+  /** Its size; not known when left out. */
+  readonly heapBytes?: number | undefined;
+  /** Called when the node fails. */
+  readonly onFailure?: (error: Error) => void;
+}
+
+export interface Process {
+  readonly log: Log;
+  readonly node: Node;
+  /** Errors for which the node failed. */
+  readonly failures: readonly Error[];
+}
+
+/** Starts a process. Rejects with the reason if it refuses to start. */
+export async function startProcess(
+  options: ProcessOptions,
+  modules: ProcessModules,
+): Promise<Process> {
+  const { descriptorsFree, digest, heapBytes: limitBytes, logger, snapshots } = modules;
+  const measured = (bytes: number): Promise<HeapUse> =>
+    Promise.resolve({ usedPercent: modules.heapPercent?.() ?? 0, limitBytes: bytes });
+  const syncTimes = new SyncTimes(modules.clock);
+  const disk = timedDisk(modules.disk, syncTimes);
+  const witness = timedDisk(modules.witnessDisk, syncTimes);
+  const opened = await openData(
+    { ...options, fresh: options.identity },
+    { log: { disk, witness, digest, compressor: storing }, logger, snapshots },
+  );
+  if (!opened.ok) throw new Error(opened.message);
+  const { log, snapshot, start } = opened.data;
+  const failures: Error[] = [];
+  const node = new Node(
+    {
+      version: 'simulated',
+      finalizeInMs: 0,
+      ...options,
+      addresses: () => ({ http: `${options.name}:9093`, peer: `${options.name}:9094` }),
+      externalUrl: () => `http://${options.name}:9093`,
+    },
+    {
+      ...modules,
+      log,
+      vitals: {
+        syncMs: () => syncTimes.recentMs(),
+        descriptorsFree: () => descriptorsFree?.() ?? null,
+        heapPercent: () => modules.heapPercent?.() ?? null,
+        ...(limitBytes === undefined ? {} : { measureHeap: () => measured(limitBytes) }),
+      },
+      notifiers: new Map(modules.notifiers.map((notifier) => [notifier.type, notifier])),
+      onFailure: (error) => {
+        failures.push(error);
+        modules.onFailure?.(error);
+      },
+    },
+    start,
+    snapshot,
+  );
+  node.start();
+  return { log, node, failures };
+}
+
+/**
+ * Opens the snapshot store of a process. Rejects with the reason if the store is of a newer build.
+ */
+export async function openSnapshots(
+  database: KeyValues,
+  clock: VirtualClock,
+  build: Partial<Build> = {},
+): Promise<SnapshotStore> {
+  // A pause ends later in the same instant, so that other tasks run meanwhile and a killed process
+  // stops there.
+  const pace = { monotonicMs: () => clock.monotonicMs(), pause: () => clock.pause(0) };
+  const opened = await openStoreIn(database, build, pace);
+  if (!opened.ok) throw new Error(opened.message);
+  return opened.store;
+}
+
+/** Compresses nothing: a real compressor uses a separate thread, in real time. */
+export const storing: Compressor = {
+  compress: (bytes) => Promise.resolve(Uint8Array.from(bytes)),
+  decompress: (bytes) => Promise.resolve(Uint8Array.from(bytes)),
+};

@@ -1,0 +1,159 @@
+/** What people do in a simulated cluster with escalations: their alerts end and fire again; they acknowledge, silence and reload. */
+
+import type { Command } from '../../src/commands/command.ts';
+import type { Config } from '../../src/commands/config.ts';
+import { fingerprint, labelsFrom, type Labels } from '../../src/commands/labels.ts';
+import { RECURRING_LABEL } from './checker.ts';
+import type { SimulatedCluster } from './cluster.ts';
+import { Disturbances } from './on-call/disturbances.ts';
+import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
+
+const PAUSE_MS_MAX = 1_500;
+const FIRES_MS = 3_600_000;
+const ALERTS = ['a1', 'a2', 'b1', 'c1'].map((name) =>
+  labelsFrom([
+    ['alertname', name],
+    ['group', name.slice(0, 1)],
+    [RECURRING_LABEL, name],
+  ]),
+);
+
+export class Responders {
+  readonly #config: Config;
+  readonly #cluster: SimulatedCluster;
+  readonly #random: SeededRandom;
+  readonly #seed: number;
+  #silences = 0;
+
+  constructor(config: Config, seed: number, cluster: SimulatedCluster) {
+    this.#config = config;
+    this.#cluster = cluster;
+    this.#seed = seed;
+    this.#random = new SeededRandom(seed ^ 0xac5);
+  }
+
+  start(untilMs: number): void {
+    if (this.#config.escalations === undefined) return;
+    new Disturbances(this.#cluster, this.#seed, untilMs).start();
+    this.#act(untilMs);
+  }
+
+  /** They act through any member, also through one that lags. */
+  #act(untilMs: number): void {
+    const { time } = this.#cluster;
+    if (time.nowMs > untilMs) return;
+    const node = this.#pick(this.#cluster.living())?.process?.node;
+    const labels = this.#pick(ALERTS) ?? [];
+    if (node !== undefined) {
+      for (const command of this.#commands(labels, node.time().at, node.view().index))
+        void node.propose([command]);
+    }
+    time.after(1 + this.#random.next() * PAUSE_MS_MAX, () => this.#act(untilMs));
+  }
+
+  #commands(labels: Labels, now: number, seenIndex: number): readonly Command[] {
+    const alerts = [fingerprint(labels)];
+    const spanMs = 1_000 + Math.floor(this.#random.next() * 8_000);
+    const [fire, end] = [push(labels, now, now + FIRES_MS), push(labels, now - 1, now - 1)];
+    const ack: Command = {
+      kind: 'ack',
+      alerts,
+      author: this.#pick(['ana', 'ben']) ?? '',
+      // The law of occurrences reads from it what its author saw.
+      comment: String(seenIndex),
+      durationMs: this.#random.next() < 0.7 ? spanMs : null,
+      before: seenIndex + 1,
+    };
+    const choices: readonly (readonly Command[])[] = [
+      [fire],
+      [fire],
+      [fire],
+      [end],
+      [ack],
+      [ack],
+      [end, fire, ack],
+      [{ kind: 'unack', alerts }],
+      [this.#silence(labels, now, spanMs)],
+      [this.#reload(spanMs)],
+    ];
+    return this.#pick(choices) ?? [];
+  }
+
+  #silence([, value = '']: Labels, now: number, spanMs: number): Command {
+    return {
+      kind: 'silence',
+      id: '',
+      freshId: `silence-${++this.#silences}`,
+      matchers: [{ name: 'alertname', op: '=', value }],
+      startsAt: now,
+      endsAt: now + spanMs,
+      createdBy: 'ana',
+      comment: '',
+      annotations: [],
+    };
+  }
+
+  /** Apart from the waits, the configuration means the same, so the laws know the steps. */
+  #reload(waitMs: number): Command {
+    const variant = variantOf(this.#config, waitMs);
+    const escalations = (variant.escalations ?? []).map(({ name, steps }) => ({
+      name,
+      steps: steps.map(({ notify }) => ({ notify, waitMs })),
+    }));
+    const config = { ...variant, escalations };
+    return { kind: 'config', origin: 'tocsin.yml', source: '', externalUrl: null, config };
+  }
+
+  #pick<Item>(items: readonly Item[]): Item | undefined {
+    return items[Math.floor(this.#random.next() * items.length)];
+  }
+}
+
+/** A configuration with the same meaning. Each of the three lowest bits of `choice` selects one change. */
+function variantOf(config: Config, choice: number): Config {
+  const changes = [withOtherNames, withIntegrationsReversed, withChildRoute];
+  return changes.reduce((each, change, bit) => ((choice >> bit) & 1 ? change(each) : each), config);
+}
+
+/** Renames all people, schedules and policies. */
+function withOtherNames(config: Config): Config {
+  const { escalations = [], receivers, route, schedules = [] } = config;
+  const people = receivers.filter(({ isPerson }) => isPerson === true);
+  const names = new Set([...people, ...schedules, ...escalations].map(({ name }) => name));
+  const other = (name: string): string => (names.has(name) ? `new-${name}` : name);
+  return {
+    ...config,
+    route: { ...route, escalation: other(route.escalation ?? '') },
+    receivers: receivers.map((each) => ({ ...each, name: other(each.name) })),
+    schedules: schedules.map(({ name, rotations, ...rest }) => ({
+      ...rest,
+      name: other(name),
+      rotations: rotations.map((each) => ({ ...each, people: each.people.map(other) })),
+    })),
+    escalations: escalations.map(({ name, steps }) => ({
+      name: other(name),
+      steps: steps.map((each) => ({ ...each, notify: each.notify.map(other) })),
+    })),
+  };
+}
+
+/** All integrations of a simulated receiver have one type. */
+function withIntegrationsReversed(config: Config): Config {
+  const receivers = config.receivers.map((receiver) => ({
+    ...receiver,
+    integrations: receiver.integrations
+      .toReversed()
+      .map((each, position) => ({ ...each, position })),
+  }));
+  return { ...config, receivers };
+}
+
+/** A child that takes all alerts gives every group another key. */
+function withChildRoute(config: Config): Config {
+  return { ...config, route: { ...config.route, routes: [config.route] } };
+}
+
+function push(labels: Labels, startsAt: number, endsAt: number): Command {
+  const alert = { labels, annotations: [], startsAt, endsAt, generatorUrl: '' };
+  return { kind: 'alerts', source: 'client', alerts: [alert] };
+}

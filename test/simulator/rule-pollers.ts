@@ -1,0 +1,162 @@
+/**
+ * The members of a simulated cluster evaluate its Prometheus rules, and the laws of their state. Each turn is taken by
+ * any member, as in a permanent hand-over, so evaluations are repeated, overtaken, and compared with outdated states.
+ *
+ * Promise: reports an alert that fires early or without an evaluation, a result that the state has wrong, a label set that
+ * does not survive a fault, and one that is stuck at the end.
+ */
+
+import { fingerprint, labelsFrom, labelValue, type Labels } from '../../src/commands/labels.ts';
+import type { Config } from '../../src/commands/config.ts';
+import type { AlertingRule, RuleGroup } from '../../src/commands/rule-groups.ts';
+import { indexRules, type RuleIndex } from '../../src/projections/prometheus/definitions.ts';
+import {
+  activeSets,
+  groupStatus,
+  presentSets,
+  ruleStatus,
+} from '../../src/projections/prometheus/views.ts';
+import type { State } from '../../src/projections/state.ts';
+import { finished } from '../../src/projections/store/steps.ts';
+import { evaluationCommands, type RuleOutcome } from '../../src/projections/prometheus/changes.ts';
+import type { AppliedEntry } from '../../src/io/ports/node.ts';
+import { LawBroken } from './checker.ts';
+import type { SimulatedCluster } from './cluster.ts';
+import type { Listening } from './listening.ts';
+import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
+
+/** The label sets of each rule: one is always in the result, one until the faults end, and one comes and goes. */
+const INSTANCES = ['stays', 'ends', 'flaps'] as const;
+const FLAP_MS = 4_000;
+const FAILURE_SHARE = 0.1;
+
+interface PollersModules {
+  readonly cluster: SimulatedCluster;
+  readonly listening: Listening;
+  readonly count: (condition: string) => void;
+}
+
+interface Pending {
+  readonly since: number;
+  readonly leaders: number;
+}
+
+export class RulePollers {
+  readonly #index: RuleIndex;
+  readonly #seed: number;
+  readonly #modules: PollersModules;
+  readonly #random: SeededRandom;
+  readonly #pending = new Map<string, Pending>();
+  #leaders = 0;
+  /** In the time of the world. */
+  #faultsEndAt = Infinity;
+
+  constructor(config: Config, seed: number, modules: PollersModules) {
+    this.#index = indexRules(config);
+    this.#seed = seed;
+    this.#modules = modules;
+    this.#random = new SeededRandom(seed ^ 0x9011);
+  }
+
+  start(faultyMs: number): void {
+    this.#faultsEndAt = this.#modules.cluster.wallMs() + faultyMs;
+    for (const group of this.#index.groups.values()) this.#poll(group);
+  }
+
+  #poll(group: RuleGroup): void {
+    const { cluster } = this.#modules;
+    cluster.time.after(group.intervalMs * this.#random.next(), () => this.#poll(group));
+    const hosts = cluster.living();
+    const node = hosts[Math.floor(this.#random.next() * hosts.length)]?.process?.node;
+    if (node === undefined || !node.ready()) return;
+    const { state } = node.view();
+    const at = Math.floor(node.time().at / group.intervalMs) * group.intervalMs;
+    if (at <= (groupStatus(state, group.id)?.evaluatedAt ?? 0)) return;
+    const rules = group.rules.map((rule) => this.#outcomeOf(rule, at));
+    const outcome = { group: group.id, at, isAnswered: true, rules };
+    void node.propose(finished(evaluationCommands(state, outcome)));
+  }
+
+  #outcomeOf(rule: AlertingRule, at: number): RuleOutcome {
+    const fails = at < this.#faultsEndAt && this.#random.next() < FAILURE_SHARE;
+    const value = String(at % 7);
+    const alerts = (fails ? [] : this.#resultAt(rule, at)).map(
+      (labels) => [fingerprint(labels), { labels, annotations: ['value', value], value }] as const,
+    );
+    const error = fails ? 'no answer' : null;
+    return { rule: rule.id, error, tookMs: 0, generatorUrl: null, alerts: new Map(alerts) };
+  }
+
+  /** It depends on the time alone, as the result of a query does. */
+  #resultAt({ name }: AlertingRule, at: number): readonly Labels[] {
+    const isFaulty = at < this.#faultsEndAt;
+    const isUp = new SeededRandom(this.#seed ^ Math.floor(at / FLAP_MS)).next() < 0.6;
+    const isPresent = { stays: true, ends: isFaulty, flaps: isFaulty && isUp };
+    return INSTANCES.filter((instance) => isPresent[instance]).map((instance) =>
+      labelsFrom(Object.entries({ alertname: name, instance })),
+    );
+  }
+
+  /** Called when the first node folds an entry, with a state of that node. */
+  applied({ batch, transitions }: AppliedEntry, state: State | undefined): void {
+    if (this.#index.rules.size === 0) return;
+    const isEvaluation = batch.commands.some(({ kind }) => kind === 'evaluation');
+    for (const fact of transitions) {
+      if (fact.kind === 'leader') this.#leaders++;
+      if (fact.kind === 'ignored' && fact.command === 'evaluation')
+        this.#modules.count('evaluation ignored');
+      if (!('labels' in fact) || labelValue(fact.labels, 'instance') === '') continue;
+      const key = fact.labels.join(' ');
+      const hasEnded = fact.kind === 'resolved' || fact.kind === 'alertCleared';
+      if (hasEnded && labelValue(fact.labels, 'instance') === 'stays') {
+        throw new LawBroken('the state of a rule survives every fault', key);
+      }
+      if (fact.kind === 'alertPending') {
+        this.#pending.set(key, { since: batch.at, leaders: this.#leaders });
+      } else if (fact.kind === 'firing') {
+        if (!isEvaluation) throw new LawBroken('only an evaluation fires a rule', key);
+        this.#fired(key, fact.labels);
+      }
+    }
+    if (isEvaluation && state !== undefined) this.#expectResults(state);
+  }
+
+  #fired(key: string, labels: Labels): void {
+    const name = labelValue(labels, 'alertname');
+    const placed = [...this.#index.rules.values()].find(({ rule }) => rule.name === name);
+    const pending = this.#pending.get(key);
+    if (placed === undefined || pending === undefined)
+      throw new LawBroken('pending comes first', key);
+    const changes = this.#leaders - pending.leaders;
+    this.#modules.count(changes > 0 ? 'rule fired under another leader' : 'rule fired');
+    // The first evaluation may be an interval old, and each gap may count up to one.
+    const forMs = placed.rule.forMs - (1 + changes) * placed.group.intervalMs;
+    this.#modules.listening.expectListened(key, pending.since, forMs);
+  }
+
+  #expectResults(state: State): void {
+    for (const [id, { rule }] of this.#index.rules) {
+      const row = ruleStatus(state, id);
+      if (row?.error !== null) continue;
+      const expected = this.#resultAt(rule, row.evaluatedAt).map((labels) => fingerprint(labels));
+      const present = Array.from(presentSets(state, id), (set) => set.fingerprint);
+      if (present.join() === expected.sort().join()) continue;
+      throw new LawBroken('a rule has its last result', `${rule.name} at ${row.evaluatedAt}`);
+    }
+  }
+
+  /** The first law that does not hold yet at the end of a run, or null. */
+  unsettled(): LawBroken | null {
+    const { cluster } = this.#modules;
+    const state = cluster.living()[0]?.process?.node.view().state;
+    for (const [id, { rule }] of this.#index.rules) {
+      const sets = state === undefined ? [] : [...activeSets(state, id)];
+      const isNotified = cluster.receivers.notifications.some(
+        ({ accepted, firing }) => accepted && firing.includes(`${rule.name}(stays)`),
+      );
+      if (sets.length === 1 && sets[0]?.phase === 'firing' && isNotified) continue;
+      return new LawBroken('no alert of a rule is stuck', rule.name);
+    }
+    return null;
+  }
+}

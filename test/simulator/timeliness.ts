@@ -1,0 +1,58 @@
+/** The laws of version 8 of the fold: no tick is lost in a send, and no alert shows an old reading. */
+
+import type { Batch } from '../../src/commands/command.ts';
+import { hasMissedTick } from '../../src/projections/alerts/missed-ticks.ts';
+import { rowAt } from '../../src/projections/store/pages.ts';
+import { hasRule } from '../../src/projections/rules.ts';
+import type { State } from '../../src/projections/state.ts';
+import { get } from '../../src/projections/store/table.ts';
+import { seriesGenerationOf } from '../../src/projections/series/series-ids.ts';
+import { valueOfBreach } from '../../src/projections/series/values.ts';
+import { LawBroken } from './checker.ts';
+import type { Host } from './host.ts';
+
+type Count = (condition: string) => void;
+
+/** Called when a host has folded the entry with `batch`. */
+export function expectTimely({ process }: Host, batch: Batch, count: Count): void {
+  const state = process?.node.view().state;
+  if (state === undefined || batch.commands.some(({ kind }) => kind === 'reducers')) return;
+  if (hasRule(state, 'missedTicks')) expectCaughtUp(state, batch, count);
+  if (hasRule(state, 'newestValues')) expectNewestValues(state, batch, count);
+}
+
+function expectCaughtUp(state: State, { at, commands }: Batch, count: Count): void {
+  for (const command of commands) {
+    if (command.kind !== 'outcome') continue;
+    const row = get(state.notifications, command.notification);
+    const group = row === undefined ? undefined : get(state.groups, row.group);
+    if (row?.lastAt !== at || group?.flushed !== true) continue;
+    if (row.status === 'trying' || !hasMissedTick(group, row.integration)) continue;
+    // The attempt may have outlasted an earlier group of this key.
+    if ((group.owed[row.integration] ?? command.notification) !== command.notification) continue;
+    count('missed tick made due');
+    if (group.nextFlush <= at + 1) continue;
+    throw new LawBroken('a tick that fell into a send is due when the send ends', group.text);
+  }
+}
+
+function expectNewestValues(state: State, { commands }: Batch, count: Count): void {
+  const newest = new Map<number, number>();
+  for (const command of commands) {
+    if (command.kind !== 'observe') continue;
+    // The id of a name is known only to the fold.
+    if (command.names.length > 0) return;
+    // A reload may have given its ids to other series.
+    if ((command.generation ?? 0) < seriesGenerationOf(state.facts)) return;
+    for (const [i, id] of command.ids.entries()) newest.set(id, command.values[i] as number);
+  }
+  for (const [id, value] of newest) {
+    // The last reading was older than the newest point of the breach.
+    if (rowAt(state.newestPoints, id)?.older !== undefined) continue;
+    for (const breach of rowAt(state.breaches, id) ?? []) {
+      if (breach.value !== value) count('value changed in a breach');
+      if (valueOfBreach(state, breach, rowAt(state.values, id)) === value) continue;
+      throw new LawBroken('a breach has the newest reading', `series ${id} lacks ${value}`);
+    }
+  }
+}
