@@ -17,7 +17,7 @@ import { expressionChecksOf } from '../src/projections/conditions/compiled-check
 import { INITIAL_STATE } from '../src/projections/initial.ts';
 import { Projection } from '../src/projections/projection.ts';
 import { REDUCERS_MAX } from '../src/projections/reducers.ts';
-import { pagesOf, storedPage } from '../src/projections/store/snapshot-pages.ts';
+import { pagesOf, storedPage } from '../src/projections/tables/snapshot-pages.ts';
 import { finished, type Steps } from '../src/projections/store/steps.ts';
 import { hasDue } from '../src/projections/store/timers.ts';
 import { freezeStates } from '../src/projections/transaction.ts';

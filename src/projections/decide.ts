@@ -20,7 +20,7 @@ import { integrationKey, type Integration } from '../commands/config.ts';
 import { fittedFlush } from '../commands/entry-size.ts';
 import { LIMITS } from '../commands/limits.ts';
 import { certainlyNotified } from './notifications/uncertain-deliveries.ts';
-import { gapsSince } from './series/gaps.ts';
+import { gapsSince } from './time/gaps.ts';
 import { alertsNow } from './alerts/group-alerts.ts';
 import { isDecidedNext, STILL_SENDING } from './alerts/missed-ticks.ts';
 import type { LocalTimeIn } from './suppressors/muting.ts';

@@ -17,7 +17,7 @@ import { bytesOf, ENTRY_BYTES, ENTRY_COMMANDS } from '../commands/entry-size.ts'
 import { decide, type DecideOptions } from './decide.ts';
 import { dueSchedules, type NextCronTime } from './heartbeats/schedules.ts';
 import { decideDigests } from './on-call/digest-decisions.ts';
-import { hasPending } from './series/gaps.ts';
+import { hasPending } from './time/gaps.ts';
 import type { LocalTimeIn } from './suppressors/muting.ts';
 import type { State } from './state.ts';
 import { finished, type Steps } from './store/steps.ts';

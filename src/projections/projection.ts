@@ -24,9 +24,9 @@ import {
   deferredCount,
   limitReached,
   setAlertCapacity,
-} from './series/deferrals.ts';
+} from './alerts/deferrals.ts';
 import { flush } from './alerts/flushes.ts';
-import { resumeListening } from './series/gaps.ts';
+import { resumeListening } from './time/gaps.ts';
 import { heartbeatDue, ping, postponeHeartbeats, schedule } from './heartbeats/heartbeats.ts';
 import { postponeGroups } from './alerts/groups.ts';
 import { duringEdit, releaseReplaced } from './life-cycle/successors.ts';

@@ -9,8 +9,8 @@
 import { senderOf } from '../commands/senders.ts';
 import type { Cause } from '../commands/causes.ts';
 import { labelPairs, labelValue, type Labels } from '../commands/labels.ts';
-import { logTimeOf } from './client-time.ts';
-import { limitReached } from './series/deferrals.ts';
+import { logTimeOf } from './time/client-time.ts';
+import { limitReached } from './alerts/deferrals.ts';
 import { waitingAlertsInSteps } from './sources/registry.ts';
 import type { WaitingAlert } from './sources/source.ts';
 import type { Alert, Member, Notification, State } from './state.ts';

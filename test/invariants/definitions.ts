@@ -9,7 +9,7 @@ import { routeAt, routingOf } from '../../src/projections/match/routing.ts';
 import type { State } from '../../src/projections/state.ts';
 import { entries, get } from '../../src/projections/store/table.ts';
 import { definedIn, fileConfigOf, isInFile } from '../../src/projections/definitions/lists.ts';
-import { positionsOf } from '../../src/projections/definitions/own-routes.ts';
+import { positionsOf } from '../../src/projections/match/own-routes.ts';
 import { referable } from '../../src/projections/definitions/refusals.ts';
 
 /** One line for each thing that does not hold. */

@@ -44,7 +44,7 @@ import { fingerprint } from '../../src/commands/labels.ts';
 import { LIMITS } from '../../src/commands/limits.ts';
 import { faultsOfConditions } from './conditions.ts';
 import { faultsOfDefinitions } from './definitions.ts';
-import { deferredCount, limitReached } from '../../src/projections/series/deferrals.ts';
+import { deferredCount, limitReached } from '../../src/projections/alerts/deferrals.ts';
 import { heartbeatsOf } from '../../src/projections/heartbeats/definitions.ts';
 import { expectsPings, heartbeatTimer } from '../../src/projections/heartbeats/heartbeats.ts';
 import { senderTimer } from '../../src/projections/senders/senders.ts';

@@ -13,7 +13,7 @@ import { rowsOf } from '../../src/projections/store/pages.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { hasRule } from '../../src/projections/rules.ts';
-import { sizesOf, stateFrom } from '../../src/projections/store/snapshot-pages.ts';
+import { sizesOf, stateFrom } from '../../src/projections/tables/snapshot-pages.ts';
 import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { check, config } from '../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../support/scenario-fold.ts';

@@ -17,7 +17,7 @@ import { checkState } from '../invariants/state.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { seriesGenerationOf } from '../../src/projections/series/series-ids.ts';
-import { tableOf } from '../../src/projections/store/snapshot-pages.ts';
+import { tableOf } from '../../src/projections/tables/snapshot-pages.ts';
 import type { State } from '../../src/projections/state.ts';
 import { TABLES } from '../../src/projections/tables.ts';
 import { freezeStates } from '../../src/projections/transaction.ts';

@@ -6,7 +6,7 @@ import { IdSet } from '../../src/projections/store/id-set.ts';
 import { NameIndex } from '../../src/projections/store/name-index.ts';
 import { rowsOfPage } from '../../src/projections/store/page-rows.ts';
 import { changedPages } from '../../src/projections/store/pages.ts';
-import { pagesOf } from '../../src/projections/store/snapshot-pages.ts';
+import { pagesOf } from '../../src/projections/tables/snapshot-pages.ts';
 import { changedTable, emptyTable } from '../../src/projections/store/table.ts';
 import { finished } from '../../src/projections/store/steps.ts';
 import { TABLES, type State, type TableName } from '../../src/projections/tables.ts';

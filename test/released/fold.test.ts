@@ -15,7 +15,7 @@ import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { hasRule } from '../../src/projections/rules.ts';
 import type { State } from '../../src/projections/state.ts';
-import type { StatePage } from '../../src/projections/store/snapshot-pages.ts';
+import type { StatePage } from '../../src/projections/tables/snapshot-pages.ts';
 import * as edits from '../projections/definitions/histories.ts';
 import { CONFIG } from '../sim/runs.ts';
 import { ruleMonitors } from '../support/rule-groups.ts';

@@ -7,7 +7,7 @@
 import { encodeCanonical } from '../../src/log/codec.ts';
 import type { Digest } from '../../src/log/disk.ts';
 import { checkState } from '../invariants/state.ts';
-import { pagesOf, storedPage } from '../../src/projections/store/snapshot-pages.ts';
+import { pagesOf, storedPage } from '../../src/projections/tables/snapshot-pages.ts';
 import type { State } from '../../src/projections/state.ts';
 import { hasRule } from '../../src/projections/rules.ts';
 import { buildAt } from './builds.ts';

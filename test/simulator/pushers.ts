@@ -11,7 +11,7 @@ import type { Config } from '../../src/commands/config.ts';
 import { fingerprint, labelsFrom, sameLabels } from '../../src/commands/labels.ts';
 import { expandRefresh } from '../../src/projections/alerts/refreshes.ts';
 import { END_AHEAD_MS, NEAR_END_MS } from '../../src/projections/alerts/pushed-ends.ts';
-import { logTimeOf } from '../../src/projections/client-time.ts';
+import { logTimeOf } from '../../src/projections/time/client-time.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import type { Alert, State } from '../../src/projections/state.ts';
 import { get } from '../../src/projections/store/table.ts';

@@ -11,7 +11,7 @@ import type { Config, Shard } from '../../src/commands/config.ts';
 import { labelsFrom, labelValue } from '../../src/commands/labels.ts';
 import { senderOf, withSender, type SenderSignal } from '../../src/commands/senders.ts';
 import { SHARD_DOWN } from '../../src/projections/senders/senders.ts';
-import { owns, shardOf } from '../../src/projections/shards/ownership.ts';
+import { owns, shardOf } from '../../src/projections/match/ownership.ts';
 import type { State } from '../../src/projections/state.ts';
 import { rowsOf } from '../../src/projections/store/pages.ts';
 import { entries, get } from '../../src/projections/store/table.ts';

@@ -8,7 +8,7 @@ import type { LevelFolder } from '../../src/io/snapshots/leveldb/open.ts';
 import { encodePartCount, PART_BYTES, PART_KEYS } from '../../src/io/snapshots/parts.ts';
 import { openSnapshotsReadOnly } from '../../src/io/snapshots/read-only.ts';
 import { rootOf } from '../../src/io/snapshots/root.ts';
-import { stateFrom, type StatePage } from '../../src/projections/store/snapshot-pages.ts';
+import { stateFrom, type StatePage } from '../../src/projections/tables/snapshot-pages.ts';
 import type { State } from '../../src/projections/state.ts';
 import { changedTable, entries } from '../../src/projections/store/table.ts';
 import { REDUCERS_MAX } from '../../src/projections/reducers.ts';

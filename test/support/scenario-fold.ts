@@ -8,7 +8,7 @@ import {
   restoredPage,
   stateFrom,
   storedPage,
-} from '../../src/projections/store/snapshot-pages.ts';
+} from '../../src/projections/tables/snapshot-pages.ts';
 import type { State } from '../../src/projections/state.ts';
 import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 

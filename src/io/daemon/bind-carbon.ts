@@ -1,6 +1,6 @@
 /** Binds the carbon ports, and closes them with the daemon. */
 
-import { shardOf } from '../../projections/shards/ownership.ts';
+import { shardOf } from '../../projections/match/ownership.ts';
 import { listenCarbon } from '../monitors/carbon/carbon.ts';
 import type { IngestCounters } from '../monitors/ingest-counters.ts';
 import type { NodeHandle } from '../ports/node.ts';

@@ -25,7 +25,7 @@ import {
   restoredPage,
   storedPageInSteps,
   type StatePage,
-} from '../../projections/store/snapshot-pages.ts';
+} from '../../projections/tables/snapshot-pages.ts';
 import type { View } from '../ports/node.ts';
 
 const MAGIC = Buffer.from('TOCSINBK', 'latin1');

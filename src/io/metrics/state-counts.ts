@@ -6,7 +6,7 @@
  */
 
 import { waitingCounts } from '../../projections/sources/registry.ts';
-import { logTimeOf } from '../../projections/client-time.ts';
+import { logTimeOf } from '../../projections/time/client-time.ts';
 import { silenceStatus, type SilenceStatus } from '../../projections/suppressors/silences.ts';
 import type {
   Alert,

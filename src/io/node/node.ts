@@ -13,7 +13,7 @@ import type { Admin } from '../../commands/admin.ts';
 import type { Command } from '../../commands/command.ts';
 import type { Observe } from '../../commands/observe.ts';
 import { isLaterEpoch } from '../../log/epoch.ts';
-import { hasPending } from '../../projections/series/gaps.ts';
+import { hasPending } from '../../projections/time/gaps.ts';
 import type { NodeId, RaftStatus } from '../../raft/types.ts';
 import { lagText } from '../lib/text/lag-text.ts';
 import type { OnReadingsLost, Proposed } from '../ports/ingest.ts';

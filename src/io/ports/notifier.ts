@@ -1,6 +1,6 @@
 /** The ports between the node and the senders of notifications. */
 
-import type { HandOver } from '../../projections/notifications/hand-over.ts';
+import type { HandOver } from '../../projections/shards/hand-over.ts';
 import type { TemplateFile } from '../../commands/config.ts';
 import type { Labels } from '../../commands/labels.ts';
 import type { Receipt } from '../../commands/delivery.ts';

@@ -39,8 +39,8 @@ import {
   READING,
   type Samples,
 } from '../../projections/windows/samples.ts';
-import { limitReached } from '../../projections/series/deferrals.ts';
-import { endOfWait, listeningTime } from '../../projections/series/gaps.ts';
+import { limitReached } from '../../projections/alerts/deferrals.ts';
+import { endOfWait, listeningTime } from '../../projections/time/gaps.ts';
 import type { State } from '../../projections/state.ts';
 import { rowAt } from '../../projections/store/pages.ts';
 import { firstOf, type Steps } from '../../projections/store/steps.ts';

@@ -8,7 +8,7 @@
 
 import { integrationKey } from '../../commands/config.ts';
 import { causesByField, causeText } from '../../commands/causes.ts';
-import { logTimeOf } from '../../projections/client-time.ts';
+import { logTimeOf } from '../../projections/time/client-time.ts';
 import { matchesAll } from '../../projections/match/matching.ts';
 import { repeatsAt } from '../../projections/decide.ts';
 import {

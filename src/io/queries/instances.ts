@@ -11,8 +11,8 @@ import {
 import type { InstanceView } from '../../projections/conditions/views.ts';
 import { alertLabels, inBreach, type CompiledCheck } from '../../projections/match/checks.ts';
 import { hasRule } from '../../projections/rules.ts';
-import { limitReached } from '../../projections/series/deferrals.ts';
-import { firesAt } from '../../projections/series/gaps.ts';
+import { limitReached } from '../../projections/alerts/deferrals.ts';
+import { firesAt } from '../../projections/time/gaps.ts';
 import { valueOfBreach } from '../../projections/series/values.ts';
 import type { State } from '../../projections/state.ts';
 import { idAt, pagesIn, rowAt } from '../../projections/store/pages.ts';

@@ -2,8 +2,8 @@
 
 import { fingerprint } from '../../commands/labels.ts';
 import { marksOf, senderOf, TAKE_OVER_MAX, type MovedSeries } from '../../commands/senders.ts';
-import { owns } from '../../projections/shards/ownership.ts';
-import { isHeld } from '../../projections/senders/holds.ts';
+import { owns } from '../../projections/match/ownership.ts';
+import { isHeld } from '../../projections/alerts/holds.ts';
 import { settledMs } from '../../projections/senders/moves.ts';
 import type { Alert, State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/store/steps.ts';

@@ -2,7 +2,7 @@
 
 import { byCodePoint } from '../../commands/labels.ts';
 import { senderOf } from '../../commands/senders.ts';
-import { isHeld } from '../../projections/senders/holds.ts';
+import { isHeld } from '../../projections/alerts/holds.ts';
 import { isMoving } from '../../projections/senders/moves.ts';
 import type { Alert, State } from '../../projections/state.ts';
 import { entries, get } from '../../projections/store/table.ts';

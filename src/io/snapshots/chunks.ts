@@ -13,7 +13,7 @@ import {
   stateFrom,
   storedPageInSteps,
   type StatePage,
-} from '../../projections/store/snapshot-pages.ts';
+} from '../../projections/tables/snapshot-pages.ts';
 import type { State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/store/steps.ts';
 import { hasRule } from '../../projections/rules.ts';

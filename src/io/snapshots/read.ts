@@ -7,7 +7,7 @@
 
 import { MalformedCommand } from '../../commands/schema.ts';
 import { decodeCanonical } from '../../log/codec.ts';
-import { restoredPage } from '../../projections/store/snapshot-pages.ts';
+import { restoredPage } from '../../projections/tables/snapshot-pages.ts';
 import { finished } from '../../projections/store/steps.ts';
 import type { Manifest } from '../ports/snapshots.ts';
 import type { ReadableKeyValues } from './key-value.ts';

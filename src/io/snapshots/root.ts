@@ -8,7 +8,7 @@
 
 import { encodeCanonical, rowsToEncode } from '../../log/codec.ts';
 import { reducerVersionOf } from '../../projections/reducers.ts';
-import { pagesOf, storedPage } from '../../projections/store/snapshot-pages.ts';
+import { pagesOf, storedPage } from '../../projections/tables/snapshot-pages.ts';
 import type { State } from '../../projections/state.ts';
 import { chunkList, rootOfList, sha256Hex, type Chunk } from './format.ts';
 

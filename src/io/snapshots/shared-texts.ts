@@ -10,7 +10,7 @@ import { labelValue, sameLabels, type Labels } from '../../commands/labels.ts';
 import { ShortTexts } from '../../commands/short-texts.ts';
 import { decodeCanonical } from '../../log/codec.ts';
 import type { RowPage } from '../../projections/store/row-page.ts';
-import { tableOf, type StatePage } from '../../projections/store/snapshot-pages.ts';
+import { tableOf, type StatePage } from '../../projections/tables/snapshot-pages.ts';
 import type { Alert, Group, Notification, NotifiedAlert } from '../../projections/state.ts';
 import type { Chunk } from './format.ts';
 import { decodeNotifications } from './notification-page.ts';

@@ -10,7 +10,7 @@
 
 import { INITIAL_STATE } from '../../projections/initial.ts';
 import { REDUCERS_MAX } from '../../projections/reducers.ts';
-import { UnusableSnapshot } from '../../projections/store/snapshot-pages.ts';
+import { UnusableSnapshot } from '../../projections/tables/snapshot-pages.ts';
 import type { State } from '../../projections/state.ts';
 import type {
   FoldedReadings,

@@ -14,7 +14,7 @@ import {
   logTimeOf,
   postponeRow,
   type ByClientClock,
-} from '../client-time.ts';
+} from '../time/client-time.ts';
 import { passToNextSource, withPushInFront } from '../life-cycle/shared-alerts.ts';
 import {
   isOver,
@@ -23,9 +23,9 @@ import {
   withPredecessors,
   withSettledSuccessors,
 } from '../life-cycle/successors.ts';
-import { countCheckAlert } from '../series/deferrals.ts';
-import { hold, isHeld } from '../senders/holds.ts';
-import { lostSince } from '../series/gaps.ts';
+import { countCheckAlert } from './deferrals.ts';
+import { hold, isHeld } from './holds.ts';
+import { lostSince } from '../time/gaps.ts';
 import { joinGroups, joinToEnd } from './groups.ts';
 import { isNearEnd, isPushedEnd } from './pushed-ends.ts';
 import { pushOf, takesRefresh } from './refreshes.ts';

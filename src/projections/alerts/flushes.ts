@@ -8,7 +8,7 @@
 import { integrationKey } from '../../commands/config.ts';
 import type { Flush, Verdict } from '../../commands/decisions.ts';
 import { isOver } from '../life-cycle/successors.ts';
-import { gapsSince } from '../series/gaps.ts';
+import { gapsSince } from '../time/gaps.ts';
 import {
   intervalOf,
   MEMBERS_PER_STEP,

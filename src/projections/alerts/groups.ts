@@ -9,7 +9,7 @@
 
 import { castDraft } from 'immer';
 import { integrationKey } from '../../commands/config.ts';
-import { logTimeOf } from '../client-time.ts';
+import { logTimeOf } from '../time/client-time.ts';
 import { isOver } from '../life-cycle/successors.ts';
 import { withUncertain, uncertainWithout } from '../notifications/uncertain-deliveries.ts';
 import { isEmpty } from '../store/pages.ts';

@@ -11,7 +11,7 @@ import {
   type RefreshAlerts,
 } from '../../commands/alerts.ts';
 import { sameLabels } from '../../commands/labels.ts';
-import { clientTimeOf } from '../client-time.ts';
+import { clientTimeOf } from '../time/client-time.ts';
 import type { Alert, State } from '../state.ts';
 import { get } from '../store/table.ts';
 

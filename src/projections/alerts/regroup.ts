@@ -13,7 +13,7 @@
 import type { Config } from '../../commands/config.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import { joinGroup } from './groups.ts';
-import { FIRST_DEFINED_ROUTE } from '../definitions/own-routes.ts';
+import { FIRST_DEFINED_ROUTE } from '../match/own-routes.ts';
 import { LargeMap } from '../store/large-map.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
 import {

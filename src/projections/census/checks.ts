@@ -20,8 +20,8 @@ import {
   type Watching,
 } from '../match/checks.ts';
 import type { Glob } from '../match/glob.ts';
-import { isElsewhere } from '../shards/check-placement.ts';
-import { shardOf } from '../shards/ownership.ts';
+import { isElsewhere } from '../conditions/check-placement.ts';
+import { shardOf } from '../match/ownership.ts';
 import type { AppliedConfig, State } from '../state.ts';
 import { instanceKey } from '../conditions/instance-rows.ts';
 import { forCandidates, SEARCHED_MAX } from '../series/matching-series.ts';

@@ -17,7 +17,7 @@ import { rowsOfState } from '../conditions/views.ts';
 import { READ_AT_LOG_TIME } from '../windows/samples.ts';
 import { checksOf, watchingOf, type Checks, type Watching } from '../match/checks.ts';
 import { hasRule } from '../rules.ts';
-import { listeningTime } from '../series/gaps.ts';
+import { listeningTime } from '../time/gaps.ts';
 import { forCandidates } from '../series/matching-series.ts';
 import { readSince, readTimeOf, staleAgeOf } from '../series/read-times.ts';
 import { seriesTotal } from '../series/series-ids.ts';

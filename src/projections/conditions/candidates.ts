@@ -8,7 +8,7 @@ import { fingerprint, labelValue, type Labels } from '../../commands/labels.ts';
 import { makePending, type Phase } from '../life-cycle/life-cycle.ts';
 import { alertLabels, inBreach, type CompiledCheck } from '../match/checks.ts';
 import { adoptBreach, dropBreach, phaseOfBreach, plainAlert } from '../series/breaches.ts';
-import { listeningTime } from '../series/gaps.ts';
+import { listeningTime } from '../time/gaps.ts';
 import { seriesName } from '../series/series-ids.ts';
 import { STALE_AFTER_MS, type ExpressionCheck } from '../../commands/expression-checks.ts';
 import type { Steps } from '../store/steps.ts';

@@ -5,7 +5,7 @@
  * from its step on; `N of M` does not count it.
  */
 
-import { listeningTime } from '../series/gaps.ts';
+import { listeningTime } from '../time/gaps.ts';
 import type { Steps } from '../store/steps.ts';
 import type { NamedInstance } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';

@@ -5,7 +5,7 @@
  * `held` must see every result, and each term must report when it changes.
  */
 
-import { endOfWait, RETURN_MS, type Resumptions } from '../series/gaps.ts';
+import { endOfWait, RETURN_MS, type Resumptions } from '../time/gaps.ts';
 import { sorted, type Steps } from '../store/steps.ts';
 import type { Instance } from '../tables/conditions.ts';
 import { valueOfBuckets } from '../windows/buckets.ts';

@@ -6,7 +6,7 @@
  */
 
 import { endAlert } from '../life-cycle/life-cycle.ts';
-import { listeningTime } from '../series/gaps.ts';
+import { listeningTime } from '../time/gaps.ts';
 import { EMPTY_LIST, withItem, withoutItem } from '../store/sorted-list.ts';
 import { newInstance, type NamedInstance } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';

@@ -4,7 +4,7 @@
  * Promise: it is never later than the next deadline. An early timer is not moved, so most readings change no timer.
  */
 
-import { gapsSince } from '../series/gaps.ts';
+import { gapsSince } from '../time/gaps.ts';
 import type { Instance } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';
 

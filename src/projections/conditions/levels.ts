@@ -18,7 +18,7 @@ import {
 } from '../life-cycle/life-cycle.ts';
 import { inBreach } from '../match/checks.ts';
 import { hasRule } from '../rules.ts';
-import { gapsSince, listeningTime } from '../series/gaps.ts';
+import { gapsSince, listeningTime } from '../time/gaps.ts';
 import { expectsTakeOvers, hasRecover } from '../series/undecided.ts';
 import type { Facts } from '../state.ts';
 import type { Instance, LevelAlert } from '../tables/conditions.ts';

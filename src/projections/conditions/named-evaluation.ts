@@ -5,7 +5,7 @@
  */
 
 import { hasRule } from '../rules.ts';
-import type { Resumptions } from '../series/gaps.ts';
+import type { Resumptions } from '../time/gaps.ts';
 import type { State } from '../state.ts';
 import { EMPTY_LIST, itemsOf } from '../store/sorted-list.ts';
 import type { Steps } from '../store/steps.ts';

@@ -6,9 +6,9 @@
  */
 
 import { hasRule } from '../rules.ts';
-import { listeningTime } from '../series/gaps.ts';
-import { isHomeOf } from '../shards/check-placement.ts';
-import { shardOf } from '../shards/ownership.ts';
+import { listeningTime } from '../time/gaps.ts';
+import { isHomeOf } from './check-placement.ts';
+import { shardOf } from '../match/ownership.ts';
 import { EMPTY_LIST, itemsOf } from '../store/sorted-list.ts';
 import type { Steps } from '../store/steps.ts';
 import type { NamedInstance } from '../tables/conditions.ts';

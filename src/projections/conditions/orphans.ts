@@ -5,7 +5,7 @@ import { labelsOfAlert, type SourceAlert } from '../life-cycle/life-cycle.ts';
 import type { Labels } from '../../commands/labels.ts';
 import { hasRule } from '../rules.ts';
 import { phaseOfBreach, plainAlert } from '../series/breaches.ts';
-import { gapsSince, listeningTime } from '../series/gaps.ts';
+import { gapsSince, listeningTime } from '../time/gaps.ts';
 import type { SortedList } from '../store/sorted-list.ts';
 import type { Instance, LevelAlert } from '../tables/conditions.ts';
 import type { Breach } from '../tables/series.ts';

@@ -13,7 +13,7 @@ import { endAlert } from '../life-cycle/life-cycle.ts';
 import { alertLabels } from '../match/checks.ts';
 import { hasRule } from '../rules.ts';
 import { adoptBreach, dropBreach, endBreach } from '../series/breaches.ts';
-import { listeningTime } from '../series/gaps.ts';
+import { listeningTime } from '../time/gaps.ts';
 import { requireSeries, watchers } from '../series/series.ts';
 import { LargeMap } from '../store/large-map.ts';
 import { listChanges } from '../store/list-changes.ts';

@@ -6,7 +6,7 @@
  */
 
 import { endAlert } from '../life-cycle/life-cycle.ts';
-import { listeningTime, type Resumptions } from '../series/gaps.ts';
+import { listeningTime, type Resumptions } from '../time/gaps.ts';
 import { seriesName } from '../series/series-ids.ts';
 import { finished } from '../store/steps.ts';
 import { visitRows } from '../store/visited.ts';

@@ -1,6 +1,6 @@
 /** What queries read of expression checks: their instances, and the values behind a result. */
 
-import { listeningTime } from '../series/gaps.ts';
+import { listeningTime } from '../time/gaps.ts';
 import type { State } from '../state.ts';
 import { rowAt, rowsOf } from '../store/pages.ts';
 import type { Steps } from '../store/steps.ts';

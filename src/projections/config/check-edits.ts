@@ -13,7 +13,7 @@ import { meaningOf } from '../conditions/kept-history.ts';
 import { checksOf } from '../match/checks.ts';
 import type { Glob } from '../match/glob.ts';
 import { hasRule } from '../rules.ts';
-import { listeningTime } from '../series/gaps.ts';
+import { listeningTime } from '../time/gaps.ts';
 import { staleAfterOf } from '../series/read-times.ts';
 import { listChanges } from '../store/list-changes.ts';
 import type { Steps } from '../store/steps.ts';

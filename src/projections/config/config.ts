@@ -29,7 +29,7 @@ import { hasRule } from '../rules.ts';
 import { regroup } from '../alerts/regroup.ts';
 import { routingInSteps } from '../match/routing.ts';
 import { MISSING_TIMER, requireSeries, watch, watchers } from '../series/series.ts';
-import { shardOf, shardText } from '../shards/ownership.ts';
+import { shardOf, shardText } from '../match/ownership.ts';
 import { releaseMoved, requireOwnSeries } from '../shards/release.ts';
 import type { Facts, State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';

@@ -25,7 +25,12 @@ import type { Defined, MergedConfig } from '../tables/config.ts';
 import type { Transaction } from '../transaction.ts';
 import { changeChecks } from './changed-checks.ts';
 import { changedLists, countsOf, withLists } from './lists.ts';
-import { FIRST_DEFINED_ROUTE, groupAlike, RoutePlacer, withoutUnusedRoutes } from './own-routes.ts';
+import {
+  FIRST_DEFINED_ROUTE,
+  groupAlike,
+  RoutePlacer,
+  withoutUnusedRoutes,
+} from '../match/own-routes.ts';
 import { refusalOfDefine, usesOf } from './refusals.ts';
 import { reroute } from './reroute.ts';
 import { definitionsOf } from './take-over.ts';

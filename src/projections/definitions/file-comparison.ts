@@ -18,7 +18,7 @@ import type { Steps } from '../store/steps.ts';
 import type { DefinedRoute, MergedConfig } from '../tables/config.ts';
 import type { DefinitionRow } from '../tables/definitions.ts';
 import { definedIn, itemsIn, LIST_NAMES } from './lists.ts';
-import { RoutePlacer } from './own-routes.ts';
+import { RoutePlacer } from '../match/own-routes.ts';
 
 interface Named {
   readonly name: string;

@@ -17,7 +17,7 @@ import {
   type DefinitionKind,
   type WrittenRoute,
 } from '../../commands/definitions.ts';
-import { SPREAD_HINT, whySpread } from '../shards/check-placement.ts';
+import { SPREAD_HINT, whySpread } from '../conditions/check-placement.ts';
 import type { Steps } from '../store/steps.ts';
 import { entries, get } from '../store/table.ts';
 import type { State } from '../state.ts';

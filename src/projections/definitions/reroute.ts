@@ -18,7 +18,7 @@ import { moveDips } from '../reload/rerouted-dips.ts';
 import { moveNotified } from '../reload/rerouted.ts';
 import { sorted, type Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
-import { FIRST_DEFINED_ROUTE } from './own-routes.ts';
+import { FIRST_DEFINED_ROUTE } from '../match/own-routes.ts';
 
 /** `names` are those of checks and heartbeats. */
 export function* reroute(tx: Transaction, names: ReadonlySet<string>): Steps<void> {

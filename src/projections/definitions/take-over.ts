@@ -14,7 +14,7 @@ import type { DefinitionRow } from '../tables/definitions.ts';
 import type { Transaction } from '../transaction.ts';
 import { fileComparison } from './file-comparison.ts';
 import { countsOf, isInFile } from './lists.ts';
-import { RoutePlacer, withoutUnusedRoutes } from './own-routes.ts';
+import { RoutePlacer, withoutUnusedRoutes } from '../match/own-routes.ts';
 import { withRemaining, type DefinitionsView } from './refusals.ts';
 
 /** The replaced definitions that a warning names. */

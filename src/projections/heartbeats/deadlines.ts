@@ -1,7 +1,7 @@
 /** When a heartbeat is due, and when it is down. A gap counts towards neither `interval` nor `grace`. */
 
 import type { Heartbeat } from '../../commands/heartbeats.ts';
-import { endOfWait, gapsSince } from '../series/gaps.ts';
+import { endOfWait, gapsSince } from '../time/gaps.ts';
 import type { Facts } from '../state.ts';
 import type { HeartbeatRow, Instant } from '../tables/heartbeats.ts';
 

@@ -16,8 +16,8 @@ import {
   type SourceAlert,
 } from '../life-cycle/life-cycle.ts';
 import { hasRule } from '../rules.ts';
-import { listeningTime } from '../series/gaps.ts';
-import { owns, shardOf } from '../shards/ownership.ts';
+import { listeningTime } from '../time/gaps.ts';
+import { owns, shardOf } from '../match/ownership.ts';
 import type { State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';

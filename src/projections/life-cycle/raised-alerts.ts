@@ -2,9 +2,9 @@
 
 import { fingerprint } from '../../commands/labels.ts';
 import { beginFiring, resolveAlert, reuseIfEqual, withLinks } from '../alerts/alerts.ts';
-import { clientTimeOf } from '../client-time.ts';
+import { clientTimeOf } from '../time/client-time.ts';
 import { hasRule } from '../rules.ts';
-import { chargeLargeAlert, countCheckAlert, limitReachedIn } from '../series/deferrals.ts';
+import { chargeLargeAlert, countCheckAlert, limitReachedIn } from '../alerts/deferrals.ts';
 import type { Alert } from '../state.ts';
 import type { Claim } from '../tables/alerts.ts';
 import type { Transaction } from '../transaction.ts';

@@ -8,9 +8,9 @@
  */
 
 import { joinGroups } from '../alerts/groups.ts';
-import { logTimeOf } from '../client-time.ts';
+import { logTimeOf } from '../time/client-time.ts';
 import { ownerOf } from '../match/routing.ts';
-import { countCheckAlert } from '../series/deferrals.ts';
+import { countCheckAlert } from '../alerts/deferrals.ts';
 import type { Alert } from '../state.ts';
 import type { Claim, Origin } from '../tables/alerts.ts';
 import type { Transaction } from '../transaction.ts';

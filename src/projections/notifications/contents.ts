@@ -2,7 +2,7 @@
 
 import type { Flush, Reason, Verdict } from '../../commands/decisions.ts';
 import { MEMBERS_PER_STEP } from '../alerts/groups.ts';
-import { byClientClock } from '../client-time.ts';
+import { byClientClock } from '../time/client-time.ts';
 import { isOver } from '../life-cycle/successors.ts';
 import { configOf } from '../match/routing.ts';
 import { selectionFor, type DecidedAlerts, type Selection } from '../on-call/announced.ts';

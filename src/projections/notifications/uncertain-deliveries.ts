@@ -7,7 +7,7 @@
  * duplicate.
  */
 
-import { logTimeOf } from '../client-time.ts';
+import { logTimeOf } from '../time/client-time.ts';
 import type {
   Group,
   UncertainDelivery,

@@ -8,7 +8,7 @@
 
 import { integrationKey, type Config } from '../../commands/config.ts';
 import type { Flush, Reach } from '../../commands/decisions.ts';
-import { logTimeOf } from '../client-time.ts';
+import { logTimeOf } from '../time/client-time.ts';
 import { configOf, integrationsOf, routingOf } from '../match/routing.ts';
 import { hasRule } from '../rules.ts';
 import type { Group } from '../state.ts';

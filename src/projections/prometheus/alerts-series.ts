@@ -1,6 +1,6 @@
 /** Rules that read `ALERTS` or `ALERTS_FOR_STATE`, which Prometheus scrapes from Tocsin. */
 
-import { RETURN_MS } from '../series/gaps.ts';
+import { RETURN_MS } from '../time/gaps.ts';
 import type { State } from '../state.ts';
 import { ruleIndexOf } from './definitions.ts';
 

@@ -8,7 +8,7 @@ import type { Evaluation, RuleResult } from '../../commands/evaluation.ts';
 import { duringEdit } from '../life-cycle/successors.ts';
 import { alertsPerStep } from '../match/routing.ts';
 import { hasRule } from '../rules.ts';
-import { listeningTime } from '../series/gaps.ts';
+import { listeningTime } from '../time/gaps.ts';
 import { stateLimitsOf } from '../state-limits.ts';
 import { LargeMap } from '../store/large-map.ts';
 import { EMPTY_LIST, itemsOf } from '../store/sorted-list.ts';

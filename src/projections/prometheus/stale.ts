@@ -3,7 +3,7 @@
  * shows a recovery, but nothing confirms it either.
  */
 
-import { listeningTime } from '../series/gaps.ts';
+import { listeningTime } from '../time/gaps.ts';
 import type { State } from '../state.ts';
 import { get } from '../store/table.ts';
 import { ruleIndexOf } from './definitions.ts';

@@ -17,12 +17,12 @@ import {
   type SourceAlert,
 } from '../life-cycle/life-cycle.ts';
 import { hasRule } from '../rules.ts';
-import { listeningTime } from '../series/gaps.ts';
+import { listeningTime } from '../time/gaps.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Sender } from '../tables/senders.ts';
 import type { Transaction } from '../transaction.ts';
 import type { SenderChange } from '../transitions.ts';
-import { isSilent } from './holds.ts';
+import { isSilent } from '../alerts/holds.ts';
 import { isMoving } from './moves.ts';
 
 export const SHARD_DOWN = 'TocsinShardDown';

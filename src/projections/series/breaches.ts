@@ -16,8 +16,8 @@ import type { Steps } from '../store/steps.ts';
 import { breachOf, isDeferred, DEFERRED_FIRES_AT, type Breach } from '../tables/series.ts';
 import type { Transaction } from '../transaction.ts';
 import type { EndCause } from '../transitions.ts';
-import { countDeferred, limitReachedIn } from './deferrals.ts';
-import { firesAt, gapsSince } from './gaps.ts';
+import { countDeferred, limitReachedIn } from '../alerts/deferrals.ts';
+import { firesAt, gapsSince } from '../time/gaps.ts';
 import { seriesName } from './series-ids.ts';
 import { valueOfBreach } from './values.ts';
 

@@ -11,7 +11,7 @@ import { inBreach, type CompiledCheck } from '../match/checks.ts';
 import type { NewestPoint } from '../tables/newest-points.ts';
 import { breachOf, type SeriesBreaches } from '../tables/series.ts';
 import type { Transaction } from '../transaction.ts';
-import { listeningTime } from './gaps.ts';
+import { listeningTime } from '../time/gaps.ts';
 
 /** Points are expected out of order for two steps, and at least for this long. */
 const DISORDER_MS_MIN = 60_000;

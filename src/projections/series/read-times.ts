@@ -14,7 +14,7 @@ import type { State } from '../state.ts';
 import { rowAt } from '../store/pages.ts';
 import type { ReadTimeBlock } from '../tables/read-times.ts';
 import type { Transaction } from '../transaction.ts';
-import { listeningTime } from './gaps.ts';
+import { listeningTime } from '../time/gaps.ts';
 import { isFreedSince, seriesGenerationOf } from './series-ids.ts';
 
 const BLOCK_BITS = 5;

@@ -18,7 +18,7 @@ import {
   type Watchers,
 } from '../match/checks.ts';
 import { beginBreach, endBreach } from './breaches.ts';
-import { listeningTime, missingAt } from './gaps.ts';
+import { listeningTime, missingAt } from '../time/gaps.ts';
 import type { IdSet } from '../store/id-set.ts';
 import { hasRule } from '../rules.ts';
 import { alertsPerStep } from '../match/routing.ts';
@@ -34,7 +34,7 @@ import {
 import { noteReading, noteReadings } from './read-times.ts';
 import { decideBy, markUndecided } from './undecided.ts';
 import { isFreedSince, seriesGenerationOf, seriesTotal, takeSeriesId } from './series-ids.ts';
-import { owns, refusesFrom, shardOf } from '../shards/ownership.ts';
+import { owns, refusesFrom, shardOf } from '../match/ownership.ts';
 import { stateLimitsOf } from '../state-limits.ts';
 import type { Steps } from '../store/steps.ts';
 import { breachOf, type SeriesBreaches } from '../tables/series.ts';

@@ -8,7 +8,7 @@
 import type { Condition } from '../../commands/config.ts';
 import { inBreach, type CompiledCheck } from '../match/checks.ts';
 import { hasRule } from '../rules.ts';
-import { shardOf } from '../shards/ownership.ts';
+import { shardOf } from '../match/ownership.ts';
 import type { Transaction } from '../transaction.ts';
 
 export function hasRecover({ high, low, recoverHigh, recoverLow }: Condition): boolean {

@@ -13,7 +13,7 @@ import { heartbeatsOf } from '../heartbeats/definitions.ts';
 import { removeHeartbeat } from '../heartbeats/heartbeats.ts';
 import { endAlert } from '../life-cycle/life-cycle.ts';
 import { withPart } from '../on-call/group-parts.ts';
-import { countCheckAlert } from '../series/deferrals.ts';
+import { countCheckAlert } from '../alerts/deferrals.ts';
 import { removeSeries } from '../series/series-forgetting.ts';
 import { freeSeriesIds } from '../series/series-ids.ts';
 import { dropBreach, plainAlert } from '../series/breaches.ts';
@@ -24,8 +24,8 @@ import type { Steps } from '../store/steps.ts';
 import { integrationOfSeries } from '../tables/failures.ts';
 import { breachOf } from '../tables/series.ts';
 import type { Transaction } from '../transaction.ts';
-import { isHomeOf } from './check-placement.ts';
-import { owns, shardOf } from './ownership.ts';
+import { isHomeOf } from '../conditions/check-placement.ts';
+import { owns, shardOf } from '../match/ownership.ts';
 
 /** Ids that are freed at once: about a millisecond. */
 const IDS_PER_STEP = 1_024;

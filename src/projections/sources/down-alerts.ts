@@ -3,7 +3,7 @@
 import { labelValue, sameLabels, type Labels } from '../../commands/labels.ts';
 import { heartbeatsOf } from '../heartbeats/definitions.ts';
 import { SHARD_DOWN, shardDownLabels } from '../senders/senders.ts';
-import { gapsSince } from '../series/gaps.ts';
+import { gapsSince } from '../time/gaps.ts';
 import type { State } from '../state.ts';
 import { entries, get, type Table } from '../store/table.ts';
 import { censusOfTable, NO_ALERTS, ONE_DEFERRED } from './phase-counts.ts';

@@ -7,7 +7,7 @@ import { expressionCheckKey, labelsOfLevel } from '../conditions/compiled-checks
 import { firesAtOf } from '../conditions/levels.ts';
 import { instanceKey } from '../conditions/instance-rows.ts';
 import { instancesOf } from '../conditions/views.ts';
-import { gapsSince } from '../series/gaps.ts';
+import { gapsSince } from '../time/gaps.ts';
 import type { State } from '../state.ts';
 import { comparedRows, pagesIn, rowAt, withPages, type Page } from '../store/pages.ts';
 import { get } from '../store/table.ts';

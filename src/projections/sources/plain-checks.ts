@@ -4,7 +4,7 @@ import type { Check } from '../../commands/config.ts';
 import { checkOfAlert, isPlain } from '../conditions/check-of-alert.ts';
 import { alertLabels, checkKey, checksOf } from '../match/checks.ts';
 import { phaseOfBreach } from '../series/breaches.ts';
-import { firesAt } from '../series/gaps.ts';
+import { firesAt } from '../time/gaps.ts';
 import { valueOfBreach } from '../series/values.ts';
 import type { State } from '../state.ts';
 import { pagesIn, rowAt, rowsOf } from '../store/pages.ts';

@@ -6,7 +6,7 @@
  */
 
 import type { Labels } from '../../commands/labels.ts';
-import { deferredCount, limitReached } from '../series/deferrals.ts';
+import { deferredCount, limitReached } from '../alerts/deferrals.ts';
 import type { State } from '../state.ts';
 import { finished, type Steps } from '../store/steps.ts';
 import { HEARTBEATS, SENDERS } from './down-alerts.ts';

@@ -8,7 +8,7 @@ import type { Actor } from '../../commands/actor.ts';
 import type { ExpireSilence, SetSilence } from '../../commands/silences.ts';
 import { matcherText, type Matcher } from '../../commands/matchers.ts';
 import { audit } from '../cluster/audit.ts';
-import { byClientClock, clientTimeOf, logTimeOf, postponeRow } from '../client-time.ts';
+import { byClientClock, clientTimeOf, logTimeOf, postponeRow } from '../time/client-time.ts';
 import { hasRule } from '../rules.ts';
 import type { Silence, State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';

@@ -1,7 +1,7 @@
 /** Firing and resolved alerts by fingerprint. Pending ones are breaches. */
 
 import { labelsText, type Labels } from '../../commands/labels.ts';
-import type { ByClientClock } from '../client-time.ts';
+import type { ByClientClock } from '../time/client-time.ts';
 import { entries, type Table } from '../store/table.ts';
 import type { Ack } from './acks.ts';
 import { keyed, section } from './layout.ts';

@@ -2,7 +2,7 @@
 
 import type { Labels } from '../../commands/labels.ts';
 import { matcherText, type Matcher } from '../../commands/matchers.ts';
-import type { ByClientClock } from '../client-time.ts';
+import type { ByClientClock } from '../time/client-time.ts';
 import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
 

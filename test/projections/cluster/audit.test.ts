@@ -11,7 +11,7 @@ import { INITIAL_STATE } from '../../../src/projections/initial.ts';
 import { rowsOf } from '../../../src/projections/store/pages.ts';
 import { Projection } from '../../../src/projections/projection.ts';
 import { readableCommands, without } from '../../../src/projections/readable-commands.ts';
-import { pagesOf, stateFrom } from '../../../src/projections/store/snapshot-pages.ts';
+import { pagesOf, stateFrom } from '../../../src/projections/tables/snapshot-pages.ts';
 import type { State } from '../../../src/projections/state.ts';
 import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { batches } from '../../commands/arbitraries.ts';

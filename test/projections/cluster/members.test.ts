@@ -10,7 +10,7 @@ import {
   REDUCERS_MAX,
   reducerVersionOf,
 } from '../../../src/projections/reducers.ts';
-import { pagesOf, sizesOf, stateFrom } from '../../../src/projections/store/snapshot-pages.ts';
+import { pagesOf, sizesOf, stateFrom } from '../../../src/projections/tables/snapshot-pages.ts';
 import { entries, get } from '../../../src/projections/store/table.ts';
 import { isRemoved, membersOf } from '../../../src/projections/views.ts';
 import { pageBytes, reloaded } from '../../support/scenario-fold.ts';

@@ -10,7 +10,7 @@ import { INITIAL_STATE } from '../../../src/projections/initial.ts';
 import { checkState } from '../../invariants/state.ts';
 import { Projection } from '../../../src/projections/projection.ts';
 import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
-import { listeningTime } from '../../../src/projections/series/gaps.ts';
+import { listeningTime } from '../../../src/projections/time/gaps.ts';
 import { seriesGenerationOf } from '../../../src/projections/series/series-ids.ts';
 import { valueOf } from '../../../src/projections/series/values.ts';
 import { entries } from '../../../src/projections/store/table.ts';

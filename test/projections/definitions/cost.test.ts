@@ -16,7 +16,7 @@ import {
   seriesCounts,
 } from '../../../src/projections/census/checks.ts';
 import { growthBy, growthByDefine } from '../../../src/projections/config/reload-growth.ts';
-import { FIRST_DEFINED_ROUTE } from '../../../src/projections/definitions/own-routes.ts';
+import { FIRST_DEFINED_ROUTE } from '../../../src/projections/match/own-routes.ts';
 import { INITIAL_STATE } from '../../../src/projections/initial.ts';
 import { checksOf } from '../../../src/projections/match/checks.ts';
 import { GlobIndex } from '../../../src/projections/match/glob-index.ts';

@@ -8,7 +8,7 @@ import type { Define } from '../../../src/commands/definitions.ts';
 import { labelValue } from '../../../src/commands/labels.ts';
 import { decodeBatch } from '../../../src/log/codec.ts';
 import { alertCounts, seriesCounts } from '../../../src/projections/census/checks.ts';
-import { FIRST_DEFINED_ROUTE } from '../../../src/projections/definitions/own-routes.ts';
+import { FIRST_DEFINED_ROUTE } from '../../../src/projections/match/own-routes.ts';
 import { INITIAL_STATE } from '../../../src/projections/initial.ts';
 import { configOf, groupOf, routesOf, routingOf } from '../../../src/projections/match/routing.ts';
 import { recipientOf } from '../../../src/projections/on-call/directory.ts';

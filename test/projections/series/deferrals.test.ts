@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { deferredCount } from '../../../src/projections/series/deferrals.ts';
+import { deferredCount } from '../../../src/projections/alerts/deferrals.ts';
 import { nextTimer } from '../../../src/projections/store/timers.ts';
 import { pendingAlerts } from '../../../src/projections/views.ts';
 import { rowsVisited } from '../../../src/projections/store/visited.ts';

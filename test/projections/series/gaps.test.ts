@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { nextTimer } from '../../../src/projections/store/timers.ts';
 import { pendingAlerts } from '../../../src/projections/views.ts';
-import { hasPending } from '../../../src/projections/series/gaps.ts';
+import { hasPending } from '../../../src/projections/time/gaps.ts';
 import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { check, config, route } from '../../support/scenario-config.ts';
 import { pageBytes, reloaded } from '../../support/scenario-fold.ts';

@@ -6,7 +6,7 @@ import { decodeBatch } from '../../../src/log/codec.ts';
 import { NOTIFICATIONS_KEPT } from '../../../src/projections/notifications/notifications.ts';
 import { rowAt, rowsOf } from '../../../src/projections/store/pages.ts';
 import { seriesTotal } from '../../../src/projections/series/series-ids.ts';
-import { sizesOf } from '../../../src/projections/store/snapshot-pages.ts';
+import { sizesOf } from '../../../src/projections/tables/snapshot-pages.ts';
 import { seriesExpiryMs } from '../../../src/projections/state-limits.ts';
 import { entries } from '../../../src/projections/store/table.ts';
 import { check, config } from '../../support/scenario-config.ts';

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { Config } from '../../../src/commands/config.ts';
 import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
 import { unmatchedChecks } from '../../../src/projections/census/checks.ts';
-import { owns } from '../../../src/projections/shards/ownership.ts';
+import { owns } from '../../../src/projections/match/ownership.ts';
 import { rowsOf } from '../../../src/projections/store/pages.ts';
 import { finished } from '../../../src/projections/store/steps.ts';
 import { dueTimers } from '../../../src/projections/store/timers.ts';

@@ -2,7 +2,7 @@
 
 import { Command, Option } from 'commander';
 import { withPlainDots } from '../../../commands/series-path.ts';
-import { ownerOf } from '../../../projections/shards/ownership.ts';
+import { ownerOf } from '../../../projections/match/ownership.ts';
 import { readConfigFile } from '../../config/files/file.ts';
 import { problemText } from '../../config/problems.ts';
 import { KEEP_CHECKS } from '../../config/sharding/own-part.ts';

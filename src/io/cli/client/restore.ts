@@ -11,7 +11,7 @@ import { Command } from 'commander';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { createRestoredCluster } from '../../daemon/data/restored-cluster.ts';
 import { BackupDamaged, readBackup, type BackupHead } from '../../disk/backup-format.ts';
-import type { StatePage } from '../../../projections/store/snapshot-pages.ts';
+import type { StatePage } from '../../../projections/tables/snapshot-pages.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 

@@ -10,7 +10,7 @@ import { Command, Option } from 'commander';
 import { z } from 'zod';
 import { memberSchema, nodeStatusSchema, type UpgradeAnswer } from '../../api/status.ts';
 import { replacementWarnings } from '../../../projections/definitions/replacement-warnings.ts';
-import { shardText } from '../../../projections/shards/ownership.ts';
+import { shardText } from '../../../projections/match/ownership.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { call, errorText, nodeOptions, urlOfMember } from '../shared/client.ts';

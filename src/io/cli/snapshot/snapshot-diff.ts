@@ -3,7 +3,7 @@
  * that both share are not read, so the cost is what changed.
  */
 
-import { pagesOf, stateFrom, type StatePage } from '../../../projections/store/snapshot-pages.ts';
+import { pagesOf, stateFrom, type StatePage } from '../../../projections/tables/snapshot-pages.ts';
 import { isSameData } from '../../../log/codec.ts';
 import { rowAt } from '../../../projections/store/pages.ts';
 import type { AppliedConfig, State } from '../../../projections/state.ts';

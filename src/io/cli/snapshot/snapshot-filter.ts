@@ -23,7 +23,7 @@ import {
   stateFrom,
   tableOf,
   type StatePage,
-} from '../../../projections/store/snapshot-pages.ts';
+} from '../../../projections/tables/snapshot-pages.ts';
 import type { Notification, State } from '../../../projections/state.ts';
 import { finished } from '../../../projections/store/steps.ts';
 import { entries } from '../../../projections/store/table.ts';

@@ -5,7 +5,7 @@ import {
   stateFrom,
   storedPage,
   type StatePage,
-} from '../../../projections/store/snapshot-pages.ts';
+} from '../../../projections/tables/snapshot-pages.ts';
 import type { State } from '../../../projections/state.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import type { Clock } from '../../replay/recording/point.ts';

@@ -1,7 +1,7 @@
 /** A state as tables: series, firing alerts, notifications, and due timers. */
 
 import { rowsOfPage } from '../../../projections/store/page-rows.ts';
-import { pagesOf, sizesOf, tableOf } from '../../../projections/store/snapshot-pages.ts';
+import { pagesOf, sizesOf, tableOf } from '../../../projections/tables/snapshot-pages.ts';
 import { TABLES, type State, type TableName } from '../../../projections/tables.ts';
 import type { SectionRows } from '../../../projections/tables/layout.ts';
 import type { ConfState } from '../../../raft/types.ts';

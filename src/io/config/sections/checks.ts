@@ -7,7 +7,7 @@
 import type { Check, Config, Shard } from '../../../commands/config.ts';
 import { STALE_AFTER_MS, type ExpressionCheck } from '../../../commands/expression-checks.ts';
 import { annotationsFrom, labelPairs, labelsFrom } from '../../../commands/labels.ts';
-import { SPREAD_HINT, whySpread } from '../../../projections/shards/check-placement.ts';
+import { SPREAD_HINT, whySpread } from '../../../projections/conditions/check-placement.ts';
 import type { Path } from '../../schema/tree.ts';
 import { readExpressionCheck } from '../checks/expression-checks.ts';
 import { checkFields, type GivenCheck } from '../checks/fields.ts';

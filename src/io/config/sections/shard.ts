@@ -6,7 +6,7 @@
  */
 
 import { SHARDS_MAX, type Config } from '../../../commands/config.ts';
-import { ownerOf } from '../../../projections/shards/ownership.ts';
+import { ownerOf } from '../../../projections/match/ownership.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { fields, flag, leaf, list, maybe } from '../../schema/fields.ts';
 import type { Reader } from '../reader.ts';

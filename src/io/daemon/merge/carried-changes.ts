@@ -19,7 +19,7 @@ import { labelsText } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import type { CreateCalendarLink } from '../../../commands/on-call.ts';
 import type { SetOverride } from '../../../commands/overrides.ts';
-import { logTimeOf } from '../../../projections/client-time.ts';
+import { logTimeOf } from '../../../projections/time/client-time.ts';
 import { auditEvents, oldestAudited } from '../../../projections/cluster/audit.ts';
 import { definedIn } from '../../../projections/definitions/lists.ts';
 import { overridesOf } from '../../../projections/on-call/overrides.ts';

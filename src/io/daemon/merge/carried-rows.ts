@@ -12,7 +12,7 @@ import type { PushedAlert } from '../../../commands/alerts.ts';
 import type { Command } from '../../../commands/command.ts';
 import type { Imported } from '../../../commands/imported.ts';
 import { RESOLVED_KEEP_MS } from '../../../projections/alerts/alerts.ts';
-import { logTimeOf } from '../../../projections/client-time.ts';
+import { logTimeOf } from '../../../projections/time/client-time.ts';
 import { auditEvents } from '../../../projections/cluster/audit.ts';
 import { NOT_OURS } from '../../../projections/notifications/imported.ts';
 import { labelHash } from '../../../projections/notifications/label-hash.ts';

@@ -4,7 +4,7 @@ import { alertCounts, checksByName, seriesCounts } from '../../../projections/ce
 import { unknownChecks } from '../../../projections/census/unknown.ts';
 import { instancesOf, type InstanceView } from '../../../projections/conditions/views.ts';
 import { NEVER, READ_AT, READING, type Samples } from '../../../projections/windows/samples.ts';
-import { listeningTime } from '../../../projections/series/gaps.ts';
+import { listeningTime } from '../../../projections/time/gaps.ts';
 import type { State } from '../../../projections/state.ts';
 import { rowAt } from '../../../projections/store/pages.ts';
 import type { Steps } from '../../../projections/store/steps.ts';

@@ -5,7 +5,7 @@ import { actorText } from '../../../commands/actor.ts';
 import type { Command } from '../../../commands/command.ts';
 import { definitionKey, DEFINITIONS_MAX } from '../../../commands/definitions.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { clientTimeOf } from '../../../projections/client-time.ts';
+import { clientTimeOf } from '../../../projections/time/client-time.ts';
 import type { Silence, State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { entries, get } from '../../../projections/store/table.ts';

@@ -7,7 +7,7 @@
  */
 
 import type { Shard } from '../../../commands/config.ts';
-import { foreignText, owns } from '../../../projections/shards/ownership.ts';
+import { foreignText, owns } from '../../../projections/match/ownership.ts';
 import { hasMarkAt } from '../../lib/text/text.ts';
 import type { Clock } from '../../ports/system.ts';
 import { readDecimal, type Cursor } from './decimal.ts';

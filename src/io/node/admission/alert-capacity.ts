@@ -12,7 +12,7 @@ import {
   extraRowsOf,
   limitReached,
   rowsTaken,
-} from '../../../projections/series/deferrals.ts';
+} from '../../../projections/alerts/deferrals.ts';
 import { ROW_BYTES } from '../../../projections/row-bytes.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';

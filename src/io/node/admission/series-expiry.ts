@@ -14,7 +14,7 @@ import type { Batch, Command } from '../../../commands/command.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { rowAt } from '../../../projections/store/pages.ts';
 import { hasRule } from '../../../projections/rules.ts';
-import { listenedSince, RETURN_MS } from '../../../projections/series/gaps.ts';
+import { listenedSince, RETURN_MS } from '../../../projections/time/gaps.ts';
 import { mayForget } from '../../../projections/series/series-forgetting.ts';
 import { seriesExpiryMs } from '../../../projections/state-limits.ts';
 import type { State } from '../../../projections/state.ts';

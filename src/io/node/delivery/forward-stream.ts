@@ -10,7 +10,7 @@
 import { isOver } from '../../../projections/life-cycle/successors.ts';
 import { notifiedAlert } from '../../../projections/notifications/contents.ts';
 import type { Forward } from '../../../projections/notifications/forwards.ts';
-import { handOverMs, handOverOf } from '../../../projections/notifications/hand-over.ts';
+import { handOverMs, handOverOf } from '../../../projections/shards/hand-over.ts';
 import { valueOf } from '../../../projections/series/values.ts';
 import type { Alert, State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';

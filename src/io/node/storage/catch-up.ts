@@ -8,7 +8,7 @@
 
 import { ENTRY_BYTES_MAX } from '../../../log/entry.ts';
 import { isLaterEpoch } from '../../../log/epoch.ts';
-import { UnusableSnapshot } from '../../../projections/store/snapshot-pages.ts';
+import { UnusableSnapshot } from '../../../projections/tables/snapshot-pages.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Input } from '../../../raft/types.ts';
 import type { Logger } from '../../ports/system.ts';

@@ -7,7 +7,7 @@
  */
 
 import { isSameData } from '../../../log/codec.ts';
-import { pagesOf } from '../../../projections/store/snapshot-pages.ts';
+import { pagesOf } from '../../../projections/tables/snapshot-pages.ts';
 import type { State } from '../../../projections/state.ts';
 import { rootOf, type PageHashes } from '../../snapshots/root.ts';
 import { rowsOfPage } from '../../../projections/store/page-rows.ts';

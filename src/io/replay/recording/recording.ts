@@ -19,7 +19,7 @@ import {
 } from '../../../log/read-log.ts';
 import { sortSegments, segmentFileName, withFile } from '../../../log/segment-file.ts';
 import { decodeHeader, HEADER_BYTES } from '../../../log/segment-header.ts';
-import { stateFrom, type StatePage } from '../../../projections/store/snapshot-pages.ts';
+import { stateFrom, type StatePage } from '../../../projections/tables/snapshot-pages.ts';
 import { REDUCERS_MAX } from '../../../projections/reducers.ts';
 import type { State } from '../../../projections/state.ts';
 import type { TableName } from '../../../projections/tables.ts';

@@ -1,7 +1,7 @@
 /** The alerts of checks that were deferred in the range (docs/adr/0041), and what became of each. */
 
 import { fingerprint, labelsText, type Labels } from '../../../commands/labels.ts';
-import { limitReached } from '../../../projections/series/deferrals.ts';
+import { limitReached } from '../../../projections/alerts/deferrals.ts';
 import type { State } from '../../../projections/state.ts';
 import type { AlertLimit } from '../../../projections/transitions.ts';
 import { pendingChangeOf } from '../checks/pending-changes.ts';

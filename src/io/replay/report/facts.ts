@@ -8,7 +8,7 @@
 import type { ApplyConfig, TimeInterval } from '../../../commands/config.ts';
 import { actorText } from '../../../commands/actor.ts';
 import { matcherText } from '../../../commands/matchers.ts';
-import { logTimeOf } from '../../../projections/client-time.ts';
+import { logTimeOf } from '../../../projections/time/client-time.ts';
 import { intervalHolds, type LocalTimeIn } from '../../../projections/suppressors/muting.ts';
 import { silenceStatus } from '../../../projections/suppressors/silences.ts';
 import type { AppliedConfig, State } from '../../../projections/state.ts';

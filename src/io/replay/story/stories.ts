@@ -4,7 +4,7 @@
  */
 
 import { fingerprint, labelsFrom, labelsText, type Labels } from '../../../commands/labels.ts';
-import { limitReached } from '../../../projections/series/deferrals.ts';
+import { limitReached } from '../../../projections/alerts/deferrals.ts';
 import type { State } from '../../../projections/state.ts';
 import { finished } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';

@@ -15,7 +15,7 @@ import { labelPairs, labelsText, labelValue, type Labels } from '../../../comman
 import { matcherText } from '../../../commands/matchers.ts';
 import { fileConfigOf } from '../../../projections/definitions/lists.ts';
 import { indexRules, type PlacedRule } from '../../../projections/prometheus/definitions.ts';
-import { shardText } from '../../../projections/shards/ownership.ts';
+import { shardText } from '../../../projections/match/ownership.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
 import type { AppliedConfig } from '../../../projections/state.ts';
 import { durationText } from '../../lib/time/durations.ts';

@@ -7,7 +7,7 @@
  * what was recorded.
  */
 
-import { logTimeOf } from '../../../projections/client-time.ts';
+import { logTimeOf } from '../../../projections/time/client-time.ts';
 import { silenceStatus } from '../../../projections/suppressors/silences.ts';
 import type { Silence, State } from '../../../projections/state.ts';
 import { entries } from '../../../projections/store/table.ts';

@@ -18,7 +18,7 @@ import {
   routeOfGroup,
   routingOf,
 } from '../../../projections/match/routing.ts';
-import { limitReached } from '../../../projections/series/deferrals.ts';
+import { limitReached } from '../../../projections/alerts/deferrals.ts';
 import type { Alert, Group, NotifiedAlert, State } from '../../../projections/state.ts';
 import { isOnlyTried } from '../../../projections/notifications/followed.ts';
 import { get } from '../../../projections/store/table.ts';

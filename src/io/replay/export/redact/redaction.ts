@@ -14,7 +14,7 @@ import { decodeBatch, encodeBatch } from '../../../../log/codec.ts';
 import type { LogEntry } from '../../../../log/entry.ts';
 import { wasDefined } from '../../../../projections/definitions/define.ts';
 import { seriesGenerationOf } from '../../../../projections/series/series-ids.ts';
-import { shardOf, shardText } from '../../../../projections/shards/ownership.ts';
+import { shardOf, shardText } from '../../../../projections/match/ownership.ts';
 import type { Group, State } from '../../../../projections/state.ts';
 import { entries, get } from '../../../../projections/store/table.ts';
 import { rowsOf } from '../../../../projections/store/pages.ts';

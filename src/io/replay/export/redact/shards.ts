@@ -1,7 +1,7 @@
 /** The redacted configuration of a shard has no `shard`, because pseudonyms have other owners. */
 
 import type { Config } from '../../../../commands/config.ts';
-import { isElsewhere } from '../../../../projections/shards/check-placement.ts';
+import { isElsewhere } from '../../../../projections/conditions/check-placement.ts';
 
 /** Adds a star to the patterns of other shards: without it, a check would miss their series. */
 export function withoutForeignNames(read: Config, original: Config): Config {

@@ -1,7 +1,7 @@
 /** The breaches whose alerts have not fired, in one fold: when each began, and when it was deferred. */
 
 import { labelsText } from '../../../../commands/labels.ts';
-import { gapsSince } from '../../../../projections/series/gaps.ts';
+import { gapsSince } from '../../../../projections/time/gaps.ts';
 import type { State } from '../../../../projections/state.ts';
 import type { Transition } from '../../../../projections/transitions.ts';
 import { pendingChangeOf } from '../../checks/pending-changes.ts';

@@ -9,7 +9,7 @@ import {
   type ExpressionChecks,
 } from '../conditions/compiled-checks.ts';
 import { instanceKey } from '../conditions/instance-rows.ts';
-import { owns, shardOf } from '../shards/ownership.ts';
+import { owns, shardOf } from '../match/ownership.ts';
 import type { Alert, State } from '../state.ts';
 import { rowAt } from '../store/pages.ts';
 import { get } from '../store/table.ts';

@@ -7,7 +7,7 @@
 
 import type { Shard } from '../../commands/config.ts';
 import type { ExpressionCheck } from '../../commands/expression-checks.ts';
-import { ownerOf, owns } from './ownership.ts';
+import { ownerOf, owns } from '../match/ownership.ts';
 
 const WILDCARD = /[*?[{]/;
 const CAPTURE = /</;

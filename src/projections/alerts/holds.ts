@@ -8,11 +8,11 @@
 
 import { SENDER_KEEP_MS, senderOf } from '../../commands/senders.ts';
 import { hasRule } from '../rules.ts';
-import { gapsSince, listeningTime } from '../series/gaps.ts';
+import { gapsSince, listeningTime } from '../time/gaps.ts';
 import type { Alert } from '../state.ts';
 import type { Sender } from '../tables/senders.ts';
 import type { Transaction } from '../transaction.ts';
-import { isMoving } from './moves.ts';
+import { isMoving } from '../senders/moves.ts';
 
 /** Bounds the work for the alerts of a sender that stays down. */
 const RECHECK_MS_MIN = 5_000;

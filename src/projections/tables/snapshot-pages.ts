@@ -6,17 +6,17 @@
  */
 
 import { INITIAL_STATE } from '../initial.ts';
-import { pageOfNumbered, type Page } from './pages.ts';
+import { pageOfNumbered, type Page } from '../store/pages.ts';
 import {
   pageOfRows,
   rowsByKey,
   type KeysAndRows,
   type RowPage,
   type UnderKeys,
-} from './row-page.ts';
-import type { Steps } from './steps.ts';
-import type { Table } from './table.ts';
-import type { Layout } from '../tables/layout.ts';
+} from '../store/row-page.ts';
+import type { Steps } from '../store/steps.ts';
+import type { Table } from '../store/table.ts';
+import type { Layout } from './layout.ts';
 import { definitionOf, formOf, namesOf, TABLES, type State, type TableName } from '../tables.ts';
 
 /** A page as the state has it, with its path, such as `alerts/3/17`. */
