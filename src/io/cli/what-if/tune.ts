@@ -4,11 +4,8 @@
  */
 
 import { Command, Option } from 'commander';
-import type { Condition, Config } from '../../../commands/config.ts';
-import { definitionKey } from '../../../commands/definitions.ts';
+import type { Condition } from '../../../commands/config.ts';
 import { STALE_AFTER_MS } from '../../../commands/expression-checks.ts';
-import type { State } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
 import type { ListRow } from '../shared/documents.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
@@ -20,12 +17,10 @@ import {
   type AnyCheck,
 } from '../../../projections/conditions/check-of-alert.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
-import { ChangeRefused, type Wanted } from '../../replay/what-if/changes.ts';
-import { CheckCounts } from '../../replay/what-if/results/check-counts.ts';
-import { deferredSentence } from '../../replay/what-if/results/deferrals.ts';
-import { TooManyMessages, type WhatIfMessage } from '../../replay/what-if/results/messages.ts';
+import { ChangeRefused } from '../../replay/what-if/changes.ts';
+import { TooManyMessages } from '../../replay/what-if/results/messages.ts';
+import { tryValues, type Knob, type TuneCallbacks } from '../../replay/what-if/tune.ts';
 import type { WrittenRange } from '../../replay/recording/written-range.ts';
-import { counted } from '../../lib/text/counted.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import {
   POINT_HELP,
@@ -38,7 +33,7 @@ import { inRecording } from '../history/recorded-range.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
 import { Progress } from '../history/replay-progress.ts';
-import { rulesNamed } from './rule-edits.ts';
+import { rulesNamed } from '../../replay/what-if/rule-edits.ts';
 import { settingsOf } from './what-if-edits.ts';
 import {
   knowledgeOf,
@@ -48,16 +43,6 @@ import {
   whatIfOver,
   type Span,
 } from './what-if-run.ts';
-
-/** What can be tuned: the flag, the path in the file, and the value that is in force. */
-interface Knob {
-  readonly flag: string;
-  readonly isOfCheck: boolean;
-  readonly pathOf: (check: string) => string;
-  readonly valueOf: (config: Config, check: string, level?: string) => string;
-  /** Whether each level has its own value. */
-  readonly isOfLevel?: boolean;
-}
 
 const ofCheck = (flag: string, valueOf: (check: AnyCheck, level?: string) => string): Knob => ({
   flag,
@@ -224,12 +209,15 @@ function tune(args: TuneArgs, terminals: Terminals): Promise<ExitCode> {
         await stderr.lines([`error: ${sentenceOf(span)}`]);
         return EXIT.usage;
       }
-      const tried = await rowsOf(recording, { ...args, ...span.value }, terminals);
-      if (typeof tried === 'string') {
-        await stderr.lines([`error: ${tried}`]);
+      const { lastRun, rows, waiting } = await tryValues(
+        { ...args, ...span.value },
+        callbacksOf(recording, span.value, terminals),
+      );
+      if (lastRun.fault !== null) {
+        await stderr.lines([`error: the proof failed, so there is no answer: ${lastRun.fault}`]);
         return EXIT.fault;
       }
-      const { known, rows, waiting } = tried;
+      const known = knowledgeOf(lastRun, span.value);
       if (known !== EXIT.ok) await stderr.lines([NOT_WHOLE]);
       if (rows.length === 0) return known;
       await new Output(terminals.stdout).lines(
@@ -246,160 +234,24 @@ function tune(args: TuneArgs, terminals: Terminals): Promise<ExitCode> {
   });
 }
 
-interface Tried {
-  readonly rows: readonly Row[];
-  /** The exit code of a range that is not wholly known. */
-  readonly known: ExitCode;
-  /** The values with which a recorded notification still waits at the end. */
-  readonly waiting: readonly string[];
-}
-
-/** The present value first, then each given value; a sentence if a proof failed. */
-async function rowsOf(
-  recording: Recording,
-  args: TuneArgs & Span,
-  { stderr }: Terminals,
-): Promise<Tried | string> {
-  const { check, knob, level, values } = args;
-  let path = knob.pathOf(check) + (level === undefined ? '' : `.${level}`);
-  const rows: Row[] = [];
-  const waiting: string[] = [];
-  const inForce = new Set<string>();
-  let known: ExitCode = EXIT.ok;
-  // The API may have deleted the check since: then its last version counts.
-  let lastOfApi: Config | undefined;
-  const note = ({ config, definitions }: State): void => {
-    const keys = [definitionKey('checks', check), definitionKey('heartbeats', check)];
-    if (keys.some((key) => get(definitions, key) !== undefined)) lastOfApi = config?.command.config;
+function callbacksOf(recording: Recording, span: Span, { stderr }: Terminals): TuneCallbacks {
+  return {
+    runWhatIf: async (setting, hooks) => {
+      const edits = settingsOf(setting === null ? [] : [setting]);
+      if (!edits.ok) throw new ChangeRefused(sentenceOf(edits));
+      const progress = new Progress(stderr, recording.segments);
+      const result = await whatIfOver(recording, {
+        ...span,
+        ...hooks,
+        wanted: edits.value.map((each) => each.wanted),
+        toleranceMs: 0,
+        onProgress: (index) => progress.at(index),
+      });
+      progress.clear();
+      return result;
+    },
+    onNotes: (notes) => new Output(stderr).lines(notes.map((note) => `note: ${note}`)),
   };
-  for (const value of [null, ...values]) {
-    const progress = new Progress(stderr, recording.segments);
-    const setting = settingsOf(value === null ? [] : [`${path}=${value}`]);
-    if (!setting.ok) throw new ChangeRefused(sentenceOf(setting));
-    const wanted: readonly Wanted[] = setting.value.map((each) => each.wanted);
-    const { start, end } = args;
-    const counts = new CheckCounts(check, start);
-    const { differences, run } = await whatIfOver(recording, {
-      wanted,
-      start,
-      end,
-      toleranceMs: 0,
-      onProgress: (index) => progress.at(index),
-      onBegin: (state) => {
-        counts.begin(state);
-        if (value === null) note(state);
-        const first = state.config?.command.config;
-        if (value === null && first !== undefined) inForce.add(knob.valueOf(first, check, level));
-      },
-      onFacts: (at, facts, after) => {
-        if (at > end) return;
-        counts.take(at, facts);
-        if (value !== null || after.config === null) return;
-        if (!facts.some(({ kind }) => kind === 'config' || kind === 'definition')) return;
-        note(after);
-        // Of those before the range only the last one was in force in it.
-        if (at < start) inForce.clear();
-        inForce.add(knob.valueOf(after.config.command.config, check, level));
-      },
-    });
-    progress.clear();
-    if (run.fault !== null) return `the proof failed, so there is no answer: ${run.fault}`;
-    known = knowledgeOf(run, args);
-    if (run.stateOfB === null) return { known, rows: [], waiting };
-    const atEnd = run.stateOfB.config?.command.config;
-    const config = namesakesIn(atEnd, check) > 0 ? atEnd : (lastOfApi ?? atEnd);
-    const named = namesakesIn(config, check);
-    const isRule = config !== undefined && named === 0 && rulesNamed(config, check).length > 0;
-    if (config === undefined || (named === 0 && !isRule)) {
-      throw new ChangeRefused(`there is no check ${check} at the end of the range`);
-    }
-    // The first run has no change, and shows what has the name.
-    if (isRule && knob.isOfCheck) path = `rules.${check}.${knob.flag.replaceAll('-', '_')}`;
-    if (value === null && knob.isOfLevel === true) requireLevel(config, args);
-    if (value === null && named > 1) await new Output(stderr).lines([sharedNote(named, args)]);
-    const messages = run.messages.b.filter((message) => isAbout(message, check, args));
-    const isOpen = differences.overdue.some(({ a }) => a !== null && isAbout(a, check, args));
-    if (value !== null && isOpen) waiting.push(value);
-    const notes = [...run.deferred.map(deferredSentence), ...endedSentences(counts)];
-    await new Output(stderr).lines(
-      notes.map((note) => `note: with ${value ?? 'no change'}, ${note}`),
-    );
-    rows.push({
-      value: value ?? knob.valueOf(config, check, level),
-      isNow: value === null,
-      firings: counts.firings,
-      delivered: deliveredIn(messages),
-      notFired: counts.notFired,
-      longestMs: counts.longestMs,
-      endedDeferred: counts.endedDeferred,
-      delayMs: delayOf(messages),
-    });
-  }
-  // A check has no value while it does not exist.
-  inForce.delete('');
-  if (inForce.size > 1) {
-    const all = [...inForce].join(' and ');
-    await new Output(stderr).lines([
-      `note: the value changed in the range: the first row is what happened with ${all}`,
-    ]);
-  }
-  return { known, rows, waiting };
-}
-
-function namesakesIn(config: Config | undefined, check: string): number {
-  if (config === undefined) return 0;
-  return [...allChecks(config), ...(config.heartbeats ?? [])].filter(({ name }) => name === check)
-    .length;
-}
-
-/** One threshold in place of the levels would be another check. */
-function requireLevel(config: Config, { check, level }: TuneArgs): void {
-  const named = allChecks(config).find(({ name }) => name === check);
-  const levels = (named === undefined ? [] : levelsOf(named)).flatMap(
-    ({ severity }) => severity ?? [],
-  );
-  if (level === undefined ? levels.length === 0 : levels.includes(level)) return;
-  throw new ChangeRefused(
-    levels.length === 0
-      ? `${check} has no levels (hint: leave out --level)`
-      : `${check} has the levels ${levels.join(', ')} (hint: name one with --level)`,
-  );
-}
-
-function sharedNote(checks: number, { check, knob }: TuneArgs): string {
-  const values = knob.isOfCheck ? 'the values are those of the first, and ' : '';
-  return `note: ${checks} checks have the name ${check}: ${values}the alerts of all are counted`;
-}
-
-function endedSentences({ endedDeferred }: CheckCounts): readonly string[] {
-  if (endedDeferred === 0) return [];
-  const why = 'the breach lasted for `for`, and ended while its alert was deferred';
-  return [`${counted(endedDeferred, 'deferred alert')} never fired: ${why}`];
-}
-
-function isAbout({ alerts, endedAt, result }: WhatIfMessage, check: string, span: Span): boolean {
-  if (result !== 'delivered' || endedAt < span.start || endedAt > span.end) return false;
-  return alerts.some(({ labels }) =>
-    labels.some((text, i) => {
-      return i % 2 === 0 && text === 'alertname' && labels[i + 1] === check;
-    }),
-  );
-}
-
-function deliveredIn(messages: readonly WhatIfMessage[]): Record<string, number> {
-  const counts = new Map<string, number>();
-  for (const { receiver } of messages) counts.set(receiver, (counts.get(receiver) ?? 0) + 1);
-  return Object.fromEntries([...counts].sort(([a], [b]) => (a < b ? -1 : 1)));
-}
-
-function delayOf(messages: readonly WhatIfMessage[]): number | null {
-  const delays = messages.flatMap(({ decidedAt, endedAt, episodes, reason }) => {
-    const episode = episodes.findLast(({ from }) => from <= decidedAt);
-    return reason === 'first notification' && episode !== undefined
-      ? [endedAt - episode.breachedAt]
-      : [];
-  });
-  return delays.sort((a, b) => a - b)[delays.length >> 1] ?? null;
 }
 
 function columnsOf({ flag }: Knob): readonly Column<Row>[] {

@@ -10,7 +10,7 @@ import { allChecks } from '../../../projections/conditions/check-of-alert.ts';
 import { ChangeRefused, type Wanted } from '../../replay/what-if/changes.ts';
 import type { DefinitionEdit } from '../../replay/what-if/definitions.ts';
 import { withEditsInDefinition, withoutInDefinitions } from './definition-edits.ts';
-import { ruleSettingOf, withoutRule } from './rule-edits.ts';
+import { ruleSettingOf, withoutRule } from '../../replay/what-if/rule-edits.ts';
 
 export interface WantedEdit {
   readonly wanted: Wanted;

@@ -1,0 +1,221 @@
+/** The analysis of `tocsin tune`: runs one what-if for each value of a setting, and counts what one check did in each. */
+
+import type { Config } from '../../../commands/config.ts';
+import { definitionKey } from '../../../commands/definitions.ts';
+import { allChecks, levelsOf } from '../../../projections/conditions/check-of-alert.ts';
+import type { State } from '../../../projections/state.ts';
+import { get } from '../../../projections/store/table.ts';
+import { counted } from '../../lib/text/counted.ts';
+import { ChangeRefused } from './changes.ts';
+import { CheckCounts } from './results/check-counts.ts';
+import { deferredSentence } from './results/deferrals.ts';
+import type { Differences } from './results/differences.ts';
+import type { WhatIfMessage } from './results/messages.ts';
+import { rulesNamed } from './rule-edits.ts';
+import type { WhatIf, WhatIfModules } from './what-if.ts';
+
+/** A setting that can be tuned. */
+export interface Knob {
+  /** The flag of `tocsin tune`, without its leading dashes. */
+  readonly flag: string;
+  /** True for a setting of one check or heartbeat; false for a setting of the root route. */
+  readonly isOfCheck: boolean;
+  /** Returns the path of the setting in the configuration file, as `--set` accepts it. */
+  readonly pathOf: (check: string) => string;
+  /** Returns the value that `config` has for the setting, or '' if it has none. */
+  readonly valueOf: (config: Config, check: string, level?: string) => string;
+  /** Whether each level of a check has a separate value. */
+  readonly isOfLevel?: boolean;
+}
+
+export interface TuneQuery {
+  /** The name of the check, heartbeat or Prometheus rule whose alerts are counted. */
+  readonly check: string;
+  readonly level: string | undefined;
+  readonly knob: Knob;
+  readonly values: readonly string[];
+  /** The range in epoch milliseconds. A bound is infinite where the range is open. */
+  readonly start: number;
+  readonly end: number;
+}
+
+export interface TuneCallbacks {
+  /** Runs a what-if with one setting, such as `checks.Latency.for=5s`, or with no change if `setting` is null. */
+  readonly runWhatIf: (
+    setting: string | null,
+    hooks: Pick<WhatIfModules, 'onBegin' | 'onFacts'>,
+  ) => Promise<{ readonly run: WhatIf; readonly differences: Differences }>;
+  /** Receives remarks for the user that do not belong in a row. */
+  readonly onNotes: (notes: readonly string[]) => Promise<void>;
+}
+
+/** The result for one value. The schema `values` in cli/shared/documents.ts describes the fields. */
+export interface TuneRow {
+  readonly value: string;
+  readonly isNow: boolean;
+  readonly firings: number;
+  readonly delivered: Record<string, number>;
+  readonly notFired: number;
+  readonly longestMs: number;
+  readonly endedDeferred: number;
+  readonly delayMs: number | null;
+}
+
+export interface TuneResult {
+  /** Empty if the state in the range is unknown, or if the proof of `lastRun` failed. */
+  readonly rows: readonly TuneRow[];
+  /** The last what-if that ran. It shows whether its proof failed, and how much of the range is known. */
+  readonly lastRun: WhatIf;
+  /** The values with which a recorded notification has still not been sent at the end of the range. */
+  readonly waiting: readonly string[];
+}
+
+/**
+ * Returns a row for the recorded value, followed by a row for each of `query.values`.
+ * Throws `ChangeRefused` if the check or the level does not exist.
+ */
+export async function tryValues(
+  query: TuneQuery,
+  { runWhatIf, onNotes }: TuneCallbacks,
+): Promise<TuneResult> {
+  const { check, end, knob, level, start, values } = query;
+  let path = knob.pathOf(check) + (level === undefined ? '' : `.${level}`);
+  const rows: TuneRow[] = [];
+  const waiting: string[] = [];
+  const recordedValues = new Set<string>();
+  // The check may be deleted through the API before the range ends. Its last version is used then.
+  let lastWithDefinition: Config | undefined;
+  const rememberDefinition = ({ config, definitions }: State): void => {
+    const keys = [definitionKey('checks', check), definitionKey('heartbeats', check)];
+    if (keys.some((key) => get(definitions, key) !== undefined)) {
+      lastWithDefinition = config?.command.config;
+    }
+  };
+
+  /** Runs the what-if for `value`, and adds its row unless the run gives no answer. Null means no change. */
+  const tryValue = async (value: string | null): Promise<WhatIf> => {
+    const counts = new CheckCounts(check, start);
+    const { differences, run } = await runWhatIf(value === null ? null : `${path}=${value}`, {
+      onBegin: (state) => {
+        counts.begin(state);
+        if (value !== null) return;
+        rememberDefinition(state);
+        const first = state.config?.command.config;
+        if (first !== undefined) recordedValues.add(knob.valueOf(first, check, level));
+      },
+      onFacts: (at, transitions, after) => {
+        if (at > end) return;
+        counts.take(at, transitions);
+        if (value !== null || after.config === null) return;
+        if (!transitions.some(({ kind }) => kind === 'config' || kind === 'definition')) return;
+        rememberDefinition(after);
+        // Among the values set before the range, only the last was in force during the range.
+        if (at < start) recordedValues.clear();
+        recordedValues.add(knob.valueOf(after.config.command.config, check, level));
+      },
+    });
+    if (!hasAnswer(run)) return run;
+    const atEnd = run.stateOfB?.config?.command.config;
+    const config = countChecksNamed(atEnd, check) > 0 ? atEnd : (lastWithDefinition ?? atEnd);
+    const named = countChecksNamed(config, check);
+    const isRule = config !== undefined && named === 0 && rulesNamed(config, check).length > 0;
+    if (config === undefined || (named === 0 && !isRule)) {
+      throw new ChangeRefused(`there is no check ${check} at the end of the range`);
+    }
+    // The first run needs no path, and reveals whether the name belongs to a Prometheus rule.
+    if (isRule && knob.isOfCheck) path = `rules.${check}.${knob.flag.replaceAll('-', '_')}`;
+    if (value === null && knob.isOfLevel === true) requireLevel(config, query);
+    if (value === null && named > 1) await onNotes([sharedNameNote(named, query)]);
+    const messages = run.messages.b.filter((message) => isCounted(message, query));
+    const isOpen = differences.overdue.some(({ a }) => a !== null && isCounted(a, query));
+    if (value !== null && isOpen) waiting.push(value);
+    const notes = [...run.deferred.map(deferredSentence), ...endedDeferredNotes(counts)];
+    await onNotes(notes.map((note) => `with ${value ?? 'no change'}, ${note}`));
+    rows.push({
+      value: value ?? knob.valueOf(config, check, level),
+      isNow: value === null,
+      firings: counts.firings,
+      delivered: countByReceiver(messages),
+      notFired: counts.notFired,
+      longestMs: counts.longestMs,
+      endedDeferred: counts.endedDeferred,
+      delayMs: medianDelayMs(messages),
+    });
+    return run;
+  };
+
+  let lastRun = await tryValue(null);
+  for (const value of values) if (hasAnswer(lastRun)) lastRun = await tryValue(value);
+  if (!hasAnswer(lastRun)) return { lastRun, rows: [], waiting };
+  // A check has no value while it does not exist.
+  recordedValues.delete('');
+  if (recordedValues.size > 1) {
+    const all = [...recordedValues].join(' and ');
+    await onNotes([`the value changed in the range: the first row is what happened with ${all}`]);
+  }
+  return { lastRun, rows, waiting };
+}
+
+function hasAnswer(run: WhatIf): boolean {
+  return run.fault === null && run.stateOfB !== null;
+}
+
+/** Counts the checks and heartbeats named `check`. */
+function countChecksNamed(config: Config | undefined, check: string): number {
+  if (config === undefined) return 0;
+  return [...allChecks(config), ...(config.heartbeats ?? [])].filter(({ name }) => name === check)
+    .length;
+}
+
+/**
+ * Throws unless `level` names a level of the check, or the check has no levels and `level` is undefined.
+ * Replacing all levels by a single threshold would test a different check.
+ */
+function requireLevel(config: Config, { check, level }: TuneQuery): void {
+  const named = allChecks(config).find(({ name }) => name === check);
+  const levels = (named === undefined ? [] : levelsOf(named)).flatMap(
+    ({ severity }) => severity ?? [],
+  );
+  if (level === undefined ? levels.length === 0 : levels.includes(level)) return;
+  throw new ChangeRefused(
+    levels.length === 0
+      ? `${check} has no levels (hint: leave out --level)`
+      : `${check} has the levels ${levels.join(', ')} (hint: name one with --level)`,
+  );
+}
+
+function sharedNameNote(checks: number, { check, knob }: TuneQuery): string {
+  const values = knob.isOfCheck ? 'the values are those of the first, and ' : '';
+  return `${checks} checks have the name ${check}: ${values}the alerts of all are counted`;
+}
+
+function endedDeferredNotes({ endedDeferred }: CheckCounts): readonly string[] {
+  if (endedDeferred === 0) return [];
+  const why = 'the breach lasted for `for`, and ended while its alert was deferred';
+  return [`${counted(endedDeferred, 'deferred alert')} never fired: ${why}`];
+}
+
+/** Whether the message was delivered within the range and contains an alert of the check. */
+function isCounted({ alerts, endedAt, result }: WhatIfMessage, query: TuneQuery): boolean {
+  if (result !== 'delivered' || endedAt < query.start || endedAt > query.end) return false;
+  return alerts.some(({ labels }) =>
+    labels.some((text, i) => i % 2 === 0 && text === 'alertname' && labels[i + 1] === query.check),
+  );
+}
+
+function countByReceiver(messages: readonly WhatIfMessage[]): Record<string, number> {
+  const counts = new Map<string, number>();
+  for (const { receiver } of messages) counts.set(receiver, (counts.get(receiver) ?? 0) + 1);
+  return Object.fromEntries([...counts].sort(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+/** Returns the median time from a breach to the delivery of its first notification, or null if none was delivered. */
+function medianDelayMs(messages: readonly WhatIfMessage[]): number | null {
+  const delays = messages.flatMap(({ decidedAt, endedAt, episodes, reason }) => {
+    const episode = episodes.findLast(({ from }) => from <= decidedAt);
+    return reason === 'first notification' && episode !== undefined
+      ? [endedAt - episode.breachedAt]
+      : [];
+  });
+  return delays.sort((a, b) => a - b)[delays.length >> 1] ?? null;
+}
