@@ -9,6 +9,7 @@
 import { senderOf } from '../commands/senders.ts';
 import type { Cause } from '../commands/causes.ts';
 import { labelPairs, labelValue, type Labels } from '../commands/labels.ts';
+import { compareStrings } from './store/compare-strings.ts';
 import { logTimeOf } from './time/client-time.ts';
 import { limitReached } from './alerts/deferrals.ts';
 import { waitingAlertsInSteps } from './sources/registry.ts';
@@ -158,16 +159,12 @@ export function membersOf(state: State): readonly MemberView[] {
   for (const [node, member] of entries(state.members)) {
     if (!member.removed) views.push({ node, ...member });
   }
-  return views.sort((a, b) => byText(a.name, b.name) || byText(a.node, b.node));
+  return views.sort((a, b) => compareStrings(a.name, b.name) || compareStrings(a.node, b.node));
 }
 
 /** Whether a node was removed from the cluster. */
 export function isRemoved(state: State, node: string): boolean {
   return get(state.members, node)?.removed === true;
-}
-
-function byText(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }
 
 /** Labels as an object that has no prototype, so that a label may have any name. */

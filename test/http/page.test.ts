@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { html } from '../../src/io/template/markup.ts';
-import { spanText } from '../../src/io/ui/status/words.ts';
+import { twoUnitsText } from '../../src/io/ui/status/words.ts';
 import { check, config } from '../support/scenario-config.ts';
 import { NOON, openDesk } from './harness.ts';
 
@@ -211,7 +211,7 @@ describe('parts of the page', () => {
     [3_661_000, '1 h 1 m'],
     [-90_000_000, '1 d 1 h'],
   ])('%i ms is %s', (ms, text) => {
-    expect(spanText(ms)).toBe(text);
+    expect(twoUnitsText(ms)).toBe(text);
   });
 });
 

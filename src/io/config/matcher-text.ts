@@ -9,6 +9,7 @@
 import type { Matcher } from '../../commands/matchers.ts';
 import { expressionFault, listFault } from '../../projections/match/expressions.ts';
 import { matches } from '../../projections/match/matching.ts';
+import { compareStrings } from '../../projections/store/compare-strings.ts';
 import { bad, good, type Parsed } from '../lib/parsed.ts';
 
 /** Reads one or more matchers. `classicNames` leaves only the classic parser. */
@@ -59,7 +60,7 @@ export function matchesAbsent(matcher: Matcher): boolean {
 /** Upstream sorts matchers, so that equal routes have equal group keys. */
 export function sortedMatchers(matchers: readonly Matcher[]): readonly Matcher[] {
   const key = ({ name, value, op }: Matcher): string => `${name}\u0000${value}\u0000${op}`;
-  return matchers.toSorted((a, b) => (key(a) < key(b) ? -1 : 1));
+  return matchers.toSorted((a, b) => compareStrings(key(a), key(b)));
 }
 
 const HINT = 'write for example severity="critical" or service=~"web|api"';

@@ -5,6 +5,8 @@
  * Graphite accepts. docs/metrics.md documents the rules, because dashboards depend on them.
  */
 
+import { compareStrings } from '../../projections/store/compare-strings.ts';
+
 /**
  * One line for each value in `exposition`, the text format of Prometheus, all with the same time.
  * `root` is the prefix of every path.
@@ -42,7 +44,7 @@ function figureIn(line: string): Figure | null {
   const pairs = [...labels.matchAll(LABEL)].map(
     ([, label = '', text = '']) => [label, text] as const,
   );
-  return { name, labels: pairs.toSorted(([a], [b]) => (a < b ? -1 : 1)), value };
+  return { name, labels: pairs.toSorted(([a], [b]) => compareStrings(a, b)), value };
 }
 
 function pathOf({ name, labels }: Figure): string {

@@ -9,6 +9,7 @@
 
 import { LIMITS } from '../../commands/limits.ts';
 import { withPlainDots } from '../../commands/series-path.ts';
+import { compareStrings } from '../../projections/store/compare-strings.ts';
 
 /** The name with plain dots and its tags sorted by key, or null for an invalid name. */
 export function normalSeriesName(name: string): string | null {
@@ -20,7 +21,7 @@ export function normalSeriesName(name: string): string | null {
   if (path === '' || !tags.every((tag) => TAG.test(tag))) return null;
   const keys = tags.map(tagKey);
   if (new Set(keys).size < keys.length) return null;
-  return [path, ...tags.sort((a, b) => (tagKey(a) < tagKey(b) ? -1 : 1))].join(';');
+  return [path, ...tags.sort((a, b) => compareStrings(tagKey(a), tagKey(b)))].join(';');
 }
 
 /**

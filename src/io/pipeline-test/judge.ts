@@ -8,7 +8,7 @@
 import { causeFrom } from '../../commands/causes.ts';
 import { durationText } from '../lib/time/durations.ts';
 import { alertsText, isNamed, nameAll, nameSome } from './alert-patterns.ts';
-import { ALWAYS, isIn, spanText } from './test-times.ts';
+import { ALWAYS, isIn, timeRangeText } from './test-times.ts';
 import { paired } from './pairing.ts';
 import type { ExpectedNotification, ExpectedWithholding, PipelineTest } from './pipeline-test.ts';
 import type { Decision, SentNotification, Run } from './play.ts';
@@ -173,7 +173,7 @@ function compareWithheld(expected: ExpectedWithholding, run: Run): Comparison {
     to ?? 'anybody',
     ...(by === null ? [] : [`by ${by}`]),
     ...(alerts === null ? [] : [alerts.map((each) => each.text).join(', ')]),
-    ...(at === ALWAYS ? [] : [`at ${spanText(at)}`]),
+    ...(at === ALWAYS ? [] : [`at ${timeRangeText(at)}`]),
   ].join(' ');
   const shown = found ?? standing.at(-1);
   const actual = shown === undefined ? '' : decisionText(shown);
@@ -219,7 +219,7 @@ function expectedText({ at, firing, reason, resolved, to }: ExpectedNotification
   const named = (all: ExpectedNotification['firing']): string =>
     (all ?? []).map(({ text }) => text).join(', ');
   return [
-    ...(at === ALWAYS ? [] : [spanText(at)]),
+    ...(at === ALWAYS ? [] : [timeRangeText(at)]),
     to ?? 'anybody',
     ...(reason === null ? [] : [reason]),
     ...(firing === null ? [] : [`firing ${named(firing) || 'none'}`]),

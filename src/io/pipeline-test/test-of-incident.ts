@@ -6,6 +6,7 @@
  */
 
 import { labelPairs } from '../../commands/labels.ts';
+import { compareStrings } from '../../projections/store/compare-strings.ts';
 import { MINUTE_MS, SECOND_MS } from '../lib/time/durations.ts';
 import type { Incident, Reading, RecordedAttempt } from './incident.ts';
 import type {
@@ -34,7 +35,7 @@ export function testOfIncident(name: string, incident: Incident): PipelineTest {
   const intervalMs = intervalOf([...series.values()]);
   const placed = [...series]
     .filter(([, readings]) => readings.length > 0)
-    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .sort(([a], [b]) => compareStrings(a, b))
     .map(([each, readings]) => placeReadings(each, readings, { startAt, endMs, intervalMs }));
   return {
     name,

@@ -16,7 +16,7 @@ import type {
   TestReceiver,
 } from './pipeline-test.ts';
 import { samplesText } from './series-notation.ts';
-import { ALWAYS, spanText } from './test-times.ts';
+import { ALWAYS, timeRangeText } from './test-times.ts';
 
 /** `remarks` are comments above the test, one line each. */
 export function testText(
@@ -124,13 +124,13 @@ function overrideOf({
 
 function receiverOf({ down, latencyMs, name }: TestReceiver): readonly [string, object] {
   const latency = latencyMs === 0 ? {} : { latency: durationText(latencyMs) };
-  return [name, { ...some('down', down.map(spanText)), ...latency }];
+  return [name, { ...some('down', down.map(timeRangeText)), ...latency }];
 }
 
 function notificationOf({ at, firing, reason, resolved, to }: ExpectedNotification): object {
   return {
     ...(to === null ? {} : { to }),
-    ...(at === ALWAYS ? {} : { at: spanText(at) }),
+    ...(at === ALWAYS ? {} : { at: timeRangeText(at) }),
     ...(reason === null ? {} : { reason }),
     ...(firing === null ? {} : { firing: firing.map(({ text }) => text) }),
     ...(resolved === null ? {} : { resolved: resolved.map(({ text }) => text) }),
@@ -141,7 +141,7 @@ function withheldOf({ alerts, at, by, to }: ExpectedWithholding): object {
   return {
     ...(to === null ? {} : { to }),
     ...(by === null ? {} : { by }),
-    ...(at === ALWAYS ? {} : { at: spanText(at) }),
+    ...(at === ALWAYS ? {} : { at: timeRangeText(at) }),
     ...(alerts === null ? {} : { alerts: alerts.map(({ text }) => text) }),
   };
 }

@@ -36,7 +36,7 @@ export function isIn({ from, to }: Span, atMs: number): boolean {
 }
 
 /** The time as written in a test. */
-export function spanText({ from, to }: Span): string {
+export function timeRangeText({ from, to }: Span): string {
   if (to === from + SECOND_MS - 1) return durationText(from);
   const end = to === Infinity ? '' : durationText(to);
   return `${from === 0 && end !== '' ? '' : durationText(from)}..${end}`;

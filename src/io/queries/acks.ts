@@ -7,6 +7,7 @@ import { hasReached } from '../../projections/notifications/followed.ts';
 import { isOccurrenceBefore } from '../../projections/on-call/acks.ts';
 import { receiverOfKey } from '../../projections/on-call/directory.ts';
 import type { Group, State } from '../../projections/state.ts';
+import { compareStrings } from '../../projections/store/compare-strings.ts';
 import { sorted, type Steps } from '../../projections/store/steps.ts';
 import { entries, get } from '../../projections/store/table.ts';
 import { Suppressions } from '../../projections/suppressors/suppressions.ts';
@@ -45,7 +46,7 @@ export function* ackRows(state: State, now: number): Generator<AckAnswer | null 
     all.push(entry);
     yield;
   }
-  const ordered = yield* sorted(all, ([a, x], [b, y]) => y.at - x.at || (a < b ? -1 : 1));
+  const ordered = yield* sorted(all, ([a, x], [b, y]) => y.at - x.at || compareStrings(a, b));
   for (const [fingerprint] of ordered) yield ackRow(state, now, fingerprint);
 }
 

@@ -8,6 +8,7 @@
 
 import { integrationKey } from '../../commands/config.ts';
 import { causesByField, causeText } from '../../commands/causes.ts';
+import { compareStrings } from '../../projections/store/compare-strings.ts';
 import { logTimeOf } from '../../projections/time/client-time.ts';
 import { matchesAll } from '../../projections/match/matching.ts';
 import { repeatsAt } from '../../projections/decide.ts';
@@ -133,7 +134,7 @@ function* selectedAlerts(state: State, selector: AlertSelector): Steps<First<Ale
     yield;
     if (matchesAll(matchers, entry[1].labels)) matching.push(entry);
   }
-  return yield* firstOf(matching, EXPLAINED_ALERTS_MAX, ([a], [b]) => (a < b ? -1 : 1));
+  return yield* firstOf(matching, EXPLAINED_ALERTS_MAX, ([a], [b]) => compareStrings(a, b));
 }
 
 function* selectedPending(state: State, selector: AlertSelector): Steps<First<PendingAlert>> {

@@ -12,6 +12,7 @@ import type { InstanceView } from '../../projections/conditions/views.ts';
 import { alertLabels, inBreach, type CompiledCheck } from '../../projections/match/checks.ts';
 import { hasRule } from '../../projections/rules.ts';
 import { limitReached } from '../../projections/alerts/deferrals.ts';
+import { compareStrings } from '../../projections/store/compare-strings.ts';
 import { firesAt } from '../../projections/time/gaps.ts';
 import { valueOfBreach } from '../../projections/series/values.ts';
 import type { State } from '../../projections/state.ts';
@@ -25,7 +26,7 @@ import { timeOrNull } from '../lib/time/time-text.ts';
 import { waitingText } from '../replay/story/waiting.ts';
 import { Evaluator, instanceName, stateOf } from './evaluations.ts';
 import { limitsOf, thresholdText } from './formula-text.ts';
-import { byText, Leading } from './leading.ts';
+import { Leading } from './leading.ts';
 import { firstSeries, isSelected, type FoundSeries } from './series-search.ts';
 import { plainUnknownText } from './unknown-reasons.ts';
 
@@ -50,7 +51,7 @@ interface Ranked {
   readonly name: string;
 }
 
-const byRank = (a: Ranked, b: Ranked): number => a.rank - b.rank || byText(a.name, b.name);
+const byRank = (a: Ranked, b: Ranked): number => a.rank - b.rank || compareStrings(a.name, b.name);
 const rankOf = (verdict: Verdict): number => VERDICTS.indexOf(verdict);
 
 /** `at` is a log time. */

@@ -32,7 +32,3 @@ export class Leading<Item> {
     return this.#items;
   }
 }
-
-export function byText(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
-}

@@ -6,6 +6,7 @@ import { owns } from '../../projections/match/ownership.ts';
 import { isHeld } from '../../projections/alerts/holds.ts';
 import { settledMs } from '../../projections/senders/moves.ts';
 import type { Alert, State } from '../../projections/state.ts';
+import { compareStrings } from '../../projections/store/compare-strings.ts';
 import type { Steps } from '../../projections/store/steps.ts';
 import { entries, get } from '../../projections/store/table.ts';
 import type { Announcement, MovedAnswer } from '../ports/announcement.ts';
@@ -80,7 +81,7 @@ function hasMoved(
 function firstPage(found: Found): Found {
   const page: Found = new Map();
   let length = 0;
-  for (const [position, series] of [...found].sort(([a], [b]) => (a < b ? -1 : 1))) {
+  for (const [position, series] of [...found].sort(([a], [b]) => compareStrings(a, b))) {
     length += series.name.length + 64 * series.alerts.length;
     if (page.size === TAKE_OVER_MAX || length > NAMES_LENGTH_MAX) break;
     page.set(position, series);

@@ -6,9 +6,10 @@
 
 import { globMatches, type Glob } from '../../projections/match/glob.ts';
 import type { State } from '../../projections/state.ts';
+import { compareStrings } from '../../projections/store/compare-strings.ts';
 import { idAt, pagesIn, type Page } from '../../projections/store/pages.ts';
 import type { First, Steps } from '../../projections/store/steps.ts';
-import { byText, Leading } from './leading.ts';
+import { Leading } from './leading.ts';
 import { DISTANCE_MIN, distanceTo } from './pattern-distance.ts';
 
 export interface SeriesSelector {
@@ -67,7 +68,7 @@ export function* firstSeries(
   wants: (id: number) => boolean = () => true,
 ): Steps<First<FoundSeries>> {
   const known = matching.of(`${selector.glob?.key ?? ''} ${selector.text}`);
-  const first = new Leading<FoundSeries>(countMax, (a, b) => byText(a.name, b.name));
+  const first = new Leading<FoundSeries>(countMax, (a, b) => compareStrings(a.name, b.name));
   let count = 0;
   for (const [position, page] of pagesIn(series)) {
     const rows = known.get(page) ?? (yield* selectedRows(page, selector));
@@ -89,7 +90,9 @@ function* selectedRows({ rows }: Page<string>, selector: SeriesSelector): Steps<
     if (isSelected(selector, name)) selected.push(row);
     if (row % namesPerStep(selector.glob) === 0) yield;
   }
-  return Uint16Array.from(selected.sort((a, b) => byText(rows[a] as string, rows[b] as string)));
+  return Uint16Array.from(
+    selected.sort((a, b) => compareStrings(rows[a] as string, rows[b] as string)),
+  );
 }
 
 interface Near {
@@ -102,7 +105,7 @@ const similar = new Searches<readonly Near[]>(32);
 
 function nearest(all: readonly Near[]): readonly Near[] {
   return all
-    .toSorted((a, b) => a.distance - b.distance || byText(a.name, b.name))
+    .toSorted((a, b) => a.distance - b.distance || compareStrings(a.name, b.name))
     .slice(0, NEAREST_MAX);
 }
 

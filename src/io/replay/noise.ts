@@ -9,6 +9,7 @@ import type { Route } from '../../commands/config.ts';
 import { fingerprint, labelValue, type Labels } from '../../commands/labels.ts';
 import { routesOfLabels, routingOf } from '../../projections/match/routing.ts';
 import type { State } from '../../projections/state.ts';
+import { compareStrings } from '../../projections/store/compare-strings.ts';
 import { entries, get } from '../../projections/store/table.ts';
 import { labelsInKey } from './recording/recorded-lookup.ts';
 import { checkOfAlert, isPlain } from '../../projections/conditions/check-of-alert.ts';
@@ -337,8 +338,7 @@ function placeOf({
 }
 
 function byText(a: NoiseRow, b: NoiseRow): number {
-  const [first, second] = [JSON.stringify(a.by), JSON.stringify(b.by)];
-  return first < second ? -1 : first > second ? 1 : 0;
+  return compareStrings(JSON.stringify(a.by), JSON.stringify(b.by));
 }
 
 function receiversOf(labels: Labels, state: State | null): readonly string[] {

@@ -30,3 +30,8 @@ export function isFields(value: unknown): value is Fields {
     !(value instanceof Scalar)
   );
 }
+
+/** Returns the text of a scalar, or an empty string for any other value. */
+export function scalarText(value: Value | undefined): string {
+  return value instanceof Scalar ? value.text : '';
+}

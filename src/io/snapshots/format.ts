@@ -18,6 +18,7 @@ import {
   type Schema,
 } from '../../commands/schema.ts';
 import { decodeCanonical, encodeCanonical } from '../../log/codec.ts';
+import { compareStrings } from '../../projections/store/compare-strings.ts';
 import { EMPTY_CONFIG } from '../../raft/confchange.ts';
 import type { ConfigAt } from '../../raft/types.ts';
 import type { Manifest } from '../ports/snapshots.ts';
@@ -77,7 +78,7 @@ export interface ChunkList {
 }
 
 export function chunkList(chunks: readonly Chunk[]): ChunkList {
-  const sorted = chunks.toSorted(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
+  const sorted = chunks.toSorted(([a], [b]) => compareStrings(a, b));
   // One call for all hashes takes a third of the time.
   const hashes = Buffer.from(sorted.map(([, chunkHash]) => chunkHash).join(''), 'hex');
   const flat = sorted.flatMap(([path], i) => [

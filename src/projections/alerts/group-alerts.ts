@@ -8,6 +8,7 @@ import { configOf, routeOfGroup } from '../match/routing.ts';
 import { onlyForwards } from '../notifications/forwards.ts';
 import type { DecidedAlerts } from '../on-call/announced.ts';
 import type { Alert, Group, State } from '../state.ts';
+import { compareStrings } from '../store/compare-strings.ts';
 import { sorted, type Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
 import type { Suppressions } from '../suppressors/suppressions.ts';
@@ -115,6 +116,6 @@ function* rowsOf(state: State, fingerprints: readonly string[]): Steps<readonly 
   }
   return yield* sorted(
     alerts,
-    ([a, left], [b, right]) => left.startsAt - right.startsAt || (a < b ? -1 : 1),
+    ([a, left], [b, right]) => left.startsAt - right.startsAt || compareStrings(a, b),
   );
 }

@@ -8,6 +8,7 @@
 import { LIMITS } from '../../commands/limits.ts';
 import type { ForgetMember, SetMember } from '../../commands/membership.ts';
 import type { Member } from '../state.ts';
+import { compareStrings } from '../store/compare-strings.ts';
 import type { Transaction } from '../transaction.ts';
 
 /** Folds an announcement, which replaces the earlier one of the node. */
@@ -51,5 +52,5 @@ export function forgetMember(tx: Transaction, { node }: ForgetMember): void {
 type Row = readonly [node: string, member: Member];
 
 function newestFirst([nodeA, a]: Row, [nodeB, b]: Row): number {
-  return b.removedAt - a.removedAt || (nodeA < nodeB ? -1 : 1);
+  return b.removedAt - a.removedAt || compareStrings(nodeA, nodeB);
 }

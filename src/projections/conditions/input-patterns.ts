@@ -1,6 +1,7 @@
 /** The patterns of named inputs: globs in which `<name>` captures one whole part or tag value. */
 
 import { parseGlob, tagValues, type Glob, type Part } from '../match/glob.ts';
+import { compareStrings } from '../store/compare-strings.ts';
 import { Mistake } from './expression.ts';
 
 export interface InputPattern {
@@ -43,7 +44,7 @@ export function namedPattern(text: string): InputPattern {
   };
   const path = parts.map(starred).join('.');
   const values = tags.map(({ name, value }) => `${name}=${starred(value, name)}`);
-  captures.sort((a, b) => (a.name < b.name ? -1 : 1));
+  captures.sort((a, b) => compareStrings(a.name, b.name));
   return { glob: globOf([path, ...values].join(';')), captures, hasWildcards };
 }
 

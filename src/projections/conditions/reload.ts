@@ -13,6 +13,7 @@ import { endAlert } from '../life-cycle/life-cycle.ts';
 import { alertLabels } from '../match/checks.ts';
 import { hasRule } from '../rules.ts';
 import { adoptBreach, dropBreach, endBreach } from '../series/breaches.ts';
+import { compareStrings } from '../store/compare-strings.ts';
 import { listeningTime } from '../time/gaps.ts';
 import { requireSeries, watchers } from '../series/series.ts';
 import { LargeMap } from '../store/large-map.ts';
@@ -356,7 +357,7 @@ export class ConditionsReload {
     }
     // The order of a table differs between members, and a successor lists its predecessors.
     if (this.#succession !== null)
-      left = [...(yield* sorted(left, ([a], [b]) => (a < b ? -1 : 1)))];
+      left = [...(yield* sorted(left, ([a], [b]) => compareStrings(a, b)))];
     const others: Orphan[] = [];
     for (const [, orphan] of left) {
       yield* this.#tx.pauseAmong('foldTimers');

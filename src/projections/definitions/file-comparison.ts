@@ -14,6 +14,7 @@ import { matcherText } from '../../commands/matchers.ts';
 import { isSameData } from '../conditions/compiled-checks.ts';
 import { compileFormula } from '../conditions/formula.ts';
 import { nodeOf, type RouteNode } from '../match/route-nodes.ts';
+import { compareStrings } from '../store/compare-strings.ts';
 import type { Steps } from '../store/steps.ts';
 import type { DefinedRoute, MergedConfig } from '../tables/config.ts';
 import type { DefinitionRow } from '../tables/definitions.ts';
@@ -92,11 +93,14 @@ function meaningOf(list: ListName, item: Named): object {
   }
   if (list !== 'receivers') return item;
   const { integrations } = item as Receiver;
-  return { ...item, integrations: integrations.toSorted((a, b) => byText(a.type, b.type)) };
+  return { ...item, integrations: integrations.toSorted((a, b) => compareStrings(a.type, b.type)) };
 }
 
 function checkMeaning(check: ExpressionCheck): object {
-  const sorted = { ...check, inputs: check.inputs.toSorted((a, b) => byText(a.name, b.name)) };
+  const sorted = {
+    ...check,
+    inputs: check.inputs.toSorted((a, b) => compareStrings(a.name, b.name)),
+  };
   const compiled = compileFormula(sorted);
   if (!compiled.ok) return sorted;
   const { aggregates, value, when } = compiled.formula;
@@ -112,14 +116,10 @@ function routeMeaning(route: Route, labels: Labels, routes: readonly object[]): 
     route.activeIntervals,
   ];
   return {
-    lists: lists.map((list) => list.toSorted(byText)),
+    lists: lists.map((list) => list.toSorted(compareStrings)),
     timing: [groupWaitMs, groupIntervalMs, route.repeatIntervalMs],
     others: [receiver, escalation, groupByAll, route.continue],
     labels,
     routes,
   };
-}
-
-function byText(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }

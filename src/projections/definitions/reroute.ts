@@ -16,6 +16,7 @@ import { usesOnCall, withDeparted } from '../on-call/group-parts.ts';
 import { RELOAD } from '../reload/merges.ts';
 import { moveDips } from '../reload/rerouted-dips.ts';
 import { moveNotified } from '../reload/rerouted.ts';
+import { compareStrings } from '../store/compare-strings.ts';
 import { sorted, type Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 import { FIRST_DEFINED_ROUTE } from '../match/own-routes.ts';
@@ -66,7 +67,7 @@ export function* moveAlerts(tx: Transaction, alerts: ReadonlySet<string>): Steps
 
 /** The order of a table differs between members. */
 function inOrder(keys: ReadonlySet<string>): Steps<readonly string[]> {
-  return sorted([...keys], (a, b) => (a < b ? -1 : 1));
+  return sorted([...keys], compareStrings);
 }
 
 /** An alert may have returned to a group that still waited for its end. */

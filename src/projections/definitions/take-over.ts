@@ -8,6 +8,7 @@
 import type { ApplyConfig, Config } from '../../commands/config.ts';
 import { definitionKey } from '../../commands/definitions.ts';
 import { hasRule } from '../rules.ts';
+import { compareStrings } from '../store/compare-strings.ts';
 import type { Steps } from '../store/steps.ts';
 import type { MergedConfig, OwnRoutes } from '../tables/config.ts';
 import type { DefinitionRow } from '../tables/definitions.ts';
@@ -49,7 +50,7 @@ export function* withDefinitions(
     else remaining++;
   }
   if (taken.length > 0) {
-    taken.sort(([a], [b]) => (a < b ? -1 : 1));
+    taken.sort(([a], [b]) => compareStrings(a, b));
     yield* removeTaken(tx, taken, yield* fileComparison(applied, file, routeLabels));
   }
   const placer = new RoutePlacer(file.route, applied.defined.nextRoute);

@@ -11,6 +11,7 @@ import { labelValue } from '../../commands/labels.ts';
 import { endAck, passAck } from '../on-call/acks.ts';
 import { hasRule } from '../rules.ts';
 import type { Alert } from '../state.ts';
+import { compareStrings } from '../store/compare-strings.ts';
 import { LargeMap } from '../store/large-map.ts';
 import { sorted, type Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
@@ -149,7 +150,7 @@ function* firstAlertsOf(tx: Transaction, check: string): Steps<readonly string[]
     (each) => !each.resolved && each.origin?.check === check,
   );
   // The order of a table differs between members.
-  const keys = yield* sorted([...firing.keys()], (a, b) => (a < b ? -1 : 1));
+  const keys = yield* sorted([...firing.keys()], compareStrings);
   return keys.slice(0, AWAITED_SUCCESSORS_MAX);
 }
 

@@ -9,6 +9,7 @@
  * names; each name that matches the outline is then compared with the glob itself.
  */
 
+import { compareStrings } from '../store/compare-strings.ts';
 import {
   globMatches,
   literalSteps,
@@ -143,7 +144,7 @@ export class GlobIndex {
       return;
     }
     let tagNodes = nodes.map((node) => (node.tagged ??= emptyTagNode()));
-    for (const { name, value } of tags.toSorted((a, b) => byText(a.name, b.name))) {
+    for (const { name, value } of tags.toSorted((a, b) => compareStrings(a.name, b.name))) {
       const sets = tagNodes.map((node) => valuesOf(node, name));
       tagNodes = addTo(sets, value, emptyTagNode);
     }
@@ -198,7 +199,7 @@ function* taggedEnds(nodes: ReadonlySet<PathNode>, text: string): Generator<read
   const reached = new Set<TagNode>();
   for (const { tagged } of nodes) if (tagged !== null) reached.add(tagged);
   if (reached.size === 0) return;
-  const values = [...tagValues(text)].sort(([a], [b]) => byText(a, b));
+  const values = [...tagValues(text)].sort(([a], [b]) => compareStrings(a, b));
   for (const [name, value] of values) {
     visitNodes(reached.size);
     // The iteration includes nodes that are added during it, because a glob may name one tag twice.
@@ -356,9 +357,4 @@ function pathNode(): PathNode {
 
 function emptyTagNode(): TagNode {
   return { next: new Map(), ends: [] };
-}
-
-/** The order of UTF-16 units, which is that of sorted tags. */
-function byText(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }

@@ -9,6 +9,7 @@
  */
 
 import { LIMITS } from '../../commands/limits.ts';
+import { compareStrings } from '../store/compare-strings.ts';
 import { visitNodes } from '../store/visited.ts';
 
 /** Matches one character of a name. A star matches any number of characters, and braces match one of their options. */
@@ -428,7 +429,7 @@ class Parser {
 /** The series that parts and tags without wildcards name, spelled as it is stored; else null. */
 function literalOf(parts: Glob['parts'], tags: Glob['tags']): string | null {
   const path = parts.map(literalPart);
-  const byName = tags.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  const byName = tags.toSorted((a, b) => compareStrings(a.name, b.name));
   const values = byName.map(({ value }) => literalPart(value));
   if (path.includes(null) || values.includes(null)) return null;
   return [path.join('.'), ...byName.map(({ name }, i) => `${name}=${values[i]}`)].join(';');

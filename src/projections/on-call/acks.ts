@@ -10,6 +10,7 @@ import { labelsText } from '../../commands/labels.ts';
 import { audit } from '../cluster/audit.ts';
 import { hasRule } from '../rules.ts';
 import type { Alert, State } from '../state.ts';
+import { compareStrings } from '../store/compare-strings.ts';
 import { sorted, type Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
 import type { Ack } from '../tables/acks.ts';
@@ -97,7 +98,7 @@ function* reviewAnsweredPauses(tx: Transaction): Steps<void> {
       escalation.alerts.some((each) => tx.answeredAlerts.has(each)),
   );
   // The order of a table differs between members.
-  for (const key of yield* sorted([...answered.keys()], (a, b) => (a < b ? -1 : 1)))
+  for (const key of yield* sorted([...answered.keys()], compareStrings))
     tx.escalationsToReview.add(key);
 }
 

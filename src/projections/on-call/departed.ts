@@ -8,6 +8,7 @@
 import { configOf, ownerOf } from '../match/routing.ts';
 import { hasRule } from '../rules.ts';
 import type { Alert, Group } from '../state.ts';
+import { compareStrings } from '../store/compare-strings.ts';
 import { sorted, type Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 import { announcedTo, isPromisedEnds, recordedKeys } from './announced.ts';
@@ -80,7 +81,7 @@ export function* awaitedOf(
       awaited.push(each);
   }
   // The order of a group's alerts depends on whether it was read from a snapshot.
-  return yield* sorted(awaited, (a, b) => (a < b ? -1 : 1));
+  return yield* sorted(awaited, compareStrings);
 }
 
 /** Counts one more or one less group that lists these alerts as departed. */

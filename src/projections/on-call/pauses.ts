@@ -11,6 +11,7 @@ import { RESUME_WITHIN_MS_DEFAULT } from '../../commands/on-call.ts';
 import { configOf, routeOfGroup } from '../match/routing.ts';
 import { hasRule } from '../rules.ts';
 import type { State } from '../state.ts';
+import { compareStrings } from '../store/compare-strings.ts';
 import { sorted, type Steps } from '../store/steps.ts';
 import type { Escalation } from '../tables/groups.ts';
 import type { Transaction } from '../transaction.ts';
@@ -84,7 +85,7 @@ export function* wakeAffected(tx: Transaction): Steps<void> {
     return tx.hasEndedInhibition && escalation.pause.cause === 'inhibited' && alerts.length > 0;
   });
   // The order of a table differs between members.
-  for (const key of yield* sorted([...affected.keys()], (a, b) => (a < b ? -1 : 1))) {
+  for (const key of yield* sorted([...affected.keys()], compareStrings)) {
     yield* tx.pauseAmong('flushTimers');
     // A hand-over that was decided before an override changed may name the wrong person.
     if (affected.get(key)?.escalation?.pause === undefined) decideAgain(tx, key);

@@ -14,6 +14,7 @@ import { configOf, routeOfGroup, routingOf } from '../match/routing.ts';
 import { receiverOfKey } from '../on-call/directory.ts';
 import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
 import type { Group } from '../state.ts';
+import { compareStrings } from '../store/compare-strings.ts';
 import { sorted, type Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 import { redirectFollowed } from './notified.ts';
@@ -140,7 +141,7 @@ function* divided(
   targets: ReadonlyMap<string, string>,
 ): Steps<readonly Move[]> {
   // The order of a group's alerts depends on whether it was read from a snapshot.
-  const keys = yield* sorted([...new Set(targets.values())], (a, b) => (a < b ? -1 : 1));
+  const keys = yield* sorted([...new Set(targets.values())], compareStrings);
   const hasSentText = (key: string): boolean => tx.get('groups', key)?.text === sentText(group);
   const isLeft =
     group.departed === undefined &&

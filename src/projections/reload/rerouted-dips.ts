@@ -12,6 +12,7 @@ import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
 import { withPart } from '../on-call/group-parts.ts';
 import { hasRule } from '../rules.ts';
 import type { Alert, Group, LastNotified } from '../state.ts';
+import { compareStrings } from '../store/compare-strings.ts';
 import { sorted, type Steps } from '../store/steps.ts';
 import type { Escalation } from '../tables/groups.ts';
 import type { Transaction } from '../transaction.ts';
@@ -31,7 +32,7 @@ export function* moveDips(tx: Transaction, alerts: ReadonlyMap<string, Alert>): 
   );
   const touched: string[] = [];
   // The order of a table differs between members.
-  for (const key of yield* sorted([...waiting.keys()], (a, b) => (a < b ? -1 : 1)))
+  for (const key of yield* sorted([...waiting.keys()], compareStrings))
     yield* moveFrom(tx, key, isInDip, touched);
   for (const key of touched) {
     yield* tx.pauseAmong('flushTimers');

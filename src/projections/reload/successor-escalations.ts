@@ -12,6 +12,7 @@ import { moveOffTick } from '../on-call/off-ticks.ts';
 import { wake } from '../on-call/pauses.ts';
 import { hasRule } from '../rules.ts';
 import type { Group } from '../state.ts';
+import { compareStrings } from '../store/compare-strings.ts';
 import { sorted, type Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 import { furthestOf } from './merges.ts';
@@ -27,7 +28,7 @@ export function* followSuccessors(tx: Transaction): Steps<void> {
     yield;
     for (const key of tx.get('alerts', fingerprint)?.groups ?? []) keys.add(key);
   }
-  for (const key of yield* sorted([...keys], (a, b) => (a < b ? -1 : 1))) yield* follow(tx, key);
+  for (const key of yield* sorted([...keys], compareStrings)) yield* follow(tx, key);
 }
 
 function* follow(tx: Transaction, key: string): Steps<void> {

@@ -17,6 +17,7 @@ import {
   type SourceAlert,
 } from '../life-cycle/life-cycle.ts';
 import { hasRule } from '../rules.ts';
+import { compareStrings } from '../store/compare-strings.ts';
 import { listeningTime } from '../time/gaps.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Sender } from '../tables/senders.ts';
@@ -101,7 +102,7 @@ function* retireUnlisted(tx: Transaction): Steps<void> {
     'senders',
     ({ state }) => state === 'down' || state === 'expected',
   );
-  for (const [other, its] of [...awaited].sort(([a], [b]) => (a < b ? -1 : 1))) {
+  for (const [other, its] of [...awaited].sort(([a], [b]) => compareStrings(a, b))) {
     yield;
     if (isRetired(other, its)) leave(tx, other, its, 'retired');
   }

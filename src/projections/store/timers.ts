@@ -6,6 +6,7 @@
  * that only becomes later need not move its timer.
  */
 
+import { compareStrings } from './compare-strings.ts';
 import { isEmpty } from './pages.ts';
 import { sorted, type Steps } from './steps.ts';
 import { visitRow } from './visited.ts';
@@ -243,5 +244,5 @@ type TimersPage = RowPage<number>;
 /** The order of timers: the earliest first, and by their keys at the same time. */
 export function byTimeThenKey(a: Timer, b: Timer): number {
   if (a.at !== b.at) return a.at - b.at;
-  return a.key < b.key ? -1 : a.key > b.key ? 1 : 0;
+  return compareStrings(a.key, b.key);
 }

@@ -8,6 +8,7 @@
  */
 
 import type { Labels } from '../../commands/labels.ts';
+import { compareStrings } from '../store/compare-strings.ts';
 import { positionOf } from '../store/row-page.ts';
 import type { Alert } from '../state.ts';
 import { sorted, type Steps } from '../store/steps.ts';
@@ -161,8 +162,7 @@ function* editedLists(lists: Table<Fingerprints>, edits: ListEdits): Steps<Table
 /** Compares only where the edits are: one list may have all alerts, and most edits are few. */
 function* editedList(list: Fingerprints, edit: ReadonlyMap<string, boolean>): Steps<Fingerprints> {
   const keys = [...edit.keys()];
-  const inOrder =
-    keys.length <= SORTED_AT_ONCE ? keys.sort() : yield* sorted(keys, (a, b) => (a < b ? -1 : 1));
+  const inOrder = keys.length <= SORTED_AT_ONCE ? keys.sort() : yield* sorted(keys, compareStrings);
   const edited: string[] = [];
   let next = 0;
   for (const [i, fingerprint] of inOrder.entries()) {

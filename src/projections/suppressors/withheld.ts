@@ -12,6 +12,7 @@ import { labelsText } from '../../commands/labels.ts';
 import { hasRule } from '../rules.ts';
 import { routeOfGroup } from '../match/routing.ts';
 import type { Group, Withheld, WithheldAlert } from '../state.ts';
+import { compareStrings } from '../store/compare-strings.ts';
 import type { Transaction } from '../transaction.ts';
 
 /** Alerts that a row names, the last ones. */
@@ -140,7 +141,7 @@ function latestOf(
   }
   const others = Object.entries(before)
     .filter(([fingerprint]) => latest[fingerprint] === undefined)
-    .sort(([a, left], [b, right]) => right.lastAt - left.lastAt || (a < b ? -1 : 1));
+    .sort(([a, left], [b, right]) => right.lastAt - left.lastAt || compareStrings(a, b));
   for (const [fingerprint, alert] of others.slice(0, WITHHELD_NAMED - named.length)) {
     latest[fingerprint] = alert;
   }

@@ -3,6 +3,7 @@
 import type { EscalationChange, Muted, Reason } from '../../commands/decisions.ts';
 import type { Receipt } from '../../commands/delivery.ts';
 import type { Labels } from '../../commands/labels.ts';
+import { compareStrings } from '../store/compare-strings.ts';
 import { sorted } from '../store/steps.ts';
 import { entries, type Table } from '../store/table.ts';
 import { keyed, section, type StoredForm } from './layout.ts';
@@ -157,7 +158,7 @@ const form: StoredForm<Group> = {
   }),
   *prepared(group) {
     if (group.alerts.length <= SORTED_AT_ONCE) return group;
-    return { ...group, alerts: yield* sorted(group.alerts, (a, b) => (a < b ? -1 : 1)) };
+    return { ...group, alerts: yield* sorted(group.alerts, compareStrings) };
   },
   restored: (stored) => {
     const group = stored as Omit<Group, 'alerts'> & { readonly alerts: object };

@@ -6,9 +6,10 @@ import { readDivision } from '../../config/files/file.ts';
 import { problemText } from '../../config/problems.ts';
 import type { PlacedCheck } from '../../config/sharding/placement.ts';
 import { relayExpression } from '../../config/sharding/series-paths.ts';
-import { patternsOf, textOf } from '../../config/sharding/written.ts';
+import { patternsOf } from '../../config/sharding/written.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { printable } from '../../lib/text/characters.ts';
+import { scalarText } from '../../schema/tree.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 
@@ -57,7 +58,7 @@ async function checkShards(
   }
   await new Output(stdout).lines(
     division.checks.map(({ check, whyKept }) => {
-      const name = textOf(check['name']);
+      const name = scalarText(check['name']);
       return printable(whyKept === null ? `shards ${name}` : `notifier ${name}: ${whyKept}`);
     }),
   );

@@ -1,5 +1,6 @@
 /** Which alerts are stale. The alerts of Alertmanager's API do not say so, but the rules do. */
 
+import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import { rulesSchema, type RuleAnswer } from '../../api/rules.ts';
 import { askNode, type NodeFlags } from '../shared/ask-node.ts';
 
@@ -29,5 +30,5 @@ async function askRules(flags: NodeFlags, withAlerts: boolean): Promise<readonly
 }
 
 function keyOf(labels: LabelMap): string {
-  return JSON.stringify(Object.entries(labels).sort(([a], [b]) => (a < b ? -1 : 1)));
+  return JSON.stringify(Object.entries(labels).sort(([a], [b]) => compareStrings(a, b)));
 }

@@ -8,6 +8,7 @@
 
 import { Command, Option } from 'commander';
 import { z } from 'zod';
+import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import { memberSchema, nodeStatusSchema, type UpgradeAnswer } from '../../api/status.ts';
 import { replacementWarnings } from '../../../projections/definitions/replacement-warnings.ts';
 import { shardText } from '../../../projections/match/ownership.ts';
@@ -204,7 +205,7 @@ interface Row {
 }
 
 function byName(a: Pick<Row, 'name'>, b: Pick<Row, 'name'>): number {
-  return a.name < b.name ? -1 : a.name > b.name ? 1 : 0;
+  return compareStrings(a.name, b.name);
 }
 
 function memberOf({ node, nodeId, seen }: Row): NodeAnswer['members'][number] | undefined {

@@ -4,6 +4,7 @@
  */
 
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { withCommas } from '../../lib/text/counted.ts';
 import { cellText } from '../shared/render-table.ts';
 import { abridged } from '../shared/render-width.ts';
 import { timeOrNull, timeText } from '../../lib/time/time-text.ts';
@@ -105,7 +106,7 @@ function alertFilterLines({ alertFilter, unknown, possiblyMatching }: Replay): r
     possiblyMatching === 0
       ? []
       : [
-          `note: ${counted(possiblyMatching, 'recorded decisions and attempts')} there may be about it, or about other alerts`,
+          `note: ${withCommas(possiblyMatching)} recorded decisions and attempts there may be about it, or about other alerts`,
         ];
   if (unknown.length > 0) {
     const what =
@@ -121,20 +122,16 @@ function alertFilterLines({ alertFilter, unknown, possiblyMatching }: Replay): r
 /** `replayed 12,345 entries (1,234,567 readings) in 1.2 s; 7 of 7 root hashes match` */
 function verdict({ tally, proof }: Replay, tookMs: number): string {
   const { entries, readings } = tally;
-  const what = `replayed ${counted(entries, 'entries')} (${counted(readings, 'readings')})`;
+  const what = `replayed ${withCommas(entries)} entries (${withCommas(readings)} readings)`;
   const took = `${(tookMs / 1000).toFixed(1)} s`;
   return `${what} in ${took}; ${proofText(proof)}`;
 }
 
 function proofText({ compared, matched, differences }: Replay['proof']): string {
   const chains = differences.filter(({ what }) => what === 'chain').length;
-  const chainText = chains === 0 ? '' : `; ${counted(chains, 'chain hashes')} differ`;
+  const chainText = chains === 0 ? '' : `; ${withCommas(chains)} chain hashes differ`;
   if (compared === 0) return `there was no snapshot to compare with${chainText}`;
-  return `${matched} of ${counted(compared, 'root hashes')} match${chainText}`;
-}
-
-function counted(count: number, things: string): string {
-  return `${count.toLocaleString('en-US')} ${things}`;
+  return `${matched} of ${withCommas(compared)} root hashes match${chainText}`;
 }
 
 function differenceLines(difference: Difference): readonly string[] {

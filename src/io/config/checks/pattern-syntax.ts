@@ -8,9 +8,16 @@ import { LIMITS } from '../../../commands/limits.ts';
 import { withPlainDots } from '../../../commands/series-path.ts';
 import { compileFormula } from '../../../projections/conditions/formula.ts';
 import { globMatches, globProblem, parseGlob } from '../../../projections/match/glob.ts';
-import { isFields, Scalar, type Fields, type Path, type Value } from '../../schema/tree.ts';
+import {
+  scalarText,
+  isFields,
+  Scalar,
+  type Fields,
+  type Path,
+  type Value,
+} from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
-import { fieldsOf, itemsOf, textOf } from '../sharding/written.ts';
+import { fieldsOf, itemsOf } from '../sharding/written.ts';
 import { foreignSyntaxIn, hintForExclusion, hintForInput } from './graphite/hints.ts';
 
 /** Gives the targets of all Graphite monitors. It is called only for a pattern that has a function. */
@@ -21,7 +28,7 @@ export function targetsInFile(reader: Reader): PolledTargets {
   let targets: readonly string[] | undefined;
   return () =>
     (targets ??= itemsOf(reader.sections['monitors']).flatMap((monitor) =>
-      itemsOf(fieldsOf(fieldsOf(monitor)['graphite'])['targets']).map(textOf),
+      itemsOf(fieldsOf(fieldsOf(monitor)['graphite'])['targets']).map(scalarText),
     ));
 }
 
@@ -66,9 +73,9 @@ function hasInvalidFormula({ series, value, when }: Fields): boolean {
   if (!isFields(series)) return false;
   const inputs = Object.entries(series).map(([name, pattern]) => ({
     name,
-    pattern: withPlainDots(textOf(pattern)),
+    pattern: withPlainDots(scalarText(pattern)),
   }));
-  const [valueText, whenText] = [textOf(value), textOf(when)];
+  const [valueText, whenText] = [scalarText(value), scalarText(when)];
   const isTooLarge =
     inputs.length > INPUTS_MAX ||
     Math.max(valueText.length, whenText.length) > EXPRESSION_LENGTH_MAX;

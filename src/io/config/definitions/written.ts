@@ -10,7 +10,14 @@ import { labelsFrom, labelsText } from '../../../commands/labels.ts';
 import type { WrittenDefinition, WrittenDefinitions } from '../../ports/definitions.ts';
 import { asObject } from '../../schema/fields.ts';
 import type { JsonSchema } from '../../schema/json-schema.ts';
-import { isFields, Scalar, type Fields, type Path, type Value } from '../../schema/tree.ts';
+import {
+  scalarText,
+  isFields,
+  Scalar,
+  type Fields,
+  type Path,
+  type Value,
+} from '../../schema/tree.ts';
 import { below, formsOf, isObject, treeOf, typedValue } from './tree.ts';
 import { parseYaml } from '../files/yaml.ts';
 import { HiddenTexts } from '../hidden-texts.ts';
@@ -27,7 +34,7 @@ export function writtenDefinitions(source: string): WrittenDefinitions {
     if (!Array.isArray(items)) return [];
     const forms = formsOf(section);
     return items.filter(isFields).map((item) => {
-      const name = textOf(item['name']);
+      const name = scalarText(item['name']);
       const shown = shownValue(item, { keys: [section], forms, hidden, isHidden: false }) as object;
       const json = JSON.stringify({ ...shown, name });
       return { name, json, plainKey: section === 'checks' ? plainKeyOf(item) : null };
@@ -135,9 +142,5 @@ function plainKeyOf(check: Fields): string | null {
     ...(severity instanceof Scalar ? { severity } : {}),
     alertname: name,
   });
-  return labelsText(labelsFrom(pairs.map(([label, value]) => [label, textOf(value)])));
-}
-
-function textOf(value: Value | undefined): string {
-  return value instanceof Scalar ? value.text : '';
+  return labelsText(labelsFrom(pairs.map(([label, value]) => [label, scalarText(value)])));
 }

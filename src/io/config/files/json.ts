@@ -2,13 +2,14 @@
  * Settings as JSON with sorted keys, so that equal settings are equal text in the log.
  */
 
+import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import { isFields, Scalar, type Value } from '../../schema/tree.ts';
 
 /** JSON with the keys of every object in the order of their UTF-16 units. */
 export function jsonOf(value: unknown): string {
   return JSON.stringify(value, (_, inner: unknown) => {
     if (typeof inner !== 'object' || inner === null || Array.isArray(inner)) return inner;
-    const entries = Object.entries(inner).sort(([a], [b]) => (a < b ? -1 : 1));
+    const entries = Object.entries(inner).sort(([a], [b]) => compareStrings(a, b));
     return entries.reduce<Record<string, unknown>>(
       (sorted, [key, each]) => {
         sorted[key] = each;

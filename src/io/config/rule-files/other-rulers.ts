@@ -7,7 +7,7 @@
 import { LIMITS } from '../../../commands/limits.ts';
 import type { RuleGroup } from '../../../commands/rule-groups.ts';
 import { duration, goDuration } from '../../schema/fields.ts';
-import { isFields, Scalar, type Fields, type Path, type Value } from '../../schema/tree.ts';
+import { scalarText, isFields, type Fields, type Path, type Value } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
 
 const SPREAD = 'groups are spread over their interval';
@@ -51,7 +51,7 @@ export function withoutOtherKeys(
 
 /** False for a group of vmalert whose queries are not for the API of Prometheus. */
 export function hasPromQl(reader: Reader, group: Value, path: Path): boolean {
-  const type = isFields(group) ? textOf(group['type']) : '';
+  const type = isFields(group) ? scalarText(group['type']) : '';
   if (type === '' || type === 'prometheus') return true;
   reader.warning(
     [...path, 'type'],
@@ -85,7 +85,7 @@ function delayOf(group: Fields, ignore: Ignore): QuerySettings {
 
 function strategyOf(group: Fields, ignore: Ignore): QuerySettings {
   const key = 'partial_response_strategy';
-  const strategy = textOf(group[key]).toLowerCase();
+  const strategy = scalarText(group[key]).toLowerCase();
   if (strategy === 'warn') return { allowsPartial: true };
   return strategy === '' || strategy === 'abort' ? {} : ignore(key, 'write abort or warn');
 }
@@ -94,14 +94,10 @@ function paramsOf({ params = null }: Fields, ignore: Ignore): QuerySettings {
   if (params === null) return {};
   if (!isFields(params)) return ignore('params', 'write {NAME: [VALUE]}');
   const pairs = Object.entries(params).flatMap(([name, values]) =>
-    [values].flat().map((value): [string, string] => [name, textOf(value)]),
+    [values].flat().map((value): [string, string] => [name, scalarText(value)]),
   );
   const encoded = new URLSearchParams(pairs).toString();
   if (encoded.length > LIMITS.labelValue)
     return ignore('params', `it can have ${LIMITS.labelValue} characters`);
   return encoded === '' ? {} : { params: encoded };
-}
-
-function textOf(value: Value | undefined): string {
-  return value instanceof Scalar ? value.text : '';
 }

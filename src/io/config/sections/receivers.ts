@@ -8,6 +8,7 @@ import { posix } from 'node:path';
 import { z } from 'zod';
 import { RECEIVERS_MAX, type Integration, type Receiver } from '../../../commands/config.ts';
 import { LIMITS } from '../../../commands/limits.ts';
+import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import type { IntegrationSchema } from '../../notify/integration.ts';
 import { INTEGRATIONS } from '../../notify/registry.ts';
 import { asObject, fields, list, maybe, name } from '../../schema/fields.ts';
@@ -38,7 +39,7 @@ export const INTEGRATION_TYPES: ReadonlySet<string> = new Set(
 
 /** In alphabetical order, which is the order of a receiver's integrations in the log. */
 const SCHEMAS = INTEGRATIONS.map(({ schema }) => schema).toSorted((a, b) =>
-  a.type < b.type ? -1 : 1,
+  compareStrings(a.type, b.type),
 );
 
 /** The keys of a receiver that Alertmanager does not have. */

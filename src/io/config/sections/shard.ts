@@ -7,6 +7,7 @@
 
 import { SHARDS_MAX, type Config } from '../../../commands/config.ts';
 import { ownerOf } from '../../../projections/match/ownership.ts';
+import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { fields, flag, leaf, list, maybe } from '../../schema/fields.ts';
 import type { Reader } from '../reader.ts';
@@ -80,5 +81,5 @@ export function warnOfRepeatedSources(
 /** As the relay: two numbers by value, all others by their bytes. */
 function compareInstances(a: string, b: string): number {
   if (NUMBER.test(a) && NUMBER.test(b)) return Number(a) - Number(b);
-  return a < b ? -1 : Number(a > b);
+  return compareStrings(a, b);
 }

@@ -6,21 +6,21 @@
  */
 
 import type { Matcher } from '../../../commands/matchers.ts';
-import { isFields, Scalar, type Fields } from '../../schema/tree.ts';
+import { scalarText, isFields, Scalar, type Fields } from '../../schema/tree.ts';
 import type { PlacedCheck } from './placement.ts';
-import { fieldsOf, itemsOf, patternsOf, textOf } from './written.ts';
+import { fieldsOf, itemsOf, patternsOf } from './written.ts';
 
 /** Children for the root route, in the order of the checks. */
 export function forwardedRoutes(placed: readonly PlacedCheck[]): readonly Fields[] {
   const checksByName = new Map<string, Fields[]>();
   for (const { check } of placed) {
-    const name = textOf(check['name']);
+    const name = scalarText(check['name']);
     if (checksByName.get(name)?.push(check) === undefined) checksByName.set(name, [check]);
   }
   return placed.flatMap(({ check, whyKept }) => {
     const routes = whyKept === null ? itemsOf(check['routes']).map(fieldsOf) : [];
     if (routes.length === 0) return [];
-    const namesakes = checksByName.get(textOf(check['name'])) ?? [];
+    const namesakes = checksByName.get(scalarText(check['name'])) ?? [];
     const selector = selectorOf(check, namesakes).map(written);
     return routes.map((route) => ({
       ...route,
@@ -56,8 +56,8 @@ function selectorOf(check: Fields, namesakes: readonly Fields[]): readonly Match
 
 /** The labels that all alerts of a check have. */
 function fixedLabelsOf({ labels, name, severity }: Fields): readonly (readonly [string, string])[] {
-  const all = { alertname: name, ...fieldsOf(labels), ...(textOf(severity) && { severity }) };
-  return Object.entries(all).map(([label, value]) => [label, textOf(value)]);
+  const all = { alertname: name, ...fieldsOf(labels), ...(scalarText(severity) && { severity }) };
+  return Object.entries(all).map(([label, value]) => [label, scalarText(value)]);
 }
 
 /** The labels in which the instances of a check differ. */

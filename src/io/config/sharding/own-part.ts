@@ -8,6 +8,7 @@
 import { LIMITS } from '../../../commands/limits.ts';
 import { asObject, list, maybe, name } from '../../schema/fields.ts';
 import type { Fields, Value } from '../../schema/tree.ts';
+import { scalarText } from '../../schema/tree.ts';
 import { yamlText } from '../definitions/yaml-text.ts';
 import { didYouMean } from '../nearest.ts';
 import type { Problem } from '../problems.ts';
@@ -15,7 +16,7 @@ import { readConfig, type ReadConfig, type ReadConfigOptions } from '../read.ts'
 import { Reader } from '../reader.ts';
 import { forwardedRoutes } from './forwarded-routes.ts';
 import { placeChecks, type PlacedCheck } from './placement.ts';
-import { fieldsOf, itemsOf, textOf, withoutKey } from './written.ts';
+import { fieldsOf, itemsOf, withoutKey } from './written.ts';
 
 export interface FileText {
   readonly file: string;
@@ -66,7 +67,7 @@ export function divide(shared: FileText, sharding: FileText | null): Division {
   }
   const keepChecks = reader.read(keepChecksField, reader.sections[KEEP_CHECKS], [KEEP_CHECKS]);
   const checks = placeChecks(sharedReader, keepChecks ?? []);
-  const names = new Set(checks.map(({ check }) => textOf(check['name'])));
+  const names = new Set(checks.map(({ check }) => scalarText(check['name'])));
   for (const [i, kept] of (keepChecks ?? []).entries()) {
     if (names.has(kept)) continue;
     const hint = didYouMean(kept, [...names]) || 'remove the name';

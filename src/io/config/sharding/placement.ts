@@ -10,10 +10,10 @@
 
 import type { Monitor } from '../../../commands/config.ts';
 import { FAILURES_SERIES } from '../../../projections/tables/failures.ts';
-import { isFields, type Fields } from '../../schema/tree.ts';
+import { scalarText, isFields, type Fields } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
 import { pathOf, ProducedPaths } from './series-paths.ts';
-import { fieldsOf, itemsOf, patternsOf, textOf } from './written.ts';
+import { fieldsOf, itemsOf, patternsOf } from './written.ts';
 
 export interface PlacedCheck {
   /** As the file has it. */
@@ -29,7 +29,7 @@ export function placeChecks(reader: Reader, keepChecks: readonly string[]): read
   const kept = new Set(keepChecks);
   const producerFor = producersIn(sections);
   const whyKept = (check: Fields): string | null => {
-    if (kept.has(textOf(check['name']))) return 'keep_checks names it';
+    if (kept.has(scalarText(check['name']))) return 'keep_checks names it';
     const patterns = patternsOf(check);
     const producer = patterns.map(producerFor).find((each) => each !== undefined);
     if (producer !== undefined) return `it may match a series of ${producer}`;
@@ -48,17 +48,17 @@ function producersIn(sections: Fields): (pattern: string) => string | undefined 
   const produced = new ProducedPaths();
   const producerByPrefix = new Map<string, string>();
   for (const monitor of itemsOf(sections['monitors']).map(fieldsOf)) {
-    const name = textOf(monitor['name']);
+    const name = scalarText(monitor['name']);
     const producer = `the monitor ${name}`;
     for (const [type, seriesOf] of Object.entries(SERIES_OF_MONITORS)) {
       if (!Object.hasOwn(monitor, type)) continue;
       for (const series of seriesOf(name, fieldsOf(monitor[type]))) produced.add(series, producer);
     }
-    const prefix = textOf(fieldsOf(monitor['graphite'])['series_prefix']);
+    const prefix = scalarText(fieldsOf(monitor['graphite'])['series_prefix']);
     if (prefix !== '') producerByPrefix.set(prefix, producer);
   }
   for (const heartbeat of itemsOf(sections['heartbeats']).map(fieldsOf)) {
-    const name = textOf(heartbeat['name']);
+    const name = scalarText(heartbeat['name']);
     produced.add(`${name}.duration_ms`, `the heartbeat ${name}`);
   }
   const failures = new ProducedPaths();
@@ -95,9 +95,9 @@ const SERIES_OF_MONITORS: Readonly<
 };
 
 function polledSeries({ series_prefix: given, targets }: Fields): readonly string[] {
-  const prefix = textOf(given);
+  const prefix = scalarText(given);
   return itemsOf(targets).flatMap((target) => {
-    const names = namesOfTarget(textOf(target));
+    const names = namesOfTarget(scalarText(target));
     if (prefix === '') return names ?? [];
     // After a prefix, the whole name is percent-encoded as one part.
     const isPlain = names !== null && !/[%;]/.test(names);
@@ -118,15 +118,15 @@ function refuseUnshardable(reader: Reader, keepChecks: readonly string[]): void 
     reader.problem(['shard'], 'cannot be in the file that all clusters share', hint);
   }
   for (const key of ['metric_prefix', 'metric_prefix_file']) {
-    if (textOf(fieldsOf(hosted)[key]) === '') continue;
+    if (scalarText(fieldsOf(hosted)[key]) === '') continue;
     const message = 'cannot be used with shards: the relay would hash the names with the prefix';
     reader.problem(['hosted_graphite', key], message, 'remove it here and from the senders');
   }
   if (keepChecks.length > 0) return;
   for (const [position, monitor] of itemsOf(monitors).entries()) {
     const { series_prefix: prefix, targets } = fieldsOf(fieldsOf(monitor)['graphite']);
-    const unknown = itemsOf(targets).findIndex((each) => namesOfTarget(textOf(each)) === null);
-    if (unknown < 0 || textOf(prefix) !== '') continue;
+    const unknown = itemsOf(targets).findIndex((each) => namesOfTarget(scalarText(each)) === null);
+    if (unknown < 0 || scalarText(prefix) !== '') continue;
     reader.problem(
       ['monitors', position, 'graphite', 'targets', unknown],
       'the names of its series are unknown, so their checks might go to shards that never get these series',

@@ -1,11 +1,7 @@
 /** Lookups in a parsed file that never fail: a value of the wrong type reads as empty. The reader reports such values. */
 
 import { asObject } from '../../schema/fields.ts';
-import { isFields, Scalar, type Fields, type Value } from '../../schema/tree.ts';
-
-export function textOf(value: Value | undefined): string {
-  return value instanceof Scalar ? value.text : '';
-}
+import { scalarText, isFields, type Fields, type Value } from '../../schema/tree.ts';
 
 export function fieldsOf(value: Value | undefined): Fields {
   return isFields(value) ? value : {};
@@ -21,5 +17,5 @@ export function withoutKey(fields: Fields, key: string): Fields {
 
 /** The patterns of a check: its `series`, or the pattern of each named input. */
 export function patternsOf({ series }: Fields): readonly string[] {
-  return isFields(series) ? Object.values(series).map(textOf) : [textOf(series)];
+  return isFields(series) ? Object.values(series).map(scalarText) : [scalarText(series)];
 }

@@ -1,7 +1,7 @@
 /** Warnings of settings of Tocsin's own integrations that are legal and would reach nobody. No warning quotes a setting. */
 
 import { phoneNumber } from '../../../projections/reload/phone-number.ts';
-import { isFields, Scalar, type Path, type Value } from '../../schema/tree.ts';
+import { scalarText, isFields, type Path, type Value } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
 
 /** `item` is an accepted item of `<type>_configs`. */
@@ -10,7 +10,7 @@ export function warnOfIntegration(reader: Reader, type: string, item: Value, pat
   const warn = (key: string, message: string, hint: string): void =>
     reader.warning([...path, key], message, hint);
   if (type === 'twilio') {
-    const [from, to] = [textOf(item['from']), phoneNumber(textOf(item['to']))];
+    const [from, to] = [scalarText(item['from']), phoneNumber(scalarText(item['to']))];
     if (/^[\d -]{9,}$/.test(from)) {
       warn(
         'from',
@@ -25,7 +25,7 @@ export function warnOfIntegration(reader: Reader, type: string, item: Value, pat
         'write your number at Twilio as from, and the phone to notify as to',
       );
     }
-    if (textOf(item['api_url']).includes('/2010-04-01')) {
+    if (scalarText(item['api_url']).includes('/2010-04-01')) {
       warn(
         'api_url',
         "has the path of Twilio's API, which Tocsin appends again",
@@ -33,7 +33,9 @@ export function warnOfIntegration(reader: Reader, type: string, item: Value, pat
       );
     }
   } else if (type === 'forward' && Array.isArray(item['urls'])) {
-    const urls = (item['urls'] as readonly Value[]).map((url) => textOf(url).replace(/\/+$/, ''));
+    const urls = (item['urls'] as readonly Value[]).map((url) =>
+      scalarText(url).replace(/\/+$/, ''),
+    );
     if (new Set(urls).size < urls.length)
       warn('urls', 'has the same URL twice', 'list each member once');
     if (urls.some((url) => /\/api\/v1(?:\/alerts)?$|\/#/.test(url))) {
@@ -44,8 +46,4 @@ export function warnOfIntegration(reader: Reader, type: string, item: Value, pat
       );
     }
   }
-}
-
-function textOf(value: Value | undefined): string {
-  return value instanceof Scalar ? value.text : '';
 }

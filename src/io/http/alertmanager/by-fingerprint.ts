@@ -4,6 +4,8 @@
  * holds no object for an alert.
  */
 
+import { compareStrings } from '../../../projections/store/compare-strings.ts';
+
 /** How many are sorted at once: less than a millisecond. */
 const AT_ONCE_MAX = 1_024;
 /** Parts by the first three of the digits. */
@@ -28,7 +30,7 @@ export class ByFingerprint {
 
   *sorted(): Generator<string> {
     for (const part of this.#parts.length > 0 ? this.#parts : [this.#few]) {
-      if (part !== undefined) yield* part.sort((a, b) => (a < b ? -1 : 1));
+      if (part !== undefined) yield* part.sort(compareStrings);
     }
   }
 

@@ -9,6 +9,7 @@ import { configOf, routesOf, routingOf } from '../../../projections/match/routin
 import { labelsFrom } from '../../../commands/labels.ts';
 import { ID_ANNOTATION, literal } from '../../../projections/conditions/composites.ts';
 import { nameInPart, PART_ESCAPES } from '../../../projections/match/one-part.ts';
+import { counted } from '../../lib/text/counted.ts';
 import { durationText, MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
 import {
   criteriaOf,
@@ -123,7 +124,7 @@ export function definitionsOf(state: State, alert: Translated, to: Recipients): 
   const policies = {
     // So the alert takes the reading that ends it, and a recovery has that value.
     keep_firing_for: '1ms',
-    ...(pause !== undefined && { cooldown: spanText(pause) }),
+    ...(pause !== undefined && { cooldown: minutesAsDuration(pause) }),
     ...(routes.length > 0 && { routes }),
   };
   const texts = {
@@ -174,7 +175,7 @@ export function spanMs(minutes: number): number {
   return Math.max(SECOND_MS, Math.round(minutes * MINUTE_MS));
 }
 
-function spanText(minutes: number): string {
+function minutesAsDuration(minutes: number): string {
   return durationText(spanMs(minutes));
 }
 
@@ -185,7 +186,7 @@ function thresholdOf(input: Input): object {
     pattern: series,
     time_period: period = 0,
   } = input;
-  if (input.type === 'missing') return { series, missing: spanText(period) };
+  if (input.type === 'missing') return { series, missing: minutesAsDuration(period) };
   const thresholds = {
     above: { above },
     below: { below },
@@ -196,7 +197,7 @@ function thresholdOf(input: Input): object {
     series,
     ...(value !== 'series' && { value }),
     ...thresholds[input.type],
-    ...(period > 0 && { for: spanText(period) }),
+    ...(period > 0 && { for: minutesAsDuration(period) }),
   };
 }
 
@@ -222,13 +223,15 @@ function compositeOf({ expression }: AlertFields, inputs: readonly Input[]): obj
 
 function termOf(input: Input): string {
   const { above_value: above, below_value: below, letter, time_period: period = 0, type } = input;
-  if (type === 'missing') return `missing(${letter}, ${spanText(period)})`;
+  if (type === 'missing') return `missing(${letter}, ${minutesAsDuration(period)})`;
   const value = input.valueOf(letter);
   const sides = [
     ...(type === 'below' ? [] : [`${value} > ${above}`]),
     ...(type === 'above' ? [] : [`${value} < ${below}`]),
   ];
-  return period > 0 ? `held(${sides.join(' || ')}, ${spanText(period)})` : sides.join(' || ');
+  return period > 0
+    ? `held(${sides.join(' || ')}, ${minutesAsDuration(period)})`
+    : sides.join(' || ');
 }
 
 function criterionText(criteria: MetricCriteria): string {
@@ -239,7 +242,7 @@ function criterionText(criteria: MetricCriteria): string {
     outside_bounds: `above ${above} or below ${below}`,
     missing: 'missing',
   };
-  return texts[type] + (period > 0 ? ` for ${period} minute${period === 1 ? '' : 's'}` : '');
+  return texts[type] + (period > 0 ? ` for ${counted(period, 'minute')}` : '');
 }
 
 function compositeText({ expression }: AlertFields, inputs: readonly Input[]): string {
@@ -262,7 +265,7 @@ function routesFor(
     group_by: ['...'],
     group_wait: '0s',
     group_interval: durationText(Math.min(config.route.groupIntervalMs, tickMs)),
-    repeat_interval: pause === undefined ? NEVER : spanText(pause),
+    repeat_interval: pause === undefined ? NEVER : minutesAsDuration(pause),
     ...(schedules.length + muted.length > 0 && { mute_time_intervals: [...schedules, ...muted] }),
     ...(!isLast && { continue: true }),
   });

@@ -1,6 +1,7 @@
 /** The filters and pages of lists. */
 
 import type { Context } from 'hono';
+import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import type { HttpEnv } from '../env.ts';
 import { invalid } from './form.ts';
 import type { Item } from './items.ts';
@@ -31,7 +32,7 @@ export function pageOf<Each extends Item>(
 ): { readonly page: readonly Each[]; readonly next: number | false } {
   const number = countOf(c, 'page', 1, Infinity);
   const size = countOf(c, 'max', PAGE_SIZE_MAX, PAGE_SIZE_MAX);
-  const sorted = items.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  const sorted = items.toSorted((a, b) => compareStrings(a.name, b.name));
   const page = sorted.slice((number - 1) * size, number * size);
   return { page, next: number * size < items.length && number + 1 };
 }

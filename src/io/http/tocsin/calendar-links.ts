@@ -13,6 +13,7 @@ import {
 } from '../../../commands/on-call.ts';
 import { ruleRefusal } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
+import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import { sorted, type Steps } from '../../../projections/store/steps.ts';
 import { entries, get } from '../../../projections/store/table.ts';
 import {
@@ -100,7 +101,7 @@ function* listLinks(
     if (link.schedule !== (schedule ?? link.schedule)) continue;
     links.push({ id, ...link, createdAt: timeText(at) });
   }
-  return yield* sorted(links, (a, b) => (a.createdAt + a.id < b.createdAt + b.id ? -1 : 1));
+  return yield* sorted(links, (a, b) => compareStrings(a.createdAt + a.id, b.createdAt + b.id));
 }
 
 async function postLink(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {

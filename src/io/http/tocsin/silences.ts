@@ -8,6 +8,7 @@ import type { Context, Hono } from 'hono';
 import type { Matcher } from '../../../commands/matchers.ts';
 import { matchesAll } from '../../../projections/match/matching.ts';
 import { hasRule } from '../../../projections/rules.ts';
+import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import { matchesOfSilences } from '../../../projections/suppressors/silence-matches.ts';
 import { silenceStatus } from '../../../projections/suppressors/silences.ts';
 import type { Alert, Silence, State } from '../../../projections/state.ts';
@@ -165,7 +166,7 @@ function* matchedAlerts(state: State, now: number, matchers: readonly Matcher[])
   const { items } = yield* firstOf(
     matching,
     HTTP_LIMITS.silencedAlertsListed,
-    ([a, left], [b, right]) => right.startsAt - left.startsAt || (a < b ? -1 : 1),
+    ([a, left], [b, right]) => right.startsAt - left.startsAt || compareStrings(a, b),
   );
   const alerts: MatchedAlert[] = [];
   for (const [fingerprint, alert] of items) {
@@ -184,7 +185,7 @@ function* matchedAlerts(state: State, now: number, matchers: readonly Matcher[])
     silenced,
     receivers: [...receivers]
       .map(([name, alerts]) => ({ name, alerts }))
-      .sort((a, b) => b.alerts - a.alerts || (a.name < b.name ? -1 : 1)),
+      .sort((a, b) => b.alerts - a.alerts || compareStrings(a.name, b.name)),
     alerts,
   };
 }

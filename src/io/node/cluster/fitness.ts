@@ -7,6 +7,7 @@
  * stay the same.
  */
 
+import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import type { Fitness, TransferReason } from '../../ports/status.ts';
 
 /** A leader commits several entries, one after the other, for each notification. */
@@ -67,7 +68,7 @@ export function successor(own: Fitness, others: readonly Candidate[]): TransferD
   const fitter = others
     .map(({ node, fitness }) => ({ node, fitness, because: reasonFor(fitness, own, reasons) }))
     .filter(({ because }) => because !== null)
-    .toSorted((a, b) => byFitness(a.fitness, b.fitness) || (a.node < b.node ? -1 : 1));
+    .toSorted((a, b) => byFitness(a.fitness, b.fitness) || compareStrings(a.node, b.node));
   const [best] = fitter;
   if (best === undefined || best.because === null) return null;
   return { to: best.node, because: best.because };

@@ -1,6 +1,7 @@
 /** The members of the cluster at a glance, as one of them sees the others. */
 
 import type { State } from '../../../projections/state.ts';
+import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import { get } from '../../../projections/store/table.ts';
 import { isVoter, members } from '../../../raft/confchange.ts';
 import type { NodeId, RaftStatus } from '../../../raft/types.ts';
@@ -42,7 +43,9 @@ export function memberStatuses(
       fitness: isSelf ? self.fitness : self.fitnessOf(nodeId),
     };
   });
-  return statuses.toSorted((a, b) => compare(a.name, b.name) || compare(a.nodeId, b.nodeId));
+  return statuses.toSorted(
+    (a, b) => compareStrings(a.name, b.name) || compareStrings(a.nodeId, b.nodeId),
+  );
 }
 
 /** The role of a node, as this core sees it. */
@@ -51,8 +54,4 @@ export function roleIn({ config, id, leader, role }: RaftStatus, nodeId: NodeId)
   if (!isVoter(config.confState, nodeId)) return 'learner';
   if (nodeId !== id) return 'follower';
   return role === 'preCandidate' || role === 'candidate' ? 'candidate' : 'follower';
-}
-
-function compare(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }

@@ -7,6 +7,7 @@
  * list is needed.
  */
 
+import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import type { BootstrapRequest, BootstrapRound, BootstrapVote } from '../../ports/membership.ts';
 
 /** What a node has promised; it must be on its disk before the vote is sent. */
@@ -72,6 +73,5 @@ function newestAccepted(votes: readonly BootstrapVote[]): string | null {
 
 function compareRounds(a: BootstrapRound, b: BootstrapRound): number {
   if (a.number !== b.number) return a.number - b.number;
-  if (a.by === b.by) return 0;
-  return a.by < b.by ? -1 : 1;
+  return compareStrings(a.by, b.by);
 }

@@ -8,6 +8,7 @@
  */
 
 import { epochOf, isLaterEpoch } from '../../../log/epoch.ts';
+import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import type { MergeVerdict, PeerListView, SurveyAnswer } from '../../ports/peer-list.ts';
 import { isShadowCluster } from '../cluster/cluster-id.ts';
 import type { ListedNode, Survey } from './survey.ts';
@@ -177,5 +178,7 @@ function sideOf(clusterId: string, answers: readonly SurveyAnswer[]): Side {
 
 /** Negative if `a` outranks `b`. */
 function compareSides(a: Side, b: Side): number {
-  return Number(b.hasLeader) - Number(a.hasLeader) || b.count - a.count || (a.key < b.key ? -1 : 1);
+  return (
+    Number(b.hasLeader) - Number(a.hasLeader) || b.count - a.count || compareStrings(a.key, b.key)
+  );
 }

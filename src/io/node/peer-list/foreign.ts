@@ -40,7 +40,8 @@ export function whyForeign(answer: SurveyAnswer, own: Installation): string | nu
     // the peer, so that the list only seems to lack this node. A label on one side alone is a sign of that.
     if (!own.list.namesSelf && own.label === answer.label) return null;
     // A member that was recovered with --standalone may run without a list.
-    if (own.clusterId !== '' && originOf(own.clusterId) === originOf(answer.clusterId)) return null;
+    if (own.clusterId !== '' && idWithoutEpoch(own.clusterId) === idWithoutEpoch(answer.clusterId))
+      return null;
   }
   return (
     'the peer and this node have no --cluster.label in common, and their lists of peers share no name. ' +
@@ -77,6 +78,6 @@ function sharedNames(a: ListSummary, b: ListSummary): number {
   return a.names.filter((name) => b.names.includes(name)).length;
 }
 
-function originOf(clusterId: string): string {
+function idWithoutEpoch(clusterId: string): string {
   return epochOf(clusterId).origin;
 }

@@ -1,6 +1,7 @@
 /** Signs a request to AWS with Signature Version 4. Pure. */
 
 import { createHash, createHmac } from 'node:crypto';
+import { compareStrings } from '../../../projections/store/compare-strings.ts';
 
 export interface AwsCredentials {
   readonly accessKey: string;
@@ -41,7 +42,7 @@ export function signed(
     ...(sessionToken === '' ? {} : { 'x-amz-security-token': sessionToken }),
   };
   const signedHeaders = Object.entries({ ...all, host: url.host }).sort(([a], [b]) =>
-    a < b ? -1 : 1,
+    compareStrings(a, b),
   );
   const names = signedHeaders.map(([name]) => name).join(';');
   const canonical = [

@@ -5,7 +5,7 @@ import { bad, good } from '../../lib/parsed.ts';
 import { integrationSchema, isGiven, plainText } from '../integration-schema.ts';
 import { phoneNumber } from '../../../projections/reload/phone-number.ts';
 
-function numberHint(text: string): string {
+function phoneNumberHint(text: string): string {
   if (/\d.*[,;+].*\d{6}/.test(text.replace(/[ ().-]/g, ''))) {
     return 'write one number here, and add an item to twilio_configs for each further number';
   }
@@ -64,7 +64,7 @@ export const twilioSchema = integrationSchema({
     }
     if (to === '') missing('to', "to: '+4915112345678'");
     else if (!to.includes('{{') && phoneNumber(to) === null) {
-      refuse(context, ['to'], 'is not a phone number', numberHint(to));
+      refuse(context, ['to'], 'is not a phone number', phoneNumberHint(to));
     }
     if (from === '' && (isCall || given.messaging_service_sid === undefined)) {
       missing(
@@ -74,7 +74,7 @@ export const twilioSchema = integrationSchema({
     }
     // An SMS can also come from a short code or a name.
     if (from !== '' && phoneNumber(from) === null && (isCall || !/^[\w &+-]{1,11}$/.test(from))) {
-      refuse(context, ['from'], 'is not a phone number', numberHint(from));
+      refuse(context, ['from'], 'is not a phone number', phoneNumberHint(from));
     }
     for (const key of isCall
       ? (['messaging_service_sid'] as const)

@@ -4,7 +4,7 @@
  */
 
 import { labelPairs, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
-import { counted } from './lanes.ts';
+import { countedWithCommas } from '../../lib/text/counted.ts';
 
 /** Alerts of one name are named one by one up to here, and counted beyond. */
 const NAMED_MAX = 2;
@@ -48,7 +48,7 @@ export class AlertNames {
   /** `InstanceDown ×12, HighCpu web-07`. `omitted` is the number of alerts that the list leaves out. */
   all(fingerprints: readonly string[], omitted = 0): string {
     if (omitted > 0) {
-      const total = counted(fingerprints.length + omitted, 'alert');
+      const total = countedWithCommas(fingerprints.length + omitted, 'alert');
       return `${total}, among them ${this.all(fingerprints)}`;
     }
     const names = new Map<string, string[]>();
@@ -61,7 +61,7 @@ export class AlertNames {
     }
     const texts = [...names].flatMap(([name, same]) => {
       if (same.length <= NAMED_MAX) return same.map((each) => this.one(each));
-      return [name === '' ? counted(same.length, 'alert') : `${name} ×${same.length}`];
+      return [name === '' ? countedWithCommas(same.length, 'alert') : `${name} ×${same.length}`];
     });
     const more = texts.length - NAMES_MAX;
     return [...texts.slice(0, NAMES_MAX), ...(more > 0 ? [`${more} more`] : [])].join(', ');

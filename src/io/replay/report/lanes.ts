@@ -7,7 +7,9 @@
  */
 
 import { labelValue } from '../../../commands/labels.ts';
+import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
+import { countedWithCommas } from '../../lib/text/counted.ts';
 import type { ReportedAlert, Span } from './alerts.ts';
 import { ReceiverAttempts, type Burst } from './attempts.ts';
 import type { Facts } from './facts.ts';
@@ -208,10 +210,10 @@ function clusterLanes(
   }
   if (lost.length > 0) {
     const bars = scale.bars(lost, ({ count, node, ...span }) => {
-      return scale.bar(span, 'none', `${counted(count, 'reading')} of ${node} lost`, '');
+      return scale.bar(span, 'none', `${countedWithCommas(count, 'reading')} of ${node} lost`, '');
     });
     const total = lost.reduce((sum, { count }) => sum + count, moreLost);
-    const note = `${counted(total, 'reading')} did not get into the log`;
+    const note = `${countedWithCommas(total, 'reading')} did not get into the log`;
     lanes.push({ name: 'readings lost', note, bars, marks: [] });
   }
   return lanes;
@@ -250,7 +252,7 @@ function receiverLanes({ notifications, withheld }: Facts, scale: Scale): Lane[]
         ],
       };
     })
-    .sort((a, b) => (a.name < b.name ? -1 : 1));
+    .sort((a, b) => compareStrings(a.name, b.name));
 }
 
 function grouped<Row extends { readonly receiver: string }>(
@@ -279,11 +281,12 @@ function alertLanes(alerts: readonly ReportedAlert[], scale: Scale): Lane[] {
   return [...names]
     .map(([name, all]) => ({ name, all, firings: firingsOf(all) }))
     .sort(
-      (a, b) => b.firings - a.firings || b.all.length - a.all.length || (a.name < b.name ? -1 : 1),
+      (a, b) =>
+        b.firings - a.firings || b.all.length - a.all.length || compareStrings(a.name, b.name),
     )
     .map(({ all, firings, name }) => ({
       name: name === '' ? 'without a name' : name,
-      note: `${counted(all.length, 'alert')}, fired ${counted(firings, 'time')}`,
+      note: `${countedWithCommas(all.length, 'alert')}, fired ${countedWithCommas(firings, 'time')}`,
       bars: [
         ...heights(
           all.flatMap(({ pending }) => pending),
@@ -340,8 +343,4 @@ const HEIGHT_STEPS = 240;
 function overlap(spans: readonly Span[]): boolean {
   const sorted = spans.toSorted((a, b) => a.from - b.from);
   return sorted.some(({ from }, i) => i > 0 && from < (sorted[i - 1]?.to ?? 0));
-}
-
-export function counted(count: number, thing: string): string {
-  return `${count.toLocaleString('en-US')} ${thing}${count === 1 ? '' : 's'}`;
 }

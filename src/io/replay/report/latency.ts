@@ -1,10 +1,10 @@
 /** How long the first notification of an alert took, and where the time went. */
 
 import type { Latency, Stories } from '../../api/stories.ts';
+import { countedWithCommas } from '../../lib/text/counted.ts';
 import type { Cell, Section } from './blocks.ts';
-import { counted } from './lanes.ts';
 import type { SectionContext } from './section-context.ts';
-import { spanText } from './times.ts';
+import { shortSpanText } from './times.ts';
 
 const ROWS_MAX = 40;
 
@@ -60,17 +60,17 @@ export function latencySection({ names, report, times }: SectionContext): readon
     const parts = STAGES.flatMap(([stage, name]) =>
       latency[stage] === 0 ? [] : [{ name, ms: latency[stage] }],
     );
-    const text = parts.map(({ ms, name }) => `${name} ${spanText(ms)}`).join(', ');
+    const text = parts.map(({ ms, name }) => `${name} ${shortSpanText(ms)}`).join(', ');
     const shares = parts.map(({ ms, name }) => ({ name, fraction: ms / longest.totalMs }));
     const where: Cell = { text, shares: { title: text, parts: shares } };
-    return [times.time(at), names.all(alerts), receiver, spanText(totalMs), where];
+    return [times.time(at), names.all(alerts), receiver, shortSpanText(totalMs), where];
   });
   const more = together.size - rows.length;
   const notes = [
-    ...(more > 0 ? [`${counted(more, 'faster one')}.`] : []),
+    ...(more > 0 ? [`${countedWithCommas(more, 'faster one')}.`] : []),
     ...(report.moreStories > 0
       ? [
-          `Only the first ${report.stories.length} alerts are measured; ${counted(report.moreStories, 'more alert')} may be slower.`,
+          `Only the first ${report.stories.length} alerts are measured; ${countedWithCommas(report.moreStories, 'more alert')} may be slower.`,
         ]
       : []),
   ];

@@ -1,9 +1,9 @@
 /** The noisiest alerts: those that fired repeatedly, and those with unnecessary notifications. */
 
+import { countedWithCommas } from '../../lib/text/counted.ts';
 import type { Section } from './blocks.ts';
-import { counted } from './lanes.ts';
 import type { SectionContext } from './section-context.ts';
-import { spanText } from './times.ts';
+import { shortSpanText } from './times.ts';
 
 const ROWS_MAX = 20;
 
@@ -14,7 +14,7 @@ export function noiseSection({ report: { noise } }: SectionContext): readonly Se
     .map((row) => [
       row.by['alertname'] ?? '',
       row.firings.toLocaleString('en-US'),
-      row.medianMs === null ? '–' : spanText(row.medianMs),
+      row.medianMs === null ? '–' : shortSpanText(row.medianMs),
       row.flaps === 0 ? '–' : `${row.flaps.toLocaleString('en-US')}${quietText(row.quietForMs)}`,
       row.notified.toLocaleString('en-US'),
       row.needless === 0 ? '–' : row.needless.toLocaleString('en-US'),
@@ -26,7 +26,12 @@ export function noiseSection({ report: { noise } }: SectionContext): readonly Se
       id: 'noise',
       title: 'What made most noise',
       blocks: [
-        { kind: 'table', columns, rows, more: more > 0 ? `${counted(more, 'quieter one')}.` : '' },
+        {
+          kind: 'table',
+          columns,
+          rows,
+          more: more > 0 ? `${countedWithCommas(more, 'quieter one')}.` : '',
+        },
       ],
     },
   ];
@@ -34,5 +39,5 @@ export function noiseSection({ report: { noise } }: SectionContext): readonly Se
 
 /** The change of the check that would have kept it quiet. */
 function quietText(quietForMs: number | null): string {
-  return quietForMs === null ? '' : `; not with a for of ${spanText(quietForMs)}`;
+  return quietForMs === null ? '' : `; not with a for of ${shortSpanText(quietForMs)}`;
 }

@@ -6,6 +6,7 @@
  * one waiting message, and not many.
  */
 
+import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import { Deliveries, WAITING, type Delivery } from '../messages/deliveries.ts';
 import { isRepeat, type Message } from '../messages/message.ts';
 import { integrationName } from '../story/names.ts';
@@ -82,7 +83,7 @@ export class Notifications {
   begin(state: State): void {
     const open = [...entries(state.notifications)]
       .filter(([, { status }]) => status === 'owed' || status === 'trying')
-      .sort(([a], [b]) => Number.parseFloat(a) - Number.parseFloat(b) || (a < b ? -1 : 1));
+      .sort(([a], [b]) => Number.parseFloat(a) - Number.parseFloat(b) || compareStrings(a, b));
     for (const [id, row] of open) {
       if (this.#deliveries.waiting(id) !== undefined) continue;
       const message = this.#add(id, { ...row, index: Number.parseInt(id, 10) }, state);

@@ -1,6 +1,6 @@
 /** What a report leaves out of every format, because one of its lists has reached its limit. */
 
-import { counted } from './lanes.ts';
+import { countedWithCommas } from '../../lib/text/counted.ts';
 import type { Report } from './report.ts';
 
 /** One sentence for each list that is cut. */
@@ -23,5 +23,5 @@ export function omissionsOf({ facts, moreStories, moreWithout }: Report): readon
   ];
   return omitted
     .filter(([count]) => count > 0)
-    .map(([count, noun, which]) => `Not listed: ${counted(count, noun)} ${which}.`);
+    .map(([count, noun, which]) => `Not listed: ${countedWithCommas(count, noun)} ${which}.`);
 }

@@ -1,6 +1,7 @@
 /** The content of a report: the results in tables and sentences, the most important first. */
 
 import { causeFrom } from '../../../commands/causes.ts';
+import { countedWithCommas } from '../../lib/text/counted.ts';
 import { evaluationLines } from '../../lib/text/evaluation-text.ts';
 import type { Labels } from '../../../commands/labels.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
@@ -8,14 +9,14 @@ import { detailText, whoText } from '../timeline/timeline-event.ts';
 import { AlertNames } from './alert-names.ts';
 import type { Block, Cell, Figure, Section, Sheet } from './blocks.ts';
 import type { Deferral } from './deferred.ts';
-import { counted, lanesOf } from './lanes.ts';
+import { lanesOf } from './lanes.ts';
 import { latencySection, longestMs } from './latency.ts';
 import { noiseSection } from './noise.ts';
 import { attemptCount, type ReportedNotification } from './notifications.ts';
 import { omissionsOf } from './omissions.ts';
 import type { SectionContext } from './section-context.ts';
 import type { Report } from './report.ts';
-import { ReportTimes, spanText, ticksOf } from './times.ts';
+import { ReportTimes, shortSpanText, ticksOf } from './times.ts';
 import { onCallRowText } from './on-call.ts';
 
 /** Rows of one table: what is more is counted, and in the JSON. */
@@ -35,7 +36,7 @@ export function sheetOf(report: Report): Sheet {
     subtitle:
       facts.firstIndex === 0
         ? 'The range holds no entry of the log.'
-        : `${times.full(facts.beganAt)} to ${times.full(facts.endedAt)}, ${spanText(spanMs)}`,
+        : `${times.full(facts.beganAt)} to ${times.full(facts.endedAt)}, ${shortSpanText(spanMs)}`,
     figures: figuresOf(context),
     ticks: ticksOf(facts.beganAt, facts.endedAt, times),
     lanes: lanesOf(facts, { times, localTimeIn: report.localTimeIn }),
@@ -81,19 +82,19 @@ function figuresOf({ report }: SectionContext): readonly Figure[] {
     {
       name: 'alerts fired',
       value: atLeast(alerts.more) + plain(fired.length),
-      note: atLeast(alerts.more) + counted(firings, 'time'),
+      note: atLeast(alerts.more) + countedWithCommas(firings, 'time'),
       tone: 'soft',
     },
     {
       name: 'notifications delivered',
       value: plain(delivered),
-      note: `to ${counted(receivers, 'receiver')}`,
+      note: `to ${countedWithCommas(receivers, 'receiver')}`,
       tone: 'good',
     },
     {
       name: 'not delivered',
       value: plain(undelivered),
-      note: `${counted(failed, 'attempt')} failed`,
+      note: `${countedWithCommas(failed, 'attempt')} failed`,
       tone: undelivered > 0 ? 'bad' : 'soft',
     },
     {
@@ -107,14 +108,14 @@ function figuresOf({ report }: SectionContext): readonly Figure[] {
     },
     {
       name: 'slowest first notification',
-      value: slowest === 0 ? '–' : spanText(slowest),
+      value: slowest === 0 ? '–' : shortSpanText(slowest),
       note: `from the breach on${report.moreStories > 0 ? `, of the first ${report.stories.length} alerts` : ''}`,
       tone: 'soft',
     },
     {
       name: 'nobody led',
-      value: withoutMs === 0 ? 'never' : spanText(withoutMs),
-      note: counted(withoutLeader.times, 'change'),
+      value: withoutMs === 0 ? 'never' : shortSpanText(withoutMs),
+      note: countedWithCommas(withoutLeader.times, 'change'),
       tone: withoutMs > LEADERLESS_BAD_MS ? 'warn' : 'soft',
     },
   ];
@@ -133,7 +134,8 @@ function problemSection({ report }: SectionContext): readonly Section[] {
     return { kind: 'text', text: detailText(event), tone: 'warn' };
   });
   const more = problems.length - blocks.length;
-  if (more > 0) blocks.push({ kind: 'text', text: `${counted(more, 'more part')}.`, tone: 'warn' });
+  if (more > 0)
+    blocks.push({ kind: 'text', text: `${countedWithCommas(more, 'more part')}.`, tone: 'warn' });
   return [{ id: 'unknown', title: 'What is not known', blocks }];
 }
 
@@ -176,7 +178,7 @@ function table(
   unlisted = 0,
 ): Block {
   const inJson = unlisted === 0 ? 'all' : `${plain(more)} of them`;
-  const count = counted(more + unlisted, 'more row');
+  const count = countedWithCommas(more + unlisted, 'more row');
   const text = more + unlisted > 0 ? `${count}: tocsin report -o json has ${inJson}.` : '';
   return { kind: 'table', columns, rows, more: text };
 }
@@ -185,7 +187,7 @@ function aboutText(notification: ReportedNotification, names: AlertNames): strin
   const { firing, moreAlerts = 0, resolved } = notification;
   const fires = firing.length === 0 ? [] : [names.all(firing)];
   const ended = resolved.length === 0 ? [] : [`resolved: ${names.all(resolved)}`];
-  const more = moreAlerts === 0 ? [] : [counted(moreAlerts, 'more alert')];
+  const more = moreAlerts === 0 ? [] : [countedWithCommas(moreAlerts, 'more alert')];
   return [...fires, ...ended, ...more].join('; ');
 }
 
@@ -243,7 +245,7 @@ function notNotifiedSection({ names, report, times }: SectionContext): Section {
       receiver: each.receiver,
       about: aboutText(each, names),
       why: `${RESULTS[each.result]}${each.detail === '' ? '' : `: ${each.detail}`}`,
-      times: counted(attemptCount(each), 'attempt'),
+      times: countedWithCommas(attemptCount(each), 'attempt'),
       tone: 'bad' as const,
     }));
   const held = withheld.all.map((each) => ({
@@ -252,11 +254,11 @@ function notNotifiedSection({ names, report, times }: SectionContext): Section {
     receiver: each.receiver,
     about: names.all(each.alerts),
     why: each.why,
-    times: counted(each.notifications, 'notification'),
+    times: countedWithCommas(each.notifications, 'notification'),
     tone: 'soft' as const,
   }));
   const deferred = deferredRows(deferrals.all, names);
-  const more = `${counted(deferrals.more, 'more alert')} of checks had to wait for capacity.`;
+  const more = `${countedWithCommas(deferrals.more, 'more alert')} of checks had to wait for capacity.`;
   const all = [...lost, ...held, ...deferred].sort((a, b) => a.from - b.from);
   const unlisted = notifications.totals.undelivered - lost.length;
   const rows = all
@@ -338,7 +340,7 @@ function storySection({ names, report, times }: SectionContext): readonly Sectio
   });
   const more = fired.length - stories.length + report.moreStories;
   if (more > 0) {
-    const text = `${counted(more, 'more alert')}: tocsin explain has the history of each.`;
+    const text = `${countedWithCommas(more, 'more alert')}: tocsin explain has the history of each.`;
     blocks.push({ kind: 'text', text });
   }
   return [{ id: 'alerts', title: 'Alert by alert', blocks }];
@@ -393,7 +395,7 @@ function changeSection({ report, times }: SectionContext): readonly Section[] {
       : [
           {
             kind: 'text',
-            text: `${counted(facts.moreConfigurations, 'more configuration')}.`,
+            text: `${countedWithCommas(facts.moreConfigurations, 'more configuration')}.`,
           } as const,
         ]),
     ...definitionBlocks(report, times),
@@ -460,7 +462,7 @@ function proofSection({ report }: SectionContext): Section {
     ['Cluster', clusterId],
     [
       'Log',
-      `entries ${facts.firstIndex} to ${facts.lastIndex}, with ${counted(readings, 'reading')}`,
+      `entries ${facts.firstIndex} to ${facts.lastIndex}, with ${countedWithCommas(readings, 'reading')}`,
     ],
     ['Chain hash of the log', chain],
     ['Root hash of the state', root],

@@ -37,7 +37,7 @@ function dayOf(at: number, zone: string | null): string {
 }
 
 /** What is over ten seconds is shown in whole ones. */
-export function spanText(ms: number): string {
+export function shortSpanText(ms: number): string {
   if (ms < 1_000) return `${Math.round(ms)}ms`;
   if (ms < 10_000) return `${(ms / 1_000).toFixed(1)}s`;
   return durationText(Math.round(ms / 1_000) * 1_000);

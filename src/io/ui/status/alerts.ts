@@ -4,6 +4,7 @@
 
 import { causeWords } from '../../../commands/causes.ts';
 import { labelValue } from '../../../commands/labels.ts';
+import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
 import type { Alert, State } from '../../../projections/state.ts';
 import { firstOf, type Steps } from '../../../projections/store/steps.ts';
@@ -39,7 +40,7 @@ export function* alertsSection(
   const firing = yield* firstOf(
     firingAlerts(state, now),
     ROWS_MAX,
-    ([a, left], [b, right]) => right.startsAt - left.startsAt || (a < b ? -1 : 1),
+    ([a, left], [b, right]) => right.startsAt - left.startsAt || compareStrings(a, b),
   );
   const items: AlertView[] = [];
   for (const [fingerprint, alert] of firing.items) {

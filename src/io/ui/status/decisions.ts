@@ -1,6 +1,7 @@
 /** The next and the latest notifications: groups with their next flush, and notifications. */
 
 import type { Group, Notification, NotificationStatus, State } from '../../../projections/state.ts';
+import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import { firstOf, type Steps } from '../../../projections/store/steps.ts';
 import { entries } from '../../../projections/store/table.ts';
 import type { Counted } from './alerts.ts';
@@ -16,7 +17,7 @@ export function* groupsSection(state: State, now: number): Steps<Markup> {
   const groups = yield* firstOf(
     entries(state.groups),
     ROWS_MAX,
-    ([, a], [, b]) => a.nextFlush - b.nextFlush || (a.text < b.text ? -1 : 1),
+    ([, a], [, b]) => a.nextFlush - b.nextFlush || compareStrings(a.text, b.text),
   );
   return section({
     id: 'groups',

@@ -5,7 +5,7 @@ import type { FitnessReport, MemberStatus } from '../../ports/status.ts';
 import type { PageFacts } from '../../ports/ui.ts';
 import { html, type Markup, type Part } from '../../template/markup.ts';
 import { section } from './section.ts';
-import { spanText, untrusted, timeElement } from './words.ts';
+import { twoUnitsText, untrusted, timeElement } from './words.ts';
 
 export function nodeSection({ status, view, isReady, now }: PageFacts): Markup {
   const { state } = view;
@@ -60,7 +60,7 @@ function memberRow(member: MemberStatus): Markup {
 
 function healthText({ health, silentMs }: MemberStatus): Part {
   if (health !== 'down') return health === 'up' ? '● up' : '? unknown';
-  return html`<strong>✗ down${silentMs === null ? '' : ` for ${spanText(silentMs)}`}</strong>`;
+  return html`<strong>✗ down${silentMs === null ? '' : ` for ${twoUnitsText(silentMs)}`}</strong>`;
 }
 
 /** The fitness of this member, which decides whether it could replace the leader, or would. */

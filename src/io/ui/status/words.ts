@@ -3,7 +3,7 @@
 import { html, type Markup } from '../../template/markup.ts';
 
 /** `42 s`, `3 m 10 s`, `2 h 5 m`, `4 d 3 h`: the two largest units of a span in milliseconds. */
-export function spanText(ms: number): string {
+export function twoUnitsText(ms: number): string {
   const seconds = Math.round(Math.abs(ms) / 1000);
   const units = [
     [Math.floor(seconds / 86_400), 'd'],
@@ -20,7 +20,7 @@ export function spanText(ms: number): string {
 /** A time relative to now, with the exact time in the tooltip. */
 export function timeElement(at: number, now: number): Markup {
   const exact = new Date(at).toISOString();
-  const distance = Math.abs(at - now) < 500 ? 'now' : spanText(at - now);
+  const distance = Math.abs(at - now) < 500 ? 'now' : twoUnitsText(at - now);
   const words = distance === 'now' ? 'now' : at > now ? `in ${distance}` : `${distance} ago`;
   return html`<time datetime="${exact}" title="${exact}">${words}</time>`;
 }

@@ -7,9 +7,9 @@
 import { INPUTS_MAX } from '../../../../commands/expression-checks.ts';
 import { compileFormula } from '../../../../projections/conditions/formula.ts';
 import { globProblem } from '../../../../projections/match/glob.ts';
-import { isFields, type Fields } from '../../../schema/tree.ts';
+import { scalarText, isFields, type Fields } from '../../../schema/tree.ts';
 import { ProducedPaths } from '../../sharding/series-paths.ts';
-import { itemsOf, patternsOf, textOf } from '../../sharding/written.ts';
+import { itemsOf, patternsOf } from '../../sharding/written.ts';
 import { asOperand, expressionOf, type Translating } from './functions.ts';
 import { hasTagOperator, selectionOfPattern, type Selection } from './tag-conditions.ts';
 import { calledFunction, parseTarget } from './target.ts';
@@ -65,7 +65,7 @@ export function hintForInput(check: Fields, pattern: string): string {
   const translation = new Translation();
   const expressions = new Map<string, string>();
   for (const [name, text] of written) {
-    const expression = translation.add(name, textOf(text));
+    const expression = translation.add(name, scalarText(text));
     if (expression === null) return fallback;
     expressions.set(name, expression);
   }
@@ -75,7 +75,7 @@ export function hintForInput(check: Fields, pattern: string): string {
 }
 
 function textsOf(check: Fields): readonly string[] {
-  return [...patternsOf(check), textOf(check['value']), textOf(check['when'])];
+  return [...patternsOf(check), scalarText(check['value']), scalarText(check['when'])];
 }
 
 /** The inputs and notes of the translated patterns of one check. */
@@ -142,13 +142,13 @@ function keysOf(
     pattern,
   }));
   const [only = '', second] = expressions.values();
-  const oldValue = textOf(check['value']);
-  const oldWhen = textOf(check['when']);
+  const oldValue = scalarText(check['value']);
+  const oldWhen = scalarText(check['when']);
   const implicitValue = second === undefined && !translation.inputs.has(only) ? only : '';
   const value = renamed(oldValue === '' ? implicitValue : substituted(oldValue, expressions));
   const when = renamed(substituted(oldWhen, expressions));
   const added = [...translation.inputs.values()].flatMap(({ exclude }) => exclude);
-  const exclude = [...new Set([...itemsOf(check['exclude']).map(textOf), ...added])];
+  const exclude = [...new Set([...itemsOf(check['exclude']).map(scalarText), ...added])];
   if (check['missing'] !== undefined && (isNamed || value !== '')) return null;
   if (inputs.length > INPUTS_MAX || added.some((each) => globProblem(each) !== null)) return null;
   if (!compileFormula({ inputs, isNamed, value: value || null, when: when || null }).ok)

@@ -1,6 +1,7 @@
 /** Who was paged on each side of a what-if, and how often at night. */
 
 import type { Config } from '../../../../commands/config.ts';
+import { compareStrings } from '../../../../projections/store/compare-strings.ts';
 import type { WhatIfDocument } from '../../../api/what-if.ts';
 import { isNight, zoneOfPerson } from '../../messages/nights.ts';
 import type { WhatIfMessage } from './messages.ts';
@@ -43,5 +44,5 @@ export function peopleOf(
         counts[night]++;
     }
   }
-  return [...people.values()].sort((one, other) => (one.name < other.name ? -1 : 1));
+  return [...people.values()].sort((one, other) => compareStrings(one.name, other.name));
 }
