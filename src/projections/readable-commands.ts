@@ -3,12 +3,40 @@
  * members may run the previous build.
  */
 
-import type { Command } from '../commands/command.ts';
+import type { Command, CommandKind } from '../commands/command.ts';
 import type { Observe } from '../commands/observe.ts';
-import { hasRule, RULES, type RuleDefinition } from './rules.ts';
+import { hasRule, RULES, type Rule, type RuleDefinition } from './rules.ts';
 import type { State } from './state.ts';
 
-const DEFINITIONS: readonly RuleDefinition[] = Object.values(RULES);
+/** The kinds of command that every build can read. Never add a kind here: a new kind needs a fold rule. */
+type KindOfVersion1 =
+  | 'observe'
+  | 'alerts'
+  | 'config'
+  | 'silence'
+  | 'expireSilence'
+  | 'flush'
+  | 'attempt'
+  | 'outcome'
+  | 'clock'
+  | 'lead'
+  | 'member'
+  | 'forgetMember'
+  | 'request'
+  | 'reducers';
+
+type KindWithRule = Extract<(typeof RULES)[Rule], { readonly kind: string }>['kind'];
+
+/**
+ * Fails the build if a newer kind of command has no fold rule, and names that kind in the error. Without the rule, a
+ * leader could append the command while a member runs an older build, and that member would exit.
+ */
+type RuleForEveryKind = Record<
+  `a rule with kind '${Exclude<CommandKind, KindOfVersion1 | KindWithRule>}'`,
+  RuleDefinition
+>;
+
+const DEFINITIONS: readonly RuleDefinition[] = Object.values(RULES satisfies RuleForEveryKind);
 
 /** The commands without what a member may not be able to read. */
 export function readableCommands(

@@ -4,7 +4,7 @@
  * A new event is one definition in `events/` and one line in {@link DEFINITIONS}.
  */
 
-import type { Batch, Command } from '../../../commands/command.ts';
+import type { Batch, Command, CommandKind } from '../../../commands/command.ts';
 import type { Transition } from '../../../projections/transitions.ts';
 import {
   STAGES,
@@ -73,6 +73,50 @@ const DEFINITIONS = [
   recording.snapshot,
 ] as const;
 
+/**
+ * The main events that show the effect of each kind of command. A new kind of command does not compile until it is
+ * listed here, with events that are in {@link DEFINITIONS}. Leave a list empty only if users have nothing to see.
+ */
+const EVENTS_BY_COMMAND: Readonly<Record<CommandKind, readonly (typeof DEFINITIONS)[number][]>> = {
+  observe: [checks.breach, checks.recovered],
+  alerts: [alerts.firing, alerts.resolved],
+  refresh: [alerts.resolved],
+  config: [config.config],
+  define: [config.definition],
+  silence: [silences.silence],
+  expireSilence: [silences.expired],
+  flush: [notifications.decision, onCall.step],
+  digest: [notifications.decision],
+  attempt: [notifications.attempt],
+  outcome: [notifications.accepted, notifications.outcome],
+  lead: [cluster.leader, cluster.gap],
+  admin: [cluster.admin],
+  forgetSeries: [alerts.resolved],
+  lost: [cluster.lost],
+  ack: [onCall.ack],
+  unack: [onCall.unack],
+  override: [onCall.override],
+  cancelOverride: [onCall.override],
+  calendarLink: [calendarLink],
+  revokeCalendarLink: [calendarLink],
+  ping: [heartbeats.ping],
+  sender: [senders.sender],
+  takeOver: [checks.breach],
+  pollers: [monitors.pollers],
+  polls: [monitors.poll],
+  evaluation: [rules.rule, checks.breach],
+  // These commands are the bookkeeping of the cluster, and have no event of their own.
+  clock: [],
+  member: [],
+  forgetMember: [],
+  request: [],
+  reducers: [],
+  imported: [],
+  linkKey: [],
+  schedule: [],
+  room: [],
+};
+
 /** One line of the timeline. The table shows some of its fields, JSON all. */
 export type TimelineEvent = EventIn<(typeof DEFINITIONS)[number]>;
 
@@ -137,12 +181,14 @@ export const eventsOf = joined<Transition, [Position, EntryContext], TimelineEve
   ALL.map(({ fromTransition }) => fromTransition),
 );
 
+const COMMAND_EVENTS: readonly Definition[] = [...new Set(Object.values(EVENTS_BY_COMMAND).flat())];
+
 const uncertainEventsOf = joined<Command, [Position, readonly Command[]], TimelineEvent>(
-  ALL.map(({ fromCommand }) => fromCommand),
+  COMMAND_EVENTS.map(({ fromCommand }) => fromCommand),
 );
 
 const certainTransitionsOf = joined<Command, [number], Transition>(
-  ALL.map(({ alwaysEmittedBy }) => alwaysEmittedBy),
+  COMMAND_EVENTS.map(({ alwaysEmittedBy }) => alwaysEmittedBy),
 );
 
 /**
