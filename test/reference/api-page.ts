@@ -29,7 +29,7 @@ const SUMMARIES: Readonly<Record<string, string>> = {
   'POST /ack/{token}':
     'Acknowledges the alerts of that message; takes a form with `comment` and `duration`, or no body.',
   'GET /calendar/{file}':
-    'The calendar of a [secret link](on-call.md#calendars); `file` is `TOKEN.ics`. The token is the credential.',
+    'The calendar of a [secret link](schedules.md#calendars); `file` is `TOKEN.ics`. The token is the credential.',
   'GET /ping/{heartbeat}':
     'A success of a [heartbeat](heartbeats.md), by name. With its key in place of the name it needs no credential.',
   'POST /ping/{heartbeat}':
