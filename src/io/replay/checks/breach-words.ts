@@ -1,4 +1,4 @@
-/** A breach in words, for every kind of check. */
+/** Describes a breach in words, for every kind of check. */
 
 import type { Condition } from '../../../commands/config.ts';
 import type { ExpressionCheck } from '../../../commands/expression-checks.ts';
@@ -6,9 +6,9 @@ import { durationText } from '../../lib/time/durations.ts';
 import { isPlain, type CheckOfAlert } from '../../../projections/conditions/check-of-alert.ts';
 
 export interface BreachWords {
-  /** Null where the condition judges no number, or had none. */
+  /** The value that breached. Null if the condition does not compare a number, or if there was no value. */
   readonly value: number | null;
-  /** Such as `above 90`. */
+  /** The condition as text, such as `above 90`. */
   readonly condition: string;
 }
 
@@ -25,7 +25,10 @@ export function conditionText({ kind, low, high, missingMs }: Condition): string
   }
 }
 
-/** An alert that is pending without a check is that of a rule. */
+/**
+ * Returns the value and the condition of a breach. `of` is undefined for the alert of a Prometheus rule, which has no
+ * check.
+ */
 export function breachWords(
   of: Pick<CheckOfAlert, 'check' | 'level'> | undefined,
   value: number | null,
@@ -51,7 +54,10 @@ export function breachWords(
   return { value, condition: conditionText(threshold) + when };
 }
 
-/** The key `missing` of an expression check, which the reader writes as `when`; null without it. */
+/**
+ * Returns the duration in the `missing` key of an expression check, or null if the check has no such key. The
+ * configuration reader stores that key as a `when` expression, so this function parses it back.
+ */
 export function missingMsOf({ when }: ExpressionCheck): number | null {
   const ms = /^missing\(series, (\d+)ms\)$/.exec(when ?? '')?.[1];
   return ms === undefined ? null : Number(ms);

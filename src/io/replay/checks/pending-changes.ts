@@ -1,10 +1,13 @@
-/** The transitions of pending and deferred alerts in one form, whatever raises the alerts. */
+/** Converts the transitions of pending and deferred alerts to one form, whichever source raises the alert. */
 
 import type { Check } from '../../../commands/config.ts';
 import { alertLabels } from '../../../projections/match/checks.ts';
 import type { PendingChanged, Transition } from '../../../projections/transitions.ts';
 
-/** The transitions of plain checks in the form of all others; null for a transition that is not about a waiting alert. */
+/**
+ * Returns the transition in the common form. Only plain checks have transitions of their own that need converting.
+ * Returns null if the transition is not about a pending or deferred alert.
+ */
 export function pendingChangeOf(fact: Transition): PendingChanged | null {
   switch (fact.kind) {
     case 'breach':

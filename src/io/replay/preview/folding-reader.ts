@@ -1,6 +1,6 @@
 /**
- * Finds the inputs of a preview by folding the whole log. That is slower than a scan, but knows the series of every id,
- * and when the alerts fired that can inhibit.
+ * Collects the inputs of a preview by folding the whole log. This is slower than the `Scanner`, but it always knows
+ * which series an id belongs to, and when inhibiting alerts fired.
  */
 
 import type { Command } from '../../../commands/command.ts';
@@ -21,11 +21,14 @@ export interface Wanted {
 export class FoldingReader extends Reader {
   readonly #fold = new Fold();
   readonly #wanted: Wanted;
-  /** By id: the position of its name, -1 if it is not selected, and nothing before its first reading. */
+  /**
+   * For each series id, the position of its name in `inputs.names`: -1 if the series is not selected, undefined if the
+   * id has not been looked up yet.
+   */
   readonly #positions: (number | undefined)[] = [];
   readonly #sources = new Set<string>();
 
-  /** `state` is the whole state at `start`. */
+  /** `state` is the complete state at `start`, whereas `start.state` holds only a few tables. */
   constructor(start: Start, inputs: Inputs, state: State, wanted: Wanted) {
     super(start, inputs);
     this.#wanted = wanted;
@@ -53,13 +56,13 @@ export class FoldingReader extends Reader {
   #command(at: number, command: Command, before: State, after: State): void {
     if (KEPT_KINDS.includes(command.kind)) this.inputs.addEvent(at, { kind: 'command', command });
     if (command.kind === 'forgetSeries') this.#forget(at, command.ids, before, after);
-    // A reload of a shard may release any series.
+    // On a shard, a reload may free the id of any series.
     if (command.kind === 'config' && before.generations !== after.generations) {
       this.#forget(at, this.#positions.keys(), before, after);
     }
     if (command.kind !== 'observe') return;
     const { generation = 0, ids, names, replaces, values } = command;
-    // The limit of series may have refused a name.
+    // A new name may have been rejected by the limit on series. It then has no id in the fold.
     const named = names.map((name) =>
       this.#fold.seriesId(name) < 0 ? -1 : this.#positionOf(name),
     );

@@ -1,4 +1,4 @@
-/** Which recorded alerts can inhibit those of a check under preview. */
+/** Finds the recorded alerts that can inhibit the alerts of a previewed check. */
 
 import { definitionKey } from '../../../commands/definitions.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
@@ -7,7 +7,10 @@ import { ownerOf } from '../../../projections/match/routing.ts';
 import type { Alert } from '../../../projections/state.ts';
 import type { PreviewQuery } from '../../ports/preview.ts';
 
-/** The source matchers of the rules that may target an alert of the check. */
+/**
+ * Returns the source matchers of each inhibit rule that may target an alert of the check. Labels that differ between
+ * the check's alerts, such as `series`, are assumed to match.
+ */
 export function sourceMatchersOf({
   config,
   definition: { model },
@@ -28,7 +31,10 @@ export function sourceMatchersOf({
     .map(({ sourceMatchers }) => sourceMatchers);
 }
 
-/** The alerts of the check that the preview replaces inhibit nothing. */
+/**
+ * Returns a predicate that says whether a recorded alert can inhibit the previewed check. Recorded alerts of the check
+ * itself do not count, because the preview replaces that check.
+ */
 export function inhibitorsOf(query: PreviewQuery): (alert: Alert) => boolean {
   const [sources, replaced] = [sourceMatchersOf(query), definitionKey('checks', query.name)];
   return ({ labels, origin }) =>

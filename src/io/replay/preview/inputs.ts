@@ -1,7 +1,9 @@
 /**
- * What a preview takes from the log: the readings of its series in columns, and the events between them.
+ * Holds what a preview takes from the log: the readings of the selected series, in columns, and the events between
+ * them.
  *
- * Promise: it is bounded by `PREVIEW_LIMITS`, and depends on no threshold, so the next preview can use it again.
+ * The size is bounded by `PREVIEW_LIMITS`. The inputs do not depend on the check's thresholds, so the next preview can
+ * reuse them.
  */
 
 import type { Command } from '../../../commands/command.ts';
@@ -9,7 +11,7 @@ import type { Labels } from '../../../commands/labels.ts';
 import { NO_TIME, timeOrArrival } from '../../../commands/observe.ts';
 import { PREVIEW_LIMITS } from '../../ports/preview.ts';
 
-/** Commands that a preview folds as they were recorded. */
+/** The kinds of recorded commands that a preview folds unchanged. */
 export const KEPT_KINDS: readonly Command['kind'][] = [
   'lead',
   'silence',
@@ -20,30 +22,35 @@ export const KEPT_KINDS: readonly Command['kind'][] = [
 
 export type Happening =
   | { readonly kind: 'command'; readonly command: Command }
-  /** Positions in {@link Inputs.names}. */
+  /** Series were forgotten. `series` holds their positions in {@link Inputs.names}. */
   | { readonly kind: 'forgotten'; readonly series: readonly number[] }
-  /** Another alert that can inhibit began to fire, or with null ended. */
+  /** An alert that can inhibit the check began to fire. If `labels` is null, the alert resolved. */
   | { readonly kind: 'source'; readonly fingerprint: string; readonly labels: Labels | null };
 
-/** `row` is the number of rows of readings before it. */
+/** An event with its time. `row` is the number of rows of readings that come before the event. */
 export type InputEvent = Happening & { readonly at: number; readonly row: number };
 
 export class Inputs {
   readonly names: string[] = [];
-  /** A row is the readings of one instant: its time, and where it ends in the columns. */
+  /**
+   * A row holds the readings of one instant. These two arrays give each row's time and its end offset in the columns.
+   */
   readonly rowTimes: number[] = [];
   readonly rowEnds: number[] = [];
-  /** Positions in `names`. */
+  /** For each reading, the position of its series in `names`. */
   series = new Uint16Array(4_096);
   values = new Float64Array(4_096);
-  /** The own time of each point, or `NO_TIME`. */
+  /** For each reading, the timestamp that its sender gave it, or `NO_TIME`. */
   times = new Float64Array(4_096);
-  /** 1 for a polled point, which replaces the earlier point of its series and time. */
+  /** For each reading, 1 if it was polled. A polled point replaces an earlier point of the same series and time. */
   replaces = new Uint8Array(4_096);
   readonly events: InputEvent[] = [];
-  /** The limit that was reached, and when: nothing from that time on is complete. */
+  /** The first limit that was reached, and when. The inputs are incomplete from that time on. */
   full: { readonly what: string; readonly at: number } | null = null;
-  /** Of earlier readings only the first of each series is kept, which shows that it exists. */
+  /**
+   * The start of the range. Before this time only the first reading of each series is kept, to show that the series
+   * exists.
+   */
   readonly from: number;
   readonly #positions = new Map<string, number>();
   readonly #existing = new Set<number>();
@@ -54,7 +61,10 @@ export class Inputs {
     this.from = from;
   }
 
-  /** The position of a name, which is added if it is new; -1 beyond the limit. */
+  /**
+   * Returns the position of a name in `names`, and adds the name if it is new. Returns -1 if the limit on series is
+   * reached.
+   */
   positionOf(name: string, at: number): number {
     const known = this.#positions.get(name);
     if (known !== undefined) return known;

@@ -1,7 +1,7 @@
 /**
- * Folds the inputs of a preview in a state that has only its check, under a leader in virtual time.
+ * Runs a preview: folds its inputs into a state that has no other check, under a leader in virtual time.
  *
- * Promise: the fold and the decisions are those of a node. Every receiver accepts at once, and nothing is sent.
+ * The fold and the decisions use the same code as a node. Every receiver accepts at once, and nothing is sent.
  */
 
 import type { Command } from '../../../commands/command.ts';
@@ -34,14 +34,16 @@ export interface PlayOptions {
   readonly query: PreviewQuery;
   /** The state before the first input. */
   readonly before: Pick<State, 'facts' | 'overrides' | 'silences'>;
-  /** Log times; both belong to the range. */
+  /** The range in log time, inclusive at both ends. */
   readonly from: number;
   readonly to: number;
-  /** Asked at intervals; it may throw. */
+  /**
+   * Returns whether the preview has run out of time. It is called at intervals, and may throw to cancel the preview.
+   */
   readonly isLate: () => boolean;
 }
 
-/** The fold has refused the check. */
+/** Thrown when the fold rejects the definition of the check. */
 export class RefusedCheck extends Error {}
 
 class LimitReached extends Error {}
@@ -49,19 +51,19 @@ class LimitReached extends Error {}
 export class Play {
   readonly firings: Firing[] = [];
   readonly notifications = new Map<string, number>();
-  /** Positions of the series that existed in the range. */
+  /** The series that existed in the range, as positions in `inputs.names`. */
   readonly series = new Set<number>();
-  /** The limit that ended it early, at {@link at}. */
+  /** The limit that stopped the run early, or null. The run stopped at the time {@link at}. */
   limit: string | null = null;
-  /** The time of the last entry. */
+  /** The time of the last entry that was folded. */
   at = 0;
-  /** The milliseconds of readings that share an entry. */
+  /** Readings within this many milliseconds are folded as one entry. With 0, each reading is folded at its own time. */
   readonly stepMs: number;
   readonly #inputs: Inputs;
   readonly #options: PlayOptions;
   readonly #leader: VirtualLeader;
   readonly #names = finished(seriesIdsOf(INITIAL_STATE));
-  /** By position: the id in this fold, or -1. */
+  /** For each position in `inputs.names`, the id of the series in the preview's fold; -1 until it is known. */
   readonly #ids: Int32Array;
   readonly #open = new Map<string, Firing>();
   #projection: Projection;
@@ -74,7 +76,7 @@ export class Play {
     this.stepMs = stepMsOf(options.query.definition.model, inputs, options);
     this.#ids = new Int32Array(inputs.names.length).fill(-1);
     const { overrides, silences } = options.before;
-    // The buckets of windows are aligned to the time without gaps.
+    // Copy the recorded gaps, because the buckets of windows are aligned to log time minus gaps.
     const { gaps } = options.before.facts;
     const facts = { ...INITIAL_STATE.facts, ...(gaps && { gaps }) };
     this.#projection = this.#over({ ...INITIAL_STATE, facts, overrides, silences });
@@ -93,7 +95,7 @@ export class Play {
     );
   }
 
-  /** Throws {@link RefusedCheck}. */
+  /** Folds all inputs, or as many as the limits allow. Throws {@link RefusedCheck} if the fold rejects the check. */
   run(): this {
     try {
       this.#playAll();
@@ -118,7 +120,8 @@ export class Play {
       row = this.#playRows(row, event.row);
       if (event.at <= to) this.#playEvent(event);
       else if (event.kind === 'command' && event.command.kind === 'lead') {
-        // The range ends in a gap.
+        // This leader took office after the range. If the gap before it began inside the range, stop where the gap
+        // began.
         end = Math.min(end, event.command.previousAt);
       }
     }
@@ -126,7 +129,7 @@ export class Play {
     this.#advanceTo(Math.max(from, end) + 1);
   }
 
-  /** Folds the rows from `first` to before `end`, and returns `end`. */
+  /** Folds the rows from `first` up to but excluding `end`, and returns `end`. */
   #playRows(first: number, end: number): number {
     const { from, to } = this.#options;
     const { rowEnds, rowTimes } = this.#inputs;
@@ -135,7 +138,7 @@ export class Play {
       const until = beganAt < from ? from : Math.min(beganAt + this.stepMs, to);
       while (row + 1 < end && (rowTimes[row + 1] as number) < until) row++;
       const at = rowTimes[row] as number;
-      // Between steps, deadlines and ticks wait for the next one, too.
+      // At a coarse resolution, deadlines and ticks that fall between two consecutive entries wait for the later entry.
       const isNextStep = this.#hasBegun && at - this.at < 2 * this.stepMs;
       if (!isNextStep) this.#advanceTo(at);
       this.#append(at, this.#commands(begin, rowEnds[row] as number));
@@ -145,7 +148,10 @@ export class Play {
     return end;
   }
 
-  /** The readings from `begin` to before `end`. Polled and pushed points are in separate commands. */
+  /**
+   * Returns the commands for the readings from `begin` up to but excluding `end`. Polled and pushed points go into
+   * separate commands.
+   */
   #commands(begin: number, end: number): readonly Observe[] {
     const { replaces } = this.#inputs;
     const commands: Observe[] = [];
@@ -197,7 +203,10 @@ export class Play {
     else this.#forget(at, event.series);
   }
 
-  /** No leader acts in a gap. Of one that began before the range, only the rest counts. */
+  /**
+   * Folds a change of leader. The virtual leader is stopped during the gap before the change. If the gap began before
+   * the range, only its part inside the range counts.
+   */
   #lead(at: number, lead: Lead): void {
     const { from } = this.#options;
     if (at < from) return void this.#append(at, [lead]);
@@ -220,7 +229,10 @@ export class Play {
     this.#append(at, [{ kind: 'forgetSeries', ids: known, knownUntil: at }]);
   }
 
-  /** The alert is put into the table and joins no group, so it inhibits and causes no notification. */
+  /**
+   * Adds an inhibiting alert to the state, or removes it if `labels` is null. The alert joins no group, so it inhibits
+   * other alerts but causes no notification itself.
+   */
   #setSource(at: number, fingerprint: string, labels: Labels | null): void {
     const { state } = this.#projection;
     if ((get(state.alerts, fingerprint)?.origin ?? null) !== null) return;
@@ -245,7 +257,7 @@ export class Play {
     return new Projection(state, THIS_BUILD, this.#names);
   }
 
-  /** The check is added when the range begins. */
+  /** Advances the virtual leader to `at`. The first call inside the range also defines the check. */
   #advanceTo(at: number): void {
     const { from, query } = this.#options;
     if (at < from) return;

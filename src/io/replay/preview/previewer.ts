@@ -1,8 +1,8 @@
 /**
- * The preview of a check: finds its range in the log, reads its inputs, and plays them.
+ * Previews a check: finds the range in the log, reads the inputs, and runs the check on them.
  *
- * Promise: it ends within `PREVIEW_LIMITS`, and its answer says what it lacks. The inputs of the last preview are kept,
- * because an editor asks again for each threshold.
+ * A preview stays within `PREVIEW_LIMITS`, and its warnings say what is missing from the answer. The inputs of the last
+ * preview are cached, because the check editor asks again each time a threshold changes.
  */
 
 import { labelPairs } from '../../../commands/labels.ts';
@@ -22,19 +22,25 @@ import { Play, RefusedCheck } from './play.ts';
 import { startFor, stateOf, type Bounds, type Reader } from './reader.ts';
 import { Scanner } from './scanner.ts';
 
-/** The inputs also serve a range that begins so much later, as `-12h` does at each request. */
+/**
+ * Cached inputs are reused for a range that starts up to this much later. A relative range such as `-12h` starts a
+ * little later with each request.
+ */
 const REUSED_MS = 10 * MINUTE_MS;
-/** For inhibition alone, no larger log is folded: about two seconds of work. */
+/**
+ * The largest log that is folded just to find inhibiting alerts: about two seconds of work. With a larger log, the
+ * preview ignores inhibition and warns about it.
+ */
 const FOLDED_MAX = { entries: 100_000, readings: 5_000_000, series: 100_000 } as const;
 
 export interface PreviewMoment {
   readonly appliedIndex: number;
-  /** Log time, and how far the clock of users is ahead of it. */
+  /** The current log time. `offsetMs` is how far the users' clock is ahead of log time. */
   readonly now: number;
   readonly offsetMs: number;
-  /** The last time at which a leader is known to have listened. */
+  /** The latest time at which a leader is known to have been listening. */
   readonly listenedAt: number;
-  /** Milliseconds since the preview began. It throws to cancel the preview. */
+  /** Returns the milliseconds since the preview began. It throws if the preview was cancelled. */
   readonly elapsedMs: () => number;
 }
 
@@ -52,7 +58,7 @@ interface Span {
 export class Previewer {
   #kept: { readonly key: string; readonly reader: Reader } | null = null;
 
-  /** `recording` ends with the applied entry. */
+  /** `recording` must end with the entry at `moment.appliedIndex`. */
   async preview(
     recording: Recording,
     query: PreviewQuery,
@@ -107,7 +113,10 @@ export class Previewer {
     return folding;
   }
 
-  /** Drops inputs that do not serve, before others take memory. */
+  /**
+   * Returns the cached reader if it fits this query, or else null. Always clears the cache, so that useless inputs are
+   * freed before new inputs are read.
+   */
   #keptFor(key: string, from: number): Reader | null {
     const kept = this.#kept;
     this.#kept = null;
@@ -137,7 +146,7 @@ function isCheapToFold({ index, readings, start }: Scanner): boolean {
   );
 }
 
-/** The range in log times, at most up to now. */
+/** Converts the range of the query to log time. Neither end is later than now. */
 async function spanOf(
   recording: Recording,
   query: PreviewQuery,
@@ -210,7 +219,7 @@ function played(
   return { ok: true, preview };
 }
 
-/** Why the inputs end before the range does, and when; null if they do not. */
+/** Returns why and when the inputs end before the range does, or null if they cover the whole range. */
 function cutOf(
   { at, index, inputs: { full }, isAtHole }: Reader,
   to: number,

@@ -1,7 +1,7 @@
 /**
- * The walk of a preview through the log, from a snapshot on.
+ * Reads the log for a preview, starting at a snapshot.
  *
- * Promise: it can stop at any entry and go on later, so a repeated preview reads only what is new.
+ * A reader can stop at any entry and continue later, so a repeated preview reads only the new entries.
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -14,19 +14,22 @@ import { earliestKnown } from '../recording/range.ts';
 import { recordedState, type ManifestHead, type Recording } from '../recording/recording.ts';
 import type { Inputs } from './inputs.ts';
 
-/** Where reading begins. */
+/** The point at which reading begins. */
 export interface Start {
-  /** Null for the first entry of a cluster. */
+  /** The snapshot to start from. Null if reading starts at the cluster's first entry. */
   readonly manifest: ManifestHead | null;
-  /** The first time of which everything is known. */
+  /** The earliest time from which the history is complete. */
   readonly knownFrom: number;
-  /** Whether the node knows no earlier state. */
+  /** Whether this is the earliest state that the node has. */
   readonly isEarliest: boolean;
-  /** It has only the facts, the silences and the overrides. */
+  /** The state at the start. Only the tables `facts`, `silences` and `overrides` are loaded. */
   readonly state: State;
 }
 
-/** The newest snapshot before a time, or else the earliest state that there is; null without any. */
+/**
+ * Returns the newest readable snapshot before `from`, or else the earliest state that the node has. Returns null if
+ * there is no state to start from.
+ */
 export async function startFor(recording: Recording, from: number): Promise<Start | null> {
   const first = recording.segments[0] ?? 1;
   const usable = recording.manifests.filter(({ index }) => index >= first - 1);
@@ -43,7 +46,7 @@ export async function startFor(recording: Recording, from: number): Promise<Star
   );
 }
 
-/** Null where the snapshot is damaged. `tables` null means all. */
+/** Loads `tables` from a snapshot, or all tables if `tables` is null. Returns null if the snapshot is damaged. */
 export async function stateOf(
   recording: Recording,
   manifest: ManifestHead | null,
@@ -56,20 +59,28 @@ export async function stateOf(
 
 export interface Bounds {
   readonly lastIndex: number;
-  /** The first entry after this time is the last one that is read: it shows whether a gap had begun. */
+  /**
+   * The end of the range. Reading stops after the first entry beyond this time, because that entry shows whether a gap
+   * had begun.
+   */
   readonly to: number;
-  /** Asked at intervals; it may throw. */
+  /**
+   * Returns whether the preview has run out of time. It is called at intervals, and may throw to cancel the preview.
+   */
   readonly isLate: () => boolean;
 }
 
 const PROGRESS_ENTRIES = 64;
-/** A leader may have applied an entry that only the other members have written yet. */
+/**
+ * The waits before reading again. A leader may apply an entry that the other members have written before its own disk
+ * has it.
+ */
 const WRITE_WAITS_MS = [10, 50, 250];
 
 export abstract class Reader {
   readonly start: Start;
   readonly inputs: Inputs;
-  /** The last entry that was taken, and the newest time. */
+  /** The index of the last entry that was read. `at` is the latest time that was read. */
   index: number;
   at: number;
   /** Whether the entry after `index` is missing or damaged. */
@@ -82,7 +93,7 @@ export abstract class Reader {
     this.at = start.manifest?.at ?? 0;
   }
 
-  /** Adds the inputs of an entry. Returns its time, or null for an entry of consensus. */
+  /** Adds the inputs found in an entry. Returns the entry's time, or null for a Raft entry without commands. */
   protected abstract take(entry: LogEntry): number | null;
 
   protected isDone(): boolean {
@@ -95,7 +106,7 @@ export abstract class Reader {
       hasTime && this.index < lastIndex && this.at <= to && !this.isDone();
     const take = (entry: LogEntry): void => {
       if (entry.index <= this.index || !goesOn()) return;
-      // An entry that cannot be taken is a hole, too.
+      // Set the flag first, so that an entry for which `take` throws also counts as a hole.
       this.isAtHole = true;
       if (entry.index > this.index + 1) return;
       this.at = this.take(entry) ?? this.at;

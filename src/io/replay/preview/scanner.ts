@@ -1,8 +1,9 @@
 /**
- * Finds the inputs of a preview without a fold, by the ids that its series have in a snapshot and in the present state.
+ * Collects the inputs of a preview without folding the log. It recognizes the selected series by the ids that they have
+ * in the starting snapshot and in the present state.
  *
- * Promise: no reading is given to another series. Where ids were freed and neither state shows whose they were, it says
- * so with `isUncertain`.
+ * A reading is never attributed to the wrong series. If ids were freed and neither state shows which series had them,
+ * the scanner sets `isUncertain`, and the caller must fold the log instead.
  */
 
 import { tagOf, type Command } from '../../../commands/command.ts';
@@ -27,16 +28,19 @@ type Present = Pick<PreviewQuery, 'generation' | 'series'>;
 
 export class Scanner extends Reader {
   isUncertain = false;
-  /** The readings of all series that it has passed. */
+  /** The number of readings scanned so far, including series that are not selected. */
   readings = 0;
   readonly #selects: (name: string) => boolean;
   #present: ReadonlyMap<string, PresentSeries> = new Map();
   #hasFreedIds = false;
-  /** The times of one command, unpacked only if the command has a selected series. */
+  /** A buffer for the timestamps of one command. They are unpacked only if the command has a selected series. */
   readonly #times = new Float64Array(LIMITS.readingsPerCommand);
-  /** By id: the position of its name from 1, or 0. */
+  /** For each series id, 1 plus the position of its name in `inputs.names`; 0 if the id is not selected. */
   #positions = new Uint16Array(0);
-  /** The series that exist, each with the generation in which it came by name; null if it is from the snapshot. */
+  /**
+   * The selected series that exist at this point of the log, each with the generation of ids in which a reading first
+   * carried its name. The generation is null for a series from the snapshot.
+   */
   readonly #namedIn = new Map<string, number | null>();
 
   constructor(start: Start, inputs: Inputs, selects: (name: string) => boolean) {
@@ -44,7 +48,7 @@ export class Scanner extends Reader {
     this.#selects = selects;
   }
 
-  /** Takes the series of the snapshot. */
+  /** Adds the selected series that exist in the starting snapshot. */
   async begin(recording: Recording, present: Present): Promise<void> {
     const { manifest, state } = this.start;
     const { forgotten, seriesCount } = state.facts;
@@ -52,7 +56,8 @@ export class Scanner extends Reader {
       this.#namedIn.set(name, null);
       this.inputs.addReading(this.at, this.#assign(id, name), 0);
     };
-    // Without removals, ids are given in order, and a million names need not be loaded.
+    // If no series was forgotten, ids were assigned in order, and the present ids also hold for the snapshot. This
+    // avoids loading up to a million names.
     if (seriesGenerationOf(state.facts) === present.generation && (forgotten?.free ?? 0) === 0) {
       for (const { id, name } of present.series) if (id < seriesCount) add(id, name);
       return;
@@ -73,9 +78,9 @@ export class Scanner extends Reader {
     if (this.inputs.full !== null) return;
     this.isUncertain ||=
       this.index === bounds.lastIndex
-        ? // A `missing` check has created it, so no reading had its name.
+        ? // A present series that no reading named was created by a `missing` check.
           present.series.some(({ id }) => (this.#positions[id] ?? 0) === 0)
-        : // After the entries that were read, it may have been forgotten and have got another id.
+        : // A series may have been forgotten after the last entry that was read, and may have another id now.
           [...this.#namedIn.values()].some((each) => each !== null && each < present.generation);
   }
 
@@ -116,7 +121,7 @@ export class Scanner extends Reader {
     if (command.kind === 'observe') this.#observe(at, command);
     else if (command.kind === 'forgetSeries') this.#forget(at, command.ids);
     else if (command.kind === 'config') {
-      // A shard's reload may free ids, and does not list them.
+      // On a shard, a reload may free ids, and the command does not list them.
       this.isUncertain ||= this.#hasFreedIds && command.config.shard !== undefined;
     } else if (KEPT_KINDS.includes(command.kind)) {
       this.inputs.addEvent(at, { kind: 'command', command });
@@ -134,7 +139,10 @@ export class Scanner extends Reader {
     }
   }
 
-  /** The position of a selected series that came by name. */
+  /**
+   * Returns the position of a selected series whose name came with a reading. Returns -1 and sets `isUncertain` if its
+   * id at that time cannot be determined.
+   */
   #named(name: string, generation: number): number {
     const before = this.#namedIn.get(name);
     if (before === null || before === generation) return this.inputs.positionOf(name, this.at);
@@ -153,7 +161,7 @@ export class Scanner extends Reader {
       const position = (this.#positions[id] ?? 0) - 1;
       const name = this.inputs.names[position];
       if (name === undefined) continue;
-      // The fold keeps a series whose reading has overtaken the command.
+      // The series still has this id, so the fold may have kept it: it does so if a reading overtook the command.
       if (this.#present.get(name)?.id === id) this.isUncertain = true;
       this.#positions[id] = 0;
       this.#namedIn.delete(name);

@@ -1,17 +1,32 @@
-/** How coarsely a preview folds: exactly, unless its range has so many readings that this would take over a few seconds. */
+/**
+ * Chooses the time resolution of a preview. Each reading is folded at its own time, unless the range has so many
+ * readings that this would take more than a few seconds.
+ */
 
 import type { Model } from '../../../commands/definitions.ts';
 import { compileFormula } from '../../../projections/conditions/formula.ts';
 import type { Inputs } from './inputs.ts';
 
-/** Entries that are folded one by one. An expression check writes rows in each. */
+/**
+ * The most entries that are folded one by one. The limit is lower for an expression check, which writes rows for each
+ * entry.
+ */
 const ENTRIES_MAX = { plain: 100_000, expression: 10_000 } as const;
-/** Named inputs are evaluated for each instance that an entry touches. */
+/**
+ * The most evaluations for a check with named inputs. Such a check is evaluated once for each instance that an entry
+ * touches.
+ */
 const EVALUATIONS_MAX = 150_000;
-/** A longer step would make readings look absent. */
+/**
+ * The fewest entries in each `missing` period, stale period or window of the check. At a coarser resolution, readings
+ * would appear to be absent.
+ */
 const STEPS_PER_PERIOD = 4;
 
-/** The milliseconds of readings that share an entry; 0 to fold each at its time. */
+/**
+ * Returns the resolution: readings within this many milliseconds are folded as one entry. Returns 0 if each reading can
+ * be folded at its own time.
+ */
 export function stepMsOf(
   { checks, expressionChecks }: Model,
   { names, rowEnds, rowTimes }: Inputs,

@@ -1,13 +1,13 @@
 /**
- * Readings of many series as they come, folded into minutes: the least, the greatest and the last value.
+ * Aggregates the readings of many series by minute, keeping the minimum, the maximum and the last value.
  *
- * Promise: pure, and linear in the readings. Numbers are kept in typed arrays that grow, because a segment of
- * the log holds a million of them.
+ * The work is linear in the number of readings. The values are kept in growing typed arrays, because one segment of the
+ * log holds a million readings.
  */
 
 export const MINUTE_MS = 60_000;
 
-/** Minutes of one series in the order of time, as columns of equal length. */
+/** The per-minute aggregates of one series in time order, as columns of equal length. */
 export interface Minutes {
   /** Minutes since 1970. */
   readonly minute: Uint32Array;
@@ -22,9 +22,9 @@ export class MinuteColumns {
   #min = new Float64Array(1_024);
   #max = new Float64Array(1_024);
   #last = new Float64Array(1_024);
-  /** By id: the newest row of the series, counted from 1. */
+  /** For each series id, the number of its newest row. Rows count from 1, and 0 means none. */
   #newest = new Int32Array(1_024);
-  /** By row: the one before it of the same series, counted from 1. */
+  /** For each row, the number of the previous row of the same series. Rows count from 1, and 0 means none. */
   #previous = new Int32Array(1_024);
 
   add(id: number, at: number, value: number): void {
@@ -57,14 +57,14 @@ export class MinuteColumns {
     this.#newest[id] = row + 1;
   }
 
-  /** The minutes of each series, by ascending id. */
+  /** Yields the minutes of each series, in ascending order of id. */
   *series(): Generator<readonly [id: number, minutes: Minutes]> {
     for (let id = 0; id < this.#newest.length; id++) {
       if (this.#newest[id] !== 0) yield [id, this.minutesOf(id)];
     }
   }
 
-  /** Empty columns for a series without readings. */
+  /** Returns the minutes of one series. The columns are empty if the series has no readings. */
   minutesOf(id: number): Minutes {
     let count = 0;
     const newest = this.#newest[id] ?? 0;

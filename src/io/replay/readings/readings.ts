@@ -1,9 +1,8 @@
 /**
- * The readings of one series for a plot: the least, the greatest and the last value of each step, from the
- * recorded log.
+ * Reads one series from the recorded log for a plot: the minimum, the maximum and the last value in each time bucket.
  *
- * Promise: a query reads the log for its series only, and says of which segments a rollup would have helped. A series
- * is found by its id only while that id was its own, so that readings of another series are never shown as its.
+ * A query extracts only its own series, and reports the segments for which a rollup would have helped. Series ids are
+ * reused, so a reading counts only if its id belonged to this series at the time.
  */
 
 import { decodeBatch } from '../../../log/codec.ts';
@@ -15,36 +14,41 @@ import { readingsIn, type SegmentRange } from './segment-readings.ts';
 import type { SeriesIdentity } from './series-identity.ts';
 import { Steps, type PlotColumns } from './steps.ts';
 
-/** Keeps rollups of closed segments. */
+/** The store for the rollups of closed segments. */
 export interface Rollups {
-  /** Null where there is none, or it is damaged. */
+  /** Returns the rollup of a segment, or null if it is missing or damaged. */
   load(segment: SegmentRange): Promise<Rollup | null>;
-  /** Somebody had to read the segment itself. */
+  /** Reports that a query had to read the segment itself, so a rollup of it is worth making. */
   want(segment: SegmentRange): void;
 }
 
 export interface ReadingsQuery {
   readonly series: SeriesIdentity;
-  /** Log times in milliseconds since 1970; both ends belong to the range. */
+  /** The range in log time, as epoch milliseconds, inclusive at both ends. */
   readonly from: number;
   readonly to: number;
   readonly stepMs: number;
 }
 
 export interface ReadingsOptions {
-  /** Null reads the log each time. */
+  /** If null, every query reads the log. */
   readonly rollups: Rollups | null;
-  /** When segments begin, by their first index: filled here, and worth keeping for the next query. */
+  /**
+   * A cache of each segment's start time, keyed by its first index. Queries fill it; pass the same map to the next
+   * query.
+   */
   readonly begins: Map<number, number>;
-  /** What was read of closed segments without a rollup, for the next query about the same series. */
+  /**
+   * A cache of the minutes read from closed segments that have no rollup. It serves the next query for the same series.
+   */
   readonly found: Map<string, FoundMinutes>;
-  /** What is behind it may still change. */
+  /** Entries after this index may still change, so a segment that reaches beyond it is never cached. */
   readonly committedIndex: number;
-  /** Called now and then; what it throws ends the reading. */
+  /** Called at intervals. It may throw to cancel the query. */
   readonly onProgress: () => void;
 }
 
-/** The minutes of one series in a segment, and the last time of that segment. */
+/** The minutes of one series in a segment, and the time of the segment's last entry. */
 export interface FoundMinutes {
   readonly minutes: readonly Minutes[];
   readonly toAt: number;
@@ -82,7 +86,9 @@ function segmentsOf({ segments }: Recording): readonly SegmentRange[] {
   });
 }
 
-/** Adds single readings; gives the last time of the segment, as {@link addMinutes} does. */
+/**
+ * Adds the individual readings of a segment. Like {@link addMinutes}, it returns the time of the segment's last entry.
+ */
 async function addReadings(
   recording: Recording,
   segment: SegmentRange,
@@ -106,7 +112,7 @@ async function addMinutes(
   return toAt;
 }
 
-/** The minutes of one series: from the rollup, from an earlier answer, or from the log. */
+/** Returns the minutes of one series in a segment. Tries the rollup, then the cache, then the log. */
 async function minutesOf(
   recording: Recording,
   segment: SegmentRange,
@@ -131,12 +137,12 @@ async function minutesOf(
   return read;
 }
 
-/** Segments whose minutes of a series are remembered: some kilobytes each. */
+/** The most entries in the cache `found`, at a few kilobytes each. A full cache is cleared. */
 const FOUND_MAX = 4_096;
 
 /**
- * The position of the segment that holds a time, or of the first one. The snapshots, whose times are known, leave few
- * segments to look into.
+ * Returns the position of the segment that contains the time `at`, or 0 if the log begins later. The times of the
+ * snapshots narrow the binary search, so few segments have to be opened.
  */
 async function firstSegment(
   recording: Recording,
@@ -166,7 +172,7 @@ async function firstSegment(
   return low;
 }
 
-/** Null where a segment holds no time. */
+/** Returns the time of a segment's first entry with commands, or null if it has no such entry. */
 async function beginOf(
   recording: Recording,
   { firstIndex: from, lastIndex: to }: SegmentRange,

@@ -1,8 +1,8 @@
 /**
- * The newest reading and the last hour of some series, from one pass over the end of the log.
+ * Reads the newest reading and the last hour of several series, in one pass over the end of the log.
  *
- * Promise: the work is bounded for any rate of readings, so a busy log gives fewer points. A repeated query reads only
- * the entries since the last one.
+ * The work is bounded at any rate of readings, so a busy log yields fewer points. A repeated query reads only the
+ * entries added since the previous query.
  */
 
 import type { RecentQuery, RecentReadings } from '../../api/history.ts';
@@ -12,14 +12,20 @@ import { takeReadings, type Take } from './segment-readings.ts';
 
 const RANGE_MS = HOUR_MS;
 const STEP_MS = 15 * SECOND_MS;
-/** No earlier segment is begun after so many readings of all series, or so many segments. */
+/**
+ * Segments are read newest first. No further segment is opened after this many readings (of all series), or after
+ * `SEGMENTS_MAX` segments.
+ */
 const READINGS_MAX = 10_000_000;
 const SEGMENTS_MAX = 16;
-/** Queries whose results are kept. */
+/** The number of queries whose results are cached. */
 const KEPT_MAX = 8;
 
 interface Reading {
-  /** The first index of the range that had it. It orders readings, because ranges are read newest first. */
+  /**
+   * The first index of the part of the log in which the reading was found. Parts are read newest first, so this index
+   * is needed to tell which of two readings is newer.
+   */
   readonly range: number;
   readonly at: number;
   readonly value: number;
@@ -27,7 +33,7 @@ interface Reading {
 
 interface Found {
   last: Reading | null;
-  /** The last reading of each step, by its number. */
+  /** The last reading in each time bucket, keyed by the number of the bucket. */
   readonly steps: Map<number, Reading>;
 }
 
@@ -38,14 +44,14 @@ interface Kept {
 
 interface Present {
   readonly appliedIndex: number;
-  /** Log time. */
+  /** The current log time. */
   readonly now: number;
 }
 
 export class RecentReader {
   readonly #kept = new Map<string, Kept>();
 
-  /** What `onProgress` throws ends the reading. */
+  /** Returns the recent readings of each series in the query. `onProgress` may throw to cancel the query. */
   async read(
     recording: Recording,
     query: RecentQuery,
@@ -80,14 +86,17 @@ export class RecentReader {
   }
 }
 
-/** The result gives the collector of a range. A range may come twice, which changes nothing. */
+/**
+ * Returns a function that creates the handler for one part of the log. The handlers write to `found`. Reading a part
+ * twice does no harm.
+ */
 function collectors(
   { expiryMs, series }: RecentQuery,
   found: readonly Found[],
   now: number,
 ): (range: number) => Take {
   const byName = new Map(series.map(({ name }, i) => [name, i]));
-  // Positions in `series` from 1, by id: faster than a map for each of millions of readings.
+  // For each series id, 1 plus its position in `series`. An array is faster than a map for millions of look-ups.
   const byId = new Uint16Array(Math.max(0, ...series.map(({ id }) => id + 1)));
   for (const [i, { id }] of series.entries()) if (id >= 0) byId[id] = i + 1;
   return (range) => (at, count, ids, values, names) => {
@@ -97,7 +106,8 @@ function collectors(
       const position =
         id >= 0 ? (byId[id] as number) - 1 : (byName.get(names[-1 - id] ?? '') ?? -1);
       if (position < 0) continue;
-      // The earlier series of a reused id was forgotten after `series_expiry` without a reading.
+      // An id is reused only after its previous series had no reading for `series_expiry`. An older reading may belong
+      // to that series, so skip it.
       if (id >= 0 && series[position]?.isReused === true && at <= now - expiryMs) continue;
       const own = found[position] as Found;
       const reading = { range, at, value: values[i] as number };

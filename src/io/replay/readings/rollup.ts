@@ -1,30 +1,30 @@
 /**
- * A rollup: the minutes of all series of one closed segment of the log, as the bytes of a file.
+ * The file format of a rollup, which holds the per-minute aggregates of all series in one closed segment of the log.
  *
- * Promise: one series is read without the others. Each part has a digest, so damaged bytes are never taken for
- * readings: the rollup is then made again from the log, which it only repeats.
+ * One series can be read without reading the whole file. Each part has a digest, so damaged bytes are never mistaken
+ * for readings. A rollup holds nothing that the log does not, so a damaged rollup is simply rebuilt.
  */
 
 import { brotliCompressor } from '../../disk/compressor.ts';
 import { nodeDigest } from '../../disk/digest.ts';
 import type { MinuteColumns, Minutes } from './columns.ts';
 
-/** Series that are compressed and read together. */
+/** The number of series ids that are compressed and read together as one block. */
 const SERIES_PER_BLOCK = 1_024;
 const MAGIC = 'TOCROLL1';
 const HEAD_BYTES = MAGIC.length + 4;
 const DIGEST_BYTES = 32;
-/** No block is larger unpacked: a segment has 16 MiB. */
+/** A block that claims a larger unpacked size counts as damaged. A whole segment has only 16 MiB. */
 const BLOCK_BYTES_MAX = 256 * 1024 * 1024;
 
-/** What of a segment is in a rollup. */
+/** The content of a segment's rollup. */
 export interface SegmentMinutes {
-  /** Times of its first and last reading, in milliseconds since 1970. */
+  /** The times of the segment's first and last entry, as epoch milliseconds. */
   readonly fromAt: number;
   readonly toAt: number;
-  /** By the id of the series. */
+  /** The readings that came with the id of their series, keyed by that id. */
   readonly known: MinuteColumns;
-  /** Readings that came with the name of their series: by the position of the name in `names`. */
+  /** The readings that came with the name of their series, keyed by the position of the name in `names`. */
   readonly named: MinuteColumns;
   readonly names: readonly string[];
 }
@@ -32,7 +32,10 @@ export interface SegmentMinutes {
 interface Directory {
   readonly fromAt: number;
   readonly toAt: number;
-  /** By the number of the block; `names` and the blocks of `named` have a letter before it. */
+  /**
+   * The location of each block. The keys are `0`, `1`, … for `known`; `n0`, `n1`, … for `named`; and `names` for the
+   * list of names.
+   */
   readonly blocks: Readonly<Record<string, BlockLocation>>;
 }
 
@@ -82,7 +85,10 @@ function* blocksOf(columns: MinuteColumns): Generator<readonly [number: number, 
   if (block.length > 0) yield [number, block];
 }
 
-/** For each series its id and its number of minutes; then each column of all of them. */
+/**
+ * Encodes a block: the number of series, then each series' id and number of minutes, then the four columns one after
+ * another.
+ */
 function encodeBlock(series: readonly Series[]): Uint8Array {
   const heads = Int32Array.from([
     series.length,
@@ -98,10 +104,10 @@ function bytesOf({ buffer, byteLength, byteOffset }: ArrayBufferView): Uint8Arra
   return new Uint8Array(buffer, byteOffset, byteLength);
 }
 
-/** Reads so many bytes from a position; fewer where the file ends. */
+/** Reads `length` bytes at `offset`, or fewer if the file ends earlier. */
 export type ReadBytes = (offset: number, length: number) => Promise<Uint8Array>;
 
-/** A rollup that is read in parts. Each answer is null where its bytes are damaged. */
+/** Reads parts of a rollup file on demand. Each method returns null if the bytes that it needs are damaged. */
 export class Rollup {
   readonly fromAt: number;
   readonly toAt: number;
@@ -128,7 +134,10 @@ export class Rollup {
     return new Rollup(read, JSON.parse(directory.toString()) as Directory, begin);
   }
 
-  /** The minutes of a series by its id, and those that came with its name; null where it is damaged. */
+  /**
+   * Returns the minutes of a series, whether its readings came with its id or with its name. Returns null if a block is
+   * damaged.
+   */
   async minutes(id: number, name: string): Promise<readonly Minutes[] | null> {
     const known = await this.#series('', id);
     const names = await this.#block('names');
@@ -146,7 +155,7 @@ export class Rollup {
     return found === null ? [] : [found];
   }
 
-  /** Empty where there is none of that name; null where it is damaged. */
+  /** Returns the unpacked block: empty if there is no block of that name, null if the block is damaged. */
   async #block(name: string): Promise<Uint8Array | null> {
     const place = this.#blocks[name];
     if (place === undefined) return new Uint8Array(0);
@@ -162,7 +171,7 @@ function namesIn(bytes: Uint8Array): readonly string[] {
 }
 
 function seriesIn(bytes: Uint8Array, wanted: number): Minutes | null {
-  // A copy begins where numbers may begin. A Buffer is copied by this alone: its own slice is a view.
+  // Copy the bytes, because typed arrays need an aligned start. `Buffer.slice` would return a view and not a copy.
   const { buffer } = new Uint8Array(bytes);
   const count = new Int32Array(buffer, 0, 1)[0] as number;
   const heads = new Int32Array(buffer, 4, 2 * count);

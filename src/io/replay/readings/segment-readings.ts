@@ -1,8 +1,9 @@
 /**
- * The readings of one segment of the log: those of one series, or those of all as minutes.
+ * Reads the readings in one segment of the log: either the readings of one series, or per-minute aggregates of all
+ * series.
  *
- * Promise: what is not a reading is not decoded, because a segment has a million of them. Where the segment is damaged,
- * its readings are those of the entries that are intact.
+ * A segment holds a million readings, so other commands are not decoded if that can be avoided. In a damaged segment,
+ * the intact entries are still read.
  */
 
 import { decodeBatch } from '../../../log/codec.ts';
@@ -14,13 +15,13 @@ import { MinuteColumns } from './columns.ts';
 import type { SegmentMinutes } from './rollup.ts';
 import type { SeriesIdentity } from './series-identity.ts';
 
-/** A stretch of the log that one segment holds. */
+/** A range of log indexes that lies within one segment. */
 export interface SegmentRange {
   readonly firstIndex: number;
   readonly lastIndex: number;
 }
 
-/** The first and the last time of a segment, in milliseconds since 1970; 0 where it has none. */
+/** The times of a segment's first and last entry, as epoch milliseconds; 0 if it has no entry with commands. */
 interface Times {
   readonly fromAt: number;
   readonly toAt: number;
@@ -42,13 +43,13 @@ export interface Reading {
   readonly isNamed: boolean;
 }
 
-/** So many entries are read between two calls of `onProgress`. */
+/** The number of entries that are read between two calls of `onProgress`. */
 const PROGRESS_ENTRIES = 64;
-/** No reading has it: there are not so many names in a command. */
+/** An id that matches no reading. Negative ids refer to a command's names, and no command has this many names. */
 const NO_ID = -(2 ** 31);
 const NO_NAMES: readonly string[] = [];
 
-/** The readings of one series, in the order of time. */
+/** Returns the readings of one series in a segment, in time order. */
 export async function readingsIn(
   recording: Recording,
   segment: SegmentRange,
@@ -72,7 +73,7 @@ export async function readingsIn(
   return { ...(await takeReadings(recording, segment, begin, onProgress)), readings };
 }
 
-/** All readings as minutes. */
+/** Returns the per-minute aggregates of all series in a segment. */
 export async function minutesIn(
   recording: Recording,
   segment: SegmentRange,
@@ -95,7 +96,10 @@ export async function minutesIn(
   return { ...times, known, named, names: [...places.keys()] };
 }
 
-/** Calls what `begin` gives with all readings; after damage, it starts again. */
+/**
+ * Passes all readings of a segment to the handler that `begin` returns. If the fast read meets damage, `begin` is
+ * called again and the segment is read a second time, entry by entry.
+ */
 export async function takeReadings(
   recording: Recording,
   { firstIndex: from, lastIndex: to }: SegmentRange,

@@ -1,8 +1,8 @@
 /**
- * The ids of a series with their times, because ids of forgotten series are reused.
+ * Determines which id a series had, and during which time. The id of a forgotten series is reused for another series.
  *
- * Promise: readings are never assigned to another series. If only snapshots show which series had
- * an id, readings before the first of these snapshots are left out.
+ * A reading is never attributed to the wrong series. For a reused id, only snapshots show which series had it, so
+ * readings before the first snapshot that shows this series are left out.
  */
 
 import { rowAt, rowsOf } from '../../../projections/store/pages.ts';
@@ -12,13 +12,13 @@ import { recordedState, type ManifestHead, type Recording } from '../recording/r
 
 export interface SeriesIdentity {
   readonly name: string;
-  /** -1 where it is not known: then only readings that came with the name are found. */
+  /** The id of the series, or -1 if it is unknown. With -1, only the readings that came with the name are found. */
   readonly id: number;
-  /** Whether the id was its own at a log time. */
+  /** Returns whether the id belonged to this series at a log time. */
   readonly owns: (at: number) => boolean;
 }
 
-/** What a state says of a series. */
+/** The id of a series in one state. */
 export interface SeriesNow {
   readonly id: number;
   /** Whether the id belonged to another series before. */
@@ -39,7 +39,10 @@ export function isReused(state: State, id: number): boolean {
   return rowAt(state.generations, id) !== undefined;
 }
 
-/** `now` is what the newest state says of it; null where it has no such series. */
+/**
+ * Returns the identity of a series for a range that ends at `to`. `now` is its id in the newest state, or null if that
+ * state has no such series.
+ */
 export async function identityOf(
   recording: Recording,
   name: string,
@@ -53,7 +56,7 @@ export async function identityOf(
   return { name, id, owns: (at) => at >= since };
 }
 
-/** The newest snapshot of the range knows a series that was forgotten later. */
+/** Looks up a series that has since been forgotten, in the last snapshot at or before `to`. */
 async function forgotten(recording: Recording, name: string, to: number): Promise<SeriesIdentity> {
   const manifest = recording.manifests.findLast(({ at }) => at <= to);
   const state = manifest === undefined ? null : await stateOf(recording, manifest);
@@ -63,7 +66,10 @@ async function forgotten(recording: Recording, name: string, to: number): Promis
   return { name, id: found.id, owns: (at) => at >= since && at <= manifest.at };
 }
 
-/** The time of the first of the snapshots up to `last` in which the id is that of the series. */
+/**
+ * Returns the time of the first snapshot, up to `last`, in which `id` belongs to the series. Returns Infinity if there
+ * is none.
+ */
 async function ownedSince(
   recording: Recording,
   name: string,
@@ -82,7 +88,7 @@ async function ownedSince(
   return manifests[low]?.at ?? Infinity;
 }
 
-/** What tells whose an id is: a hundredth of a state in which much fires. */
+/** The tables that show which series has an id. They are about a hundredth of a state with many firing alerts. */
 const TABLES = ['series', 'generations'] as const;
 
 async function stateOf(recording: Recording, manifest: ManifestHead): Promise<State | null> {

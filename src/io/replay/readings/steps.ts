@@ -1,11 +1,11 @@
-/** Collects readings into steps of a plot. */
+/** Aggregates readings into the time buckets of a plot. Each bucket is `stepMs` wide. */
 
 import type { SeriesIdentity } from './series-identity.ts';
 import { MINUTE_MS, type Minutes } from './columns.ts';
 
-/** Columns of equal length; steps without a reading are left out. */
+/** The buckets of a plot, as columns of equal length. Buckets without a reading are left out. */
 export interface PlotColumns {
-  /** When each step begins, in milliseconds since 1970. */
+  /** The start of each bucket, as epoch milliseconds. */
   readonly at: readonly number[];
   readonly min: readonly number[];
   readonly max: readonly number[];
@@ -35,7 +35,7 @@ export class Steps {
     this.#merge(at, { min: value, max: value, last: value, lastAt: at });
   }
 
-  /** Minutes that touch the range, as far as they are of this series. */
+  /** Adds the minutes that overlap the range, except minutes in which the id belonged to another series. */
   addMinutes({ last, max, min, minute }: Minutes, series: SeriesIdentity): void {
     for (let i = 0; i < minute.length; i++) {
       const at = (minute[i] as number) * MINUTE_MS;

@@ -1,4 +1,7 @@
-/** The lines with which an alert begins and ends. They tell an edit that has replaced it from a new problem and a recovery. */
+/**
+ * Writes the lines of a history that say that an alert fired or resolved. If an edit replaced the alert, the lines say
+ * so, because that is neither a new problem nor a recovery.
+ */
 
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
@@ -9,9 +12,9 @@ import { OF_EDIT, type LineContent } from './story-lines.ts';
 
 const NAMES_MAX = 3;
 
-/** The first few alerts with their fingerprints, and the number of the others. */
+/** Lists the first few alerts by name and fingerprint, and counts the rest. */
 export function alertsText(fingerprints: readonly string[], state: State | null): string {
-  // Only the successors of an alert can be an empty list.
+  // The list is empty only for the successors of a replaced alert, when they are not known yet.
   if (fingerprints.length === 0) return 'the alerts of a new query, which was not polled yet';
   const names = fingerprints.slice(0, NAMES_MAX).map((key) => {
     const labels = state === null ? undefined : get(state.alerts, key)?.labels;

@@ -1,8 +1,7 @@
 /**
- * The history of one alert: its breach, when it fired, which receivers were notified, and why
- * others were not.
+ * Builds the history of one alert: its breach, when it fired, which receivers were notified, and why others were not.
  *
- * Its input is the events of the timeline in order, with the state after each.
+ * The input is the events of the timeline in order, each with the state after the event.
  */
 
 import type { Story } from '../../api/stories.ts';
@@ -54,7 +53,7 @@ type Decision = EventOf<'notify' | 'withhold'>;
 
 const ENDED = { state: 'ended', firesAt: null, endedAt: null, limit: null } as const;
 
-/** A shorter time without a leader has no visible effect. */
+/** A shorter time without a leader gets no line in the history. */
 const LEADERLESS_SHOWN_MS = 1_000;
 
 export class AlertStory {
@@ -63,9 +62,9 @@ export class AlertStory {
   readonly #lines = new StoryLines();
   readonly #trail = new EscalationTrail();
   readonly #renames: Renames;
-  /** By integration. */
+  /** The progress towards each integration, by integration key. */
   readonly #progress = new Map<string, Progress>();
-  /** Null while the alert is resolved, or was not seen to begin. */
+  /** Measures the current episode. Null while the alert is resolved, or if the start of the episode was not seen. */
   #clock: StageClock | null = null;
   #episode = 0;
   #firings = 0;
@@ -75,14 +74,20 @@ export class AlertStory {
   #replacedBy: Story['replacedBy'];
   #state: Story['state'] = 'pending';
   #check: string | null = null;
-  /** The last breach, unless it has fired; the state at the end says whether it still waits. */
+  /**
+   * The last breach, or null once it has fired. It is stored as ended; the state at the end of the range shows whether
+   * it is in fact still pending.
+   */
   #breach: Story['breach'] = null;
   #texts: Pick<Story, 'annotations' | 'generatorUrl'> = { annotations: {}, generatorUrl: '' };
   #whenFired: Story['whenFired'];
   #receivers: readonly string[] = [];
-  /** The receivers at the time when it last ended: a later configuration says nothing about that firing. */
+  /**
+   * The alert's receivers when it last resolved. They are kept because a later configuration does not apply to that
+   * firing.
+   */
   #receiversAtEnd: readonly string[] | null = null;
-  /** When receivers and integrations were last notified of it before its first event. */
+  /** When each receiver and integration was last notified of the alert, before the first event of this history. */
   readonly #notifiedBefore: ReadonlyMap<string, number> = new Map();
 
   constructor(fingerprint: string, labels: Labels, state: State | null) {
@@ -100,7 +105,7 @@ export class AlertStory {
     this.#readTexts(state);
   }
 
-  /** Its texts with the newest value, as long as the state has the alert. */
+  /** Updates the annotations with the newest value, if the state still has the alert. */
   #readTexts(state: State | null): void {
     const row = state === null ? undefined : get(state.alerts, this.fingerprint);
     if (state === null || row === undefined) return;
@@ -109,7 +114,7 @@ export class AlertStory {
     this.#texts = { annotations: alertTexts({ annotations, labels, value }), generatorUrl };
   }
 
-  /** Whether nothing goes on: it has ended, and no check is in breach again. */
+  /** Whether the alert has resolved and no new breach has begun. */
   get #isIdle(): boolean {
     return this.#state === 'resolved' && this.#clock === null;
   }
@@ -131,7 +136,7 @@ export class AlertStory {
     this.#lines.add(event, { what: 'breach', text, key: condition });
   }
 
-  /** Its breach began before the range. */
+  /** Adds a breach that began before the range. */
   carried(waiting: WaitingAlert, { index, limit, config }: Beginning): void {
     const { check, deferredAt, gapsMs, labels, since, value, waitsFor } = waiting;
     const words = breachWords(checkOfAlert(config, labels), value);
@@ -140,7 +145,7 @@ export class AlertStory {
     this.#breach = waitsFor === undefined ? ENDED : { ...ENDED, waitsFor };
     const text = `${readingText(words)} (before the range)`;
     this.#lines.add({ at: since, index }, { what: 'breach', text, key: words.condition });
-    // Gaps do not count towards `for`.
+    // Gaps do not count towards the check's `for` duration.
     this.#clock?.pause(gapsMs, since + gapsMs);
     if (deferredAt === null || limit === null) return;
     this.#breach = { ...ENDED, limit };
@@ -150,7 +155,7 @@ export class AlertStory {
   }
 
   deferred(event: EventOf<'deferred'>): void {
-    // A heartbeat is deferred without being pending first.
+    // The alert of a heartbeat can be deferred without being pending first.
     if (this.#clock === null) this.#begin('for', event.at);
     this.#clock?.move('deferred', event.at);
     this.#check = event.check;
@@ -202,7 +207,7 @@ export class AlertStory {
     );
   }
 
-  /** Why a heartbeat fires. */
+  /** Adds the line that says why a heartbeat fires. */
   wentDown(event: EventOf<'overdue' | 'ping'>): void {
     const key = event.what === 'ping' ? 'failed' : event.reason;
     this.#check = event.heartbeat;
@@ -259,10 +264,10 @@ export class AlertStory {
     const answer = said.join(': ') || result;
     const acceptedFor = progress.accepted?.get(notification);
     progress.accepted?.delete(notification);
-    // The line of the acceptance already says that it is unconfirmed.
+    // The line about the acceptance already says that the delivery is unconfirmed.
     if (acceptedFor !== undefined && result === 'unknown') return;
     const reason = acceptedFor ?? progress.owed?.reason ?? 'notified';
-    // After an acceptance, what is owed is a later notification.
+    // If the service had accepted this notification earlier, `owed` now refers to a later notification and must stay.
     if (acceptedFor === undefined && (result === 'delivered' || result === 'rejected'))
       progress.owed = null;
     switch (result) {
@@ -300,7 +305,10 @@ export class AlertStory {
     this.#grow(progress, event, { what: 'given up', text, blocker: { kind: 'given up', text } });
   }
 
-  /** A configuration was applied: it matters where it leads the alert elsewhere. */
+  /**
+   * Handles a new configuration. Adds a line if it renames the alert's receivers or routes the alert to other
+   * receivers.
+   */
   configured(event: EventOf<'config' | 'definition'>, state: State | null): void {
     const renamed = this.#renames.take(event.index, state, this.#progress, this.#trail);
     if (renamed !== null && !this.#isIdle) this.#lines.add(event, renamed);
@@ -323,7 +331,7 @@ export class AlertStory {
     if (line !== null && event.change !== 'deleted') this.configured(event, state);
   }
 
-  /** Since when receivers get the alert that did not get it when it fired. */
+  /** For each receiver that a reload added after the alert fired, the time of that reload. */
   readonly #routedSince = new Map<string, number>();
 
   led(event: EventOf<'leader'>): void {
@@ -336,7 +344,7 @@ export class AlertStory {
     this.#lines.add(event, { what: 'no leader', text, key: 'nobody led' });
   }
 
-  /** Adds the line that the definition of an event has for this alert, if any. */
+  /** Adds the line that the event's `storyLine` writes for this alert, if there is one. */
   mention(event: TimelineEvent): void {
     if (this.#isIdle) return;
     const alert = { labels: this.#labels, check: this.#check };
@@ -344,7 +352,7 @@ export class AlertStory {
     if (line !== null) this.#lines.add(event, line);
   }
 
-  /** From here on, or up to here, the events of the alert are unknown. */
+  /** Marks a part of the log, before or after this event, in which the alert's events are unknown. */
   unknown(event: TimelineEvent, text: string): void {
     this.#lines.add(event, { what: 'not known', text });
     this.#progress.clear();
@@ -352,7 +360,7 @@ export class AlertStory {
     this.#clock = null;
   }
 
-  /** A snapshot gives the state after a gap, in which the alert may have begun or ended. */
+  /** Continues from the snapshot after an unknown part, in which the alert may have fired or resolved. */
   resumed(event: EventOf<'snapshot'>, state: State): void {
     const row = get(state.alerts, this.fingerprint);
     const isFiring = row?.resolved === false;
@@ -365,13 +373,13 @@ export class AlertStory {
     this.#lines.add(event, { what: this.#state, text });
   }
 
-  /** The range ends in a gap. */
+  /** Notes that the range ends inside an unknown part of the log. */
   endsUnknown(position: Pick<TimelineEvent, 'at' | 'index'>): void {
     if (this.#state === 'firing')
       this.#lines.add(position, { what: 'not known', text: END_NOT_KNOWN });
   }
 
-  /** A decision was recorded where the state is not known. */
+  /** Adds a decision that was recorded in an unknown part of the log, so its effect is unknown. */
   mayBeDecided(event: Decision): void {
     const { integration: receiver, reason, what } = event;
     const decided = what === 'notify' ? 'was to be notified' : 'was not to be notified';
@@ -379,7 +387,10 @@ export class AlertStory {
     this.#lines.add(event, { what: 'not known', receiver, text });
   }
 
-  /** `why` is the receiver to explain, or null. `waiting` is its breach in `state`. */
+  /**
+   * Returns the finished history. `why` is the receiver that `--why-not` asks about, or null. `waiting` is the alert's
+   * pending or deferred breach in `state`, or null.
+   */
   told(
     why: string | null,
     state: State | null,
@@ -396,7 +407,7 @@ export class AlertStory {
       fingerprint: this.fingerprint,
       end,
       replacedBy: this.#replacedBy,
-      // A firing that ended before the range does not explain a breach in it.
+      // If the alert resolved before the range and breached again inside it, the answer is about the new breach.
       isFiring:
         this.#firings > 0 ||
         this.#state === 'firing' ||
@@ -405,7 +416,7 @@ export class AlertStory {
       resolvedAt: this.#resolvedAt,
       breach,
       trail: this.#trail,
-      // A firing that begins in the range needs a notification of its own.
+      // If the alert fired again inside the range, a notification from before the range does not count.
       notifiedAt: this.#firings > 0 ? undefined : this.#renames.timeOf(this.#notifiedBefore, asked),
     };
     const named = this.#renames.withLastNames(lines);
@@ -447,7 +458,10 @@ export class AlertStory {
     this.#clock = null;
   }
 
-  /** Null while a check waits: what is sent meanwhile is about the firing before. */
+  /**
+   * Returns a copy of the episode's clock for one integration. Returns null while the alert is pending or deferred,
+   * because notifications sent then are about the previous firing.
+   */
   #clockFor(integration: string): StageClock | null {
     if (this.#clock === null || ['for', 'deferred'].includes(this.#clock.stage)) return null;
     const clock = this.#clock.copy();
@@ -467,7 +481,10 @@ export class AlertStory {
     return progress;
   }
 
-  /** Goes on with the last line about a receiver where it says the same. */
+  /**
+   * Adds a line about a receiver. If the last line about that receiver says the same, counts a repetition in that line
+   * instead.
+   */
   #grow(progress: Progress, position: TimelineEvent, content: LineContent): Line {
     const { open, receiver } = progress;
     const key = content.key ?? content.text;

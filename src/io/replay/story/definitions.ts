@@ -1,4 +1,4 @@
-/** The changes of definitions that belong to the history of an alert. */
+/** Selects the changes of definitions that belong in the history of an alert. */
 
 import { singular } from '../../../commands/definitions.ts';
 import { fingerprint, type Labels } from '../../../commands/labels.ts';
@@ -9,7 +9,10 @@ import { get } from '../../../projections/store/table.ts';
 import { detailText, type EventOf } from '../timeline/timeline-event.ts';
 import type { LineContent } from './story-lines.ts';
 
-/** Null unless the event is about the alert's check or heartbeat, or a receiver or time interval of its routes. */
+/**
+ * Returns the line for a changed definition. Returns null unless the definition is the alert's check or heartbeat, or a
+ * receiver or time interval on the alert's routes.
+ */
 export function definitionLine(
   event: EventOf<'definition'>,
   labels: Labels,
@@ -32,7 +35,10 @@ function isOnRoutes({ kind, name }: EventOf<'definition'>, labels: Labels, state
   );
 }
 
-/** The end of an alert that the fold has raised goes to the receivers that were notified of it, whatever the routes say now. */
+/**
+ * Returns whether the alert keeps its receivers across a reload. That is so for a resolved alert that was not pushed:
+ * its resolution goes to the receivers that were notified of it, whatever the routes say now.
+ */
 export function keepsReceivers(state: State | null, key: string): boolean {
   if (state === null || !hasRule(state, 'successors')) return false;
   const row = get(state.alerts, key);

@@ -1,4 +1,7 @@
-/** The acknowledgements and steps in the history of one alert: their lines, and why somebody was not reached. */
+/**
+ * Follows the acknowledgements and escalation steps of one alert. It writes their lines in the alert's history, and
+ * explains why a person was not reached.
+ */
 
 import type { Config, Route } from '../../../commands/config.ts';
 import { routingOf } from '../../../projections/match/routing.ts';
@@ -53,12 +56,12 @@ export class EscalationTrail {
   #config: Config | undefined;
   #routes: readonly Route[] = [];
   #last: Course['last'] = null;
-  /** By name and schedule. */
+  /** The people and receivers that the escalation has reached, keyed by name and schedule. */
   readonly #reached = new Map<string, Reached>();
   #integrations: Course['integrations'] = [];
   #author: string | undefined;
 
-  /** Begins an occurrence of the alert with what a state has of it. */
+  /** Starts a new episode of the alert, with the acknowledgement and the escalation that `state` has for it. */
   begin(state: State, fingerprint: string): void {
     this.#last = null;
     this.#reached.clear();
@@ -67,7 +70,10 @@ export class EscalationTrail {
     this.observe(state, fingerprint);
   }
 
-  /** Reads from a state what no event says: hand-overs, ladders, and who has gone off call. */
+  /**
+   * Reads from the state what no event reports: shift changes, integrations delayed by `after`, and people who have
+   * gone off call.
+   */
   observe(state: State | null, fingerprint: string): void {
     const alert = state === null ? undefined : get(state.alerts, fingerprint);
     if (state === null || alert?.resolved !== false) return;
@@ -80,12 +86,12 @@ export class EscalationTrail {
     this.#note(running.flatMap(reachedOf));
   }
 
-  /** Called with the routes that the alert takes while it fires. */
+  /** Records the routes that the alert takes while it fires. */
   routed(config: Config, routes: readonly Route[]): void {
     [this.#config, this.#routes] = [config, routes];
   }
 
-  /** Called when a configuration has renamed people, schedules or integrations. */
+  /** Applies a configuration's renames of people, schedules and integrations. */
   renamed(pairing: Pairing): void {
     const reached = [...this.#reached.values()].map(({ name, schedule }) => ({
       name: newName(pairing.receivers, name),
@@ -99,7 +105,10 @@ export class EscalationTrail {
     });
   }
 
-  /** The line of an event; none for an event that the end of the alert implies. */
+  /**
+   * Records an event and returns its line. Returns no line for an acknowledgement that ended only because the alert
+   * resolved.
+   */
   take(event: OnCallEvent): readonly LineContent[] {
     if (event.what === 'unack' && event.cause === 'resolved') return [];
     if (event.what === 'ack' || event.what === 'unack') {
@@ -118,7 +127,10 @@ export class EscalationTrail {
     return [{ what: 'escalation', text: onCallText(event) }];
   }
 
-  /** For a receiver or one of its integrations; null if neither a step nor a fallback leads there. */
+  /**
+   * Returns why the escalation has not reached `asked`, a receiver or one of its integrations. Returns null if the
+   * alert's routes have no escalation or fallback that could explain it.
+   */
   blocker(asked: string, hasResolved: boolean): Blocker | null {
     const config = this.#config;
     if (config === undefined) return null;
@@ -139,7 +151,7 @@ export class EscalationTrail {
     return all[0] ?? unnamed[0] ?? null;
   }
 
-  /** Whether no escalation ran at the end, and nobody had acknowledged. */
+  /** Whether no escalation is running and nobody has acknowledged the alert. */
   get isIdle(): boolean {
     return this.#last === null && this.#author === undefined;
   }

@@ -1,7 +1,4 @@
-/**
- * Names for ids: the creator and comment of a silence, the inhibiting alert, the receiver of an
- * integration.
- */
+/** Turns ids into names that people can read: alerts, silences, causes of muting, escalation steps and integrations. */
 
 import { integrationKey } from '../../../commands/config.ts';
 import type { Verdict } from '../../../commands/decisions.ts';
@@ -13,14 +10,16 @@ import type { OnCallContext } from '../../../projections/tables/notifications.ts
 import { counted } from '../../lib/text/counted.ts';
 import { durationText } from '../../lib/time/durations.ts';
 
-/** `HighCpu{series="servers.a.cpu"}`: the name in front, as PromQL writes it. */
+/** Returns an alert as PromQL writes it, with the name in front: `HighCpu{series="servers.a.cpu"}`. */
 export function alertName(labels: Labels): string {
   const name = labelValue(labels, 'alertname');
   const rest = [...labelPairs(labels)].filter(([label]) => label !== 'alertname').flat();
   return rest.length === 0 && name !== '' ? name : `${name}${labelsText(rest)}`;
 }
 
-/** What a decision records of a cause (`silence:ID`) in words; the state is the one after the decision. */
+/**
+ * Describes a cause of muting that a decision recorded, such as `silence:ID`. `state` is the state after the decision.
+ */
 export function causeName(recorded: string, state: State | null): string {
   const colon = recorded.indexOf(':');
   const [kind, subject] = [recorded.slice(0, colon), recorded.slice(colon + 1)];
@@ -44,19 +43,19 @@ export function causeName(recorded: string, state: State | null): string {
   }
 }
 
-/** The beginning of an id, which is enough to find it again (`silence:2a6e1f00`). */
+/** The number of characters shown of a silence's id. They are enough to select the silence (`silence:2a6e1f00`). */
 const ID_CHARACTERS = 8;
 
 export function silenceName(id: string, createdBy: string): string {
   return `silence ${id.slice(0, ID_CHARACTERS)} of ${createdBy}`;
 }
 
-/** A duration of a second or more is rounded to seconds. */
+/** Formats a duration. From one second on, it is rounded to whole seconds. */
 export function roundedSpan(ms: number): string {
   return durationText(ms < 1_000 ? ms : Math.round(ms / 1_000) * 1_000);
 }
 
-/** `step 2`, and after the first round `step 1 of round 2`. */
+/** Returns `step 2` in the first round of an escalation, and `step 1 of round 2` in later rounds. */
 export function stepName({
   round,
   step,
@@ -67,12 +66,15 @@ export function stepName({
   return round === 1 ? `step ${step}` : `step ${step} of round ${round}`;
 }
 
-/** The step that named an integration, and the schedule through which it did. */
+/** Names the escalation step that led to an integration, and the schedule if the step named one. */
 export function viaText(via: NonNullable<Verdict['via']>): string {
   return via.schedule === null ? stepName(via) : `${stepName(via)}, on call in ${via.schedule}`;
 }
 
-/** The reason of a decision, with the step or the missed deadline that has led to its integration. */
+/**
+ * Returns the reason of a decision. If an escalation step or a fallback led to the integration, that follows in
+ * parentheses.
+ */
 export function reasonText({
   fallbackFor,
   reason,
@@ -86,7 +88,10 @@ export function reasonText({
   return fallbackFor === undefined ? reason : `${reason} (${contextText({ fallbackFor })})`;
 }
 
-/** Why a notification goes beyond the receiver of its route; empty if it does not. */
+/**
+ * Describes the escalation step, fallback or digest that a notification belongs to. Returns an empty string for an
+ * ordinary notification.
+ */
 export function contextText({
   digest,
   fallbackFor,
@@ -101,13 +106,16 @@ export function contextText({
   ].join(', ');
 }
 
-/** The receiver of an integration `web/webhook[0]`. */
+/** Returns the receiver's name in an integration key: `web` for `web/webhook[0]`. */
 export function receiverOf(integration: string): string {
   const end = integration.lastIndexOf('/');
   return end < 0 ? integration : integration.slice(0, end);
 }
 
-/** An integration by the name of its receiver, where it is the only one; other names stay. */
+/**
+ * Returns the name to show for an integration: the name of its receiver if the receiver has no other integration, or
+ * else the integration key.
+ */
 export function integrationName(integration: string, state: State | null): string {
   const receiver = receiverOf(integration);
   const config = state?.config?.command.config;

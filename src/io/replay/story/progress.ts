@@ -1,4 +1,4 @@
-/** How far an alert has come towards one integration, in one episode. */
+/** Tracks how far an alert has come towards one integration during one episode. */
 
 import { isOnlyTried } from '../../../projections/notifications/followed.ts';
 import type { Alert, State } from '../../../projections/state.ts';
@@ -10,18 +10,24 @@ import type { Line, LineContent } from './story-lines.ts';
 
 export interface Progress {
   readonly receiver: string;
-  /** Null where it is not known when the episode began, and once it was notified. */
+  /**
+   * Measures the latency of the first notification. Null once that is delivered, or if the start of the episode is
+   * unknown.
+   */
   clock: StageClock | null;
   isNotified: boolean;
-  /** Whether it waited for a step, a deadline or a digest, which are no stages of a latency. */
+  /**
+   * Whether the notification waited for an escalation step, a fallback deadline or a digest. No latency is shown then,
+   * because a latency has no stage for these waits.
+   */
   hasWaited?: boolean;
-  /** The last line about it. */
+  /** The last line about this integration. Further events that say the same are counted in it. */
   open: Line | null;
-  /** The notification that is to be delivered. */
+  /** The notification that has been decided and not yet delivered. */
   owed: { readonly at: number; readonly index: number; readonly reason: string } | null;
-  /** Notifications that failed since the last delivery. */
+  /** The ids of the notifications that have failed since the last delivery. */
   readonly failed: Set<string>;
-  /** The reasons of the notifications that a service has accepted and not confirmed, by id. */
+  /** For each notification that a service has accepted but not confirmed, its reason, keyed by notification id. */
   accepted?: Map<string, string>;
 }
 
@@ -57,7 +63,9 @@ export function noteDelivered(
   return { what: 'notified', text: `notified${ended}: ${reason}`, latency, blocker };
 }
 
-/** When each receiver and integration was last notified of this firing of an alert, as far as a state knows. */
+/**
+ * Returns when each receiver and integration was last notified of the current firing of an alert, according to `state`.
+ */
 export function notifiedTimes(
   state: State,
   fingerprint: string,
@@ -75,7 +83,9 @@ export function notifiedTimes(
   return times;
 }
 
-/** A line for each integration whose notification is decided, and has neither been delivered nor failed. */
+/**
+ * Yields a line for each integration whose notification has been decided, but has neither been delivered nor failed.
+ */
 export function* owedLines(
   byIntegration: ReadonlyMap<string, Progress>,
   state: State | null,
@@ -88,7 +98,7 @@ export function* owedLines(
   }
 }
 
-/** Why what was owed to an integration is not sent any more. */
+/** The wording of each cause for which an undelivered notification is abandoned. */
 export const GIVEN_UP = {
   reload: 'by the new configuration it has no such group',
   'group gone': 'its group was gone',

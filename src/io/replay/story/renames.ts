@@ -1,4 +1,7 @@
-/** The renames in the history of one alert. Its lines keep the names of their time, and `--why-not` reads them by the last names. */
+/**
+ * Follows the renames of receivers during the history of one alert. Each line keeps the name that was valid at its
+ * time, while `--why-not` matches lines by the latest name.
+ */
 
 import { integrationKey, type Config } from '../../../commands/config.ts';
 import { integrationsOf, routingOf } from '../../../projections/match/routing.ts';
@@ -22,7 +25,7 @@ interface Change {
   readonly pairing: Pairing;
 }
 
-/** By the new configuration: all histories of a query see the same change. */
+/** A cache keyed by the new configuration, so that the renames are computed once for all histories of a query. */
 const CHANGES = new WeakMap<Config, Change>();
 
 export class Renames {
@@ -34,7 +37,10 @@ export class Renames {
     this.#config = state?.config?.command.config;
   }
 
-  /** Called with the state after a configuration or a definition. Gives `progress` and `trail` the new names. */
+  /**
+   * Applies the renames of a new configuration or definition to `progress` and `trail`. `state` is the state after the
+   * change. Returns a line about the renames, or null if no receiver of this alert was renamed.
+   */
   take(
     index: number,
     state: State | null,
@@ -69,18 +75,18 @@ export class Renames {
     return texts.length === 0 ? null : { what: 'config', text: texts.join(', ') };
   }
 
-  /** The names of receivers after the last call of {@link take}. */
+  /** Returns `names` with the renames that the last call of {@link take} found. */
   receiversAfter(names: readonly string[]): readonly string[] {
     return names.map((each) => newName(this.#justRenamed, each));
   }
 
-  /** The lines with the last name of each integration. */
+  /** Returns the lines with each receiver replaced by its latest name. */
   withLastNames(lines: readonly Line[]): readonly Line[] {
     if (this.#changes.length === 0) return lines;
     return lines.map((line) => ({ ...line, receiver: this.#lastName(line.receiver, line.index) }));
   }
 
-  /** The last name of a receiver or an integration that a query names. The query may use a former name. */
+  /** Returns the latest name of the receiver or integration that a query names. The query may use a former name. */
   asked(name: string): string {
     const isIn = (config: Config | undefined): boolean =>
       config !== undefined &&
@@ -91,12 +97,15 @@ export class Renames {
     return change === undefined ? name : this.#lastKey(name, change.index - 1);
   }
 
-  /** The time in `times`, which has the names of the beginning, for a last name. */
+  /** Looks up the latest name `name` in `times`, whose keys are the names from the start of the history. */
   timeOf(times: ReadonlyMap<string, number>, name: string): number | undefined {
     return [...times].find(([each]) => this.#lastKey(each, 0) === name)?.[1];
   }
 
-  /** The last name of a receiver, or the last key of an integration, as it was named at `index`. Empty if another integration has its key. */
+  /**
+   * Returns the latest name of the receiver or integration that was called `name` at log index `index`. Returns an
+   * empty string if its key now belongs to another integration.
+   */
   #lastKey(name: string, index: number): string {
     let key = name;
     for (const { after, index: changedAt, pairing } of this.#changes) {
@@ -110,7 +119,9 @@ export class Renames {
     return key;
   }
 
-  /** A line names the only integration of a receiver by the name of that receiver. */
+  /**
+   * Like `#lastKey`, for the names in lines. A line uses the receiver's name for the only integration of a receiver.
+   */
   #lastName(name: string, index: number): string {
     const first = this.#changes.find((each) => each.index > index);
     if (first === undefined || name === '') return name;

@@ -1,4 +1,4 @@
-/** Measures for what an alert waited on its way to a receiver: one stage at a time. */
+/** Measures how long an alert waits in each stage on its way to a receiver. The alert is in one stage at a time. */
 
 import type { Latency } from '../../api/stories.ts';
 
@@ -20,7 +20,7 @@ export class StageClock {
   #since: number;
   readonly #spent: Latency;
 
-  /** `at` is in epoch milliseconds, as all times here. */
+  /** `at` and all other times in this class are epoch milliseconds. */
   constructor(stage: Stage, at: number, spent: Latency = ZERO) {
     this.#stage = stage;
     this.#since = at;
@@ -31,7 +31,7 @@ export class StageClock {
     return this.#stage;
   }
 
-  /** A clock that goes on from the same time, for one receiver of several. */
+  /** Returns an independent copy, so that each receiver of an alert can be measured separately. */
   copy(): StageClock {
     return new StageClock(this.#stage, this.#since, this.#spent);
   }
@@ -42,21 +42,21 @@ export class StageClock {
     this.#stage = stage;
   }
 
-  /** Since the alert fired no route led to the receiver, until `at`. */
+  /** Counts the time from the firing until `at` as `routing`, because no route led to the receiver before `at`. */
   reroute(at: number): void {
     if (this.#stage !== 'group') return;
     this.#stage = 'routing';
     this.move('group', at);
   }
 
-  /** There was no leader for this long, until `at`; that time counts towards no stage. */
+  /** Counts the `leaderlessMs` before `at` as time without a leader, and not towards the current stage. */
   pause(leaderlessMs: number, at: number): void {
     const pausedMs = Math.min(leaderlessMs, Math.max(0, at - this.#since));
     this.#spent.leaderMs += pausedMs;
     this.#since += pausedMs;
   }
 
-  /** All that was spent until `at`. */
+  /** Returns the time spent in each stage until `at`. */
   latencyAt(at: number): Latency {
     const ended = this.copy();
     ended.move(this.#stage, at);

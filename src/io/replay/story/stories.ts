@@ -1,6 +1,6 @@
 /**
- * The histories of the alerts that a query names, from a recorded log: what `tocsin explain`, the
- * history over HTTP and reports show.
+ * Builds the histories (stories) of the alerts that a query selects, from a recorded log. `tocsin explain`, the history
+ * API and reports show them.
  */
 
 import { fingerprint, labelsFrom, labelsText, type Labels } from '../../../commands/labels.ts';
@@ -28,26 +28,28 @@ import {
 } from '../timeline/timeline-event.ts';
 import { AlertStory } from './alert-story.ts';
 
-/** More alerts than this are only counted: the query must be more specific. */
+/**
+ * The most histories in one answer. Further alerts are only counted, and the user must narrow the query to see them.
+ */
 export const STORIES_MAX = 100;
 
 export interface ExplainOptions {
   readonly range: Range;
   readonly query: AlertQuery;
-  /** The query as it was written. */
+  /** The query as the user wrote it. */
   readonly text: string;
-  /** The receiver for which to explain why it was not notified. */
+  /** The receiver that `--why-not` asks about, or null. */
   readonly whyNot: string | null;
   readonly onProgress: (index: number) => void;
 }
 
 export interface Explained {
   readonly stories: Stories;
-  /** The replay that was read for it: what was damaged or not known. */
+  /** The replay that produced the histories. It says which parts of the log were damaged or unknown. */
   readonly run: Replay;
 }
 
-/** Reads the range once. Rejects only where the files cannot be read at all. */
+/** Reads the range once and returns the histories. The promise rejects only if the files cannot be read at all. */
 export async function explain(
   recording: Recording,
   { onProgress, query, range, text, whyNot }: ExplainOptions,
@@ -61,12 +63,14 @@ export async function explain(
     teller.begin(state, index);
     teller.addWaiting(state);
   };
-  // A range of times ends with the first entry behind it, which is folded, too.
+  // If the range ends at a time, the replay also folds the first entry after that time. Keep the state from before that
+  // entry.
   let behind = null as { readonly state: State | null } | null;
   const entry = ({ batch, before, index }: Folded): void => {
     if (range.to?.kind === 'time' && batch.at > range.to.at) behind ??= { state: before };
     if (hasBegun || (range.from !== null && isAfter(range.from, index, batch.at))) return;
-    // The entry after a range without entries has the state of the range, unless that is not known.
+    // If the range has no entries, the state before the next entry is the state during the range, unless a part of the
+    // log is unknown.
     const isOfRange = isInRange(range, index, batch.at) || run.unknown.length === 0;
     begin(isOfRange ? before : null, index - 1);
   };
@@ -99,7 +103,7 @@ export async function explain(
   return { stories, run };
 }
 
-/** The values behind an alert of an expression check; undefined for any other. */
+/** Returns the values of the expression check that raises an alert, or undefined if no expression check raises it. */
 function valuesOf(
   labels: Labels,
   state: State | null,
@@ -117,7 +121,10 @@ interface Carried {
   readonly tell: (story: AlertStory) => void;
 }
 
-/** The time without a leader after further changes counts as the stage in which a carried breach is. */
+/**
+ * The most leader changes that are remembered for carried breaches. After that, time without a leader counts towards
+ * the stage that the breach is in.
+ */
 const LEADERS_MAX = 1_000;
 
 export class StoryTeller {
@@ -125,20 +132,23 @@ export class StoryTeller {
   readonly #filter: AlertFilter;
   readonly #stories = new Map<string, AlertStory>();
   readonly #others = new Set<string>();
-  /** The last part that is not known. */
+  /** The most recent unknown part of the log. */
   #gap: { readonly event: TimelineEvent; readonly text: string } | null = null;
-  /** The gap that no snapshot has ended yet. */
+  /** The unknown part that the replay is in now. The next snapshot ends it. */
   #openGap: TimelineEvent | null = null;
-  /** Breaches that began before the range, until their stories begin. */
+  /** The breaches that began before the range and have no history yet, by fingerprint. */
   readonly #carried = new Map<string, Carried>();
-  /** Changes of the leader meanwhile, which those stories must not miss. */
+  /** The leader changes since the start of the range. They are applied to a carried breach when its history begins. */
   readonly #leaders: EventOf<'leader'>[] = [];
 
   constructor(filter: AlertFilter) {
     this.#filter = filter;
   }
 
-  /** Takes the breaches whose alerts have not fired in the state before the range, after the entry at `index`. */
+  /**
+   * Records the pending and deferred alerts in `state`, which is the state just before the range, after the entry at
+   * `index`.
+   */
   begin(state: State, index: number): void {
     const beginning = { index, limit: limitReached(state), config: state.config?.command.config };
     for (const waiting of waitingAlerts(state)) {
@@ -149,7 +159,7 @@ export class StoryTeller {
     }
   }
 
-  /** Begins their stories at once, so that those without an event in the range have one, too. */
+  /** Starts a history for each carried breach now, so that a breach without any event in the range also gets one. */
   addWaiting(state: State): void {
     for (const [key, { labels }] of this.#carried) this.#storyOf(key, labels, state);
   }
@@ -161,7 +171,7 @@ export class StoryTeller {
       case 'recovered':
       case 'firing':
       case 'resolved': {
-        // Most breaches are of no interest, so only those that are pay for a fingerprint.
+        // Breach events carry no fingerprint, so that it is computed only here, for the few that the query selects.
         const key = 'fingerprint' in event ? event.fingerprint : fingerprint(event.labels);
         const story = this.#storyOf(key, event.labels, state);
         if (event.what === 'firing')
@@ -217,7 +227,7 @@ export class StoryTeller {
       case 'accepted':
       case 'outcome':
       case 'replaced':
-        // A latency cannot be computed from a decision whose effect is not known.
+        // A latency cannot be computed from a decision whose effect is unknown.
         if (event.effectUnknown === true) return;
         for (const story of this.#named([...event.firing, ...event.resolved], state)) {
           if (event.what === 'attempt') story.attempted(event, state);
@@ -257,7 +267,10 @@ export class StoryTeller {
     }
   }
 
-  /** Adds the alerts that fire at the end of a known range and had no event in it. */
+  /**
+   * Adds a history for each selected alert that fires at the end of the range but had no event in it. Does nothing if a
+   * part of the range is unknown.
+   */
   addFiring({ state, unknown }: Pick<Replay, 'state' | 'unknown'>): void {
     if (state === null || unknown.length > 0) return;
     for (const [key, labels] of this.#filter.alerts) {
@@ -265,7 +278,9 @@ export class StoryTeller {
     }
   }
 
-  /** `state` is the one at the end of the range, and `now` the time of that end. */
+  /**
+   * Returns the finished histories. `state` is the state at the end of the range, and `now` is the time of that end.
+   */
   told(
     whyNot: string | null,
     { state }: Pick<Replay, 'state'>,
@@ -284,7 +299,7 @@ export class StoryTeller {
     return { stories, more: this.#others.size };
   }
 
-  /** The breaches that have not fired and have a story, by fingerprint. */
+  /** Yields the fingerprint and breach of each pending or deferred alert that has a history. */
   *#waitingIn(state: State): Generator<readonly [string, Story['breach']]> {
     const told = new Set([...this.#stories.values()].map(({ labels }) => labelsText(labels)));
     for (const { deferredAt, firesAt, labels, waitsFor } of waitingAlerts(state)) {
@@ -326,7 +341,7 @@ export class StoryTeller {
       carried.tell(story);
       for (const event of this.#leaders) story.led(event);
     }
-    // What happened to it before may lie where nothing is known.
+    // Earlier events of this alert may lie in the unknown part.
     if (this.#gap !== null) story.unknown(this.#gap.event, this.#gap.text);
     this.#stories.set(key, story);
     return story;

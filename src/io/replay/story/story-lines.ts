@@ -1,8 +1,7 @@
 /**
- * The lines of one history while it is built: repeated events are one line, from the first time to
- * the last.
+ * Collects the lines of one history. A repeated event becomes one line, with its first and last time.
  *
- * Promise: bounded. More than {@link LINES_MAX} lines are folded by what they say.
+ * When there are {@link LINES_MAX} lines, all lines that say the same are merged, which bounds the memory.
  */
 
 import type { Latency, StoryLine } from '../../api/stories.ts';
@@ -21,10 +20,10 @@ export interface Line {
   times: number;
   readonly receiver: string;
   text: string;
-  /** Lines with one key have the same meaning, also with different numbers in their texts. */
+  /** Lines with the same key mean the same and can be merged, even if the numbers in their texts differ. */
   readonly key: string;
   readonly latency: Latency | null;
-  /** What it answers to `--why-not`, in a line about a receiver. */
+  /** The answer that this line gives to `--why-not`. Only lines about a receiver have one. */
   blocker: Blocker | undefined;
 }
 
@@ -38,10 +37,10 @@ export type LineContent = Pick<Line, 'what' | 'text'> &
 
 export class StoryLines {
   #lines: Line[] = [];
-  /** Where the episode before began, if nothing came of it. */
+  /** The positions of the previous episode's lines, if nobody was notified or held back in that episode. */
   #quiet: { readonly start: number; readonly end: number } | null = null;
 
-  /** Lines that folding has replaced by copies. */
+  /** The lines that were replaced by copies when lines were merged. */
   readonly #replaced = new WeakSet<Line>();
 
   get all(): readonly Line[] {
@@ -65,12 +64,12 @@ export class StoryLines {
     return line;
   }
 
-  /** Whether the line is still part of the history, so that it can count further events. */
+  /** Returns whether the line is still part of the history, so that repetitions can be counted in it. */
   has(line: Line): boolean {
     return !this.#replaced.has(line);
   }
 
-  /** Counts one more event in a line. */
+  /** Counts one more repetition in a line. */
   repeat(line: Line, { at, index }: Position): void {
     line.until = at;
     line.untilIndex = index;
@@ -78,8 +77,8 @@ export class StoryLines {
   }
 
   /**
-   * An episode that began with the line at `start` is over. Where nobody was notified or held back in it, nor in the one
-   * before, both are one line.
+   * Ends the episode whose first line is at position `start`. If nobody was notified or held back in this episode or in
+   * the previous episode, both are merged into one `flapped` line.
    */
   endEpisode(start: number, text: (times: number, longestMs: number) => string): void {
     const own = this.#lines.slice(start);
@@ -116,7 +115,7 @@ export class StoryLines {
 }
 
 export function linesJson(lines: readonly Line[]): readonly StoryLine[] {
-  // What is missing before a log that was cut has no time: it ends where something is known.
+  // A line about the missing start of a compacted log has no time. Give it the first known time.
   const knownAt = lines.find(({ at }) => at > 0)?.at ?? 0;
   return lines.map(({ blocker: _blocker, key: _key, ...line }) => ({
     ...line,
@@ -125,7 +124,9 @@ export function linesJson(lines: readonly Line[]): readonly StoryLine[] {
   }));
 }
 
-/** The key of a line about an edit that has replaced an alert. Such an episode is no flap. */
+/**
+ * The key of a line that says that an edit replaced the alert. An episode with such a line does not count as flapping.
+ */
 export const OF_EDIT = 'edit';
 
 const EPISODE: ReadonlySet<Line['what']> = new Set(['breach', 'recovered', 'firing', 'resolved']);
@@ -137,7 +138,7 @@ type Foldable = Pick<Line, 'what' | 'receiver' | 'text' | 'times'> & {
   readonly key?: string;
 };
 
-/** One line for all that say the same, at the position of the first. */
+/** Merges all lines that say the same into one line, at the position of the first. */
 export function folded<L extends Foldable>(lines: readonly L[]): readonly L[] {
   const byKey = new Map<string, L>();
   for (const line of lines) {
@@ -157,12 +158,12 @@ export function folded<L extends Foldable>(lines: readonly L[]): readonly L[] {
   return [...byKey.values()];
 }
 
-/** The number of tries in the text of one line is not that of several. */
+/** Removes the number of tries from a line's text, because that number is wrong for a merged line. */
 function withoutTries(text: string): string {
   return text.replace(/ \(\d+ tries of \d+ notifications?\)$/, '');
 }
 
-/** These lines say how often, and for how long at most. */
+/** Returns the text of two merged `flapped` lines: the sum of their counts, and the longer of their durations. */
 function bothFlapped(a: Foldable, b: Foldable): Pick<Foldable, 'text' | 'key'> {
   const { key, text } = longestIn(b) > longestIn(a) ? b : a;
   const both = { text: text.replace(/\d+ times/, `${a.times + b.times} times`) };
@@ -174,5 +175,5 @@ function longestIn({ text }: Foldable): number {
   return longest.ok ? longest.value : 0;
 }
 
-/** A line of an alert that fired before a gap, where the range ends in that gap. */
+/** The text for a firing alert when the range ends inside an unknown part of the log. */
 export const END_NOT_KNOWN = 'whether it still fires is not known';

@@ -1,4 +1,7 @@
-/** A story as text: at most a screen, what repeats in one line, and where the time went. */
+/**
+ * Prints the history of an alert as text. A long history is shortened to one screen, and each first notification shows
+ * where the time went.
+ */
 
 import type { Latency, Stories, Story, StoryLine } from '../../api/stories.ts';
 import { labelsFrom } from '../../../commands/labels.ts';
@@ -8,17 +11,17 @@ import { alertName } from './names.ts';
 import { END_NOT_KNOWN, folded } from './story-lines.ts';
 import { breachText } from './waiting.ts';
 
-/** Lines of one story that fit on a screen, with its heading. */
+/** The most lines shown of one history, so that it fits on a screen together with its heading. */
 const LINES_SHOWN = 20;
 
 export interface TextOptions {
-  /** The zone of the times; null is UTC. */
+  /** The time zone in which times are shown; null means UTC. */
   readonly zone: string | null;
-  /** Every line, however many. */
+  /** Whether to show every line, however many there are. */
   readonly isFull: boolean;
 }
 
-/** One story in lines. */
+/** Returns the lines of text for one history. */
 export function storyText(story: Story, options: TextOptions): readonly string[] {
   const { annotations, lines, whyNot } = story;
   const summary = annotations['summary'] ?? annotations['description'] ?? '';
@@ -43,7 +46,7 @@ function valueLines(when: string, evaluation: Story['whenFired']): readonly stri
   return [`  ${when}:`, ...evaluationLines(evaluation).map((line) => `    ${line}`)];
 }
 
-/** Why no alert has a story: what the checks of its name see at the end of the range. */
+/** Returns the lines for a query that selected no alert: what the checks of that name see at the end of the range. */
 export function untoldLines({
   checks = [],
   hint = '',
@@ -55,7 +58,7 @@ export function untoldLines({
   ]);
 }
 
-/** One story as Markdown: for a post-mortem, or a chat. */
+/** Returns one history as Markdown, for a post-mortem or a chat. */
 export function storyMarkdown(story: Story, options: TextOptions): readonly string[] {
   const [heading = '', ...lines] = storyText(story, options);
   const safe = (text: string): string => text.trim().replace(/[\\`*_<>[\]|]/g, '\\$&');
@@ -66,7 +69,7 @@ export function storyMarkdown(story: Story, options: TextOptions): readonly stri
   ];
 }
 
-/** The stories of several alerts in a line each. */
+/** Returns one table row for each alert's history. */
 export function overviewRows({ stories }: Stories): readonly Readonly<Record<string, string>>[] {
   return stories.map((story) => {
     const notified = story.lines.filter(({ what }) => what === 'notified');
@@ -91,7 +94,7 @@ function stateOf(story: Story): string {
   return breach.firesAt === null ? breach.state : `pending, fires at ${breach.firesAt}`;
 }
 
-/** Stages whose texts are whole sentences. */
+/** The stages whose texts are clear without the name of the stage in front. */
 const SAYS_ALL: ReadonlySet<string> = new Set(['notified', 'not firing', 'no route', 'no leader']);
 
 function answerText({ kind, stage, text }: NonNullable<Story['whyNot']>): string {
@@ -133,7 +136,7 @@ function nameOf({ labels }: Story): string {
   return alertName(labelsFrom(Object.entries(labels)));
 }
 
-/** What says the same becomes one line, and what is still too much is cut in its middle. */
+/** Merges lines that say the same. If there are still too many lines, drops those in the middle. */
 function shortened(lines: readonly StoryLine[]): readonly (StoryLine | string)[] {
   if (lines.length <= LINES_SHOWN) return lines;
   const short = folded(lines);
@@ -151,7 +154,7 @@ function lineText(line: StoryLine, isOneDay: boolean, options: TextOptions): str
   };
   const when = times === 1 ? clock(at) : `${clock(at)} – ${clock(until)}`;
   const who = receiver === '' ? '' : `${receiver} `;
-  // Some texts say themselves how often.
+  // Some texts already contain the number of repetitions.
   const isCounted = new RegExp(`\\b${times} (?:times|tries)\\b`).test(text);
   const often = times === 1 || isCounted ? '' : `  ×${times}`;
   const took = latency === null ? '' : `  ${latencyText(latency)}`;
@@ -173,7 +176,7 @@ const STAGES: readonly (readonly [keyof Latency, string])[] = [
   ['receiverMs', 'receiver'],
 ];
 
-/** `12.016 s after it began = 10.000 for + 2.001 group wait + 0.015 receiver` */
+/** Formats a latency: `12.016 s after it began = 10.000 for + 2.001 group wait + 0.015 receiver`. */
 export function latencyText(latency: Latency): string {
   const seconds = (ms: number): string => (ms / 1_000).toFixed(3);
   const parts = STAGES.filter(([stage]) => latency[stage] > 0);

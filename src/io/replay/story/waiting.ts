@@ -1,4 +1,4 @@
-/** A breach whose alert has not fired, in words. */
+/** Describes a breach whose alert has not fired. */
 
 import type { Config } from '../../../commands/config.ts';
 import type { AlertLimit } from '../../../projections/transitions.ts';
@@ -8,7 +8,7 @@ export function deferredText({ limit }: { readonly limit: AlertLimit }): string 
   return `${limit} leaves no capacity for its alert; it fires when capacity is available, if the breach lasts`;
 }
 
-/** `limit` is null unless its alert is deferred. */
+/** Describes a pending or deferred alert. `limit` is the limit that defers the alert, or null. */
 export function waitingText(
   firesAt: string | null,
   limit: AlertLimit | null,
@@ -28,7 +28,7 @@ const ENDED_TOO_EARLY = {
   cooldown: 'during its cooldown',
 } as const;
 
-/** `time` writes a time as the reader wants it. */
+/** Describes a breach that is still waiting, or that ended without firing. `time` formats a timestamp. */
 export function breachText(
   { endedAt, firesAt, limit, state, waitsFor }: NonNullable<Story['breach']>,
   time: (at: string) => string = (at) => at,
@@ -40,7 +40,7 @@ export function breachText(
   return `did not fire: the breach ended at ${time(endedAt)}, ${why}`;
 }
 
-/** What a history needs of the state before its range. */
+/** The parts of the state before the range that a history needs. */
 export interface Beginning {
   /** The index of the entry before the range. */
   readonly index: number;

@@ -1,8 +1,9 @@
 /**
- * Why a receiver was not notified of an alert in a range.
+ * Explains why a receiver was not notified of an alert during a range of the log.
  *
- * Promise: for an alert that still fires in a group of that receiver, `groupBlocker` decides, as it does for the API. The
- * history adds what no state has: earlier notifications and attempts, ended alerts, and parts that are not known.
+ * If the alert still fires in a group of that receiver, `groupBlocker` gives the answer, as it does for the API. The
+ * history adds what a state does not have: earlier notifications and attempts, resolved alerts, and unknown parts of
+ * the log.
  */
 
 import { causeText } from '../../../commands/causes.ts';
@@ -18,7 +19,7 @@ import { integrationName, receiverOf } from './names.ts';
 import type { Line } from './story-lines.ts';
 import { breachText } from './waiting.ts';
 
-/** The end of a range whose state is known. */
+/** The state at the end of a range, and what mutes alerts in that state. */
 export interface RangeEnd {
   readonly state: State;
   readonly suppressions: Suppressions;
@@ -33,7 +34,7 @@ interface AlertHistory {
   readonly receivers: readonly string[];
   readonly trail: EscalationTrail;
   readonly resolvedAt: number | null;
-  /** When the receiver was notified before the range. */
+  /** When the receiver was notified of the alert before the range; undefined if it was not. */
   readonly notifiedAt: number | undefined;
 }
 
@@ -65,7 +66,8 @@ function blockerIn(receiver: string, lines: readonly Line[], history: AlertHisto
   const known = presentBlocker(receiver, own, history) ?? pastBlocker(own, resolvedAt, isRouted);
   if (known !== undefined && known.kind !== 'group wait') return known;
   if (!isRouted && unreached === null) return { kind: 'no route', receivers };
-  // What mutes an alert, or leaves its policy without people, is recorded for its group and not for each person.
+  // Muting and "nobody is on call" are recorded for the group and not for each person, so search the lines of all
+  // receivers.
   const held =
     unreached !== null && trail.isIdle ? lines.findLast(stopsEscalation)?.blocker : undefined;
   if (held !== undefined) return held;
@@ -81,7 +83,10 @@ function blockerIn(receiver: string, lines: readonly Line[], history: AlertHisto
     : { kind: 'no leader', text: leaderless.text };
 }
 
-/** Undefined unless the alert fires at the end of the range in a group of the receiver. */
+/**
+ * Returns the blocker in the state at the end of the range. Returns undefined unless the alert then fires in a group of
+ * the receiver.
+ */
 function presentBlocker(
   asked: string,
   own: readonly Line[],
@@ -102,7 +107,7 @@ function presentBlocker(
   });
 }
 
-/** What held the alert back last while it fired, or else what was decided after its end. */
+/** Returns the last blocker from the time when the alert was firing, or else the first blocker after it resolved. */
 function pastBlocker(
   own: readonly Line[],
   resolvedAt: number | null,
@@ -113,12 +118,13 @@ function pastBlocker(
   const last =
     whileFiring.findLast(({ what }) => what !== 'given up' && what !== 'owed') ??
     whileFiring[0] ??
-    // A reload also routes an alert that has ended; the missing route stopped it before that.
+    // A reload may route a resolved alert to the receiver. If no route led there while the alert fired, the missing
+    // route is the answer.
     (isRouted ? blocked[0] : undefined);
   return last?.blocker !== undefined && 'tries' in last.blocker ? failuresIn(own) : last?.blocker;
 }
 
-/** The failed attempts of all these lines together, with the answer of the last. */
+/** Adds up the failed attempts in these lines. The result has the receiver's answer to the last attempt. */
 function failuresIn(lines: readonly Line[]): Failures | undefined {
   let all: Failures | undefined;
   for (const { blocker, times } of lines.toSorted((a, b) => a.untilIndex - b.untilIndex)) {

@@ -1,8 +1,8 @@
 /**
- * Why a receiver is not notified of an alert: the typed answer of `explain --why-not`, the API, `tocsin test` and
- * what-if, with its stage and its text.
+ * Defines `Blocker`, the reason why a receiver is not notified of an alert, with its stage and its text. It is the
+ * answer of `explain --why-not`, the API, `tocsin test` and what-if.
  *
- * Promise: the compiler requires a row of {@link STAGES} and a text for each kind that is added here.
+ * For each new kind of blocker, the compiler requires a row in {@link STAGES} and a text.
  */
 
 import { causeFrom } from '../../../commands/causes.ts';
@@ -18,29 +18,38 @@ import { timeText } from '../../lib/time/time-text.ts';
 import { causeName } from '../story/names.ts';
 import { waitingText } from '../story/waiting.ts';
 
-/** In the order of the pipeline, from the reading to the receiver. Times are epoch milliseconds. */
+/**
+ * The kinds are listed in the order of the pipeline, from the reading to the receiver. Times are epoch milliseconds.
+ */
 export type Blocker =
   | { readonly kind: 'not firing' }
-  /** `firesAt` is null if that depends on further readings. */
+  /** `firesAt` is null if the time at which the alert fires depends on further readings. */
   | {
       readonly kind: 'pending';
       readonly firesAt: number | null;
       readonly waitsFor?: WaitsFor | undefined;
     }
-  /** `limit` is null when none is reached any more. */
+  /**
+   * The alert waits for capacity. `limit` is null if capacity is available again and the alert only waits for its turn.
+   */
   | { readonly kind: 'deferred'; readonly limit: AlertLimit | null }
   | { readonly kind: 'resolved'; readonly at: number }
-  /** An edit has ended it, and its problem goes on in the alerts that `successors` names. */
+  /** An edit resolved the alert, and the alerts named in `successors` now report the same problem. */
   | { readonly kind: 'replaced'; readonly successors: string }
-  /** The notification in question is about its end. */
+  /** The query asks about a resolved notification, but the alert has not resolved. */
   | { readonly kind: 'still firing' }
-  /** Its check gives it other labels; `labels` are those that differ, as `team="db"`. */
+  /**
+   * The check fires with other labels than the query expects. `labels` lists the differing labels, such as `team="db"`.
+   */
   | { readonly kind: 'other labels'; readonly labels: Names; readonly receivers: Names }
   | { readonly kind: 'no route'; readonly receivers: Names }
   | { readonly kind: 'no integrations'; readonly receiver: string }
   | { readonly kind: 'muted'; readonly causes: Names }
   | { readonly kind: 'withheld'; readonly reason: string; readonly decidesAt?: number }
-  /** Only a step or a deadline leads to the receiver. `why` ends with what is due at `decidesAt`. */
+  /**
+   * Only an escalation step or a fallback leads to the receiver. If `decidesAt` is set, `why` ends with the event that
+   * is due at that time.
+   */
   | {
       readonly kind: 'not reached';
       readonly receiver: string;
@@ -50,27 +59,30 @@ export type Blocker =
   | { readonly kind: 'notified'; readonly at: number; readonly detail?: string }
   | { readonly kind: 'group wait'; readonly decidesAt?: number }
   | { readonly kind: 'queued'; readonly decidedAt: number }
-  /** A service has accepted the notification at `at`, and has not reported that it reached somebody. */
+  /** A service accepted the notification at `at`, but has not reported that it reached a person. */
   | { readonly kind: 'unconfirmed'; readonly at: number }
   | {
-      /** After `refused` no further attempt is made until the next decision. */
+      /** A `failed` notification is retried. A `refused` notification is not tried again until the next decision. */
       readonly kind: 'failed' | 'refused';
       readonly decidedAt?: number;
       readonly tries: number;
       readonly lastResult: string;
     }
-  /** Only a history shows these, and its line says why. */
+  /** Only the history of an alert can show these kinds. `text` comes from a line of that history. */
   | {
       readonly kind: 'breach ended' | 'given up' | 'no leader' | 'not known';
       readonly text: string;
     };
 
-/** The attempts at one receiver that did not deliver an alert. */
+/** A blocker that counts the failed attempts to deliver an alert to one receiver. */
 export type Failures = Extract<Blocker, { readonly tries: number }>;
 
 type Names = readonly string[];
 
-/** The `stage` of each kind in the JSON documents of `explain` and of what-if; see also {@link stageOf}. */
+/**
+ * The value of `stage` for each kind of blocker, in the JSON of `explain` and of what-if. {@link stageOf} has the
+ * exceptions.
+ */
 export const STAGES = {
   'not firing': { explain: 'not firing', whatIf: 'check' },
   pending: { explain: 'not firing', whatIf: 'check' },
@@ -96,21 +108,24 @@ export const STAGES = {
   'given up': { explain: 'given up', whatIf: 'receiver' },
 } as const satisfies Record<Blocker['kind'], { explain: string; whatIf: string }>;
 
-/** The stage of a reason to withhold, unless the alert only waits. */
+/** The reasons to withhold whose stage is not `waiting`. */
 const WITHHELD_STAGES: Readonly<Record<string, 'escalation' | 'receiver'>> = {
   'every alert is acknowledged': 'escalation',
   'nobody is on call': 'escalation',
   'this build has no such integration': 'receiver',
 };
 
-/** The `stage` of a blocker for `explain`. Only a silence, an inhibition or a time interval is `muted`. */
+/**
+ * Returns the `stage` of a blocker for `explain`. Only a silence, an inhibition or a time interval has the stage
+ * `muted`.
+ */
 export function stageOf(blocker: Blocker): (typeof STAGES)[Blocker['kind']]['explain'] {
   const ofReason = blocker.kind === 'withheld' ? WITHHELD_STAGES[blocker.reason] : undefined;
   return ofReason ?? STAGES[blocker.kind].explain;
 }
 
 interface Wording {
-  /** The name of the alert, where the reader does not know which one is meant. */
+  /** The name of the alert. Pass it if the reader would not know which alert is meant. */
   readonly alert?: string;
   readonly time?: (at: number) => string;
 }
@@ -173,7 +188,7 @@ export function blockerText(blocker: Blocker, { alert, time = timeText }: Wordin
   }
 }
 
-/** When time alone may lift a blocker; undefined if it does not. */
+/** Returns the time at which a blocker may lift by itself, or undefined if waiting does not lift it. */
 export function waitsUntil(blocker: Blocker | undefined): number | undefined {
   if (blocker?.kind === 'pending') return blocker.firesAt ?? undefined;
   return blocker !== undefined && 'decidesAt' in blocker ? blocker.decidesAt : undefined;
@@ -181,14 +196,14 @@ export function waitsUntil(blocker: Blocker | undefined): number | undefined {
 
 type DecisionReason = Reason | 'the receiver has no integrations';
 
-/** Reasons to withhold that come from people and promises. */
+/** The reasons to withhold that come from on-call features: acknowledgements, schedules and digests. */
 export const ON_CALL_REASONS: readonly DecisionReason[] = [
   'every alert is acknowledged',
   'nobody is on call',
   'held for the digest',
 ];
 
-/** Reasons to withhold that say more than that nothing is new. */
+/** The reasons to withhold that explain a missing notification. The other reasons only say that nothing is new. */
 export const BLOCKING_REASONS: ReadonlySet<DecisionReason> = new Set<DecisionReason>([
   'resolved before anyone was told',
   'this build has no such integration',
@@ -197,19 +212,22 @@ export const BLOCKING_REASONS: ReadonlySet<DecisionReason> = new Set<DecisionRea
   ...ON_CALL_REASONS,
 ]);
 
-/** For a decision with one of the {@link BLOCKING_REASONS}. */
+/** Returns the blocker for a decision that has one of the {@link BLOCKING_REASONS}. */
 export function withheldBlocker(reason: DecisionReason, receiver: string): Blocker {
   return reason === 'the receiver has no integrations'
     ? { kind: 'no integrations', receiver }
     : { kind: 'withheld', reason };
 }
 
-/** For an alert that a decision has muted; `causes` as it records them, such as `silence:ID`. */
+/** Returns the blocker for a muted alert. `causes` are in the form that decisions record, such as `silence:ID`. */
 export function mutedBlocker(causes: readonly string[], state: State | null): Blocker {
   return { kind: 'muted', causes: causes.map((cause) => causeText(cause, state)) };
 }
 
-/** A cause in words. A silence has its whole id, and its matchers, which say why it applies. */
+/**
+ * Describes a cause of muting. Unlike `causeName`, it gives a silence's whole id, and the matchers that show why the
+ * silence applies.
+ */
 export function causeText(recorded: string, state: State | null): string {
   const cause = causeFrom(recorded);
   const isSilence = cause?.kind === 'silence' && state !== null;
@@ -220,13 +238,15 @@ export function causeText(recorded: string, state: State | null): string {
   return `silence ${cause?.subject} of ${silence.createdBy}${comment} on ${matchers}`;
 }
 
-/** For a notification that is owed or being sent. */
+/** Returns the blocker for a notification that is queued or being sent. */
 export function deliveryBlocker({ decidedAt, lastResult, status, tries }: Notification): Blocker {
   if (lastResult === '') return { kind: 'queued', decidedAt };
   return { kind: 'failed', decidedAt, tries: status === 'trying' ? tries - 1 : tries, lastResult };
 }
 
-/** For a notification that a service has only accepted. */
+/**
+ * Returns the blocker for a notification that a service has accepted but not confirmed, or has reported as undelivered.
+ */
 export function triedBlocker(
   state: State,
   { at, notification, unconfirmed }: LastNotified,

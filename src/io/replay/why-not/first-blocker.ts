@@ -1,7 +1,7 @@
 /**
- * The first stage between a reading and a notification that blocks an alert in a state.
+ * Finds the first stage of the pipeline that keeps an alert from a receiver, in one state.
  *
- * Promise: pure, and a few look-ups for each alert, however large the state is.
+ * The functions are pure, and need only a few look-ups for each alert, however large the state is.
  */
 
 import {
@@ -37,22 +37,31 @@ import {
 } from './blocker.ts';
 import { reachedOf, unnamedBlocker, unreachedBlocker } from './unreached.ts';
 
-/** The notification that is missing. */
+/** Describes the notification that was expected and is missing. */
 export interface WhyNotQuery {
   readonly alerts: readonly QueriedAlert[];
-  /** Null for any receiver of the alert. */
+  /** The expected receiver; null means any receiver of the alert. */
   readonly receiver: string | null;
-  /** Null for all integrations of the receiver. */
+  /** The expected integration; null means all integrations of the receiver. */
   readonly integration: string | null;
 }
 
 type QueriedAlert = Pick<NotifiedAlert, 'fingerprint' | 'labels' | 'resolved'>;
 
-/** What a caller knows beside the state, whose groups have only their last decision and their current notification. */
+/**
+ * What the caller knows in addition to the state. The state keeps only the last decision and the current notification
+ * of each group.
+ */
 export interface Evidence {
-  /** What mutes the alert in the group now, as decisions record it. By default, what muted it at the last decision. */
+  /**
+   * The causes that mute the alert in the group now, such as `silence:ID`. The default is the causes at the last
+   * decision.
+   */
   readonly causes?: readonly string[];
-  /** All attempts at an integration since the alert fired, also those of notifications that were replaced. */
+  /**
+   * Returns all failed attempts at an integration since the alert fired, including attempts of notifications that were
+   * later replaced.
+   */
   readonly failuresOf?: (integration: string) => Failures | undefined;
 }
 
@@ -61,15 +70,18 @@ export interface BlockedAlert {
   readonly blocker: Blocker;
 }
 
-/** Alerts of a query that are looked at: one of them explains enough. */
+/** Only this many alerts of a query are examined, because one blocked alert is enough for an answer. */
 const ALERTS_MAX = 16;
 
-/** The answer is about the first alert that has reached a group, or else about the first one. */
+/**
+ * Returns the blocker of the first queried alert that is in a group. If none is in a group, returns the blocker of the
+ * first queried alert.
+ */
 export function firstBlocker(view: StateView, query: WhyNotQuery): BlockedAlert {
   const alerts = query.alerts.slice(0, ALERTS_MAX);
   for (const queried of alerts) {
     const alert = get(view.state.alerts, queried.fingerprint);
-    // The notification of an end may be missing too.
+    // Compare with `queried.resolved`, because the missing notification may be about a resolution.
     if (alert?.resolved !== queried.resolved || alert.groups.length === 0) continue;
     if (alert.replacedBy !== undefined) continue;
     return { labels: queried.labels, blocker: routeBlocker(view.state, alert, queried, query) };
@@ -80,14 +92,14 @@ export function firstBlocker(view: StateView, query: WhyNotQuery): BlockedAlert 
     : { labels: first.labels, blocker: checkBlocker(view, first) };
 }
 
-/** The alert does not fire, or has not ended as the query says. */
+/** Returns the blocker for an alert that should fire and does not, or that should have resolved and has not. */
 function checkBlocker(view: StateView, { fingerprint: key, labels }: QueriedAlert): Blocker {
   const { state } = view;
   const alert = get(state.alerts, key);
   if (alert?.resolved === false) return { kind: 'still firing' };
   const namesakes = namesakesOf(state.config?.command.config, labels);
   if (!namesakes.some((each) => sameLabels(each.labels, labels))) {
-    // The highest level that fires.
+    // No check of this name has the queried labels. Report the highest level that fires instead.
     for (const each of namesakes.toSorted((a, b) => b.level - a.level)) {
       const other = get(state.alerts, fingerprint(each.labels));
       if (other?.resolved === false) return otherLabels(state, other, labels);
@@ -138,7 +150,10 @@ function personBlocker(state: State, group: Group, name: string | null): Blocker
   );
 }
 
-/** For somebody beyond the receiver of the route; null if nothing of the group leads there. */
+/**
+ * Returns the blocker for a person or a fallback receiver. Returns null if no escalation or fallback of this group
+ * notifies them.
+ */
 function furtherBlocker(
   state: State,
   group: Group,
@@ -152,7 +167,7 @@ function furtherBlocker(
   const integration = query.integration ?? keys[0] ?? name;
   const { escalation } = group;
   const course = {
-    // The next decision resumes a paused escalation, or starts a new one.
+    // A paused escalation counts as not started: the next decision resumes it, or starts a new escalation.
     last: escalation?.pause === undefined ? (escalation ?? null) : null,
     integrations: escalation?.reached ?? [],
     reached: reachedOf(escalation),
@@ -180,8 +195,9 @@ function furtherBlocker(
 }
 
 /**
- * Why a group has not notified an integration of an alert; for null, the first integration of its receiver that was not
- * notified. `explain`, the API and the web interface all show this answer.
+ * Returns why a group has not notified an integration of an alert. If `integration` is null, the answer is about the
+ * first integration of the group's receiver that was not notified. `explain`, the API and the web interface all show
+ * this answer.
  */
 export function groupBlocker(
   state: State,
@@ -232,7 +248,7 @@ function integrationBlocker(
   if (row !== undefined) return deliveryBlocker(row);
   if (digest !== undefined)
     return { kind: 'withheld', reason: 'held for the digest', decidesAt: digest.endsAt };
-  // That reason is about the alerts of the last tick, which have left the group.
+  // These reasons are about the alerts that the group had at its last tick, and may not apply to this alert.
   const isCurrent =
     reason !== undefined &&
     reason !== 'resolved before anyone was told' &&

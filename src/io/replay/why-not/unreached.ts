@@ -1,4 +1,7 @@
-/** Why a person or receiver that only a step or a deadline leads to was not notified: for a state and for a history. */
+/**
+ * Explains why a person or receiver was not notified, when only an escalation step or a fallback leads to them. It
+ * serves both a single state and the history of an alert.
+ */
 
 import type { Config, Route } from '../../../commands/config.ts';
 import type { Reach } from '../../../commands/decisions.ts';
@@ -7,14 +10,14 @@ import { directoryOf, receiverOfKey, recipientOf } from '../../../projections/on
 import type { Escalation } from '../../../projections/tables/groups.ts';
 import type { Blocker } from './blocker.ts';
 
-/** How far the escalation of an alert has come. */
+/** How far the escalation of an alert has progressed. */
 export interface Course {
-  /** Null before its first step. */
+  /** The last step that was taken; null before the first step. */
   readonly last: Pick<Escalation, 'round' | 'step' | 'nextAt'> | null;
   readonly reached: readonly Reached[];
-  /** The integrations that the escalation had named when its row was last seen. */
+  /** The integrations that the escalation had named, as of the last state that had the escalation. */
   readonly integrations: readonly Reach[];
-  /** Who has acknowledged the alert. */
+  /** The person who acknowledged the alert; undefined if nobody did. */
   readonly author: string | undefined;
   readonly hasResolved: boolean;
 }
@@ -31,7 +34,10 @@ export function reachedOf(escalation: Escalation | undefined): readonly Reached[
   }));
 }
 
-/** The numbers of the steps of a route that may name a receiver, each with its schedule unless it names them itself. */
+/**
+ * Returns the steps of a route's escalation that can notify `name`, numbered from 1. `schedule` is the schedule through
+ * which a step does so, or null if the step names the receiver directly.
+ */
 function stepsNaming(config: Config, { escalation }: Route, name: string) {
   const { policies, schedules } = directoryOf(config);
   const lists = (schedule: string): boolean =>
@@ -42,7 +48,9 @@ function stepsNaming(config: Config, { escalation }: Route, name: string) {
   });
 }
 
-/** The one of these receivers, or of their fallbacks, whose fallback has this name. */
+/**
+ * Returns the receiver whose fallback is `name`. Searches the receivers in `first`, and then their chains of fallbacks.
+ */
 function fallingBackTo(config: Config, first: readonly string[], name: string): string | undefined {
   const names = new Set(first);
   for (const each of names) {
@@ -53,7 +61,10 @@ function fallingBackTo(config: Config, first: readonly string[], name: string): 
   return undefined;
 }
 
-/** Null if neither a step nor a fallback of the route leads to `name`. `asked` is that name, or one of its integrations. */
+/**
+ * Returns why the route's escalation or fallback has not notified the receiver `name`, or null if neither leads to that
+ * receiver. `asked` is what the user asked about: the receiver, or one of its integrations.
+ */
 export function unreachedBlocker(
   config: Config,
   route: Route,
@@ -79,7 +90,8 @@ export function unreachedBlocker(
   const schedule = steps.find((each) => each.schedule !== null)?.schedule ?? null;
   if (next === undefined && !isReached && schedule !== null) {
     const person = reached.findLast((each) => each.schedule === schedule)?.name;
-    // A later step that names the person on call hides through which schedule they were first reached.
+    // The person on call may be unknown: a later step that names them directly hides the schedule through which they
+    // were first reached.
     return because(
       `${person === undefined ? 'they were not' : `${person} was`} on call in ${schedule}`,
     );
@@ -94,7 +106,8 @@ export function unreachedBlocker(
   if (author !== undefined) return because(`${author} acknowledged first`);
   if (hasResolved) return because('the alert resolved first');
   if (last === null) return { kind: 'group wait' };
-  // It was named for other alerts of the group, and gets this alert at the next tick.
+  // The escalation has already notified this integration of other alerts in the group. It gets this alert at the next
+  // tick.
   if (ofAsked.some(({ status }) => status === 'notified')) return { kind: 'group wait' };
   const waiting = ofAsked.find(({ status }) => status === 'waiting');
   if (hasAfter && waiting !== undefined)
@@ -103,7 +116,10 @@ export function unreachedBlocker(
   return { ...because(`${turn} has not come; the next step is`), decidesAt: last.nextAt };
 }
 
-/** For a person to whom no step of any route leads; null for a receiver, and for a route without a policy. */
+/**
+ * Returns why a person was not notified when no escalation step leads to them. Returns null if `name` is not a person,
+ * or if the route has no escalation.
+ */
 export function unnamedBlocker(
   config: Config,
   { escalation }: Route,
