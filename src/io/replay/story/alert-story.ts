@@ -22,30 +22,24 @@ import {
   type TimelineEvent,
 } from '../timeline/timeline-event.ts';
 import { timeOrNull, timeText } from '../../lib/time/time-text.ts';
-import { counted } from '../../lib/text/counted.ts';
 import { BLOCKING_REASONS, mutedBlocker, withheldBlocker } from '../why-not/blocker.ts';
 import { endLine, firingLine } from './alert-lines.ts';
 import { definitionLine, keepsReceivers } from './definitions.ts';
 import { EscalationTrail, type OnCallEvent } from './escalation-trail.ts';
 import { causeName, integrationName, reasonText, receiverOf, roundedSpan } from './names.ts';
 import {
+  addReceiverLine,
+  noteOutcome,
   GIVEN_UP,
   newProgress,
   noteAccepted,
-  noteDelivered,
   notifiedTimes,
   owedLines,
   type Progress,
 } from './progress.ts';
 import { Renames } from './renames.ts';
 import { StageClock } from './stage-clock.ts';
-import {
-  END_NOT_KNOWN,
-  linesJson,
-  StoryLines,
-  type Line,
-  type LineContent,
-} from './story-lines.ts';
+import { END_NOT_KNOWN, linesJson, StoryLines, type LineContent } from './story-lines.ts';
 import { deferredText, type Beginning } from './waiting.ts';
 import { whyNot, type RangeEnd } from './why-not.ts';
 
@@ -231,7 +225,11 @@ export class AlertStory {
       progress.clock?.move('muted', at);
       const causes = by.map((cause) => causeName(cause, state)).join(', ');
       const blocker = mutedBlocker(by, state);
-      this.#grow(progress, event, { what: 'held back', text: `not notified: ${causes}`, blocker });
+      addReceiverLine(this.#lines, progress, event, {
+        what: 'held back',
+        text: `not notified: ${causes}`,
+        blocker,
+      });
     } else if (what === 'notify') {
       const isAboutThis = firing.includes(this.fingerprint) && progress.clock?.stage !== 'receiver';
       if (isAboutThis) progress.clock?.move('queue', at);
@@ -243,7 +241,11 @@ export class AlertStory {
       [...firing, ...resolved].includes(this.fingerprint)
     ) {
       const blocker = withheldBlocker(reason, progress.receiver);
-      this.#grow(progress, event, { what: 'held back', text: `not notified: ${reason}`, blocker });
+      addReceiverLine(this.#lines, progress, event, {
+        what: 'held back',
+        text: `not notified: ${reason}`,
+        blocker,
+      });
     }
   }
 
@@ -254,45 +256,11 @@ export class AlertStory {
 
   accepted(event: EventOf<'accepted'>, state: State | null): void {
     const progress = this.#progressOf(event.integration, state);
-    this.#grow(progress, event, noteAccepted(progress, event));
+    addReceiverLine(this.#lines, progress, event, noteAccepted(progress, event));
   }
 
   answered(event: EventOf<'outcome'>, state: State | null): void {
-    const { detail, integration, notification, result, status } = event;
-    const progress = this.#progressOf(integration, state);
-    const said = [...(status === 0 ? [] : [String(status)]), ...(detail === '' ? [] : [detail])];
-    const answer = said.join(': ') || result;
-    const acceptedFor = progress.accepted?.get(notification);
-    progress.accepted?.delete(notification);
-    // The line about the acceptance already says that the delivery is unconfirmed.
-    if (acceptedFor !== undefined && result === 'unknown') return;
-    const reason = acceptedFor ?? progress.owed?.reason ?? 'notified';
-    // If the service had accepted this notification earlier, `owed` now refers to a later notification and must stay.
-    if (acceptedFor === undefined && (result === 'delivered' || result === 'rejected'))
-      progress.owed = null;
-    switch (result) {
-      case 'delivered': {
-        const line = noteDelivered(progress, event, this.fingerprint, reason);
-        const receipt = acceptedFor === undefined ? '' : '; reached, as the service confirms';
-        return void this.#grow(progress, event, { ...line, text: line.text + receipt });
-      }
-      case 'rejected': {
-        const text = acceptedFor === undefined ? `refused it: ${answer}` : `tried: ${answer}`;
-        const line = this.#grow(progress, event, { what: 'refused', text });
-        line.blocker = { kind: 'refused', tries: line.times, lastResult: line.text };
-        return;
-      }
-      case 'retry':
-      case 'unknown': {
-        const what = result === 'retry' ? 'not reached' : 'no answer';
-        const text = result === 'retry' ? `not reached: ${answer}` : `may have got it: ${answer}`;
-        progress.failed.add(notification);
-        const line = this.#grow(progress, event, { what, text, key: what });
-        const tries = `${line.times} tries of ${counted(progress.failed.size, 'notification')}`;
-        line.text = line.times === 1 ? text : `${text} (${tries})`;
-        line.blocker = { kind: 'failed', tries: line.times, lastResult: text };
-      }
-    }
+    noteOutcome(this.#lines, this.#progressOf(event.integration, state), event, this.fingerprint);
   }
 
   givenUp(event: EventOf<'replaced'>, state: State | null): void {
@@ -302,7 +270,11 @@ export class AlertStory {
     progress.clock?.move('routing', at);
     progress.owed = null;
     const text = `gets no more of what was owed: ${GIVEN_UP[cause]}`;
-    this.#grow(progress, event, { what: 'given up', text, blocker: { kind: 'given up', text } });
+    addReceiverLine(this.#lines, progress, event, {
+      what: 'given up',
+      text,
+      blocker: { kind: 'given up', text },
+    });
   }
 
   /**
@@ -479,28 +451,6 @@ export class AlertStory {
     const progress = newProgress(integrationName(integration, state), this.#clockFor(integration));
     this.#progress.set(integration, progress);
     return progress;
-  }
-
-  /**
-   * Adds a line about a receiver. If the last line about that receiver says the same, counts a repetition in that line
-   * instead.
-   */
-  #grow(progress: Progress, position: TimelineEvent, content: LineContent): Line {
-    const { open, receiver } = progress;
-    const key = content.key ?? content.text;
-    const isPlain = (content.latency ?? null) === null && (open?.latency ?? null) === null;
-    if (
-      open !== null &&
-      open.what === content.what &&
-      open.key === key &&
-      isPlain &&
-      this.#lines.has(open)
-    ) {
-      this.#lines.repeat(open, position);
-      return open;
-    }
-    progress.open = this.#lines.add(position, { ...content, receiver });
-    return progress.open;
   }
 
   #receiversIn(state: State | null): readonly string[] {

@@ -3,10 +3,11 @@
 import { isOnlyTried } from '../../../projections/notifications/followed.ts';
 import type { Alert, State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
-import type { EventOf } from '../timeline/timeline-event.ts';
+import { counted } from '../../lib/text/counted.ts';
+import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
 import { integrationName, receiverOf } from './names.ts';
 import type { StageClock } from './stage-clock.ts';
-import type { Line, LineContent } from './story-lines.ts';
+import type { Line, LineContent, StoryLines } from './story-lines.ts';
 
 export interface Progress {
   readonly receiver: string;
@@ -44,8 +45,78 @@ export function noteAccepted(progress: Progress, event: EventOf<'accepted'>): Li
   return { what: 'unconfirmed', text, blocker: { kind: 'unconfirmed', at: event.at } };
 }
 
+/**
+ * Adds a line about a receiver. If the last line about that receiver says the same, counts a repetition in that line
+ * instead.
+ */
+export function addReceiverLine(
+  lines: StoryLines,
+  progress: Progress,
+  position: TimelineEvent,
+  content: LineContent,
+): Line {
+  const { open, receiver } = progress;
+  const key = content.key ?? content.text;
+  const isPlain = (content.latency ?? null) === null && (open?.latency ?? null) === null;
+  if (
+    open !== null &&
+    open.what === content.what &&
+    open.key === key &&
+    isPlain &&
+    lines.has(open)
+  ) {
+    lines.repeat(open, position);
+    return open;
+  }
+  progress.open = lines.add(position, { ...content, receiver });
+  return progress.open;
+}
+
+/** Records the outcome of an attempt, and adds the line that says so. */
+export function noteOutcome(
+  lines: StoryLines,
+  progress: Progress,
+  event: EventOf<'outcome'>,
+  fingerprint: string,
+): void {
+  const { detail, notification, result, status } = event;
+  const said = [...(status === 0 ? [] : [String(status)]), ...(detail === '' ? [] : [detail])];
+  const answer = said.join(': ') || result;
+  const acceptedFor = progress.accepted?.get(notification);
+  progress.accepted?.delete(notification);
+  // The line about the acceptance already says that the delivery is unconfirmed.
+  if (acceptedFor !== undefined && result === 'unknown') return;
+  const reason = acceptedFor ?? progress.owed?.reason ?? 'notified';
+  // If the service had accepted this notification earlier, `owed` now refers to a later notification and must stay.
+  if (acceptedFor === undefined && (result === 'delivered' || result === 'rejected'))
+    progress.owed = null;
+  switch (result) {
+    case 'delivered': {
+      const line = noteDelivered(progress, event, fingerprint, reason);
+      const receipt = acceptedFor === undefined ? '' : '; reached, as the service confirms';
+      return void addReceiverLine(lines, progress, event, { ...line, text: line.text + receipt });
+    }
+    case 'rejected': {
+      const text = acceptedFor === undefined ? `refused it: ${answer}` : `tried: ${answer}`;
+      const line = addReceiverLine(lines, progress, event, { what: 'refused', text });
+      line.blocker = { kind: 'refused', tries: line.times, lastResult: line.text };
+      return;
+    }
+    case 'retry':
+    case 'unknown': {
+      const what = result === 'retry' ? 'not reached' : 'no answer';
+      const text = result === 'retry' ? `not reached: ${answer}` : `may have got it: ${answer}`;
+      progress.failed.add(notification);
+      const line = addReceiverLine(lines, progress, event, { what, text, key: what });
+      const tries = `${line.times} tries of ${counted(progress.failed.size, 'notification')}`;
+      line.text = line.times === 1 ? text : `${text} (${tries})`;
+      line.blocker = { kind: 'failed', tries: line.times, lastResult: text };
+    }
+  }
+}
+
 /** Records a delivery, and returns the line that says so. */
-export function noteDelivered(
+function noteDelivered(
   progress: Progress,
   { at, firing, index }: EventOf<'outcome'>,
   fingerprint: string,
