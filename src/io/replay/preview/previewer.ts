@@ -14,12 +14,13 @@ import { patternsOf, PREVIEW_LIMITS, type PreviewQuery } from '../../ports/previ
 import type { Point } from '../recording/point.ts';
 import { entryUpTo } from '../recording/range.ts';
 import type { Recording } from '../recording/recording.ts';
+import { snapshotTables } from '../recording/state-at.ts';
 import { parseRange, rangeIn } from '../recording/written-range.ts';
 import { FoldingReader } from './folding-reader.ts';
 import { inhibitorsOf, sourceMatchersOf } from './inhibitors.ts';
 import { Inputs } from './inputs.ts';
 import { Play, RefusedCheck } from './play.ts';
-import { startFor, stateOf, type Bounds, type Reader } from './reader.ts';
+import { startFor, type Bounds, type Reader } from './reader.ts';
 import { Scanner } from './scanner.ts';
 
 /**
@@ -104,7 +105,7 @@ export class Previewer {
     if (!(reader instanceof Scanner)) return reader;
     if (!reader.isUncertain && (inhibition === null || !isCheapToFold(reader))) return reader;
     const { inputs, start } = reader;
-    const state = await stateOf(recording, start.manifest, null);
+    const state = await snapshotTables(recording, start.manifest, null);
     if (state === null) throw new Error(`snapshot ${start.manifest?.index} is damaged`);
     const wanted = { selects, inhibits: inhibitorsOf(query) };
     const folding = new FoldingReader(start, new Inputs(inputs.from), state, wanted);

@@ -8,10 +8,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { LogEntry } from '../../../log/entry.ts';
 import { INITIAL_STATE } from '../../../projections/initial.ts';
 import type { State } from '../../../projections/state.ts';
-import type { TableName } from '../../../projections/tables.ts';
-import { PageHashes } from '../../snapshots/root.ts';
 import { earliestKnown } from '../recording/range.ts';
-import { recordedState, type ManifestHead, type Recording } from '../recording/recording.ts';
+import type { ManifestHead, Recording } from '../recording/recording.ts';
+import { snapshotTables } from '../recording/state-at.ts';
 import type { Inputs } from './inputs.ts';
 
 /** The point at which reading begins. */
@@ -36,7 +35,7 @@ export async function startFor(recording: Recording, from: number): Promise<Star
   const before = usable.filter(({ at }) => at < from).toReversed();
   const later = first === 1 ? [] : usable.filter(({ at }) => at >= from);
   for (const manifest of [...before, ...later]) {
-    const state = await stateOf(recording, manifest, ['facts', 'silences', 'overrides']);
+    const state = await snapshotTables(recording, manifest, ['facts', 'silences', 'overrides']);
     if (state === null) continue;
     return { manifest, knownFrom: manifest.at + 1, isEarliest: manifest.at >= from, state };
   }
@@ -44,17 +43,6 @@ export async function startFor(recording: Recording, from: number): Promise<Star
   return (
     earliest && { manifest: null, knownFrom: earliest.at, isEarliest: true, state: INITIAL_STATE }
   );
-}
-
-/** Loads `tables` from a snapshot, or all tables if `tables` is null. Returns null if the snapshot is damaged. */
-export async function stateOf(
-  recording: Recording,
-  manifest: ManifestHead | null,
-  tables: readonly TableName[] | null,
-): Promise<State | null> {
-  if (manifest === null) return INITIAL_STATE;
-  const state = await recordedState(recording, manifest, new PageHashes(), tables);
-  return typeof state === 'string' ? null : state;
 }
 
 export interface Bounds {

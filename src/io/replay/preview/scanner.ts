@@ -8,17 +8,16 @@
 
 import { tagOf, type Command } from '../../../commands/command.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { sentTimes, unpackTimes, type Observe } from '../../../commands/observe.ts';
-import { decodeBatch } from '../../../log/codec.ts';
-import { takeEncoded, type TakeColumns } from '../../../log/encoded-readings.ts';
+import { unpackTimes } from '../../../commands/observe.ts';
 import type { LogEntry } from '../../../log/entry.ts';
 import { seriesGenerationOf } from '../../../projections/series/series-ids.ts';
 import { rowsOf } from '../../../projections/store/pages.ts';
 import type { PresentSeries, PreviewQuery } from '../../ports/preview.ts';
-import { COMMANDS } from '../recording/fold.ts';
+import { readEntry, type OtherCommands, type ReadingsHandler } from '../readings/entry-readings.ts';
 import type { Recording } from '../recording/recording.ts';
+import { snapshotTables } from '../recording/state-at.ts';
 import { KEPT_KINDS, type Inputs } from './inputs.ts';
-import { Reader, stateOf, type Bounds, type Start } from './reader.ts';
+import { Reader, type Bounds, type Start } from './reader.ts';
 
 const DECODED_TAGS: ReadonlySet<number> = new Set(
   [...KEPT_KINDS, 'forgetSeries' as const, 'config' as const].map(tagOf),
@@ -62,7 +61,7 @@ export class Scanner extends Reader {
       for (const { id, name } of present.series) if (id < seriesCount) add(id, name);
       return;
     }
-    const named = await stateOf(recording, manifest, ['series']);
+    const named = await snapshotTables(recording, manifest, ['series']);
     if (named === null) throw new Error(`the series of snapshot ${this.index} are damaged`);
     // oxlint-disable-next-line walks/in-steps -- the node does not wait for this thread
     for (const [id, name] of rowsOf(named.series)) if (this.#selects(name)) add(id, name);
@@ -88,54 +87,40 @@ export class Scanner extends Reader {
     return this.isUncertain || super.isDone();
   }
 
-  protected take({ data, type }: LogEntry): number | null {
-    if (type !== COMMANDS) return null;
-    const encodedAt = takeEncoded(data, this.#takeKnown, DECODED_TAGS);
-    if (encodedAt !== null) return encodedAt;
-    const { at, commands } = decodeBatch(data);
-    for (const command of commands) this.#command(at, command);
-    return at;
+  protected take(entry: LogEntry): number | null {
+    return readEntry(entry, this.#addReadings, this.#others);
   }
 
-  readonly #takeKnown: TakeColumns = (at, count, ids, values, { replaces, times }) => {
-    let isUnpacked = false;
+  readonly #addReadings: ReadingsHandler = (at, count, ids, values, fields) => {
+    const { generation = 0, names = [], replaces, times } = fields;
+    const named = names.map((name) => (this.#selects(name) ? this.#named(name, generation) : -1));
     const positions = this.#positions;
+    let isUnpacked = false;
     this.readings += count;
     for (let i = 0; i < count; i++) {
       const id = ids[i] as number;
-      if (id >= positions.length || positions[id] === 0) continue;
+      if (id >= positions.length) continue;
+      const position = id < 0 ? (named[-1 - id] ?? -1) : (positions[id] as number) - 1;
+      if (position < 0) continue;
       if (times !== undefined && !isUnpacked) unpackTimes(times, this.#times);
       isUnpacked = true;
       const time = times === undefined ? undefined : this.#times[i];
-      this.inputs.addReading(
-        at,
-        (positions[id] as number) - 1,
-        values[i] as number,
-        time,
-        replaces,
-      );
+      this.inputs.addReading(at, position, values[i] as number, time, replaces);
     }
   };
 
+  readonly #others: OtherCommands = {
+    tags: DECODED_TAGS,
+    handle: (at, command) => this.#command(at, command),
+  };
+
   #command(at: number, command: Command): void {
-    if (command.kind === 'observe') this.#observe(at, command);
-    else if (command.kind === 'forgetSeries') this.#forget(at, command.ids);
+    if (command.kind === 'forgetSeries') this.#forget(at, command.ids);
     else if (command.kind === 'config') {
       // On a shard, a reload may free ids, and the command does not list them.
       this.isUncertain ||= this.#hasFreedIds && command.config.shard !== undefined;
     } else if (KEPT_KINDS.includes(command.kind)) {
       this.inputs.addEvent(at, { kind: 'command', command });
-    }
-  }
-
-  #observe(at: number, command: Observe): void {
-    const { generation = 0, ids, names, replaces, values } = command;
-    const named = names.map((name) => (this.#selects(name) ? this.#named(name, generation) : -1));
-    this.readings += ids.length;
-    for (const [i, id] of ids.entries()) {
-      const position = id < 0 ? (named[-1 - id] ?? -1) : (this.#positions[id] ?? 0) - 1;
-      if (position < 0) continue;
-      this.inputs.addReading(at, position, values[i] as number, sentTimes(command)?.[i], replaces);
     }
   }
 

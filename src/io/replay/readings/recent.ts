@@ -8,7 +8,8 @@
 import type { RecentQuery, RecentReadings } from '../../api/history.ts';
 import { HOUR_MS, SECOND_MS } from '../../lib/time/durations.ts';
 import type { Recording } from '../recording/recording.ts';
-import { takeReadings, type Take } from './segment-readings.ts';
+import type { ReadingsHandler } from './entry-readings.ts';
+import { takeReadings } from './segment-readings.ts';
 
 const RANGE_MS = HOUR_MS;
 const STEP_MS = 15 * SECOND_MS;
@@ -70,7 +71,7 @@ export class RecentReader {
       if (lastIndex <= untilIndex || count >= READINGS_MAX) break;
       const range = { firstIndex: Math.max(first, untilIndex + 1), lastIndex };
       const collect = collectorOf(range.firstIndex);
-      const take: Take = (at, length, ...columns) => {
+      const take: ReadingsHandler = (at, length, ...columns) => {
         count += length;
         collect(at, length, ...columns);
       };
@@ -94,29 +95,30 @@ function collectors(
   { expiryMs, series }: RecentQuery,
   found: readonly Found[],
   now: number,
-): (range: number) => Take {
+): (range: number) => ReadingsHandler {
   const byName = new Map(series.map(({ name }, i) => [name, i]));
   // For each series id, 1 plus its position in `series`. An array is faster than a map for millions of look-ups.
   const byId = new Uint16Array(Math.max(0, ...series.map(({ id }) => id + 1)));
   for (const [i, { id }] of series.entries()) if (id >= 0) byId[id] = i + 1;
-  return (range) => (at, count, ids, values, names) => {
-    for (let i = 0; i < count; i++) {
-      const id = ids[i] as number;
-      if (id >= byId.length) continue;
-      const position =
-        id >= 0 ? (byId[id] as number) - 1 : (byName.get(names[-1 - id] ?? '') ?? -1);
-      if (position < 0) continue;
-      // An id is reused only after its previous series had no reading for `series_expiry`. An older reading may belong
-      // to that series, so skip it.
-      if (id >= 0 && series[position]?.isReused === true && at <= now - expiryMs) continue;
-      const own = found[position] as Found;
-      const reading = { range, at, value: values[i] as number };
-      if (range >= (own.last?.range ?? 0)) own.last = reading;
-      const step = Math.floor(at / STEP_MS);
-      if (at >= now - RANGE_MS && range >= (own.steps.get(step)?.range ?? 0))
-        own.steps.set(step, reading);
-    }
-  };
+  return (range) =>
+    (at, count, ids, values, { names = [] }) => {
+      for (let i = 0; i < count; i++) {
+        const id = ids[i] as number;
+        if (id >= byId.length) continue;
+        const position =
+          id >= 0 ? (byId[id] as number) - 1 : (byName.get(names[-1 - id] ?? '') ?? -1);
+        if (position < 0) continue;
+        // An id is reused only after its previous series had no reading for `series_expiry`. An older reading may belong
+        // to that series, so skip it.
+        if (id >= 0 && series[position]?.isReused === true && at <= now - expiryMs) continue;
+        const own = found[position] as Found;
+        const reading = { range, at, value: values[i] as number };
+        if (range >= (own.last?.range ?? 0)) own.last = reading;
+        const step = Math.floor(at / STEP_MS);
+        if (at >= now - RANGE_MS && range >= (own.steps.get(step)?.range ?? 0))
+          own.steps.set(step, reading);
+      }
+    };
 }
 
 function columnsOf(series: string, { last, steps }: Found, now: number): RecentReadings {

@@ -6,12 +6,10 @@
  * the intact entries are still read.
  */
 
-import { decodeBatch } from '../../../log/codec.ts';
-import { takeEncoded, type TakeColumns } from '../../../log/encoded-readings.ts';
 import type { LogEntry } from '../../../log/entry.ts';
-import { COMMANDS } from '../recording/fold.ts';
 import type { Recording } from '../recording/recording.ts';
 import { MinuteColumns } from './columns.ts';
+import { readEntry, type ReadingsHandler } from './entry-readings.ts';
 import type { SegmentMinutes } from './rollup.ts';
 import type { SeriesIdentity } from './series-identity.ts';
 
@@ -27,15 +25,6 @@ interface Times {
   readonly toAt: number;
 }
 
-/** An id below zero stands for a name: `names[-1 - id]`. */
-export type Take = (
-  at: number,
-  count: number,
-  ids: Int32Array,
-  values: Float64Array,
-  names: readonly string[],
-) => void;
-
 /** One reading. `isNamed` says that it came with the name of its series, and not with its id. */
 export interface Reading {
   readonly at: number;
@@ -47,7 +36,6 @@ export interface Reading {
 const PROGRESS_ENTRIES = 64;
 /** An id that matches no reading. Negative ids refer to a command's names, and no command has this many names. */
 const NO_ID = -(2 ** 31);
-const NO_NAMES: readonly string[] = [];
 
 /** Returns the readings of one series in a segment, in time order. */
 export async function readingsIn(
@@ -58,10 +46,10 @@ export async function readingsIn(
 ): Promise<Times & { readonly readings: readonly Reading[] }> {
   let readings: Reading[] = [];
   const known = wanted < 0 ? NO_ID : wanted;
-  const begin = (): Take => {
+  const begin = (): ReadingsHandler => {
     readings = [];
-    return (at, count, ids, values, names) => {
-      const place = names.length === 0 ? -1 : names.indexOf(name);
+    return (at, count, ids, values, { names = [] }) => {
+      const place = names.indexOf(name);
       const named = place < 0 ? NO_ID : -1 - place;
       for (let i = 0; i < count; i++) {
         const id = ids[i] as number;
@@ -81,9 +69,9 @@ export async function minutesIn(
 ): Promise<SegmentMinutes> {
   let [known, named] = [new MinuteColumns(), new MinuteColumns()];
   let places = new Map<string, number>();
-  const begin = (): Take => {
+  const begin = (): ReadingsHandler => {
     [known, named, places] = [new MinuteColumns(), new MinuteColumns(), new Map()];
-    return (at, count, ids, values, names) => {
+    return (at, count, ids, values, { names = [] }) => {
       for (const name of names) if (!places.has(name)) places.set(name, places.size);
       for (let i = 0; i < count; i++) {
         const id = ids[i] as number;
@@ -103,47 +91,20 @@ export async function minutesIn(
 export async function takeReadings(
   recording: Recording,
   { firstIndex: from, lastIndex: to }: SegmentRange,
-  begin: () => Take,
+  begin: () => ReadingsHandler,
   onProgress: () => void,
 ): Promise<Times> {
-  let taken = new Taken(begin(), onProgress);
-  const entries = await recording.load({ from, to });
-  if (entries?.((entry) => taken.entry(entry)) === true) return taken;
-  taken = new Taken(begin(), onProgress);
+  let [fromAt, toAt] = [0, 0];
+  let handle = begin();
+  const read = (entry: LogEntry): void => {
+    if (entry.index % PROGRESS_ENTRIES === 0) onProgress();
+    toAt = readEntry(entry, handle) ?? toAt;
+    if (fromAt === 0) fromAt = toAt;
+  };
+  if ((await recording.load({ from, to }))?.(read) === true) return { fromAt, toAt };
+  [fromAt, toAt, handle] = [0, 0, begin()];
   for await (const item of recording.read({ from, to })) {
-    if (item.kind === 'entry') taken.entry(item.entry);
+    if (item.kind === 'entry') read(item.entry);
   }
-  return taken;
-}
-
-class Taken implements Times {
-  fromAt = 0;
-  toAt = 0;
-  readonly #take: Take;
-  readonly #takeKnown: TakeColumns;
-  readonly #onProgress: () => void;
-
-  constructor(take: Take, onProgress: () => void) {
-    this.#take = take;
-    this.#takeKnown = (at, count, ids, values) => take(at, count, ids, values, NO_NAMES);
-    this.#onProgress = onProgress;
-  }
-
-  entry({ data, index, type }: LogEntry): void {
-    if (index % PROGRESS_ENTRIES === 0) this.#onProgress();
-    if (type !== COMMANDS) return;
-    const at = takeEncoded(data, this.#takeKnown) ?? this.#decoded(data);
-    if (this.fromAt === 0) this.fromAt = at;
-    this.toAt = at;
-  }
-
-  #decoded(data: Uint8Array): number {
-    const { at, commands } = decodeBatch(data);
-    for (const command of commands) {
-      if (command.kind !== 'observe') continue;
-      const { ids, names, values } = command;
-      this.#take(at, ids.length, ids, values, names);
-    }
-    return at;
-  }
+  return { fromAt, toAt };
 }

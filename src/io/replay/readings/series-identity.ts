@@ -7,8 +7,8 @@
 
 import { rowAt, rowsOf } from '../../../projections/store/pages.ts';
 import type { State } from '../../../projections/state.ts';
-import { PageHashes } from '../../snapshots/root.ts';
-import { recordedState, type ManifestHead, type Recording } from '../recording/recording.ts';
+import type { ManifestHead, Recording } from '../recording/recording.ts';
+import { snapshotTables } from '../recording/state-at.ts';
 
 export interface SeriesIdentity {
   readonly name: string;
@@ -59,7 +59,7 @@ export async function identityOf(
 /** Looks up a series that has since been forgotten, in the last snapshot at or before `to`. */
 async function forgotten(recording: Recording, name: string, to: number): Promise<SeriesIdentity> {
   const manifest = recording.manifests.findLast(({ at }) => at <= to);
-  const state = manifest === undefined ? null : await stateOf(recording, manifest);
+  const state = manifest === undefined ? null : await snapshotTables(recording, manifest, TABLES);
   const found = state === null ? null : seriesIn(state, name);
   if (found === null || manifest === undefined) return { name, id: -1, owns: always };
   const since = found.isReused ? await ownedSince(recording, name, found.id, manifest) : 0;
@@ -81,7 +81,7 @@ async function ownedSince(
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
     const manifest = manifests[middle];
-    const state = manifest === undefined ? null : await stateOf(recording, manifest);
+    const state = manifest === undefined ? null : await snapshotTables(recording, manifest, TABLES);
     if (state !== null && rowAt(state.series, id) === name) high = middle;
     else low = middle + 1;
   }
@@ -90,8 +90,3 @@ async function ownedSince(
 
 /** The tables that show which series has an id. They are about a hundredth of a state with many firing alerts. */
 const TABLES = ['series', 'generations'] as const;
-
-async function stateOf(recording: Recording, manifest: ManifestHead): Promise<State | null> {
-  const state = await recordedState(recording, manifest, new PageHashes(), TABLES);
-  return typeof state === 'string' ? null : state;
-}

@@ -1,6 +1,8 @@
 /** The state as it was after an entry: the nearest snapshot before it, and the fold from there. */
 
+import { INITIAL_STATE } from '../../../projections/initial.ts';
 import type { State } from '../../../projections/state.ts';
+import type { TableName } from '../../../projections/tables.ts';
 import { PageHashes } from '../../snapshots/root.ts';
 import { COMMANDS } from './fold.ts';
 import { isBefore, type Point } from './point.ts';
@@ -97,4 +99,18 @@ export async function whyUnknown(recording: Recording, point: Point): Promise<st
   return isBefore(point, index, at)
     ? `the first known state is at entry ${index} (${timeText(at)})`
     : 'earlier entries are missing or damaged, and no later snapshot restores the state';
+}
+
+/**
+ * Loads `tables` from a snapshot, or all tables if `tables` is null. Returns null if the snapshot is damaged. A null
+ * `manifest` stands for the state before the first entry.
+ */
+export async function snapshotTables(
+  recording: Recording,
+  manifest: ManifestHead | null,
+  tables: readonly TableName[] | null,
+): Promise<State | null> {
+  if (manifest === null) return INITIAL_STATE;
+  const state = await recordedState(recording, manifest, new PageHashes(), tables);
+  return typeof state === 'string' ? null : state;
 }

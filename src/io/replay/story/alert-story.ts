@@ -39,7 +39,7 @@ import {
 } from './progress.ts';
 import { Renames } from './renames.ts';
 import { StageClock } from './stage-clock.ts';
-import { END_NOT_KNOWN, linesJson, StoryLines, type LineContent } from './story-lines.ts';
+import { END_NOT_KNOWN, linesJson, StoryLines } from './story-lines.ts';
 import { deferredText, type Beginning } from './waiting.ts';
 import { whyNot, type RangeEnd } from './why-not.ts';
 

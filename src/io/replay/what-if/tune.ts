@@ -4,6 +4,7 @@ import type { Config } from '../../../commands/config.ts';
 import { definitionKey } from '../../../commands/definitions.ts';
 import { allChecks, levelsOf } from '../../../projections/conditions/check-of-alert.ts';
 import type { State } from '../../../projections/state.ts';
+import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import { get } from '../../../projections/store/table.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { ChangeRefused } from './changes.ts';
@@ -206,7 +207,7 @@ function isCounted({ alerts, endedAt, result }: WhatIfMessage, query: TuneQuery)
 function countByReceiver(messages: readonly WhatIfMessage[]): Record<string, number> {
   const counts = new Map<string, number>();
   for (const { receiver } of messages) counts.set(receiver, (counts.get(receiver) ?? 0) + 1);
-  return Object.fromEntries([...counts].sort(([a], [b]) => (a < b ? -1 : 1)));
+  return Object.fromEntries([...counts].sort(([a], [b]) => compareStrings(a, b)));
 }
 
 /** Returns the median time from a breach to the delivery of its first notification, or null if none was delivered. */
