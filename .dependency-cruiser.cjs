@@ -111,9 +111,10 @@ module.exports = {
     },
     {
       name: 'queries-read-a-state',
-      comment: 'src/io/queries turns a state into an answer of the API; it knows no adapter.',
+      comment:
+        'src/io/queries turns a state into an answer; it knows no adapter. src/io/replay builds on it, never the reverse.',
       from: { path: '^src/io/queries/' },
-      to: { path: '^src/io/', pathNot: `^src/io/((${libraries})/|${templates}|${ports})` },
+      to: { path: '^src/io/', pathNot: `^src/io/(api/|queries/|${templates}|${ports})` },
     },
     {
       name: 'exports-write-stores',
@@ -217,7 +218,7 @@ module.exports = {
       from: { path: '^src/io/cli/' },
       to: {
         path: '^src/io/',
-        pathNot: `^src/io/(api|cli|daemon|sim|config|disk|pipeline-test|replay|schema|snapshots|template)/|^src/io/queries/schedules\\.ts$|^src/io/${ports}`,
+        pathNot: `^src/io/(api|cli|daemon|sim|config|disk|pipeline-test|replay|schema|snapshots|template)/|^src/io/queries/(schedules\\.ts$|wording/)|^src/io/${ports}`,
       },
     },
     {

@@ -10,7 +10,7 @@ import { MINUTE_MS, MinuteColumns } from '../../src/io/replay/readings/columns.t
 import { encodeRollup, Rollup } from '../../src/io/replay/readings/rollup.ts';
 import { RecentReader } from '../../src/io/replay/readings/recent.ts';
 import type { SeriesIdentity } from '../../src/io/replay/readings/series-identity.ts';
-import { Steps } from '../../src/io/replay/readings/steps.ts';
+import { Steps } from '../../src/io/replay/readings/buckets.ts';
 import { limitedTo, openRecording } from '../../src/io/replay/recording/recording.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
 import { Desk } from '../support/scenario.ts';

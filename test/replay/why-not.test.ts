@@ -7,8 +7,8 @@ import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { explain } from '../../src/io/queries/explain.ts';
 import { finished } from '../../src/projections/store/steps.ts';
 import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
-import { blockerText, STAGES, waitsUntil } from '../../src/io/replay/why-not/blocker.ts';
-import { firstBlocker } from '../../src/io/replay/why-not/first-blocker.ts';
+import { blockerText, STAGES, waitsUntil } from '../../src/io/queries/why-not/blocker.ts';
+import { firstBlocker } from '../../src/io/queries/why-not/first-blocker.ts';
 import type { Desk } from '../support/scenario.ts';
 import { ask, deskWith, FILE, recorded } from './incident.ts';
 

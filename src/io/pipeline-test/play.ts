@@ -23,8 +23,8 @@ import {
   type Outcomes,
 } from '../replay/what-if/outcome-models.ts';
 import { VirtualLeader, type VirtualLog } from '../replay/what-if/virtual-leader.ts';
-import { receiverOf } from '../replay/story/names.ts';
-import { causeText } from '../replay/why-not/blocker.ts';
+import { receiverOf } from '../queries/wording/names.ts';
+import { causeText } from '../queries/why-not/blocker.ts';
 import { pendingChangeOf } from '../replay/checks/pending-changes.ts';
 import type { StateView } from '../../projections/sources/source.ts';
 import { ackCommands, inputsOf } from './inputs.ts';

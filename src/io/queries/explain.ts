@@ -31,8 +31,8 @@ import { Suppressions } from '../../projections/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../projections/suppressors/suppressor.ts';
 import { entries, get } from '../../projections/store/table.ts';
 import { alertView, isFiring, labelsObject } from '../../projections/views.ts';
-import { blockerText, stageOf, type Blocker, type Failures } from '../replay/why-not/blocker.ts';
-import { groupBlocker } from '../replay/why-not/first-blocker.ts';
+import { blockerText, stageOf, type Blocker, type Failures } from './why-not/blocker.ts';
+import { groupBlocker } from './why-not/first-blocker.ts';
 import { alertTexts } from '../template/alert-texts.ts';
 import type {
   ExplainedAlert,

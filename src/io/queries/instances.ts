@@ -23,10 +23,10 @@ import { labelsObject } from '../../projections/views.ts';
 import type { EvaluationAnswer } from '../api/evaluations.ts';
 import { numberText } from '../lib/text/evaluation-text.ts';
 import { timeOrNull } from '../lib/time/time-text.ts';
-import { waitingText } from '../replay/story/waiting.ts';
+import { waitingText } from './wording/waiting.ts';
 import { Evaluator, instanceName, stateOf } from './evaluations.ts';
 import { limitsOf, thresholdText } from './formula-text.ts';
-import { Leading } from './leading.ts';
+import { Leading } from './top-n.ts';
 import { firstSeries, isSelected, type FoundSeries } from './series-search.ts';
 import { plainUnknownText } from './unknown-reasons.ts';
 

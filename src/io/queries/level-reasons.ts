@@ -8,7 +8,7 @@ import type { AlertLimit } from '../../projections/transitions.ts';
 import type { EvaluationAnswer } from '../api/evaluations.ts';
 import { numberText } from '../lib/text/evaluation-text.ts';
 import { timeText } from '../lib/time/time-text.ts';
-import { waitingText } from '../replay/story/waiting.ts';
+import { waitingText } from './wording/waiting.ts';
 import { thresholdText } from './formula-text.ts';
 import { staleText } from './unknown-reasons.ts';
 

@@ -6,8 +6,8 @@ import type { First, Steps } from '../../projections/store/steps.ts';
 import { pendingAlerts, type PendingView } from '../../projections/views.ts';
 import type { PendingAlert } from '../api/notifications.ts';
 import { timeOrNull } from '../lib/time/time-text.ts';
-import { waitingText } from '../replay/story/waiting.ts';
-import { Leading } from './leading.ts';
+import { waitingText } from './wording/waiting.ts';
+import { Leading } from './top-n.ts';
 
 export function labelsOfPending({ labels }: Pick<PendingView, 'labels'>): Labels {
   return labelsFrom(Object.entries(labels));

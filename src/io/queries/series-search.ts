@@ -9,7 +9,7 @@ import type { State } from '../../projections/state.ts';
 import { compareStrings } from '../../projections/store/compare-strings.ts';
 import { idAt, pagesIn, type Page } from '../../projections/store/pages.ts';
 import type { First, Steps } from '../../projections/store/steps.ts';
-import { Leading } from './leading.ts';
+import { Leading } from './top-n.ts';
 import { DISTANCE_MIN, distanceTo } from './pattern-distance.ts';
 
 export interface SeriesSelector {

@@ -15,7 +15,7 @@ import { labelsInKey } from './recording/recorded-lookup.ts';
 import { checkOfAlert, isPlain } from '../../projections/conditions/check-of-alert.ts';
 import { isNight, zoneOfPerson } from './messages/nights.ts';
 import type { Replay } from './recording/run.ts';
-import { receiverOf } from './story/names.ts';
+import { receiverOf } from '../queries/wording/names.ts';
 import type { TimelineEvent } from './timeline/timeline-event.ts';
 import { offsetAt } from '../lib/time/zone.ts';
 

@@ -16,7 +16,7 @@ import { entryUpTo } from '../../replay/recording/range.ts';
 import { recordedState, type Recording } from '../../replay/recording/recording.ts';
 import { Replay } from '../../replay/recording/run.ts';
 import { stateAt, whyUnknown, type StateAt } from '../../replay/recording/state-at.ts';
-import { contextText } from '../../replay/story/names.ts';
+import { contextText } from '../../queries/wording/names.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { PageHashes } from '../../snapshots/root.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';

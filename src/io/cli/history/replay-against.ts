@@ -35,7 +35,7 @@ import type { Summary } from './replay-print.ts';
 import { Progress } from './replay-progress.ts';
 import { endOf } from '../../replay/recording/range.ts';
 import { openRecording, type Recording } from '../../replay/recording/recording.ts';
-import { alertName } from '../../replay/story/names.ts';
+import { alertName } from '../../queries/wording/names.ts';
 import { Replay } from '../../replay/recording/run.ts';
 import { AlertFilter, type AlertQuery } from '../../replay/timeline/alert-filter.ts';
 import { closingLines, exitOf, summaryOf } from './replay-summary.ts';

@@ -27,7 +27,7 @@ import {
   type EventFilter,
 } from '../../replay/timeline/event-filter.ts';
 import { withIntervals } from '../../replay/timeline/interval-events.ts';
-import { causeName } from '../../replay/story/names.ts';
+import { causeName } from '../../queries/wording/names.ts';
 import type { TimelineEvent } from '../../replay/timeline/timeline-event.ts';
 import type { Range, WrittenPoint } from '../../replay/recording/point.ts';
 import { linesOf, type Summary } from './replay-print.ts';

@@ -19,7 +19,7 @@ import { parseRange, rangeIn } from '../recording/written-range.ts';
 import { FoldingReader } from './folding-reader.ts';
 import { inhibitorsOf, sourceMatchersOf } from './inhibitors.ts';
 import { Inputs } from './inputs.ts';
-import { Play, RefusedCheck } from './play.ts';
+import { Play, RefusedCheck } from './preview-run.ts';
 import { startFor, type Bounds, type Reader } from './reader.ts';
 import { Scanner } from './scanner.ts';
 

@@ -12,7 +12,7 @@ import { MINUTE_MS, MinuteColumns, type Minutes } from './columns.ts';
 import type { Rollup } from './rollup.ts';
 import { readingsIn, type SegmentRange } from './segment-readings.ts';
 import type { SeriesIdentity } from './series-identity.ts';
-import { Steps, type PlotColumns } from './steps.ts';
+import { Steps, type PlotColumns } from './buckets.ts';
 
 /** The store for the rollups of closed segments. */
 export interface Rollups {

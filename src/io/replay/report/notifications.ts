@@ -9,7 +9,7 @@
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import { Deliveries, WAITING, type Delivery } from '../messages/deliveries.ts';
 import { isRepeat, type Message } from '../messages/message.ts';
-import { integrationName } from '../story/names.ts';
+import { integrationName } from '../../queries/wording/names.ts';
 import type { State } from '../../../projections/state.ts';
 import { entries } from '../../../projections/store/table.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';

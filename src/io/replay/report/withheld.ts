@@ -6,9 +6,9 @@
 import { routeOfGroup } from '../../../projections/match/routing.ts';
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
-import { causeName, integrationName } from '../story/names.ts';
+import { causeName, integrationName } from '../../queries/wording/names.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
-import { ON_CALL_REASONS } from '../why-not/blocker.ts';
+import { ON_CALL_REASONS } from '../../queries/why-not/blocker.ts';
 
 type Decision = Extract<TimelineEvent, { readonly what: 'notify' | 'withhold' }>;
 

@@ -4,6 +4,8 @@
  * The input is the events of the timeline in order, each with the state after the event.
  */
 
+import type { Config } from '../../../commands/config.ts';
+import type { AlertLimit } from '../../../projections/transitions.ts';
 import type { Story } from '../../api/stories.ts';
 import { labelPairs, type Labels } from '../../../commands/labels.ts';
 import { routesOfLabels, routingOf } from '../../../projections/match/routing.ts';
@@ -22,11 +24,17 @@ import {
   type TimelineEvent,
 } from '../timeline/timeline-event.ts';
 import { timeOrNull, timeText } from '../../lib/time/time-text.ts';
-import { BLOCKING_REASONS, mutedBlocker, withheldBlocker } from '../why-not/blocker.ts';
+import { BLOCKING_REASONS, mutedBlocker, withheldBlocker } from '../../queries/why-not/blocker.ts';
 import { endLine, firingLine } from './alert-lines.ts';
 import { definitionLine, keepsReceivers } from './definitions.ts';
 import { EscalationTrail, type OnCallEvent } from './escalation-trail.ts';
-import { causeName, integrationName, reasonText, receiverOf, roundedSpan } from './names.ts';
+import {
+  causeName,
+  integrationName,
+  reasonText,
+  receiverOf,
+  roundedSpan,
+} from '../../queries/wording/names.ts';
 import {
   addReceiverLine,
   noteOutcome,
@@ -40,10 +48,18 @@ import {
 import { Renames } from './renames.ts';
 import { StageClock } from './stage-clock.ts';
 import { END_NOT_KNOWN, linesJson, StoryLines } from './story-lines.ts';
-import { deferredText, type Beginning } from './waiting.ts';
+import { deferredText } from '../../queries/wording/waiting.ts';
 import { whyNot, type RangeEnd } from './why-not.ts';
 
 type Decision = EventOf<'notify' | 'withhold'>;
+
+/** The parts of the state before the range that a history needs. */
+interface Beginning {
+  /** The index of the entry before the range. */
+  readonly index: number;
+  readonly limit: AlertLimit | null;
+  readonly config: Config | undefined;
+}
 
 const ENDED = { state: 'ended', firesAt: null, endedAt: null, limit: null } as const;
 

@@ -18,15 +18,15 @@ import {
   unackText,
 } from '../timeline/events/on-call.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
-import type { Blocker } from '../why-not/blocker.ts';
+import type { Blocker } from '../../queries/why-not/blocker.ts';
 import {
   reachedOf,
   unnamedBlocker,
   unreachedBlocker,
   type Course,
   type Reached,
-} from '../why-not/unreached.ts';
-import { receiverOf } from './names.ts';
+} from '../../queries/why-not/unreached.ts';
+import { receiverOf } from '../../queries/wording/names.ts';
 import type { LineContent } from './story-lines.ts';
 
 export type OnCallEvent = EventOf<

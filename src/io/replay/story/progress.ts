@@ -5,7 +5,7 @@ import type { Alert, State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import { counted } from '../../lib/text/counted.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
-import { integrationName, receiverOf } from './names.ts';
+import { integrationName, receiverOf } from '../../queries/wording/names.ts';
 import type { StageClock } from './stage-clock.ts';
 import type { Line, LineContent, StoryLines } from './story-lines.ts';
 

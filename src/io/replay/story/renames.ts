@@ -15,7 +15,7 @@ import { pairingSince } from '../../../projections/reload/renames.ts';
 import type { State } from '../../../projections/state.ts';
 import { finished } from '../../../projections/store/steps.ts';
 import type { EscalationTrail } from './escalation-trail.ts';
-import { integrationName, receiverOf } from './names.ts';
+import { integrationName, receiverOf } from '../../queries/wording/names.ts';
 import type { Progress } from './progress.ts';
 import type { Line, LineContent } from './story-lines.ts';
 

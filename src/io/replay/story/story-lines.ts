@@ -7,7 +7,7 @@
 import type { Latency, StoryLine } from '../../api/stories.ts';
 import { parseDuration } from '../../lib/time/durations.ts';
 import { timeText } from '../../lib/time/time-text.ts';
-import type { Blocker } from '../why-not/blocker.ts';
+import type { Blocker } from '../../queries/why-not/blocker.ts';
 
 export const LINES_MAX = 2_000;
 

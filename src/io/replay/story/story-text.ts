@@ -7,9 +7,9 @@ import type { Latency, Stories, Story, StoryLine } from '../../api/stories.ts';
 import { labelsFrom } from '../../../commands/labels.ts';
 import { evaluationLines } from '../../lib/text/evaluation-text.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
-import { alertName } from './names.ts';
+import { alertName } from '../../queries/wording/names.ts';
 import { END_NOT_KNOWN, folded } from './story-lines.ts';
-import { breachText } from './waiting.ts';
+import { breachText } from '../../queries/wording/waiting.ts';
 
 /** The most lines shown of one history, so that it fits on a screen together with its heading. */
 const LINES_SHOWN = 20;

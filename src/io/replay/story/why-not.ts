@@ -11,13 +11,17 @@ import { get } from '../../../projections/store/table.ts';
 import type { Suppressions } from '../../../projections/suppressors/suppressions.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Story } from '../../api/stories.ts';
-import { blockerText, stageOf, type Blocker, type Failures } from '../why-not/blocker.ts';
-import { groupBlocker } from '../why-not/first-blocker.ts';
-import { alertsText } from './alert-lines.ts';
+import {
+  blockerText,
+  stageOf,
+  type Blocker,
+  type Failures,
+} from '../../queries/why-not/blocker.ts';
+import { groupBlocker } from '../../queries/why-not/first-blocker.ts';
 import type { EscalationTrail } from './escalation-trail.ts';
-import { integrationName, receiverOf } from './names.ts';
+import { alertsText, integrationName, receiverOf } from '../../queries/wording/names.ts';
 import type { Line } from './story-lines.ts';
-import { breachText } from './waiting.ts';
+import { breachText } from '../../queries/wording/waiting.ts';
 
 /** The state at the end of a range, and what mutes alerts in that state. */
 export interface RangeEnd {

@@ -17,7 +17,7 @@ import {
   type EventOf,
   type TimelineEvent,
 } from './timeline-event.ts';
-import { receiverOf } from '../story/names.ts';
+import { receiverOf } from '../../queries/wording/names.ts';
 
 export interface EventFilter {
   /** The name of a receiver, or the key of one of its integrations. */

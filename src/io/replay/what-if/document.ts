@@ -3,7 +3,7 @@
 import type { WhatIfDocument } from '../../api/what-if.ts';
 import { alertsOnlyIn } from '../messages/message.ts';
 import type { Outage } from './outcome-models.ts';
-import { alertName, contextText } from '../story/names.ts';
+import { alertName, contextText } from '../../queries/wording/names.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { textOfWanted, type Wanted } from './changes.ts';

@@ -30,9 +30,9 @@ import {
   type WhatIfMessage,
   type Owed,
 } from './results/messages.ts';
-import { waitsUntil } from '../why-not/blocker.ts';
+import { waitsUntil } from '../../queries/why-not/blocker.ts';
 import type { StateView } from '../../../projections/sources/source.ts';
-import { firstBlocker, type WhyNotQuery } from '../why-not/first-blocker.ts';
+import { firstBlocker, type WhyNotQuery } from '../../queries/why-not/first-blocker.ts';
 import type { RecordedReceivers } from './receivers.ts';
 import { unrecordedRules } from './second-fold/evaluations.ts';
 import { SecondFold, type FirstDifference, type OwnEntry } from './second-fold/second-fold.ts';

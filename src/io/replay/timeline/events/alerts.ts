@@ -7,7 +7,7 @@ import { valueOf } from '../../../../projections/series/values.ts';
 import { get } from '../../../../projections/store/table.ts';
 import type { ResolvedCause } from '../../../../projections/transitions.ts';
 import { alertTexts } from '../../../template/alert-texts.ts';
-import { alertName } from '../../story/names.ts';
+import { alertName } from '../../../queries/wording/names.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { labelsField, openEnum, timeField } from '../event-fields.ts';
 

@@ -9,8 +9,8 @@ import { waitsForSchema } from '../../../api/stories.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
 import { breachWords, readingText } from '../../checks/breach-words.ts';
 import { checkOfAlert } from '../../../../projections/conditions/check-of-alert.ts';
-import { alertName } from '../../story/names.ts';
-import { deferredText } from '../../story/waiting.ts';
+import { alertName } from '../../../queries/wording/names.ts';
+import { deferredText } from '../../../queries/wording/waiting.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { labelsField, storedAs, timeField } from '../event-fields.ts';
 

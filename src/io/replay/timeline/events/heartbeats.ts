@@ -5,7 +5,7 @@ import { lastCharacters, PING_SIGNALS } from '../../../../commands/heartbeats.ts
 import type { Labels } from '../../../../commands/labels.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
-import { alertName } from '../../story/names.ts';
+import { alertName } from '../../../queries/wording/names.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { labelsField, storedAs, timeField } from '../event-fields.ts';
 

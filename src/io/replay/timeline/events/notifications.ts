@@ -8,7 +8,7 @@ import type { Notification, State } from '../../../../projections/state.ts';
 import { get } from '../../../../projections/store/table.ts';
 import type { GivenUpCause } from '../../../../projections/transitions.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
-import { contextText, viaText } from '../../story/names.ts';
+import { contextText, viaText } from '../../../queries/wording/names.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { openEnum, timeField } from '../event-fields.ts';
 

@@ -10,7 +10,7 @@ import type { Override } from '../../../../projections/tables/overrides.ts';
 import type { AckEndCause, EscalationEndCause } from '../../../../projections/transitions.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
-import { alertName, receiverOf, stepName } from '../../story/names.ts';
+import { alertName, receiverOf, stepName } from '../../../queries/wording/names.ts';
 import { anySelected, defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { actorField, actorSuffix, labelsField, openEnum, timeField } from '../event-fields.ts';
 

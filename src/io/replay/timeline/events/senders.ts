@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { sameLabels } from '../../../../commands/labels.ts';
 import { shardDownLabels } from '../../../../projections/senders/senders.ts';
 import { SENDER_CHANGES, type SenderChange } from '../../../../projections/transitions.ts';
-import { alertName } from '../../story/names.ts';
+import { alertName } from '../../../queries/wording/names.ts';
 import { defineEvent } from '../event-definition.ts';
 import { labelsField, storedAs } from '../event-fields.ts';
 

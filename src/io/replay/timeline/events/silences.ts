@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { matcherText } from '../../../../commands/matchers.ts';
 import { matchesAll } from '../../../../projections/match/matching.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
-import { roundedSpan, silenceName } from '../../story/names.ts';
+import { roundedSpan, silenceName } from '../../../queries/wording/names.ts';
 import { defineEvent } from '../event-definition.ts';
 import { actorField, actorSuffix, openEnum, timeField } from '../event-fields.ts';
 

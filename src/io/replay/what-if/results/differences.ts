@@ -16,7 +16,7 @@ import {
   type Pair,
   type PairingRules,
 } from '../../messages/pairing.ts';
-import { blockerText, STAGES, waitsUntil, type Blocker } from '../../why-not/blocker.ts';
+import { blockerText, STAGES, waitsUntil, type Blocker } from '../../../queries/why-not/blocker.ts';
 import type { Episode } from './episodes.ts';
 import { isTo, nameOf, type WhatIfMessage } from './messages.ts';
 import { isPage, type Sides } from './people.ts';

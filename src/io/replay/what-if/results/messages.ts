@@ -10,7 +10,7 @@ import type { Notification, NotifiedAlert, State } from '../../../../projections
 import { entries } from '../../../../projections/store/table.ts';
 import type { Transition } from '../../../../projections/transitions.ts';
 import { Deliveries, WAITING, type Delivery } from '../../messages/deliveries.ts';
-import type { BlockedAlert } from '../../why-not/first-blocker.ts';
+import type { BlockedAlert } from '../../../queries/why-not/first-blocker.ts';
 import type { Episode, Episodes } from './episodes.ts';
 
 export interface WhatIfMessage extends Delivery {

@@ -25,8 +25,7 @@ import { get } from '../../../projections/store/table.ts';
 import { namesakesOf } from '../../../projections/conditions/check-of-alert.ts';
 import { waitingAlertOf } from '../../../projections/sources/registry.ts';
 import type { StateView } from '../../../projections/sources/source.ts';
-import { alertsText } from '../story/alert-lines.ts';
-import { receiverOf } from '../story/names.ts';
+import { alertsText, receiverOf } from '../wording/names.ts';
 import {
   BLOCKING_REASONS,
   deliveryBlocker,

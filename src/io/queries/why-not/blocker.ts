@@ -15,8 +15,8 @@ import type { AlertLimit } from '../../../projections/transitions.ts';
 import type { WaitsFor } from '../../api/stories.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { timeText } from '../../lib/time/time-text.ts';
-import { causeName } from '../story/names.ts';
-import { waitingText } from '../story/waiting.ts';
+import { causeName } from '../wording/names.ts';
+import { waitingText } from '../wording/waiting.ts';
 
 /**
  * The kinds are listed in the order of the pipeline, from the reading to the receiver. Times are epoch milliseconds.

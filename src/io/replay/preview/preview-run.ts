@@ -21,7 +21,7 @@ import { PREVIEW_LIMITS, type PreviewQuery } from '../../ports/preview.ts';
 import { delivering } from '../what-if/outcome-models.ts';
 import { VirtualLeader } from '../what-if/virtual-leader.ts';
 import type { InputEvent, Inputs } from './inputs.ts';
-import { stepMsOf } from './step.ts';
+import { stepMsOf } from './resolution.ts';
 
 export interface Firing {
   readonly labels: Labels;

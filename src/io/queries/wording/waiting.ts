@@ -1,6 +1,5 @@
 /** Describes a breach whose alert has not fired. */
 
-import type { Config } from '../../../commands/config.ts';
 import type { AlertLimit } from '../../../projections/transitions.ts';
 import type { Story, WaitsFor } from '../../api/stories.ts';
 
@@ -38,12 +37,4 @@ export function breachText(
   if (endedAt === null) return 'did not fire: its check was changed or removed';
   const why = limit === null ? ENDED_TOO_EARLY[waitsFor ?? 'for'] : 'while its alert was deferred';
   return `did not fire: the breach ended at ${time(endedAt)}, ${why}`;
-}
-
-/** The parts of the state before the range that a history needs. */
-export interface Beginning {
-  /** The index of the entry before the range. */
-  readonly index: number;
-  readonly limit: AlertLimit | null;
-  readonly config: Config | undefined;
 }
