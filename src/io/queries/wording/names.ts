@@ -17,6 +17,20 @@ export function alertName(labels: Labels): string {
   return rest.length === 0 && name !== '' ? name : `${name}${labelsText(rest)}`;
 }
 
+const NAMES_MAX = 3;
+
+/** Lists the first few alerts by name and fingerprint, and counts the rest. */
+export function alertsText(fingerprints: readonly string[], state: State | null): string {
+  // The list is empty only for the successors of a replaced alert, when they are not known yet.
+  if (fingerprints.length === 0) return 'the alerts of a new query, which was not polled yet';
+  const names = fingerprints.slice(0, NAMES_MAX).map((key) => {
+    const labels = state === null ? undefined : get(state.alerts, key)?.labels;
+    return labels === undefined ? `[${key}]` : `${alertName(labels)} [${key}]`;
+  });
+  const more = fingerprints.length - names.length;
+  return names.join(', ') + (more > 0 ? ` and ${more} more` : '');
+}
+
 /**
  * Describes a cause of muting that a decision recorded, such as `silence:ID`. `state` is the state after the decision.
  */
