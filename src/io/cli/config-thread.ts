@@ -1,5 +1,6 @@
 /**
- * The program of the thread in which a node reads configurations: src/io/daemon/config/config-thread.ts.
+ * The entry point of the worker thread in which a node reads configurations. The logic is in
+ * src/io/daemon/config/config-thread.ts.
  */
 
 import { parentPort } from 'node:worker_threads';

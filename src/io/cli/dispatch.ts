@@ -13,7 +13,7 @@ import { NODE_TOOLS } from './node-tools.ts';
 import { isGone, OutputFailed } from './shared/render-output.ts';
 import { nameUnknownFlagsFirst, withSubcommands } from './shared/subcommands.ts';
 
-// Files of a node and its tools contain secrets. The umask also applies to the files of LevelDB.
+// The files that a node and its tools write contain secrets. A umask also covers the files that LevelDB creates.
 process.umask(PRIVATE_UMASK);
 freezeStates(false);
 forgetEmptyVariables(process.env);
@@ -30,7 +30,7 @@ const NODE_HELP = `
 With --url URL instead of a data directory, a running node answers from its own log;
 --web-client-config FILE has credentials and TLS.`;
 
-/** Subcommands with points as arguments, where `-2h` looks like a flag. */
+/** The subcommands that take points as arguments. There, an age such as `-2h` would be mistaken for a flag. */
 const TAKE_POINTS: ReadonlySet<string> = new Set(['config', 'snapshot']);
 
 const program = new Command('tocsin')
@@ -54,8 +54,8 @@ for (const command of withSubcommands(program)) {
   nameUnknownFlagsFirst(command);
 }
 
-// A tool leaves no temporary files, so it may end at any point, with the exit code that shells
-// expect. A running node handles these signals itself and stops in order.
+// A tool leaves no temporary files behind, so a signal may end it at any moment, with the exit code that shells expect.
+// A running node handles these signals itself and shuts down gracefully.
 for (const [signal, code] of [
   ['SIGINT', 130],
   ['SIGTERM', 143],
@@ -63,8 +63,9 @@ for (const [signal, code] of [
   process.once(signal, () => process.exit(code));
 }
 
-// Commander itself writes help and versions. After `| head` the rest of them is not needed, and a
-// node continues when its log cannot be written.
+// Commander writes help and version texts directly to these streams, so their errors are handled here. A closed pipe,
+// as after `| head`, is ignored. So is any error on stderr, because a node keeps running when its log cannot be
+// written.
 process.stdout.on('error', (error) => {
   if (!isGone(error)) endUnwritten(error);
 });
@@ -72,7 +73,7 @@ process.stderr.on('error', () => undefined);
 
 try {
   if (NODE_TOOLS.has(called) && asksNode(process.argv)) {
-    // The HTTP client takes a third of the time in which the program starts, and a daemon has no use for it.
+    // Imported only here, because loading the HTTP client takes a third of the start-up time.
     const { askTool } = await import('./history/ask-tool.ts');
     finish(await askTool(process.argv.slice(2), io));
   } else await program.parseAsync(TAKE_POINTS.has(called) ? withAges(process.argv) : process.argv);
@@ -82,12 +83,14 @@ try {
   process.exitCode = error.exitCode === 0 ? 0 : EXIT.usage;
 }
 
-/** Whether a command line asks a running node. */
+/** Returns whether the command line has `--url`, which sends the command to a running node. */
 function asksNode(args: readonly string[]): boolean {
   return args.some((arg) => arg === '--url' || arg.startsWith('--url='));
 }
 
-/** A result that was not written completely counts as a failure. */
+/**
+ * Reports that the output could not be written, and exits with an error. Incomplete output must not look like success.
+ */
 function endUnwritten({ message }: Error): never {
   try {
     writeSync(

@@ -1,7 +1,8 @@
 /**
- * The program of the thread in which a node answers queries about its history.
+ * The entry point of the worker thread in which a node answers queries about its history.
  *
- * The daemon starts it; it is in this folder because it also runs the tools of the command line.
+ * The daemon starts this thread. The file is in this folder because the thread also runs command-line tools for clients
+ * that use `--url`.
  */
 
 import { setPriority } from 'node:os';
@@ -13,7 +14,9 @@ import { Past, refused, type Asked } from '../daemon/history/past.ts';
 import { HistoryQueries } from '../daemon/history/queries.ts';
 import type { FromThread, HistorySettings, ToThread } from '../daemon/history/protocol.ts';
 
-/** A lower priority than that of the node, which must never wait for this thread. */
+/**
+ * The nice value of this thread. Its priority is lower than that of the node, so that the node never waits for a query.
+ */
 const NICE = 10;
 
 class Cancelled extends Error {}
@@ -25,7 +28,7 @@ freezeStates(false);
 const settings = workerData as HistorySettings;
 const past = new Past(settings.dataDirectory, (node) => pastRoutesOf(settings, node));
 const queries = new HistoryQueries(settings);
-/** Parts of the answer that were requested and not sent yet. */
+/** The number of chunks of the answer that the main thread has requested and not yet received. */
 let wanted = 0;
 let onWanted: () => void = () => undefined;
 let isAsked = false;
@@ -75,14 +78,14 @@ async function answer({ cancelled, present, query }: Ask): Promise<void> {
   }
 }
 
-/** Work that speeds up later queries runs when no query is pending. */
+/** Precomputes summaries that speed up later queries. Runs only while no query is pending. */
 async function rollUp(): Promise<void> {
   if (isRollingUp) return;
   isRollingUp = true;
   try {
     while (!isAsked && (await queries.rollUp())) continue;
   } catch {
-    // The next query reads the log itself, and reports what is wrong with it.
+    // The error can be ignored here: the next query reads the log itself and reports the problem.
   } finally {
     isRollingUp = false;
   }

@@ -1,9 +1,9 @@
 /**
- * Tools of the command line that a running node runs for others, on its own data: with `--url` in
- * place of a data directory they print the same on any machine.
+ * Runs command-line tools inside a node, on the node's own data directory. A client asks for this by giving `--url`
+ * instead of a data directory, and gets the same output as a local run.
  *
- * Promise: only the tools and flags that are listed here are accepted. No such flag names a file,
- * so a client cannot read files of the node's machine.
+ * Only the tools and flags that are listed here are accepted. None of these flags names a file, so a client cannot read
+ * files on the node's machine.
  */
 
 import { PassThrough, Readable, Writable } from 'node:stream';
@@ -17,7 +17,7 @@ import { withSubcommands } from './shared/subcommands.ts';
 
 interface Tool {
   readonly load: (io: CommandIo) => Promise<Command>;
-  /** The arguments with the data directory where the tool wants it. */
+  /** Inserts the data directory into `args`, at the position where the tool expects it. */
   readonly onData: (args: readonly string[], directory: string) => readonly string[];
   readonly flags: readonly string[];
 }
@@ -89,11 +89,14 @@ export const NODE_TOOLS: ReadonlySet<string> = new Set(TOOLS.keys());
 
 export interface ToolNode {
   readonly directory: string;
-  /** The last applied index; later entries of the log may never be committed, and are not shown. */
+  /** The node's last applied index. Later entries of the log are hidden, because they may never be committed. */
   readonly lastIndex: number;
 }
 
-/** Runs a tool with the arguments of its command line. Never rejects. */
+/**
+ * Runs a tool with the given command line, and streams its output and exit code as JSON lines. Errors are reported in
+ * the response, never thrown.
+ */
 export function runTool([name = '', ...args]: readonly string[], node: ToolNode): Response {
   const tool = TOOLS.get(name);
   if (tool === undefined) {
@@ -138,7 +141,7 @@ function isFlag(arg: string): boolean {
 
 function isAllowed(arg: string, flags: readonly string[]): boolean {
   const [name = ''] = arg.split('=');
-  // A short flag may be directly followed by its value.
+  // A short flag may be followed directly by its value, as in `-ojson`.
   return flags.includes(name) || (!arg.startsWith('--') && flags.includes(arg.slice(0, 2)));
 }
 

@@ -1,7 +1,7 @@
 /**
- * The files of this program that start a process or a thread of their own, and its examples.
+ * The paths of the entry points for child processes and worker threads, and of the data files in the package.
  *
- * Only this module names them: the build puts it into the folder of `main.js` in each form, and other
+ * All such relative paths belong in this module. The build always puts it into the folder of `main.js`, whereas other
  * modules may end up elsewhere.
  */
 
@@ -12,7 +12,7 @@ export const CHAOS_GUARD = fileURLToPath(new URL('./chaos/guard.js', import.meta
 export const CONFIG_THREAD = new URL('./config-thread.js', import.meta.url);
 export const HISTORY_THREAD = new URL('./history-thread.js', import.meta.url);
 
-/** A file of `examples/`, which the package includes. */
+/** Returns the URL of a file in the package's `examples/` folder. */
 export function example(name: string): URL {
   return new URL(`../../../examples/${name}`, import.meta.url);
 }

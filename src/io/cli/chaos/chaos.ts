@@ -1,10 +1,10 @@
 /**
- * `tocsin chaos`: a local cluster of real processes under load and fault injection, and a report on
- * three guarantees: no acknowledged alert is lost, no notification is repeated without a mark, and
- * the logs of all members give the same time line.
+ * `tocsin chaos` runs a local cluster of real processes under load and injects faults. It then reports on three
+ * guarantees: no acknowledged alert is lost, every repeated notification is marked as a possible duplicate, and the
+ * logs of all members replay to the same state.
  *
- * Promise: the members end with the command, also after a `kill -9` of it. The report goes to
- * stdout, everything else to stderr.
+ * The members exit when the command does, even if it is killed with `kill -9`. The report goes to stdout, and
+ * everything else goes to stderr.
  */
 
 import { mkdir, mkdtemp, readdir, rm, rmdir } from 'node:fs/promises';
@@ -37,7 +37,7 @@ interface Flags {
   readonly output: (typeof CHAOS_FORMATS)[number];
 }
 
-/** The upper limit is nine, because more members need a larger machine. */
+/** The largest cluster that can be started. More members would need a larger machine. */
 const NODES_MAX = 9;
 const PER_SECOND_MAX = 100_000;
 const SEED_MAX = 2 ** 31 - 1;
@@ -163,7 +163,7 @@ async function chaos(flags: Flags, { stdout, stderr }: Terminals): Promise<ExitC
   return exitOf(verdict);
 }
 
-/** Null if the directory has other files. */
+/** Creates the directory for the run and returns its path. Returns null if the given directory is not empty. */
 async function directoryFor(given: string | undefined): Promise<string | null> {
   if (given === undefined) return mkdtemp(path.join(tmpdir(), 'tocsin-chaos-'));
   const directory = path.resolve(given);
@@ -171,7 +171,7 @@ async function directoryFor(given: string | undefined): Promise<string | null> {
   return (await readdir(directory)).length === 0 ? directory : null;
 }
 
-/** A directory that existed before is kept, and is empty again. */
+/** Empties the directory. Removes the directory itself only if it is a temporary one (`isOurs`). */
 async function removeData(directory: string, isOurs: boolean): Promise<void> {
   for (const name of await readdir(directory)) {
     await rm(path.join(directory, name), { recursive: true, force: true });
@@ -179,7 +179,7 @@ async function removeData(directory: string, isOurs: boolean): Promise<void> {
   if (isOurs) await rmdir(directory);
 }
 
-/** Aborted by the first Ctrl-C; the second one ends the process and its members. */
+/** Returns a signal that the first Ctrl-C aborts. A second Ctrl-C ends the process and its members at once. */
 function stopSignal(): AbortSignal {
   const stop = new AbortController();
   for (const [signal, code] of [
@@ -217,7 +217,7 @@ function wholeNumber(text: string, min: number, max: number): number {
   throw new InvalidArgumentError(`write a whole number from ${min} to ${max}.`);
 }
 
-/** An unset variable of a shell must not become a path. */
+/** Rejects an empty argument. An unset shell variable expands to one, and it must not be used as a path. */
 function notEmpty(text: string): string {
   if (text.trim() === '') throw new InvalidArgumentError('it must not be empty.');
   return text;

@@ -1,8 +1,7 @@
 /**
- * The cluster under test: its members as processes, the proxied connections between them, and the
- * observed elections.
+ * The cluster under test: the member processes, the proxies between them, and the elections that were observed.
  *
- * Promise: when the command ends, however it ends, no member is left running.
+ * No member is left running when the command ends, however it ends.
  */
 
 import { spawn, type ChildProcess } from 'node:child_process';
@@ -27,18 +26,21 @@ export interface ClusterOptions {
 
 /** How often the members are polled for the leader and its term. */
 const WATCH_MS = 500;
-/** How often a condition is polled that should soon be true. */
+/** The polling interval while waiting for a condition, such as a member becoming ready. */
 const POLL_MS = 200;
 /** A member that exited by itself is restarted after this pause, to avoid a fast crash loop. */
 const REVIVE_MS = 1_000;
 
 export class Cluster {
   readonly members: readonly Member[];
-  /** Null where the machine has no second loopback address, or there is only one member. */
+  /**
+   * The proxies that create partitions. Null if the machine has no second loopback address, or if there is only one
+   * member.
+   */
   readonly wires: Wires | null;
-  /** Processes that exited without a fault from this command. */
+  /** The member processes that exited although no fault was injected into them. */
   readonly ownEnds: OwnEnd[] = [];
-  /** The terms in which a leader was seen, with its name. */
+  /** The name of the leader for each term in which a leader was seen. */
   readonly leaders = new Map<number, string>();
   readonly #agent = new Agent({ connections: 4 });
   readonly #guard: ChildProcess;
@@ -73,7 +75,7 @@ export class Cluster {
     process.on('exit', this.#killAll);
   }
 
-  /** Starts all members; they find each other by themselves. */
+  /** Starts all members. The first member creates the cluster, and the others join it. */
   static async start(options: ClusterOptions): Promise<Cluster> {
     const { nodes, directory, config, random } = options;
     const hasDoors = nodes > 1 && (await canListen(PROXY_HOST, 0));
@@ -92,8 +94,8 @@ export class Cluster {
   }
 
   /**
-   * Records the leader that each answer names, for every kind of request, so that an
-   * election is recorded before its result is used.
+   * Returns the status of a member, or null if it does not answer. Every status request goes through here and records
+   * the leader, so an election is always recorded before a caller acts on its result.
    */
   async statusOf({ place }: Member): Promise<MemberStatus | null> {
     const status = await statusOf(place.http, this.#agent);
@@ -105,7 +107,7 @@ export class Cluster {
     return alertsOf(place.http, label, this.#agent);
   }
 
-  /** The leader of the newest term that any member reports. */
+  /** Returns the leader of the newest term that any member reports, or null if that term has no reachable leader. */
   async leader(): Promise<Member | null> {
     const statuses = await Promise.all(this.members.map((member) => this.statusOf(member)));
     const newest = statuses
@@ -115,14 +117,16 @@ export class Cluster {
     return this.members[at] ?? null;
   }
 
-  /** Waits until a member knows a leader and has caught up; false when that took too long. */
+  /**
+   * Waits until the member knows a leader and has caught up. Returns false after `limitMs`, or if `signal` is aborted.
+   */
   async untilReady(member: Member, limitMs: number, signal?: AbortSignal): Promise<boolean> {
     return until(async () => (await this.statusOf(member))?.ready === true, limitMs, signal);
   }
 
   /**
-   * Waits until all are ready, have applied the same index, and owe no notification. Returns the
-   * index; null after a time-out.
+   * Waits until all members are ready and have applied the same index, and no notification is pending. Returns that
+   * index, or null after a timeout.
    */
   async untilSettled(limitMs: number, signal?: AbortSignal): Promise<number | null> {
     let before = -1;
@@ -149,14 +153,14 @@ export class Cluster {
     }
   }
 
-  /** Stops all in order; the names of those that had to be killed. */
+  /** Stops all members with SIGTERM. Returns the names of the members that did not stop in time and were killed. */
   async stop(): Promise<readonly string[]> {
     this.#isOver = true;
     const stopped = await Promise.all(this.members.map((member) => member.stop()));
     return this.members.filter((_, i) => stopped[i] === false).map(({ name }) => name);
   }
 
-  /** Kills what still runs, and releases everything. */
+  /** Kills the members that still run, and closes the proxies, the guard process and the HTTP connections. */
   async close(): Promise<void> {
     this.#isOver = true;
     this.#killAll();
@@ -194,10 +198,10 @@ export class Cluster {
   }
 }
 
-/** The three ports of each member. */
+/** Returns the addresses of each member. A member uses three consecutive entries of `ports`: HTTP, peer and carbon. */
 function placesOf(ports: readonly number[], hasDoors: boolean): readonly MemberLocation[] {
   const [, founderPeer] = ports;
-  // The advertised host also counts for HTTP, which has no proxy.
+  // The advertised host also applies to HTTP. HTTP has no proxy, so members listen on that host directly.
   const host = hasDoors ? PROXY_HOST : '127.0.0.1';
   return Array.from({ length: ports.length / 3 }, (_, i) => {
     const [http, peer, carbon] = ports.slice(3 * i);

@@ -1,11 +1,11 @@
-/** The configuration of the members: exactly one notification for each alert. */
+/** The configuration file of the members. It causes exactly one notification for each alert. */
 
 /** The route groups by this label, which has a different value for each alert. */
 export const ALERT_LABEL = 'chaos';
 
 /**
- * Long enough that the command can check each acknowledged alert, short enough that alerts are
- * removed.
+ * How long a pushed alert fires. This is long enough for the command to check every acknowledged alert, and short
+ * enough that alerts expire during a long run.
  */
 export const ALERT_LIFE_MS = 30 * 60_000;
 

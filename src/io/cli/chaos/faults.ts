@@ -1,9 +1,9 @@
 /**
- * The kinds of faults, and their random sequence.
+ * Chooses faults at random, and injects them.
  *
- * Promise: the kinds, lengths, pauses and member numbers depend only on the seed; which member
- * leads at that time does not. Before the next fault begins, the previous one has ended and killed
- * members run again.
+ * The seed alone determines the kinds of faults, their durations, the pauses between them and the affected members. It
+ * does not determine which member is the leader at that time. Faults never overlap: each one has ended, and killed
+ * members have been started again, before the next begins.
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -23,7 +23,7 @@ export const FAULT_KINDS = [
 
 export type FaultKind = (typeof FAULT_KINDS)[number];
 
-/** The weight of each kind. Killing the leader has the largest effect. */
+/** The relative probability of each kind. Killing the leader is the most likely, because it has the largest effect. */
 const WEIGHTS: Readonly<Record<FaultKind, number>> = {
   kill: 3,
   'kill-leader': 4,
@@ -33,10 +33,10 @@ const WEIGHTS: Readonly<Record<FaultKind, number>> = {
   partition: 3,
 };
 
-/** A fault with all its random values. */
+/** One fault, with all of its random choices made. */
 export interface Fault {
   readonly kind: FaultKind;
-  /** The number of a member; some kinds do not use it. */
+  /** The index of the affected member. Some kinds of faults ignore it. */
   readonly victim: number;
   /** How long a member is dead, stopped or partitioned. */
   readonly lengthMs: number;
@@ -44,7 +44,10 @@ export interface Fault {
   readonly broken: Broken;
 }
 
-/** Between it and all others: no frame passes, none reaches it, or none leaves it. */
+/**
+ * How a partition separates one member from all others: in both directions, for incoming frames only, or for outgoing
+ * frames only.
+ */
 const PARTITION_KINDS = ['apart', 'no input', 'no output'] as const;
 
 type PartitionKind = (typeof PARTITION_KINDS)[number];
@@ -66,7 +69,7 @@ export function nextFault(random: Random, kinds: readonly FaultKind[], nodes: nu
   return { kind, victim, lengthMs, partition, broken: random.next() < 0.5 ? 'held' : 'cut' };
 }
 
-/** Half to one and a half times the usual pause. */
+/** Returns a random pause between 0.5 and 1.5 times `everyMs`. */
 export function nextPauseMs(random: Random, everyMs: number): number {
   return Math.round(everyMs * (0.5 + random.next()));
 }

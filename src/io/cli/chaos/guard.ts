@@ -1,9 +1,10 @@
 /**
- * The guard process of `tocsin chaos`: it kills the members when the command has ended without
- * doing so, as after a `kill -9`.
+ * The guard process of `tocsin chaos`. It kills the members if the command exits without doing so, as after a `kill
+ * -9`.
  *
- * It reads lines `PLACE PID` and `PLACE`, the second when that process has ended, so that a process
- * id that the system reuses is not killed. The end of its input means that the command has ended.
+ * The command writes the line `NAME PID` to its standard input when a member starts, and the line `NAME` when that
+ * member has exited. The second line keeps the guard from killing an unrelated process that reuses the process id. The
+ * end of the input means that the command has exited.
  */
 
 import { createInterface } from 'node:readline';

@@ -6,14 +6,14 @@ import type { AddressInfo } from 'node:net';
 import { z } from 'zod';
 import { ALERT_LABEL } from './config.ts';
 
-/** One request that reported one firing alert. */
+/** One firing alert that a webhook request reported. */
 export interface ReceivedNotification {
   /** The value of the alert's unique label. */
   readonly alert: string;
   readonly key: string;
-  /** Whether it is marked as a possible duplicate. */
+  /** Whether the notification is marked as a possible duplicate. */
   readonly isMarked: boolean;
-  /** On the clock of `performance.now()`. */
+  /** The time of arrival, from `performance.now()`. */
   readonly atMs: number;
 }
 

@@ -1,9 +1,9 @@
 /**
- * The load: new alerts pushed to random members, each until a member answers 200, and carbon lines
- * to one member after the other.
+ * Generates the load. Each new alert is pushed to random members until one answers 200. Carbon lines go to one member
+ * at a time.
  *
- * Promise: the number of waiting pushes is bounded. At the limit new alerts are left out, so that a
- * cluster that was unavailable for minutes is not flooded afterwards.
+ * The number of unanswered pushes is limited. At the limit, new alerts are skipped, so that a cluster that was
+ * unavailable for minutes is not flooded when it returns.
  */
 
 import { connect, type Socket } from 'node:net';
@@ -19,30 +19,30 @@ export interface LoadOptions {
   readonly readingsPerSecond: number;
   /** Whether thousands of alerts fire at once from time to time. */
   readonly storm: boolean;
-  /** The addresses for alerts and readings of each member, as HOST:PORT. */
+  /** The HTTP address and the carbon address of each member, as HOST:PORT. */
   readonly targets: readonly { readonly http: string; readonly carbon: string }[];
   readonly random: Random;
 }
 
-/** One alert that was pushed; times are those of `performance.now()`. */
+/** One alert that was pushed. Times whose names end in `Ms` come from `performance.now()`. */
 export interface Push {
   readonly alert: string;
   readonly firstAtMs: number;
   /** When a member answered 200; null before that. */
   ackedAtMs: number | null;
-  /** When it ends by itself, in epoch milliseconds. */
+  /** When the alert expires, in epoch milliseconds. */
   readonly endsAt: number;
   tries: number;
 }
 
 const TICK_MS = 100;
-/** A stopped member does not answer: after this time the push goes to another one. */
+/** How long a push waits for an answer before it is tried again. A frozen member never answers. */
 const ANSWER_LIMIT_MS = 2_000;
 const PAUSE_MS = 100;
 const WAITING_MAX = 1_000;
 /**
- * A connection of a real relay lasts for minutes; these are shorter, so that a short run reaches
- * all members.
+ * How long one carbon connection is used. A real relay keeps its connection for minutes; a shorter time lets a short
+ * run reach all members.
  */
 const CARBON_STAY_MS = 5_000;
 const SERIES = 200;
@@ -50,7 +50,7 @@ const SERIES = 200;
 export class Load {
   readonly pushes: Push[] = [];
   readingsSent = 0;
-  /** Alerts that were not pushed, because too many pushes waited. */
+  /** The number of alerts that were skipped because too many pushes were unanswered. */
   leftOut = 0;
   readonly #options: LoadOptions;
   readonly #agent = new Agent({ connections: 32 });
@@ -83,7 +83,8 @@ export class Load {
   }
 
   /**
-   * Calls `make` with the number that is due since the last call, so that a late timer loses none.
+   * Calls `make` on every tick with the number of items that became due since the last call. The rate therefore holds
+   * even if the timer is late.
    */
   async #everyTick(perSecond: number, make: (count: number) => void): Promise<void> {
     const beganMs = performance.now();
@@ -111,7 +112,7 @@ export class Load {
     }
   }
 
-  /** Begins to push this many new alerts in one request. */
+  /** Starts one request that pushes `count` new alerts. */
   #begin(count: number): void {
     const firstAtMs = performance.now();
     const endsAt = Date.now() + ALERT_LIFE_MS;
@@ -137,7 +138,7 @@ export class Load {
     if (isTaken) for (const push of pushes) push.ackedAtMs = ackedAtMs;
   }
 
-  /** False when the run ended before a member answered 200. */
+  /** Repeats the request until a member answers 200. Returns false if the run ended first. */
   async #postUntilTaken(
     path: string,
     body: string,
@@ -151,7 +152,7 @@ export class Load {
     return false;
   }
 
-  /** Whether a member that is picked at random answered 200. */
+  /** Posts to a random member, and returns whether it answered 200. */
   async #post(path: string, body: string): Promise<boolean> {
     const giveUp = new AbortController();
     const timer = setTimeout(() => giveUp.abort(), ANSWER_LIMIT_MS);
@@ -203,7 +204,7 @@ export class Load {
   }
 }
 
-/** A connection to a carbon port, for a while. */
+/** A connection to the carbon port of one member. It is used for at most `CARBON_STAY_MS`. */
 class CarbonLine {
   readonly #socket: Socket | null;
   readonly #untilMs = performance.now() + CARBON_STAY_MS;
@@ -219,7 +220,7 @@ class CarbonLine {
     return this.#socket === null || this.#socket.destroyed || performance.now() > this.#untilMs;
   }
 
-  /** False when the member accepts no more data at present. */
+  /** Writes the lines. Returns false, and writes nothing, if the member is not accepting data at present. */
   send(lines: string): boolean {
     if (this.#socket === null || this.#socket.writableNeedDrain) return false;
     this.#socket.write(lines);

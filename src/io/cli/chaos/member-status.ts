@@ -1,4 +1,4 @@
-/** The status of a member over HTTP, as far as the command needs it. */
+/** Reads the status, the alerts and the pending notifications of a member over HTTP. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { request, type Dispatcher } from 'undici';
@@ -22,19 +22,25 @@ const rowsSchema = z.array(z.unknown());
 
 /** The time limit of a request, so that a stopped member does not delay requests to the others. */
 const ASK_LIMIT_MS = 1_000;
-/** A list of all alerts can be long. */
+/** The time limit for listing all alerts. It is longer because the list can be large. */
 const LIST_LIMIT_MS = 30_000;
-/** A member refuses reads for a moment after each election, which any pause of a leader may cause. */
+/**
+ * How often and for how long a failed listing is retried. A member rejects reads briefly after an election, and any
+ * pause of the leader can cause an election.
+ */
 const LIST_RETRY_MS = { every: 200, max: 10_000 };
 
-/** Null when it does not answer, or answers that it cannot. */
+/** Returns the status of a member, or null if it does not answer or answers with an error. */
 export async function statusOf(http: string, agent: Dispatcher): Promise<MemberStatus | null> {
   const json = await getJson(`http://${http}/tocsin/v1/status`, agent, ASK_LIMIT_MS);
   const parsed = statusSchema.safeParse(json);
   return parsed.success ? parsed.data : null;
 }
 
-/** Whether notifications are owed or being sent, according to that member. */
+/**
+ * Returns whether the member reports a notification that is waiting or being sent. Also returns true if it does not
+ * answer.
+ */
 export async function owesPages(http: string, agent: Dispatcher): Promise<boolean> {
   const query = 'status=owed,trying&limit=1';
   const json = await getJson(
@@ -46,7 +52,7 @@ export async function owesPages(http: string, agent: Dispatcher): Promise<boolea
   return !parsed.success || parsed.data.length > 0;
 }
 
-/** The values of `label` of all alerts that it has; null without an answer. */
+/** Returns the value of `label` for every alert that the member has, or null if it does not answer. */
 export async function alertsOf(
   http: string,
   label: string,

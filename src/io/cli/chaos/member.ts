@@ -1,8 +1,8 @@
 /**
- * One member: a process of this program, started again with the same command line on request.
+ * Runs one member of the cluster under test as a child process, and restarts it with the same command line on request.
  *
- * Promise: a process that exits by itself is recorded with its exit code. The output of the
- * processes goes to one file for each member.
+ * A process that exits unexpectedly is recorded with its exit code. The output of all processes of a member goes to one
+ * log file.
  */
 
 import { spawn, type ChildProcess } from 'node:child_process';
@@ -13,17 +13,17 @@ import { MAIN } from '../programs.ts';
 
 export interface MemberLocation {
   readonly name: string;
-  /** HOST:PORT each. */
+  /** The three addresses that the member listens on, each as HOST:PORT. */
   readonly http: string;
   readonly peer: string;
   readonly carbon: string;
-  /** The host at which the others reach its peer port; null for that on which it listens. */
+  /** The host at which other members reach the peer port. Null means the host that the member listens on. */
   readonly advertise: string | null;
-  /** The member that it joins; null for the one that creates the cluster. */
+  /** The peer address of the member to join. Null for the member that creates the cluster. */
   readonly join: string | null;
 }
 
-/** A process that exited by itself. */
+/** A member process that exited although the command did not stop or kill it. */
 export interface OwnEnd {
   readonly name: string;
   /** The exit code, or the signal. */
@@ -33,7 +33,7 @@ export interface OwnEnd {
 export interface MemberModules {
   readonly directory: string;
   readonly config: string;
-  /** Called with each process that starts, and with undefined when it has ended. */
+  /** Called with the process id when the member starts, and without one when it has exited. */
   readonly watch: (name: string, pid?: number) => void;
   readonly onOwnEnd: (end: OwnEnd) => void;
 }
@@ -67,8 +67,8 @@ export class Member {
   start(): void {
     if (this.#child !== null) return;
     const log = openSync(this.logFile, 'a');
-    // Its own process group, because Ctrl-C on the terminal must reach only the command, which then
-    // ends the faults.
+    // The member gets a separate process group, so that Ctrl-C on the terminal reaches only the command. The command
+    // then heals the faults.
     const child = spawn(process.execPath, [MAIN, ...this.#arguments()], {
       stdio: ['ignore', log, log],
       detached: true,
@@ -87,12 +87,12 @@ export class Member {
     });
   }
 
-  /** `kill -9`, and waits until it is dead. */
+  /** Sends SIGKILL, and waits until the process has exited. */
   async kill(): Promise<void> {
     await this.#end('SIGKILL');
   }
 
-  /** SIGTERM, and waits for the end; false when it took too long and was killed. */
+  /** Sends SIGTERM, and waits until the process has exited. Returns false if it took too long and was killed. */
   async stop(): Promise<boolean> {
     const child = this.#child;
     if (child === null) return true;
@@ -106,7 +106,9 @@ export class Member {
     return !isLate;
   }
 
-  /** Stops it with SIGSTOP, like a machine that swaps or a virtual machine that is migrated. */
+  /**
+   * Pauses the process with SIGSTOP. This imitates a machine that swaps, or a virtual machine that is being migrated.
+   */
   freeze(): void {
     this.#child?.kill('SIGSTOP');
   }
@@ -115,7 +117,7 @@ export class Member {
     this.#child?.kill('SIGCONT');
   }
 
-  /** Synchronous, for the exit handler of the process. */
+  /** Sends SIGKILL without waiting, so that the command's exit handler can call it. */
   killNow(): void {
     this.#isEnding = true;
     this.#child?.kill('SIGKILL');
@@ -140,7 +142,10 @@ export class Member {
   }
 }
 
-/** Without the environment variables of flags: those of the command do not apply to its members. */
+/**
+ * Returns the environment without the `TOCSIN_` variables. They set flags of this command, and must not apply to the
+ * members.
+ */
 function ownEnvironment(): NodeJS.ProcessEnv {
   const kept = Object.entries(process.env).filter(([name]) => !name.startsWith('TOCSIN_'));
   return Object.fromEntries(kept);

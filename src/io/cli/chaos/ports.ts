@@ -1,6 +1,6 @@
 /**
- * Free ports that stay free: below the range from which the system takes the ports of outgoing
- * connections, so that no such connection uses the port of a member while the member is dead.
+ * Finds free ports for the members. They lie below the system's range for outgoing connections. Otherwise an outgoing
+ * connection could take the port of a member while that member is down.
  */
 
 import { once } from 'node:events';
@@ -11,7 +11,7 @@ const FIRST_PORT = 10_000;
 const LAST_PORT = 30_000;
 const TRIES_MAX = 1_000;
 
-/** Finds this many ports that are free on each of `hosts`. */
+/** Returns `count` ports that are free on every one of `hosts`. */
 export async function freePorts(
   count: number,
   hosts: readonly string[],
@@ -28,7 +28,7 @@ export async function freePorts(
 }
 
 /**
- * Whether the process can listen on an address; port 0 tests whether the host belongs to this
+ * Returns whether the process can listen on an address. With port 0, this tests whether the host is an address of this
  * machine.
  */
 export async function canListen(host: string, port: number): Promise<boolean> {

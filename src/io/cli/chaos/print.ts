@@ -1,4 +1,4 @@
-/** The report as a table or as JSON. */
+/** Formats the report of `tocsin chaos` as a table or as JSON. */
 
 import { tableLines, type Column } from '../shared/render-table.ts';
 import type { Spread, ChaosReport } from './report.ts';
@@ -7,7 +7,7 @@ export interface Run {
   readonly nodes: number;
   readonly seed: number;
   readonly tookMs: number;
-  /** Where the data of the members is; null when it was removed. */
+  /** The directory with the data of the members. Null if it was removed. */
   readonly directory: string | null;
   /** The index up to which the logs were replayed. */
   readonly index: number;
@@ -28,7 +28,7 @@ export function verdictLines(
   ];
 }
 
-/** `m:ss`, as progress lines begin. */
+/** Formats a duration as `m:ss`, for the start of a progress line. */
 export function clockText(ms: number): string {
   const seconds = Math.floor(ms / 1_000);
   return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`;
@@ -36,7 +36,7 @@ export function clockText(ms: number): string {
 
 interface Row {
   readonly what: string;
-  /** Null for a figure without a guarantee. */
+  /** Whether the guarantee of this row held. Null for a row that only reports figures. */
   readonly isGood: boolean | null;
   readonly figures: string;
 }

@@ -1,5 +1,5 @@
 /**
- * The logs of all members, replayed to one index: they must give the same state.
+ * Replays the log of a member up to a given index, so that the report can check that all members reach the same state.
  */
 
 import { openRecording } from '../../replay/recording/recording.ts';
@@ -10,11 +10,14 @@ export interface Replayed {
   readonly name: string;
   /** The last index that was folded. */
   readonly index: number;
-  /** Hex SHA-256 of the state there, and of the log's chain; null when there is none. */
+  /**
+   * The root hash of the state at `index`, and the hash chain of the log there, as hex SHA-256. Each is null if it is
+   * unknown.
+   */
   readonly root: string | null;
   readonly chain: string | null;
   readonly entries: number;
-  /** Root hashes of the snapshots that were compared, and how many of them matched. */
+  /** The number of snapshots whose root hash was compared with the replayed state, and the number that matched. */
   readonly compared: number;
   readonly matched: number;
   readonly problems: readonly string[];

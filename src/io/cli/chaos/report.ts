@@ -1,7 +1,7 @@
 /**
- * The report: compares what the command observed with the guarantees.
+ * Builds the report of `tocsin chaos` by checking its observations against the guarantees.
  *
- * Pure: knows no process, no clock and no stream.
+ * This file is pure: it uses no process, clock or stream.
  */
 
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
@@ -11,23 +11,25 @@ import type { Push } from './load.ts';
 import type { OwnEnd } from './member.ts';
 import type { Replayed } from './replays.ts';
 
-/** All observations. */
+/** Everything that was observed during one run. */
 export interface Seen {
   readonly pushes: readonly Push[];
   readonly notifications: readonly ReceivedNotification[];
-  /** What each member listed in the end; null for one that did not answer. */
+  /**
+   * The alerts that each member listed at the end of the run, by member name. Null for a member that did not answer.
+   */
   readonly listed: ReadonlyMap<string, ReadonlySet<string> | null>;
-  /** Epoch milliseconds at which that was asked. */
+  /** When the members were asked for `listed`, in epoch milliseconds. */
   readonly listedAt: number;
   /** The index at which all members agreed; null if they did not. */
   readonly settledAt: number | null;
   readonly terms: readonly number[];
-  /** Leaders that were elected from the first push on. */
+  /** The number of leaders elected since the first push. */
   readonly electionsUnderLoad: number;
   readonly faults: ReadonlyMap<FaultKind, number>;
   readonly ownEnds: readonly OwnEnd[];
   readonly replayed: readonly Replayed[];
-  /** Times of `performance.now()` between which alerts were pushed. */
+  /** When the load started and ended, from `performance.now()`. */
   readonly loadMs: { readonly from: number; readonly to: number };
   readonly readingsSent: number;
   readonly leftOut: number;
@@ -51,20 +53,23 @@ export interface ChaosReport {
   };
   readonly readingsSent: number;
   readonly pages: {
-    /** One for each alert that was acknowledged. */
+    /** The number of notifications expected: one for each acknowledged alert. */
     readonly expected: number;
     readonly received: number;
     readonly lost: readonly string[];
-    /** The number of alerts that were not acknowledged; they may nevertheless have been committed. */
+    /**
+     * The number of alerts that were notified although their push was never acknowledged. Such a push may still have
+     * been committed.
+     */
     readonly unacknowledged: number;
   };
   readonly twice: {
-    /** Alerts that were notified more than once. */
+    /** The number of alerts that were notified more than once. */
     readonly alerts: number;
-    /** Messages that repeated an earlier one. */
+    /** The number of notifications that repeated an earlier notification. */
     readonly messages: number;
     readonly marked: number;
-    /** The duplicates that came under a new key. */
+    /** The number of repeats that had a new idempotency key. */
     readonly underNewKey: number;
     readonly unmarked: readonly string[];
   };
@@ -74,18 +79,20 @@ export interface ChaosReport {
     readonly lastTerm: number;
   };
   readonly faults: Readonly<Record<string, number>>;
-  /** From the 200 to the notification; 0 for a notification that arrived before the 200. */
+  /** The time from the 200 response to the notification. It counts as 0 if the notification arrived first. */
   readonly delayMs: Spread;
-  /** From the first attempt to push to the notification. */
+  /** The time from the first attempt to push an alert to its notification. */
   readonly delayFromPushMs: Spread;
   /** The longest time in which no push was acknowledged. */
   readonly silenceMsMax: number;
-  /** Members that exited by themselves. */
+  /** The members that exited unexpectedly, each with its exit code or signal. */
   readonly ownEnds: readonly string[];
   readonly replays: readonly Replayed[];
 }
 
-/** An alert that ends soon may no longer be in the list when it is read. */
+/**
+ * An alert that expires within this time is not required to be listed, because it may expire while the list is read.
+ */
 const END_MARGIN_MS = 60_000;
 
 const NAMED_MAX = 5;
@@ -123,7 +130,9 @@ export function chaosReportOn(seen: Seen): ChaosReport {
   return { isClean: problems.length === 0, problems, ...found };
 }
 
-/** A broken guarantee has priority over a cluster that did not settle in time. */
+/**
+ * Returns the exit code for a report. A broken guarantee takes precedence over a cluster that did not converge in time.
+ */
 export function exitOf({ alerts, pages, twice, ownEnds, replays, isClean }: ChaosReport): ExitCode {
   if (isClean) return EXIT.ok;
   const isBroken =
@@ -160,7 +169,10 @@ function listing(alerts: readonly string[], what: string): readonly string[] {
   return [`${what}: ${alerts.slice(0, NAMED_MAX).join(', ')}${more}`];
 }
 
-/** Differences between the replays of the logs, and between each replay and its snapshots. */
+/**
+ * Returns a sentence for each problem of a replay, such as a snapshot that does not match, and for each log that
+ * differs from the first.
+ */
 function disagreements(replayed: readonly Replayed[]): readonly string[] {
   const own = replayed.flatMap(({ name, problems }) =>
     problems.map((problem) => `replay of ${name}: ${problem}`),
@@ -178,8 +190,8 @@ function disagreements(replayed: readonly Replayed[]): readonly string[] {
 }
 
 /**
- * Each member that answered must list the alert while it fires; after that, its notification is the
- * proof.
+ * Returns whether an acknowledged alert was lost. While the alert fires, every member that answered must list it. If it
+ * has expired, or no member answered, it counts as lost unless it was notified.
  */
 function isLost(push: Push, wasPaged: boolean, { listed, listedAt }: Seen): boolean {
   const lists = [...listed.values()].filter((alerts) => alerts !== null);
@@ -200,8 +212,8 @@ function notificationsByAlert(
 }
 
 /**
- * All messages about one alert but one must be marked. Any of them may be the unmarked one,
- * because a process that was stopped can send the first message last.
+ * Counts repeated notifications. At most one notification about an alert may lack the mark of a possible duplicate. The
+ * unmarked one need not arrive first: a frozen process can deliver the original after its repeat.
  */
 function twiceOf(
   byAlert: ReadonlyMap<string, readonly ReceivedNotification[]>,
@@ -241,7 +253,7 @@ function delaysOf(
   });
 }
 
-/** The nearest rank, in whole milliseconds. */
+/** Returns percentiles by the nearest-rank method, rounded to whole milliseconds. */
 export function spreadOf(values: readonly number[]): Spread {
   const sorted = values.toSorted((a, b) => a - b);
   const at = (share: number): number =>

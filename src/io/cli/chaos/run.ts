@@ -1,9 +1,9 @@
 /**
- * One run: starts the cluster, runs load and faults together, ends the faults, reads the results,
- * and replays the logs.
+ * Performs one run of `tocsin chaos`: starts the cluster, applies load and faults together, heals the faults, collects
+ * the results, and replays the logs.
  *
- * Promise: it ends in bounded time once `signal` is aborted, with a report on the time until then;
- * no member is left running.
+ * Once `signal` is aborted, the run ends within a bounded time and reports on what happened until then. No member is
+ * left running.
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -40,10 +40,10 @@ export type Ran =
   | { readonly ok: false; readonly message: string };
 
 const UP_LIMIT_MS = 30_000;
-/** The time limit for pushes that have no answer yet. */
+/** How long the end of a run waits for pushes that are still unanswered. */
 const PUSH_LIMIT_MS = 30_000;
 const SETTLE_LIMIT_MS = 90_000;
-/** Faults and load have separate random generators, so that neither affects the other. */
+/** These values are mixed into the seed, so that faults, load and ports have independent random generators. */
 const LOAD_SEED = 1;
 const PORT_SEED = 2;
 
@@ -158,7 +158,7 @@ class ChaosRun {
     const { everyMs, forMs, kinds: wanted, nodes, seed } = this.#options;
     const random = new SeededRandom(seed);
     const untilMs = performance.now() + forMs;
-    // Not AbortSignal.timeout: Node 20 forgets one that only AbortSignal.any still refers to.
+    // `AbortSignal.timeout` is avoided: Node 20 garbage-collects such a signal if only `AbortSignal.any` refers to it.
     const ending = new AbortController();
     const end = (): void => ending.abort();
     const timer = setTimeout(end, forMs);
@@ -190,7 +190,7 @@ class ChaosRun {
     return listed;
   }
 
-  /** The last index that all answering members have applied: the logs can be compared up to it. */
+  /** Returns the last index that all answering members have applied. Their logs can be compared up to that index. */
   async #lowestIndex(): Promise<number> {
     const statuses = await Promise.all(
       this.#cluster.members.map((member) => this.#cluster.statusOf(member)),
@@ -199,7 +199,7 @@ class ChaosRun {
     return indexes.length === 0 ? 0 : Math.min(...indexes);
   }
 
-  /** One after the other: each needs all of the state in memory. */
+  /** Replays the logs one at a time, because each replay holds the whole state in memory. */
   async #replays(index: number): Promise<readonly Replayed[]> {
     const replayed: Replayed[] = [];
     for (const member of this.#cluster.members) {

@@ -1,29 +1,30 @@
 /**
- * The storms of `tocsin chaos --storm`: silences that match nothing, and then many alerts at once.
+ * Generates the storms of `tocsin chaos --storm`. A storm adds silences that match nothing, and then pushes many alerts
+ * at once.
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ALERT_LABEL, ALERT_LIFE_MS } from './config.ts';
 
 export interface StormLoad {
-  /** Posts JSON to a path of some member, until it is accepted (true) or the run is over. */
+  /** Posts JSON to `path` of random members until one accepts it. Resolves to false if the run ends first. */
   readonly post: (path: string, body: string) => Promise<boolean>;
-  /** Pushes this many alerts in one request, until it is accepted or the run is over. */
+  /** Pushes `count` alerts in one request, and retries until it is accepted or the run ends. */
   readonly pushTogether: (count: number) => void;
   readonly isMaking: () => boolean;
 }
 
-/** The time from the begin of one storm to that of the next. */
+/** The pause between two storms. */
 const EVERY_MS = 20_000;
 const FIRST_AFTER_MS = 2_000;
 const ALERTS = 2_000;
-/** As many as Prometheus sends in one request. */
+/** The number of alerts that Prometheus sends in one request. */
 const ALERTS_PER_PUSH = 64;
 const SILENCES = 500;
 const POSTS_AT_ONCE = 16;
 const LOOK_MS = 100;
 
-/** Makes storms while the load lasts. */
+/** Generates storms until the load is stopped. */
 export async function makeStorms(load: StormLoad): Promise<void> {
   let silences = 0;
   for (let waitMs = FIRST_AFTER_MS; ; waitMs = EVERY_MS) {
@@ -43,7 +44,10 @@ export async function makeStorms(load: StormLoad): Promise<void> {
   }
 }
 
-/** Half of them have an equality matcher, and half only a regular expression. */
+/**
+ * Returns the JSON of the `n`th silence. Silences alternate between a regular expression matcher and an equality
+ * matcher.
+ */
 function silenceText(n: number): string {
   const isRegex = n % 2 === 0;
   const value = isRegex ? `gone-${n}[.].*` : `gone-${n}`;

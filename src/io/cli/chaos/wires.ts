@@ -1,28 +1,29 @@
 /**
- * Proxies between the members: the peer port of each member has a proxy on another loopback
- * address, to which the others connect, and each proxied connection can be held or cut. So a
- * partition needs no privileges.
+ * Creates network partitions without privileges, by means of proxies. The peer port of each member has a proxy on a
+ * second loopback address, and the other members connect to that proxy. Each proxied connection can be held or cut.
  *
- * The first bytes of a connection contain the name of the member that dials. Held bytes are
- * delivered when the partition ends, as by a network that retransmits lost packets.
+ * The proxy learns which member is dialling from the first bytes of a connection, which contain its name. Held bytes
+ * are delivered when the partition ends, as in a network that retransmits lost packets.
  */
 
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 
-/** All of 127.0.0.0/8 is this machine on Linux; elsewhere this address has to be added first. */
+/**
+ * The address of the proxies. On Linux all of 127.0.0.0/8 is local; on other systems this address must be added first.
+ */
 export const PROXY_HOST = '127.0.0.2';
 
-/** `held`: everything waits. `cut`: connections break, and new ones too. */
+/** How a link is broken. `held` delays all data until the link is healed. `cut` closes existing and new connections. */
 export type Broken = 'held' | 'cut';
 
 interface Connection {
   readonly to: string;
-  /** Empty until the first bytes have named it. */
+  /** The name of the dialling member. Empty until the first bytes have arrived. */
   from: string;
-  /** The socket of the dialling member, and that to the other member once it is connected. */
+  /** The socket from the dialling member, followed by the socket to the dialled member once that is opened. */
   readonly ends: Socket[];
-  /** Connects to the member, if that was postponed. */
+  /** Opens the socket to the dialled member if a partition postponed that. Otherwise does nothing. */
   dial: () => void;
 }
 
@@ -32,7 +33,7 @@ export class Wires {
   readonly #names: readonly string[];
   readonly #servers: Server[] = [];
   readonly #connections = new Set<Connection>();
-  /** By `from>to`. */
+  /** The broken links. The key is `FROM>TO`, with the names of two members. */
   readonly #broken = new Map<string, Broken>();
 
   constructor(names: readonly string[]) {

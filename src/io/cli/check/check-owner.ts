@@ -1,4 +1,4 @@
-/** `tocsin check owner FILE NAME…`: which shard owns a series or a heartbeat, without a running node. */
+/** `tocsin check owner FILE NAME…` shows which shard owns a series or a heartbeat. It needs no running node. */
 
 import { Command, Option } from 'commander';
 import { withPlainDots } from '../../../commands/series-path.ts';

@@ -1,7 +1,7 @@
 /**
- * `tocsin check routes FILE [LABELS…]`: which receivers an alert goes to, without a running node.
+ * `tocsin check routes FILE [LABELS…]` shows which receivers an alert is routed to. It needs no running node.
  *
- * Promise: it uses the same function as the cluster, so the result is the same.
+ * The command calls the same routing function as the cluster, so their results agree.
  */
 
 import { Command, Option } from 'commander';
@@ -170,9 +170,9 @@ interface ReceiverCount {
   readonly receiver: string;
   readonly alerts: number;
   readonly groups: number;
-  /** The first notifications, if all of the alerts began to fire now. */
+  /** The number of first notifications that would be sent if all of the alerts began to fire now. */
   readonly notifications: number;
-  /** Alerts that an inhibition or a time interval mutes now. */
+  /** The number of alerts that an inhibition or a time interval would mute now. */
   readonly withheld: number;
 }
 
@@ -184,7 +184,7 @@ const COUNT_COLUMNS: readonly Column<ReceiverCount>[] = [
   { title: 'WITHHELD', text: ({ withheld }) => String(withheld) },
 ];
 
-/** Every receiver of the routes, also those without a notification. */
+/** Returns the counts for every receiver that a route names, including receivers that would get no notification. */
 function countsOf(
   command: Omit<ApplyConfig, 'kind'>,
   alerts: readonly Labels[],
@@ -219,7 +219,7 @@ function countsOf(
 
 const alertSchema = z.object({ labels: z.record(z.string(), z.string()) });
 
-/** The labels of each alert, or a sentence. */
+/** Returns the labels of each alert in a JSON file, or an error message. */
 async function readAlerts(file: string): Promise<readonly Labels[] | string> {
   const alerts = await readJsonList(file, 'alert', alertSchema);
   if (typeof alerts === 'string') return alerts;

@@ -1,4 +1,7 @@
-/** `tocsin check shards FILE`: where each check of a shared configuration file is evaluated, without a running node. */
+/**
+ * `tocsin check shards FILE` shows which cluster evaluates each check of a shared configuration file. It needs no
+ * running node.
+ */
 
 import { writeFile } from 'node:fs/promises';
 import { Command } from 'commander';
@@ -65,7 +68,10 @@ async function checkShards(
   return EXIT.ok;
 }
 
-/** Each rule ends with `stop`, so that the notifying cluster gets a line only once. */
+/**
+ * Returns the carbon-c-relay rules that copy series to the notifying cluster. Each rule ends with `stop`, so that the
+ * cluster gets a line only once even if several rules match it.
+ */
 function rulesFor(checks: readonly PlacedCheck[]): string {
   const patterns = checks.flatMap(({ check, whyKept }) =>
     whyKept === null ? [] : patternsOf(check),

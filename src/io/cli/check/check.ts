@@ -1,9 +1,8 @@
 /**
- * `tocsin check config FILE`: reports all problems of a configuration file at once, without
- * starting a node.
+ * `tocsin check config FILE` reports all problems of a configuration file at once, without starting a node.
  *
- * Promise: it gives the same result as `tocsin start`; problems and warnings are lines on stderr
- * that an editor can jump to, the summary is on stdout.
+ * The command accepts exactly the files that `tocsin start` accepts. Problems and warnings go to stderr, as lines that
+ * an editor can jump to. The summary goes to stdout.
  */
 
 import { Command, Option } from 'commander';
@@ -24,9 +23,9 @@ const CHECK_FORMATS = ['text', 'json'] as const;
 export interface CheckConfigArgs {
   readonly file: string;
   readonly format: (typeof CHECK_FORMATS)[number];
-  /** Only ASCII label names, as `tocsin start --classic-names` has it. */
+  /** Whether only ASCII label names are accepted, as with `tocsin start --classic-names`. */
   readonly classicNames: boolean;
-  /** Whether `${NAME}` in secrets is a variable of the environment. */
+  /** Whether `${NAME}` in a secret is replaced by the environment variable NAME. */
   readonly expandsEnv: boolean;
   readonly shardingFile?: string | undefined;
 }
@@ -83,7 +82,7 @@ Examples:
   tocsin check config tocsin.yml
   tocsin check config alertmanager.yml -o json | jq '.problems[].line'`;
 
-/** Checks one file; returns the exit code. */
+/** Checks one file, and returns the exit code. */
 export async function checkConfig(
   { file, format, classicNames, expandsEnv, shardingFile }: CheckConfigArgs,
   { stdout, stderr }: Terminals,

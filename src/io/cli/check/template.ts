@@ -1,9 +1,9 @@
 /**
- * `tocsin template render`: renders a template for a notification, with the flags and the output of
- * `amtool template render`.
+ * `tocsin template render` renders a notification template. It has the flags and the output of `amtool template
+ * render`.
  *
- * Promise: renders as a notification does, with the default templates; only the result is on stdout, to
- * the byte.
+ * The template is rendered as in a real notification, with the default templates available. Stdout gets exactly the
+ * rendered bytes and nothing else.
  */
 
 import { Command, Option } from 'commander';
@@ -28,7 +28,7 @@ export interface RenderArgs {
   readonly globs: readonly string[];
   readonly text: string;
   readonly type: 'text' | 'html';
-  /** A file with JSON; an example unless given. */
+  /** The path of a JSON file with the data of a notification. If undefined, example data is used. */
   readonly data: string | undefined;
 }
 
@@ -75,7 +75,7 @@ Examples:
 /** An error in a file, in the data or in a template. */
 class Refused extends Error {}
 
-/** Renders one template; returns the exit code. */
+/** Renders one template, and returns the exit code. */
 export async function renderTemplate(
   { data, globs, text, type }: RenderArgs,
   { stderr, stdout }: Terminals,
@@ -97,7 +97,7 @@ export async function renderTemplate(
   }
 }
 
-/** A byte that is not UTF-8 is a warning, as it is for a node. */
+/** Reads the template files that match `globs`. Invalid UTF-8 causes only a warning, as it does on a node. */
 async function filesOf(
   globs: readonly string[],
   stderr: Terminals['stderr'],
@@ -145,7 +145,7 @@ const COMMON_TEXTS = {
   commonannotationkey2: 'commonannotationvalue2',
 };
 
-/** The example notification of amtool: one alert is firing, one is resolved. */
+/** Returns the example notification of amtool, which has one firing alert and one resolved alert. */
 function exampleData(nowMs: number): GoValue {
   const minutesAgo = (minutes: number): string => new Date(nowMs - minutes * 60_000).toISOString();
   const alert = { endsAt: minutesAgo(0), generatorURL: 'https://generatorurl.com' };

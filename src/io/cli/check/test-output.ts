@@ -1,8 +1,8 @@
 /**
- * The results of tests of the pipeline: text for people, TAP and JUnit for programs.
+ * Formats the results of `tocsin test`: as text for people, or as TAP or JUnit for programs.
  *
- * Promise: TAP is version 14, with the differences as YAML; JUnit has a suite for each file. Names and labels
- * cannot break the format.
+ * The TAP output is version 14, with the differences as YAML. The JUnit output has one suite for each file. Names and
+ * labels are escaped, so they cannot break either format.
  */
 
 import type { Comparison, Judgement } from '../../pipeline-test/judge.ts';
@@ -14,7 +14,7 @@ export const TEST_FORMATS = ['text', 'tap', 'junit'] as const;
 export type TestFormat = (typeof TEST_FORMATS)[number];
 
 export interface TestResult {
-  /** The file as the user wrote it. */
+  /** The path of the test file, as the user wrote it. */
   readonly file: string;
   readonly test: PipelineTest;
   readonly judgement: Judgement;
@@ -32,7 +32,7 @@ export function resultLines(results: readonly TestResult[], format: TestFormat):
   }
 }
 
-/** The most lines of one test in the text output; the formats for programs have all of them. */
+/** The maximum number of table rows for one failed test in the text output. TAP and JUnit list all differences. */
 const LINES_SHOWN = 60;
 
 const COLUMNS: readonly Column<Comparison>[] = [
@@ -64,7 +64,7 @@ function sumOf(results: readonly TestResult[]): string {
 function tapLines({ file, test, judgement }: TestResult, place: number): readonly string[] {
   const name = cellText(`${file}: ${test.name}`).replace(/[\\#]/g, '\\$&');
   if (judgement.passed) return [`ok ${place + 1} - ${name}`];
-  // JSON is valid YAML, whatever characters a name has.
+  // Each difference is written as JSON, which is valid YAML whatever characters it contains.
   const differences = judgement.comparisons
     .filter(({ problem }) => problem !== '')
     .map((each) => `    - ${JSON.stringify(each)}`);
@@ -106,7 +106,9 @@ function junitCase({ file, test, tookMs, judgement }: TestResult): readonly stri
   ];
 }
 
-/** XML cannot hold most control characters, not even escaped. */
+/**
+ * Escapes a string for XML. Most control characters are replaced, because XML cannot contain them even when escaped.
+ */
 function xmlText(text: string): string {
   return (
     text

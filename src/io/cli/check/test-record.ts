@@ -1,9 +1,9 @@
 /**
- * `tocsin test --record DATA-DIR … FILE`: writes a test of what happened in a range of the recorded log.
+ * `tocsin test --record DATA-DIR … FILE` turns a range of the recorded log into a test file.
  *
- * Promise: the data directory is only read, and no file is replaced. The written test has no
- * secrets, is read back, and passes; a comment in it says how many notifications of the record it
- * has.
+ * The data directory is only read, and no existing file is replaced. The written test contains no secrets. The command
+ * reads it back and checks that it passes. A comment in the test says how many of the recorded notifications it
+ * reproduces.
  */
 
 import { open } from 'node:fs/promises';
@@ -39,9 +39,12 @@ import { withoutRemains } from '../shared/unfinished.ts';
 export interface RecordArgs {
   readonly directory: string;
   readonly range: ReadRange;
-  /** Where the test is written. */
+  /** The path of the test file to write. */
   readonly file: string;
-  /** The configuration that it names; by default the recorded one is written next to the test. */
+  /**
+   * The configuration file that the test refers to. If undefined, the recorded configuration is written next to the
+   * test.
+   */
   readonly config: string | undefined;
 }
 
@@ -69,7 +72,7 @@ async function timesOf(
   const last: Point = { kind: 'index', index: Number.MAX_SAFE_INTEGER };
   const timeOf = async (point: Point): Promise<number> =>
     point.kind === 'time' ? point.at : ((await entryUpTo(recording, point))?.at ?? 0);
-  // An export begins late on purpose.
+  // An export has no history before its range, so the default start is its earliest known state.
   const first = recording.exportedFrom === null ? null : await earliestKnown(recording);
   return {
     from: from === null ? (first?.at ?? 0) : await timeOf(from),
@@ -77,7 +80,10 @@ async function timesOf(
   };
 }
 
-/** Writes the files; returns the text to print. If one cannot be written or used, none is left. */
+/**
+ * Writes the test and its configuration, and returns the lines to print. If any file cannot be written or turns out to
+ * be invalid, all written files are removed.
+ */
 async function writeTest(
   incident: Incident,
   { config: named, file }: RecordArgs,

@@ -1,8 +1,8 @@
 /**
- * `tocsin test FILE…`: tests of the whole pipeline, from readings to notifications, in virtual time.
+ * `tocsin test FILE…` runs tests of the whole pipeline, from readings to notifications, in virtual time.
  *
- * Promise: the configuration is read, folded and decided as by a node; nothing is sent, and a week
- * takes well under a second. If a file has a mistake, no test runs.
+ * The configuration is read and evaluated by the same code as on a node, but nothing is sent. A week of virtual time
+ * takes well under a second. If any file is invalid, no test runs.
  */
 
 import { Command, InvalidArgumentError, Option } from 'commander';

@@ -1,7 +1,8 @@
 /**
- * `tocsin alert ack` and `unack`.
+ * `tocsin alert ack` and `tocsin alert unack` add and remove acknowledgements.
  *
- * Promise: stdout has the fingerprints of the alerts, one a line; exit 0 means that the change is committed.
+ * Both print the fingerprints of the affected alerts to stdout, one per line. Exit code 0 means that the change is
+ * committed.
  */
 
 import { Command } from 'commander';
@@ -102,7 +103,7 @@ async function unacknowledge(
     const ended = await askNode({ method: 'DELETE', path }, z.unknown(), flags);
     if (ended.ok) await new Output(io.stdout).lines([fingerprint]);
     else exit = await refusal(ended, io);
-    // Each further request would wait for its time-out, too.
+    // Stop if the node is unavailable, because each further request would also wait for its timeout.
     if (exit === EXIT.unavailable) break;
   }
   return exit;

@@ -1,7 +1,7 @@
 /**
- * `tocsin alert`: the alerts of a running cluster, with the verbs of amtool.
+ * `tocsin alert` lists and pushes the alerts of a running cluster. Its subcommands follow amtool.
  *
- * Promise: exit 0 means that the answer is complete, or that the alert is committed.
+ * Exit code 0 means that the list is complete, or that the pushed alert is committed.
  */
 
 import { Command, Option } from 'commander';

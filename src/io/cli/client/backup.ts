@@ -1,9 +1,9 @@
 /**
- * `tocsin backup`: one consistent file from a running member.
+ * `tocsin backup` downloads a consistent copy of the state from a running member into one file.
  *
- * Promise: exit 0 means that the file is complete, read back, checked and synced under its name; an
- * existing file is never changed; a failure leaves no file. With `-`, exit 0 means that a complete and checked backup
- * was written to stdout, and no file is used.
+ * Exit code 0 means that the file is complete, has been read back and checked, and is synced under its final name. An
+ * existing file is never changed, and a failure leaves no file behind. With `-` as the file name, exit code 0 means
+ * that a complete and checked backup was written to stdout; no file is used.
  */
 
 import { createReadStream } from 'node:fs';
@@ -99,7 +99,10 @@ function toFile(file: string, flags: Flags): Promise<Written> {
   });
 }
 
-/** The bytes are checked while they pass, because a container may have no place for a file. */
+/**
+ * Streams the backup to stdout and checks it on the way. No temporary file is used, because a container may have no
+ * writable directory.
+ */
 async function toStdout(stdout: Terminal, flags: Flags): Promise<Written> {
   if (stdout.isTTY === true) {
     const hint = 'redirect it to a file, and run kubectl exec or docker exec without -t';
@@ -134,7 +137,7 @@ async function refuseExisting(file: string): Promise<void> {
 
 type Chunks = AsyncIterable<Uint8Array>;
 
-/** Asks the node for a backup, and gives its bytes to `take`. */
+/** Requests a backup from the node, and passes its bytes to `take`. */
 async function fetchBackup<Result>(
   { timeout, url, webClientConfig: web }: Flags,
   take: (chunks: Chunks) => Promise<Result>,
@@ -201,8 +204,9 @@ async function write(file: string, chunks: Chunks): Promise<number> {
 }
 
 /**
- * The key that a node on this machine requests. Only a file with that name and content is sent, and
- * only to this machine, because the answering server chooses the path.
+ * Reads the backup key from the file that the node named. The server chooses the path, so a malicious server could ask
+ * for any file. Therefore the key is sent only to a loopback address, and only if the file has the name and the format
+ * of a backup key.
  */
 async function keyIn(file: string, place: string): Promise<string> {
   const asks = `${place} requires the key in ${file}`;
@@ -222,7 +226,10 @@ function isLoopback(host: string): boolean {
   return host === 'localhost' || host === '[::1]' || /^127\.[\d.]+$/.test(host);
 }
 
-/** Reads the backup to its end, because a truncated answer ends like a complete one. */
+/**
+ * Validates the backup and returns its header. Reads it to the end, because at the HTTP level a truncated response can
+ * look like a complete one.
+ */
 async function checked(chunks: Chunks): Promise<BackupHead> {
   try {
     let found: BackupHead | null = null;
@@ -241,7 +248,8 @@ async function checked(chunks: Chunks): Promise<BackupHead> {
 }
 
 /**
- * A hard link never replaces a file that was created meanwhile; not every file system has links.
+ * Gives the finished file its final name, and syncs the directory. A hard link is preferred because it never replaces a
+ * file that was created meanwhile. A rename is the fallback on file systems without links.
  */
 async function publish(from: string, to: string): Promise<void> {
   try {

@@ -1,4 +1,6 @@
-/** `tocsin oncall link`, `links` and `revoke`: secret links to the calendars of schedules. */
+/**
+ * `tocsin oncall link`, `links` and `revoke` manage the secret URLs from which calendar applications read a schedule.
+ */
 
 import { z } from 'zod';
 import {
@@ -61,7 +63,10 @@ export async function listLinks(schedule: string | undefined, flags: LinksFlags)
   return { ok: true, value: listLines('links', COLUMNS, asked.value, flags.output) };
 }
 
-/** A URL is turned into its id here, so that the token is not sent again. */
+/**
+ * Revokes a link, given its id or its URL. A URL is converted to the id locally, so that its secret token is not sent
+ * again.
+ */
 export async function revokeLink(idOrUrl: string, flags: NodeFlags): Promise<Lines> {
   const token = tokenOfFileName(idOrUrl.slice(idOrUrl.lastIndexOf('/') + 1));
   const path = `${PATH}/${encodeURIComponent(token === null ? idOrUrl : calendarLinkId(token))}`;

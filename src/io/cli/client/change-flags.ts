@@ -1,4 +1,4 @@
-/** The duration and the author of a change that a user makes, such as a silence. */
+/** Helpers for the flags `--duration` and `--author` of commands that make a change, such as adding a silence. */
 
 import { userInfo } from 'node:os';
 import { InvalidArgumentError } from 'commander';
@@ -10,7 +10,9 @@ export function durationOf(text: string): number {
   throw new InvalidArgumentError(parsed.ok ? 'must be longer than 0.' : `${parsed.hint}.`);
 }
 
-/** Containers may run as a user without a name. */
+/**
+ * Returns the name of the current user. Falls back on `$USER`, because a container may run as a user that has no name.
+ */
 export function userName(): string {
   try {
     return userInfo().username;

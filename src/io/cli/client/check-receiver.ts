@@ -1,6 +1,6 @@
 /**
- * `tocsin check receiver NAME`: makes a running node send a marked test, so that the settings, the
- * network and the credentials are those of real notifications.
+ * `tocsin check receiver NAME` asks a running node to send a notification that is marked as a test. Because the node
+ * sends it, the test uses the same settings, network and credentials as real notifications.
  */
 
 import { Command, Option } from 'commander';
@@ -18,7 +18,10 @@ interface Flags extends NodeFlags {
   readonly label: LabelPairs;
 }
 
-/** Longer than the time limit of the node for two messages of one integration. */
+/**
+ * How long to wait for the node's answer. It exceeds the time that the node allows for the firing and the resolved
+ * notification of one integration together.
+ */
 const ANSWER_MS = 65_000;
 
 export function checkReceiverCommand(io: CommandIo): Command {

@@ -1,8 +1,9 @@
 /**
- * `tocsin definition apply` and `rm`.
+ * `tocsin definition apply` and `tocsin definition rm` change the definitions that the API owns.
  *
- * Promise: nothing is sent if the file has a mistake of form or a name that the configuration file owns. Otherwise each
- * item is one request, after those that it names, and the output says of each item whether it was applied.
+ * `apply` sends nothing if the file is malformed, or if it uses a name that the configuration file owns. Otherwise it
+ * sends one request for each item, after the items that it refers to. The output says for each item whether it was
+ * applied.
  */
 
 import { z } from 'zod';
@@ -18,7 +19,10 @@ import type { Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { readDefinitionFile, type FileItem } from './definition-file.ts';
 
-/** Each kind names only earlier ones, except for the fallback of a receiver. */
+/**
+ * The order in which kinds are applied. A definition refers only to earlier kinds, except that a receiver may name
+ * another receiver as its fallback.
+ */
 const KINDS_IN_ORDER: readonly DefinitionKind[] = [
   'time_intervals',
   'receivers',
@@ -36,7 +40,7 @@ const storedSchema = z.object({
 
 const putSchema = z.object({ version: z.number(), warnings: z.array(z.string()).default([]) });
 
-/** By `KIND/NAME`. */
+/** The definitions that the cluster already has, keyed by `KIND/NAME`. */
 type Stored = ReadonlyMap<string, z.infer<typeof storedSchema>>;
 
 export async function applyDefinitions(
@@ -101,7 +105,7 @@ async function askStored(
   for (const kind of new Set(items.map((item) => item.kind))) {
     const path = `${TOCSIN_API}/${kind}`;
     const asked = await askNode({ method: 'GET', path }, z.array(storedSchema), flags);
-    // A token may have the scope to define without that to read.
+    // A token may be allowed to change definitions but not to read them. The items are then sent without a comparison.
     if (!asked.ok && asked.status === 403) continue;
     if (!asked.ok) return asked;
     for (const each of asked.value) stored.set(definitionKey(kind, each.name), each);
@@ -125,13 +129,16 @@ function inOrder(items: readonly FileItem[]): readonly FileItem[] {
   return [...ordered];
 }
 
-/** Empty for none. */
+/** Returns the name of the item's fallback receiver, or '' if it has none. */
 function fallbackOf({ definition: { fallback } }: FileItem): string {
   const isScalar = ['string', 'number', 'boolean'].includes(typeof fallback);
   return isScalar ? String(fallback) : '';
 }
 
-/** A refusal does not prevent the other items; a node that is unavailable does. */
+/**
+ * Applies the items in order. A rejected item does not stop the others, but once the node is unavailable no further
+ * item is sent.
+ */
 async function applyEach(
   items: readonly FileItem[],
   stored: Stored,
@@ -181,7 +188,7 @@ async function apply(
   if (jsonOf(before?.definition) === jsonOf(body)) {
     return { ok: true, value: { change: 'unchanged', warnings: [] } };
   }
-  // Only the node can compare secrets.
+  // The node hides secrets in its answers, so only the node can tell whether an item with secrets has changed.
   const query = new URLSearchParams({ onlyIfChanged: 'true' });
   const asked = await askNode(
     { method: 'PUT', path: pathOf(kind, name), query, body },
@@ -194,14 +201,20 @@ async function apply(
   return { ok: true, value: { change: asked.status === 201 ? 'created' : change, warnings } };
 }
 
-/** The node joins the problems of an item into one sentence; each begins with its key. */
+/**
+ * Splits the node's error message into its problems. The node joins them with semicolons, and each begins with the key
+ * that it is about.
+ */
 const NEXT_PROBLEM = /; (?=[\w-]+(?:\.[\w-]+|\[[^\]]*\])*: )/;
 
 function pathOf(kind: DefinitionKind, name: string): string {
   return `${TOCSIN_API}/${kind}/${encodeURIComponent(name)}`;
 }
 
-/** A URL resolves `.` and `..` however they are encoded, and cannot hold half of a surrogate pair. */
+/**
+ * Returns whether a name can be a path segment of a URL. It cannot be empty, `.` or `..`, which URLs resolve however
+ * they are encoded, and it cannot contain a lone surrogate.
+ */
 function isAddressable(name: string): boolean {
   return !/^\.{0,2}$|\p{Cs}/u.test(name);
 }

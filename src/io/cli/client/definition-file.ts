@@ -1,8 +1,8 @@
 /**
- * A file with sections of the configuration, as the definitions that the API takes.
+ * Reads a YAML file with sections of the configuration, and converts its items to definitions for the API.
  *
- * Promise: each item means in JSON what it means in the configuration file, with anchors and merge keys resolved. Its
- * keys are left for the node to validate.
+ * The JSON of an item has the same meaning as the item would have in the configuration file. Anchors and merge keys are
+ * resolved. The keys within an item are not validated here; the node does that.
  */
 
 import { DEFINITION_KINDS, type DefinitionKind } from '../../api/definitions.ts';
@@ -17,27 +17,30 @@ import { readInput } from '../shared/json-file.ts';
 export interface FileItem {
   readonly kind: DefinitionKind;
   readonly name: string;
-  /** The body of its PUT. */
+  /** The body of the PUT request for this item. */
   readonly definition: Readonly<Record<string, unknown>>;
-  /** A sentence about the item, after `FILE:LINE:COLUMN: ` of the key that it names, or else of the item. */
+  /**
+   * Prefixes a message about this item with `FILE:LINE:COLUMN: `. The position is that of the key which the message
+   * names, or of the item if it names none.
+   */
   readonly located: (message: string) => string;
 }
 
 export type DefinitionFile =
   | {
       readonly ok: true;
-      /** In the order of the file. */
+      /** The items, in the order of the file. */
       readonly items: readonly FileItem[];
-      /** A line for each section of the configuration that has no definitions, such as `route`. */
+      /** An error line for each section that the API cannot define, such as `route`. */
       readonly otherSections: readonly string[];
-      /** A line for each odd place of the YAML, such as a tag that is ignored. */
+      /** A warning line for each suspicious construct in the YAML, such as an ignored tag. */
       readonly warnings: readonly string[];
     }
   | { readonly ok: false; readonly problems: readonly string[] };
 
 const KINDS = DEFINITION_KINDS.join(', ');
 
-/** `-` is standard input. Never rejects. */
+/** Reads the definitions in `file`, or in standard input if `file` is `-`. Problems are returned, never thrown. */
 export async function readDefinitionFile(file: string): Promise<DefinitionFile> {
   const name = file === '-' ? 'stdin' : file;
   const text = await readInput(file, name);
@@ -93,7 +96,10 @@ function definitionsIn(source: string, file: string): DefinitionFile {
   return { ok: true, items, otherSections: others.map(problemText), warnings };
 }
 
-/** The key with which a problem of the node begins, or its nearest parent that the item has. */
+/**
+ * Returns the path of the key that the node's error message names. If the item lacks that key, returns the path of its
+ * nearest existing parent.
+ */
 function pathNamedIn(message: string, item: Value): Path {
   const positionOf = (path: Path): number => {
     const text = pathText(path).replace(/[.[\]\\^$*+?(){}|]/g, '\\$&');

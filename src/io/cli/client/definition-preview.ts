@@ -1,4 +1,7 @@
-/** `tocsin definition preview`: what the checks of a file would have done, each by itself. */
+/**
+ * `tocsin definition preview` shows what the checks of a file would have done in the past. Each check is previewed
+ * separately.
+ */
 
 import { labelsFrom, labelsText } from '../../../commands/labels.ts';
 import { TOCSIN_API } from '../../api/operation.ts';

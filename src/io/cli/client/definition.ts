@@ -1,4 +1,7 @@
-/** `tocsin definition`: the checks, heartbeats, monitors, receivers and time intervals of a running cluster. */
+/**
+ * `tocsin definition` shows and changes the checks, heartbeats, monitors, receivers and time intervals of a running
+ * cluster.
+ */
 
 import { Argument, Command, Option } from 'commander';
 import { z } from 'zod';
@@ -60,7 +63,8 @@ export function definitionCommand(io: CommandIo): Command {
     .action(async (file: string, flags: PreviewFlags) =>
       io.finish(await previewDefinitions(file, flags, io)),
     );
-  // A preview may wait for another query, and then run up to its own limit.
+  // A preview needs a longer default timeout: it may wait for another query on the node, and then run for its full time
+  // limit.
   preview.options.find(({ long }) => long === '--timeout')?.default(40_000, '40s');
   preview.setOptionValueWithSource('timeout', 40_000, 'default');
   return command;

@@ -1,6 +1,4 @@
-/**
- * `POST /tocsin/v1/import` in parts that a node accepts, for the commands that import something.
- */
+/** Splits an import into requests that are small enough for a node, and sends them to `POST /tocsin/v1/import`. */
 
 import {
   importedSchema,
@@ -12,18 +10,21 @@ import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { askNode, refusal, type NodeFlags } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
 
-/** Items and bytes of one request, which stay below the limits of a node. */
+/** The maximum number of items and of bytes in one request. Both are below the limits of a node. */
 const ITEMS_PER_REQUEST = 200;
 const BYTES_PER_REQUEST = 256 * 1024;
 
-/** Two lines for the user, and the exit code. */
+/** The result of an import: a summary line about silences, a summary line about notified groups, and the exit code. */
 export interface Imported {
   readonly silences: string;
   readonly groups: string;
   readonly exit: ExitCode;
 }
 
-/** Names each refused silence. Returns an exit code if the node refuses a part. */
+/**
+ * Sends the parts in order, and prints an error for each rejected silence. If a whole request fails, stops and returns
+ * only an exit code.
+ */
 export async function importParts(
   parts: Iterable<ImportRequest>,
   flags: NodeFlags,
@@ -52,8 +53,8 @@ export async function importParts(
 }
 
 /**
- * All notifications of a group stay in one part, because an import replaces the earlier record of
- * the group.
+ * Splits an import into requests. All notifications of a group stay in one request, because a later request would
+ * replace what an earlier one recorded for the group.
  */
 export function* partsOf({ notifications, silences }: ImportRequest): Generator<ImportRequest> {
   for (const part of packed(silences)) yield { silences: part, notifications: [] };
@@ -67,7 +68,7 @@ export function* partsOf({ notifications, silences }: ImportRequest): Generator<
   for (const part of packed(byGroup.values())) yield { silences: [], notifications: part.flat() };
 }
 
-/** An item that is larger than a request should be has one of its own. */
+/** Packs items into lists that fit into one request. An item that exceeds `BYTES_PER_REQUEST` gets a list to itself. */
 function* packed<Item>(items: Iterable<Item>): Generator<Item[]> {
   let part: Item[] = [];
   let bytes = 0;

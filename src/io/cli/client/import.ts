@@ -1,9 +1,7 @@
 /**
- * `tocsin import alertmanager STORAGE-DIR`: gives a running node the silences and the sent notifications that
- * Alertmanager has stored.
+ * `tocsin import alertmanager STORAGE-DIR` sends Alertmanager's stored silences and notification log to a running node.
  *
- * Promise: the files are only read. Exit 0 means that all of them were imported; importing them
- * again changes nothing.
+ * The files are only read. Exit code 0 means that everything was imported. Repeating the import changes nothing.
  */
 
 import { Command } from 'commander';

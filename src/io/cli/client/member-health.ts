@@ -1,11 +1,11 @@
-/** The health of members, as `status` and `members list` report it. */
+/** Derives the health of members, and warnings about them, for `tocsin status` and `tocsin members list`. */
 
 import type { NodeStatusAnswer } from '../../api/status.ts';
 import { cellText } from '../shared/render-table.ts';
 
 type Health = NodeStatusAnswer['members'][number]['health'];
 
-/** A member of an earlier build reports no health. */
+/** A member as a node describes it. Nodes of earlier builds omit `health`. */
 interface Reported {
   readonly name: string;
   readonly role?: string;
@@ -13,7 +13,9 @@ interface Reported {
   readonly silentMs?: number | null | undefined;
 }
 
-/** As a node of this build judges it. */
+/**
+ * If a node reports no health, a member counts as down after this much silence. Nodes of this build use the same limit.
+ */
 const DOWN_MS = 5_000;
 
 export function healthOf({ health, role, silentMs = null }: Reported): Health {
@@ -28,7 +30,7 @@ export function downWarnings(members: readonly Reported[]): readonly string[] {
     .map(({ name }) => `warning: member ${cellText(name)} is down`);
 }
 
-/** Warns of the peers that members have refused, and of members whose labels differ. */
+/** Returns a warning for each peer that a member has rejected, and one if the members differ in `--cluster.label`. */
 export function peerWarnings(
   nodes: readonly Pick<NodeStatusAnswer, 'clusterLabel' | 'name' | 'refusedPeers'>[],
 ): readonly string[] {

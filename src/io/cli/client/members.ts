@@ -1,9 +1,9 @@
 /**
- * `tocsin members`: lists and changes the members of the cluster. Any member accepts the request; a
- * follower forwards it to the leader.
+ * `tocsin members` lists and changes the members of the cluster. Any member accepts the request; a follower forwards it
+ * to the leader.
  *
- * Promise: exit 0 means that the change is committed; 1 that it was refused, and that a retry would
- * be refused as well; 4 that a retry may succeed, or that there was no answer.
+ * Exit code 0 means that the change is committed. Code 1 means that it was rejected, and that a retry would be rejected
+ * too. Code 4 means that there was no answer, or that a retry may succeed.
  */
 
 import { Command, Option } from 'commander';
@@ -84,7 +84,7 @@ Examples:
   tocsin members finalize
   tocsin members transfer node-3 --url http://10.0.0.7:9093`;
 
-/** Members of an earlier build report neither fitness nor health. */
+/** Nodes of earlier builds report neither `fitness` nor `health`, so the schema does not require them. */
 const listSchema = z.array(
   memberSchema
     .omit({ fitness: true })
@@ -116,7 +116,7 @@ async function listMembers(
 ): Promise<ExitCode> {
   const asked = await fetchMembers(url, timeout, web);
   if (typeof asked === 'string') return failed(asked, io);
-  // Only the leader knows what the others have applied.
+  // Ask the leader too, because only the leader knows how far each member lags.
   const leader = asked.find(({ role }) => role === 'leader');
   const itself =
     leader === undefined

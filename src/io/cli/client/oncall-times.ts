@@ -1,4 +1,7 @@
-/** The times of `tocsin oncall`. One without a zone is a local time of the schedule, read as its `start` is. */
+/**
+ * Parses the time arguments of `tocsin oncall`. A time without a zone is a local time in the zone of the schedule, like
+ * the schedule's `start`.
+ */
 
 import { InvalidArgumentError } from 'commander';
 import { firstShowing } from '../../../projections/on-call/schedules.ts';
@@ -7,7 +10,10 @@ import { localTimeIn, offsetAt } from '../../lib/time/zone.ts';
 import { durationFlag } from '../shared/flag-values.ts';
 import { parseInstant } from '../shared/label-arguments.ts';
 
-/** The instant in the zone of a schedule. A time of day is its next one after `after`. */
+/**
+ * A parsed time. Given the zone of a schedule, it returns epoch milliseconds. A bare time of day means its next
+ * occurrence after `after`.
+ */
 export type WrittenTime = (zone: string, after: number) => number;
 
 const LOCAL =
@@ -24,7 +30,7 @@ export function parseTime(text: string): WrittenTime {
   const { clock, day, zone } = LOCAL.exec(text.toUpperCase())?.groups ?? {};
   const date = day ?? '1970-01-01';
   const local = Date.parse(`${date}T${clock ?? '00:00'}Z`);
-  // `Date.parse` takes 30 February for a day in March.
+  // Check that the date exists, because `Date.parse` reads 30 February as a day in March.
   const isDay = !Number.isNaN(local) && new Date(`${date}T00:00Z`).toISOString().startsWith(date);
   if (!isDay || local < 0 || (day ?? clock) === undefined) throw new InvalidArgumentError(HINT);
   if (zone !== undefined) return fixed(Date.parse(parseInstant(text)));

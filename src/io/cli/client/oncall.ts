@@ -1,4 +1,7 @@
-/** `tocsin oncall`: who is on call, by a running cluster or by a file; overrides; and links to calendars. */
+/**
+ * `tocsin oncall` shows who is on call, according to a running cluster or to a configuration file. It also manages
+ * overrides and links to calendars.
+ */
 
 import { Command, Option } from 'commander';
 import { z } from 'zod';
@@ -215,7 +218,7 @@ async function fileShifts(
 }
 
 async function rostersIn(file: string): Promise<NodeResponse<readonly Roster[]>> {
-  // Loading the reader takes longer than a request to a node.
+  // The configuration reader is imported only here, because loading it takes longer than a request to a node.
   const { readConfigFile } = await import('../../config/files/file.ts');
   const read = await readConfigFile({ file, classicNames: false });
   if (!read.ok) return rejected(read.problems.map(problemText).join('\nerror: '));
@@ -239,7 +242,10 @@ async function override(name: string, person: string, flags: OverrideFlags): Pro
   return idOf(askNode({ method: 'POST', path, body }, overrideIdSchema, flags));
 }
 
-/** The time is that of the node, so that an override from now on is in force even if this machine's clock is ahead. */
+/**
+ * Returns the node's current time and the time zone of the schedule. The node's clock is used so that an override that
+ * starts "now" takes effect at once, even if this machine's clock is ahead.
+ */
 async function clockOf(
   schedule: string,
   flags: NodeFlags,

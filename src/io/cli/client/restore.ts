@@ -1,8 +1,8 @@
 /**
- * `tocsin restore`: makes a data directory from a backup.
+ * `tocsin restore` creates a data directory from a backup.
  *
- * Promise: the file is read to its end and checked before anything is written; a directory that is
- * not empty is never changed; exit 0 means that `tocsin start` can use the directory.
+ * The whole backup is read and checked before anything is written. A directory that is not empty is never changed. Exit
+ * code 0 means that `tocsin start` can use the directory.
  */
 
 import { createReadStream } from 'node:fs';

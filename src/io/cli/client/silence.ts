@@ -1,8 +1,8 @@
 /**
- * `tocsin silence`: the silences of a running cluster, with the verbs of amtool.
+ * `tocsin silence` lists and changes the silences of a running cluster. Its subcommands follow amtool.
  *
- * Promise: what is written to stdout is an id, a table, or JSON that `amtool silence import` and
- * `tocsin silence import` read.
+ * Stdout gets only results: ids, a table, or JSON. Both `amtool silence import` and `tocsin silence import` accept the
+ * JSON of `export`.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -155,7 +155,7 @@ async function listSilences(
   return EXIT.ok;
 }
 
-/** A plain list, as amtool prints and takes it. */
+/** Prints the silences as a plain JSON array, which is the format that amtool prints and imports. */
 async function exportSilences(flags: NodeFlags, io: Terminals): Promise<ExitCode> {
   const asked = await askSilences([], flags);
   if (!asked.ok) return refusal(asked, io);
@@ -205,7 +205,7 @@ async function updateSilence(
   if (!asked.ok) return asked;
   const { status: _status, updatedAt: _updatedAt, ...silence } = asked.value;
   const { comment = silence.comment, duration, end, start = silence.startsAt } = flags;
-  // As amtool has it: a duration counts from the start, or from now where that is past.
+  // As in amtool, a duration counts from the start of the silence, or from now if the start is in the past.
   const from = Math.max(Date.parse(start), Date.now());
   const lasting = duration === undefined ? silence.endsAt : new Date(from + duration).toISOString();
   return post({ ...silence, comment, startsAt: start, endsAt: end ?? lasting }, flags, io);
@@ -225,7 +225,9 @@ async function expireSilence(id: string, flags: NodeFlags): Promise<NodeResponse
   return asked.ok ? { ok: true, value: id } : asked;
 }
 
-/** Prints the id that each step returns; a failed step does not prevent the others. */
+/**
+ * Runs `step` for each id, and prints the id that it returns. A failure is printed and does not stop the remaining ids.
+ */
 async function each(
   ids: readonly string[],
   io: Terminals,
@@ -245,7 +247,7 @@ async function importSilences(
   flags: NodeFlags,
   io: Terminals,
 ): Promise<ExitCode> {
-  // A silence that was written by hand has no id, and is a new one, as for amtool.
+  // A silence without an id, such as a hand-written one, is imported as a new silence. amtool does the same.
   const newIds = new Set<string>();
   const withId = z.looseObject({ id: z.string().nullish() }).transform((silence): unknown => {
     const id = silence.id || randomUUID();

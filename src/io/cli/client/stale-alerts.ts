@@ -1,4 +1,7 @@
-/** Which alerts are stale. The alerts of Alertmanager's API do not say so, but the rules do. */
+/**
+ * Finds out which alerts are stale. Alertmanager's API has no field for that, so the node's list of Prometheus rules is
+ * used.
+ */
 
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import { rulesSchema, type RuleAnswer } from '../../api/rules.ts';
@@ -6,14 +9,17 @@ import { askNode, type NodeFlags } from '../shared/ask-node.ts';
 
 type LabelMap = Readonly<Record<string, string>>;
 
-/** Gives a test for the labels of an alert. No alert is stale if the node does not list its rules. */
+/**
+ * Returns a function that says whether the alert with the given labels is stale. If the node does not list its rules,
+ * no alert is stale.
+ */
 export async function askStaleness(flags: NodeFlags): Promise<(labels: LabelMap) => boolean> {
   const isAnyStale = (await askRules(flags, false)).some(({ stale }) => stale);
   const rules = isAnyStale ? await askRules(flags, true) : [];
   const staleness = new Map<string, boolean>();
   for (const { labels, stale = false, state } of rules.flatMap(({ alerts }) => alerts)) {
     const key = keyOf(labels);
-    // An alert that several rules share is stale only if all of them are.
+    // An alert that several Prometheus rules produce is stale only if it is stale in all of them.
     if (state === 'firing') staleness.set(key, stale && staleness.get(key) !== false);
   }
   return (labels) => staleness.get(keyOf(labels)) === true;

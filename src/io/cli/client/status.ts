@@ -1,9 +1,9 @@
 /**
- * `tocsin status`: prints the status of a running node and its cluster as a table, as kubectl does.
+ * `tocsin status` prints the status of a running node and its cluster, as a table with one row for each member. Members
+ * that do not answer also get a row.
  *
- * Promise: exit 0 means that the node answered and knows a leader; 4 that it knows none, or that
- * there was no answer in time, with the address and the cause in the message. Members that do not
- * answer also have a row.
+ * Exit code 0 means that the node answered and knows a leader. Code 4 means that it knows no leader, or that it did not
+ * answer in time; the error message then has the address and the cause.
  */
 
 import { Command, Option } from 'commander';
@@ -76,7 +76,7 @@ Examples:
   tocsin status
   tocsin status --url http://10.0.0.7:9093/alerts -o json`;
 
-/** Requests the status and prints it; returns the exit code. */
+/** Requests and prints the status, and returns the exit code. */
 export async function status(
   { url, timeoutMs, format, web }: StatusArgs,
   { stdout, stderr }: Terminals,
@@ -123,7 +123,7 @@ export async function status(
       ...(seen.senders === undefined ? [] : ['', ...tableLines(SENDER_COLUMNS, seen.senders)]),
       ...announcementLines(seen),
       ...answers.toSorted(byName).flatMap(reloadLines),
-      // A leader of an earlier release does not know of an upgrade.
+      // Look at all members, because a leader that still runs an earlier release does not report the upgrade.
       ...upgradeLines([seen, ...answers].find(({ upgrade }) => upgrade?.canGoBack)?.upgrade),
     ]);
   }
@@ -138,7 +138,7 @@ export async function status(
   return EXIT.unavailable;
 }
 
-/** The fields of the answer that are read. Members of an earlier build may not have the others. */
+/** Only the fields that this command reads. Members of an earlier build may lack the other fields. */
 const nodeSchema = nodeStatusSchema
   .pick({
     name: true,
@@ -200,7 +200,9 @@ interface Row {
   /** Null for a member that did not answer. */
   readonly node: NodeAnswer | null;
   readonly nodeId?: string;
-  /** The member whose data about the others is shown: the leader, if it answered. */
+  /**
+   * The status that supplies the lag and clock offset of all members. It comes from the leader if the leader answered.
+   */
   readonly seen: NodeAnswer;
 }
 
@@ -221,7 +223,7 @@ function announcementLines({ failedAnnouncements = [] }: NodeAnswer): readonly s
 }
 
 function reloadLines({ failedReload, failedReloads, name }: NodeAnswer): readonly string[] {
-  // An earlier build has no list.
+  // An earlier build reports a single `failedReload` instead of the list.
   const all = failedReloads ?? [failedReload ?? []].flat();
   return all.flatMap((failed) => failedLines(name, failed));
 }

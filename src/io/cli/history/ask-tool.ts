@@ -1,4 +1,7 @@
-/** `--url` in place of a data directory: a running node runs the tool on its own data, and its output is printed here. */
+/**
+ * Implements `--url` for the history tools. A running node executes the tool on its own data directory, and the output
+ * is printed here.
+ */
 
 import type { Readable } from 'node:stream';
 import { InvalidArgumentError } from 'commander';
@@ -11,26 +14,35 @@ import { Output } from '../shared/render-output.ts';
 import { formatOf, problemOfReport, writeReport } from './report-file.ts';
 import { connectOptions, type WebClient } from '../shared/web-client.ts';
 
-/** The node may answer another query first, and the first line of a long log takes a while. */
+/**
+ * The timeout is long because the node may answer another query first, and may read a long log before it has any
+ * output.
+ */
 const TIMEOUT_MS = 300_000;
 
 const OWN_FLAGS = ['--url', '--web-client-config'] as const;
-/** The file of a report, which is written on this machine. */
+/**
+ * The flag that names the output file of `tocsin report`. It is not sent to the node, because the file is written on
+ * this machine.
+ */
 const FILE_FLAG = '--out';
 
 interface Given {
   readonly own: ReadonlyMap<string, string>;
-  /** The remaining arguments, for the tool. */
+  /** The remaining arguments, which are sent to the node. */
   readonly args: readonly string[];
 }
 
-/** The node that is asked, and how. */
+/** The URL of the node, and the credentials and TLS settings for reaching it. */
 interface AskedNode {
   readonly url: string;
   readonly web: WebClient | undefined;
 }
 
-/** `args` begin with the name of the tool. */
+/**
+ * Runs a tool on the node that `--url` names, prints its output, and returns its exit code. The first element of `args`
+ * is the name of the tool.
+ */
 export async function askTool(
   args: readonly string[],
   { stderr, stdout }: Terminals,
@@ -50,7 +62,7 @@ export async function askTool(
   const refused = file === undefined ? null : await problemOfReport(file, diagnostics);
   if (refused !== null) return refused;
   const [name = '', ...flags] = rest;
-  // The last format counts, so the one on the command line wins.
+  // The format that the file name implies goes first. The last `--output` wins, so the user's flag overrides it.
   const format = file === undefined ? [] : [`--output=${formatOf(file)}`];
   const query = new URLSearchParams();
   for (const arg of [name, ...format, ...flags]) query.append('arg', arg);
@@ -70,7 +82,7 @@ export async function askTool(
       await diagnostics.lines([`error: ${errorText(url, { status, json })}`]);
       return status === 429 || status >= 500 ? EXIT.unavailable : EXIT.refused;
     }
-    // The request is aborted when the reader closes the output.
+    // The body emits an error if the request is aborted because the reader closed the output. That error is expected.
     body.on('error', () => undefined);
     let report = '';
     for await (const text of linesOf(body)) {
@@ -96,7 +108,7 @@ export async function askTool(
   }
 }
 
-/** Throws InvalidArgumentError with the flag that cannot be read. */
+/** Parses `--url` and `--web-client-config`. Throws an InvalidArgumentError that names the invalid flag. */
 function readNode(own: ReadonlyMap<string, string>): AskedNode {
   const read = <T>(flag: (typeof OWN_FLAGS)[number], parse: (text: string) => T): T => {
     const text = own.get(flag) ?? '';

@@ -1,4 +1,4 @@
-/** The definitions of the API in `tocsin config show` and `tocsin config diff`. */
+/** Formats and compares the definitions that the API owns, for `tocsin config show` and `tocsin config diff`. */
 
 import { stringify } from 'yaml';
 import { definitionKey, singular } from '../../../commands/definitions.ts';
@@ -14,13 +14,16 @@ import { definitionChanges } from '../../replay/timeline/configuration-changes.t
 
 export const DEFINITIONS_UNKNOWN = 'the definitions of the API are not known: entries are missing';
 
-/** As sections of a file, without secrets; empty without any. */
+/**
+ * Returns the definitions as YAML sections of a configuration file, with secrets redacted. Returns '' if there are no
+ * definitions.
+ */
 export function definitionsText(puts: readonly Put[]): string {
   return puts.length === 0 ? '' : redactSecrets(stringify(sectionsOf(puts), { lineWidth: 0 }));
 }
 
 export interface DefinitionsDifference {
-  /** Of the definitions that differ, on each side. */
+  /** The YAML of the definitions that differ, before and after. */
   readonly texts: readonly [before: string, after: string];
   readonly sentences: readonly string[];
 }

@@ -1,9 +1,9 @@
 /**
- * `tocsin config`: which configuration and which definitions of the API were in force at which time, who
- * applied them, and what they changed.
+ * `tocsin config` shows which configuration and which API definitions were in force at a given time, who applied them,
+ * and what they changed.
  *
- * Promise: the directory is only read, also while a node runs on it; secrets are redacted; exit 0 only when
- * the whole log could be read.
+ * The data directory is only read, so a node may be running on it. Secrets are redacted. The exit code is 0 only if the
+ * whole log could be read.
  */
 
 import { createHash } from 'node:crypto';
@@ -141,7 +141,7 @@ async function log(
   format: Format,
 ): Promise<ExitCode> {
   const rows: LogRow[] = [];
-  /** The number of the first configuration with a content, by the hash of that content. */
+  /** Maps the hash of a configuration's content to the number of the first configuration with that content. */
   const first = new Map<string, number>();
   let before: Applied | null = null;
   let stateBefore: Revision['state'] = null;
@@ -152,7 +152,7 @@ async function log(
     if (isReload) {
       const changes = before === null ? ['first'] : changesBetween(before, command);
       const hash = createHash('sha256').update(contentOf(command)).digest('hex');
-      // An earlier one with the same text and settings: a roll-back, or a reload that changed nothing.
+      // An earlier configuration with the same text and settings means a rollback, or a reload that changed nothing.
       const sameAs = first.get(hash) ?? null;
       if (sameAs === null) first.set(hash, number);
       rows.push({ number, index, at, by, origin: command.origin, changes, sameAs });
@@ -171,7 +171,8 @@ async function log(
           ...(shown !== null && { replaced: JSON.parse(shown) as Record<string, unknown> }),
         });
       } else {
-        // In a table each change is a row without a number, and its actor has a column.
+        // In a table, each change of a definition gets a row without a number. The actor is removed from the text,
+        // because it has a column.
         const text = `${whoText(event)} ${detailText(event).replace(actorSuffix(event.actor), '')}`;
         const texts = shown === null ? [text] : [text, `it was ${shown}`];
         rows.push({ number: 0, index, at, by, origin: '', changes: texts, sameAs: null });
@@ -212,7 +213,7 @@ async function show(session: Session, name: string): Promise<ExitCode> {
   await session.out.lines([redactSecrets(file.command.source).trimEnd()]);
   const defined = state === null ? '' : definitionsText(definitionsIn(state)).trimEnd();
   if (defined === '') return EXIT.ok;
-  // As comments, so that the output is still the file.
+  // The definitions are printed as comments, so that the output remains usable as the configuration file.
   const lines = ['Definitions of the API:', ...defined.split('\n')];
   await session.out.lines(['', ...lines.map((line) => `# ${line}`)]);
   return EXIT.ok;
@@ -247,7 +248,7 @@ async function diff(session: Session, from: string, to: string): Promise<ExitCod
   return EXIT.ok;
 }
 
-/** Two files of 4 MB without a common line would take minutes. */
+/** The time limit for a diff. Comparing two files of 4 MB with no line in common would take minutes. */
 const DIFF_MS_MAX = 5_000;
 
 function patchLines(
@@ -266,8 +267,8 @@ function headOf({ at, by, file, index, isReload }: Revision): string {
 }
 
 /**
- * The named configurations, in the order of the names; or an exit code, after the error was
- * printed.
+ * Returns the configuration that each of `names` refers to, in the same order. On failure, prints an error and returns
+ * an exit code.
  */
 async function choose(
   session: Session,
@@ -304,7 +305,7 @@ async function choose(
 type Wanted = Point | { readonly kind: 'number'; readonly number: number };
 
 async function wantedBy(name: string, { clock, recording }: Session): Promise<Parsed<Wanted>> {
-  // These two are found by their position.
+  // No configuration has the number 0. `choose` resolves these two names itself, from the end of the log.
   if (name === 'latest' || name === 'previous') return good({ kind: 'number', number: 0 });
   const parsed = parsePoint(name, clock);
   if (!parsed.ok) return bad(parsed.message, `${parsed.hint}, latest or previous`);
@@ -314,15 +315,18 @@ async function wantedBy(name: string, { clock, recording }: Session): Promise<Pa
     : pointIn(recording, value);
 }
 
-/** Called in the order of the log: the last configuration for which it returns true is chosen. */
+/**
+ * Returns whether a revision is a candidate for `want`. Revisions are tested in log order, and the last candidate is
+ * chosen.
+ */
 function isInForce(want: Wanted, { at, file, index, isReload }: Revision): boolean {
   if (want.kind === 'number') return isReload && want.number === file.number;
   return want.kind === 'index' ? index <= want.index : at <= want.at;
 }
 
 /**
- * Integrations that would notify about other alerts, of those that fired when the later
- * configuration was applied.
+ * Returns a sentence for each integration that gains or loses alerts between revisions `a` and `b`. Only the alerts
+ * that were firing when the later revision was applied are considered.
  */
 async function movedAlerts(
   recording: Recording,
@@ -349,7 +353,10 @@ async function movedAlerts(
   return [...said(lost, 'no longer gets'), ...said(gained, 'now gets')];
 }
 
-/** An alert of a check has the labels that this configuration gives it; none where it lacks the check. */
+/**
+ * Returns the keys of the integrations that `config` routes an alert to. An alert of a check is routed by the labels
+ * that `config` would give it, and goes nowhere if `config` lacks the check.
+ */
 function integrationsFor(config: Config, alert: Alert): readonly string[] {
   const labels = labelsUnder(config, alert);
   if (labels === null) return [];
@@ -365,7 +372,7 @@ function labelsUnder(config: Config, { labels, origin }: Alert): Labels | null {
   if (origin === null || (origin.kind ?? 'expression') !== 'expression') return labels;
   const all = namesakesOf(config, labels).map((each) => each.labels);
   const severity = labelValue(labels, 'severity');
-  // Checks may share a name: one with the same labels is the same check.
+  // Several checks may share a name. Prefer the check with the same labels, then the check with the same severity.
   return (
     all.find((each) => sameLabels(each, labels)) ??
     all.find((each) => labelValue(each, 'severity') === severity) ??

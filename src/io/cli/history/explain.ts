@@ -1,8 +1,8 @@
 /**
- * `tocsin explain ALERT`: the history of one alert from the recorded log: its breach, when it
- * fired, which receivers were notified, what delayed that, and why others were not.
+ * `tocsin explain ALERT` tells the history of one alert from the recorded log: when its breach began, when it fired,
+ * which receivers were notified, what delayed them, and why other receivers were not notified.
  *
- * Promise: exit 0 only where the alert was found and all of the range is known.
+ * The exit code is 0 only if the alert was found and the whole range is known.
  */
 
 import { Command, Option } from 'commander';
@@ -126,13 +126,16 @@ async function explainRecording(
   return EXIT.refused;
 }
 
-/** Whether a receiver had this name when something was sent to it. */
+/**
+ * Returns whether any line of the stories mentions the receiver `name`. The current configuration may no longer have
+ * that receiver.
+ */
 function isNamedIn({ stories }: Stories, name: string): boolean {
   const isNamed = (other: string): boolean => other === name || other.startsWith(`${name}/`);
   return stories.some(({ lines }) => lines.some(({ receiver }) => isNamed(receiver)));
 }
 
-/** More stories than this are a list. */
+/** If more alerts than this match, the output is a table with one row for each alert instead of their full stories. */
 const STORIES_TOLD = 3;
 
 function linesOf(stories: Stories, flags: Flags): readonly string[] {
@@ -163,7 +166,7 @@ function linesOf(stories: Stories, flags: Flags): readonly string[] {
   return terminalLines(columns, overviewRows(stories), terminalWidth());
 }
 
-/** Leaves out events of other receivers; events of the alert itself stay. */
+/** Returns the story without the lines about other receivers. Lines about the alert itself are kept. */
 function about(story: Story, receiver: string | undefined): Story {
   if (receiver === undefined) return story;
   const isOwn = (name: string): boolean =>

@@ -1,9 +1,9 @@
 /**
- * `tocsin export DATA-DIR --out FOLDER`: one incident as a small data directory, to keep longer than the retention
- * and to give to others.
+ * `tocsin export DATA-DIR --out FOLDER` copies one incident into a small data directory. The copy can be kept beyond
+ * the retention period, or given to others.
  *
- * Promise: the directory is only read; the folder is complete or does not exist, and an existing
- * one is never changed.
+ * The source directory is only read. The output directory is written completely or not at all, and a directory that
+ * already has files is never changed.
  */
 
 import { mkdir, readdir, rename } from 'node:fs/promises';
@@ -78,7 +78,7 @@ export interface ExportArgs {
   readonly directory: string;
   readonly range: WrittenRange;
   readonly out: string;
-  /** Labels whose values a redacted export keeps; null for one that is not redacted. */
+  /** The labels whose values a redacted export keeps. Null means that the export is not redacted. */
   readonly keptLabels: readonly string[] | null;
 }
 

@@ -1,8 +1,8 @@
 /**
- * `tocsin message DATA-DIR NOTIFICATION`: the text that a receiver got, rendered again from the
- * recorded log.
+ * `tocsin message DATA-DIR NOTIFICATION` shows the text that a receiver got, by rendering it again from the recorded
+ * log.
  *
- * Promise: nothing is sent, and no secret is shown; exit 0 only if there is a text.
+ * Nothing is sent, and no secret is shown. The exit code is 0 only if the text could be rendered.
  */
 
 import { Command, InvalidArgumentError, Option } from 'commander';
@@ -60,7 +60,10 @@ Examples:
   tocsin message /var/lib/tocsin 45.0
   tocsin message /var/lib/tocsin 47 -o json`;
 
-/** The index of the decision, and the position of the notification in its entry; or the index of any entry about it. */
+/**
+ * Matches a notification id such as `45.0`: the index of the deciding entry, and the notification's position in that
+ * entry. Also matches a bare entry index.
+ */
 const ID = /^#?([1-9]\d{0,14})(\.\d{1,6})?$/;
 
 function parseId(text: string): Asked {
@@ -75,7 +78,10 @@ function parseId(text: string): Asked {
 
 interface Asked {
   readonly index: number;
-  /** Null for all notifications whose decision, attempt or outcome is in the entry. */
+  /**
+   * The notification id. Null selects all notifications that have a decision, an attempt or an outcome in the entry at
+   * `index`.
+   */
   readonly id: string | null;
 }
 
@@ -121,7 +127,8 @@ async function printMessage(
   const damages: string[] = [];
   const found: Found | null =
     (await stateAt(recording, point, { damages })) ?? (await stateThatOwes(recording, id));
-  // A log begins with entries of consensus, before which and in which there is no state.
+  // A log begins with Raft's own entries, which have no state. An index among those has no notification, and is not an
+  // unknown part.
   const isBefore = recording.segments[0] === 1 && (await entryUpTo(recording, point)) === null;
   if (found === null && !isBefore) {
     await diagnostics.lines([
@@ -152,14 +159,20 @@ async function printMessage(
   return found.replay === undefined ? EXIT.ok : exitOf(found.replay);
 }
 
-/** What the reader sees, then the body, which for a mail is readable itself. */
+/**
+ * Returns the heading, the title and text as a person sees them, and then the raw request. A mail is readable as it is,
+ * so it is printed only once.
+ */
 function messageLines(head: string, { readable, text }: RenderedMessage): readonly string[] {
   if (text.startsWith('Subject: ')) return [head, text];
   const parts = [readable.title, readable.text].filter((part) => part !== '');
   return [head, ...parts.flatMap((part) => [part, '']), 'Request:', text];
 }
 
-/** To whom a step, a fallback or a digest went, and who had acknowledged by then; empty for any other notification. */
+/**
+ * Describes the on-call context of an escalation step, a fallback or a digest: who received it, and who had
+ * acknowledged by then. Returns '' for other notifications.
+ */
 function onCallText(row: Notification | undefined): string {
   if (row?.onCall === undefined) return '';
   const { acknowledged = [], escalation } = row.onCall;
@@ -175,8 +188,9 @@ function onCallText(row: Notification | undefined): string {
 }
 
 /**
- * Where the state of its decision is gone: that of the next snapshot, if the notification is still owed there under
- * the same configuration. Its time is that of the decision.
+ * Finds a state to render a notification from, when the state at its decision is no longer known. The next snapshot
+ * serves if the notification is still pending in it and its configuration has not changed; otherwise returns null. The
+ * returned time is the time of the decision.
  */
 async function stateThatOwes(recording: Recording, id: string): Promise<Found | null> {
   const decidedIndex = Number.parseInt(id, 10);
@@ -202,7 +216,7 @@ function messageIn(
   return recordedMessage(state, options);
 }
 
-/** Messages contain the address of the member if the configuration has no external URL. */
+/** Returns the HTTP address of a member. Messages link to such an address if the configuration has no external URL. */
 function addressIn(state: State): string {
   for (const [, { http }] of entries(state.members)) if (http !== '') return `http://${http}`;
   return '';

@@ -1,8 +1,8 @@
 /**
- * `tocsin noise DATA-DIR`: which alerts fired and flapped most, which receivers were notified, and
- * which notifications were unnecessary.
+ * `tocsin noise DATA-DIR` shows which alerts fired and flapped most, which receivers were notified, and which
+ * notifications were unnecessary.
  *
- * Promise: the directory is only read; exit 0 only where all of the range is known.
+ * The data directory is only read. The exit code is 0 only if the whole range is known.
  */
 
 import { Command, InvalidArgumentError, Option } from 'commander';
@@ -110,7 +110,7 @@ function columnsFor(by: readonly string[], hasPeople: boolean): readonly Column<
     text: (row) => row.by[name] ?? '',
   }));
   if (!hasPeople) return [...names, ...OF_ALERTS, ...OF_DELIVERIES];
-  // A person has no firings.
+  // Firings belong to alerts and not to people, so a table by person omits those columns.
   return by.includes('person')
     ? [...names, ...OF_PEOPLE, ...OF_DELIVERIES]
     : [...names, ...OF_ALERTS, ...OF_DELIVERIES, ...OF_PEOPLE];

@@ -1,6 +1,6 @@
 /**
- * The flags with which every command that reads a recording takes a point or a range, and their texts
- * as points.
+ * Defines and parses the flags that select a point or a range of the log. All commands that read a recording share
+ * them.
  */
 
 import { InvalidArgumentError, Option, type Command } from 'commander';
@@ -11,12 +11,12 @@ import { zoneNamed } from '../../lib/time/zone.ts';
 import { env } from '../shared/environment.ts';
 import { durationFlag } from '../shared/flag-values.ts';
 
-/** What {@link rangeOptions} give. */
+/** The values of the flags that {@link rangeOptions} defines. */
 export interface RangeFlags extends ZoneFlag {
   readonly from?: string;
   readonly to?: string;
   readonly around?: string;
-  /** Milliseconds. */
+  /** The time on each side of `around`, in milliseconds. */
   readonly within?: number;
 }
 
@@ -24,7 +24,7 @@ export interface ZoneFlag {
   readonly tz?: string;
 }
 
-/** For the help of commands that take points. */
+/** The paragraph of help that explains points, for every command that accepts them. */
 export const POINT_HELP = `
 A point is an index (1200), a time (2026-01-05T03:00:00Z; 03:00 for today), @1767582000 in seconds or
 @1767582000123ms in milliseconds since 1970, -2h, now, config:3 (where the third configuration was
@@ -59,7 +59,7 @@ export function clockOf({ tz }: ZoneFlag): Clock {
   return { now: Date.now(), zone: tz ?? null };
 }
 
-/** Ends the program with a usage error if the texts are not a valid range. */
+/** Parses the range flags. Exits with a usage error if they are not a valid range. */
 export function rangeOf(flags: RangeFlags, command: Command): ReadRange {
   const { around, from, to, within: withinMs } = flags;
   return valueOr(parseRange({ around, from, to, withinMs }, clockOf(flags)), command);
@@ -69,7 +69,7 @@ function valueOr<Value>(parsed: Parsed<Value>, command: Command): Value {
   return parsed.ok ? parsed.value : command.error(`error: ${sentenceOf(parsed)}`);
 }
 
-/** The problem, with its hint if there is one. */
+/** Formats a problem as its message, followed by its hint if it has one. */
 export function sentenceOf({ hint, message }: { readonly hint: string; readonly message: string }) {
   return hint === '' ? message : `${message} (hint: ${hint})`;
 }

@@ -1,11 +1,13 @@
-/** A receiver that a flag names: a misspelt name must not look like a receiver without events. */
+/**
+ * Validates a receiver name from the command line. Otherwise a misspelt name would look like a receiver without events.
+ */
 
 import { integrationKey } from '../../../commands/config.ts';
 import type { State } from '../../../projections/state.ts';
 
 /**
- * What is wrong with the name of a receiver, or with the key of one of its integrations; null where a configuration of
- * these states has it, or none of them has a configuration.
+ * Returns an error message if `asked` names neither a receiver nor an integration in the configuration of any of
+ * `states`. Returns null if the name exists, or if no state has a configuration.
  */
 export function receiverProblem(asked: string, states: readonly (State | null)[]): string | null {
   const configs = states.flatMap((state) => state?.config?.command.config ?? []);

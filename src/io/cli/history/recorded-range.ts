@@ -1,4 +1,4 @@
-/** Opens the record of a data directory, for a command that reads it once. */
+/** Opens a data directory as a recording for the duration of one command. */
 
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import type { Range } from '../../replay/recording/point.ts';
@@ -8,7 +8,10 @@ import type { Terminals } from '../shared/command-io.ts';
 import { sentenceOf } from './range-options.ts';
 import { Output } from '../shared/render-output.ts';
 
-/** Returns the result of `run`, or prints what is wrong with the directory. */
+/**
+ * Opens the recording, calls `run`, and closes the recording. If the directory cannot be opened, prints the reason and
+ * returns its exit code.
+ */
 export async function inRecording(
   directory: string,
   { lastIndex, stderr }: Pick<Terminals, 'lastIndex' | 'stderr'>,
@@ -28,7 +31,7 @@ export async function inRecording(
   }
 }
 
-/** The same for a command that reads a range, which may be wrong, too. */
+/** Like {@link inRecording}, but also resolves the range that the user wrote. An invalid range is a usage error. */
 export function inRange(
   { directory, written }: { readonly directory: string; readonly written: WrittenRange },
   io: Pick<Terminals, 'lastIndex' | 'stderr'>,

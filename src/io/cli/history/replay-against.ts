@@ -1,9 +1,9 @@
 /**
- * `tocsin replay A --against B`: folds two recorded logs and prints how their decisions differ, such
- * as those of a cluster and of its shadow.
+ * `tocsin replay A --against B` folds two recorded logs and prints how their decisions differ. A typical use is to
+ * compare a cluster with its shadow.
  *
- * Promise: both directories are only read. The differences go to stdout, all else to stderr; the
- * exit code is 0 only when both logs are complete and have the same notifications.
+ * Both directories are only read. The differences go to stdout, and everything else goes to stderr. The exit code is 0
+ * only if both logs are complete and have the same notifications.
  */
 
 import type { Muted } from '../../../commands/decisions.ts';
@@ -44,22 +44,22 @@ import { counted } from '../../lib/text/counted.ts';
 export interface AgainstArgs {
   readonly a: string;
   readonly b: string;
-  /** Epoch milliseconds, as the flags say; null for as far as there is something to compare. */
+  /** The range from the flags, in epoch milliseconds. A null bound extends as far as the logs can be compared. */
   readonly from: number | null;
   readonly to: number | null;
   readonly alert: AlertQuery | null;
   readonly toleranceMs: number;
-  /** Whether the logs may be of two unrelated clusters. */
+  /** Whether the logs are allowed to come from two unrelated clusters. */
   readonly isOtherCluster: boolean;
   readonly format: Format;
 }
 
-/** Compares two directories; returns the exit code. */
+/** Compares the two directories, and returns the exit code. */
 export async function replayAgainst(args: AgainstArgs, terminals: Terminals): Promise<ExitCode> {
   const stderr = new Output(terminals.stderr);
   const recordings: Recording[] = [];
   try {
-    // Both are opened before one is folded: a wrong name is reported at once.
+    // Open both directories before folding either, so that a wrong path is reported at once.
     for (const directory of [args.a, args.b]) {
       const opened = await openRecording(directory);
       if (!opened.ok) {
@@ -85,10 +85,14 @@ export async function replayAgainst(args: AgainstArgs, terminals: Terminals): Pr
   }
 }
 
-/** How long an entry may take from its time to the disk of a member. */
+/** The time allowed between the timestamp of an entry and its arrival on the disk of a member. */
 const WRITE_MS = 1_000;
 
-/** Fixes the ends of the logs. Where one grows meanwhile, the range ends before: the other was read too early for that. */
+/**
+ * Fixes the end of each log, and returns the end of the range to compare. If a log grew during this call, the range
+ * ends shortly before the call began. Otherwise the newest entries of one log would be missing from the other only
+ * because it was read earlier.
+ */
 async function commonEnd(
   recordings: readonly Recording[],
   to: number | null,
@@ -104,14 +108,17 @@ async function commonEnd(
 
 type Relation = 'same' | 'shadow' | 'unrelated';
 
-/** A recovered cluster continues under the id of a later epoch; a shadow has its own id. */
+/**
+ * Returns how two cluster ids are related. A recovered cluster keeps its id with a later epoch, and counts as the same
+ * cluster. A shadow has a separate id.
+ */
 function relationOf(a: string | null, b: string | null): Relation {
   if (a === null || b === null) return 'unrelated';
   if (epochOf(a).origin === epochOf(b).origin) return 'same';
   return [a, b].some((id) => id.startsWith(SHADOW_MARK)) ? 'shadow' : 'unrelated';
 }
 
-/** How the id of a cluster of shadows begins, as src/io/node/cluster/cluster-id.ts has it for ever. */
+/** The prefix of the cluster id of a shadow. src/io/node/cluster/cluster-id.ts defines it, and it never changes. */
 const SHADOW_MARK = 'shadow-';
 
 function unrelated(a: Recording, b: Recording): string {
@@ -138,13 +145,13 @@ async function report(
   const stderr = new Output(terminals.stderr);
   const { toleranceMs } = args;
   const range: Span = {
-    // Before one of the logs begins, or is known, there is nothing to compare with.
+    // The comparison starts where both logs are known.
     from: Math.max(args.from ?? 0, knownSince(a.run), knownSince(b.run)),
     to: args.to ?? Infinity,
   };
   const unknown = { a: spansOf(a.run), b: spansOf(b.run) };
   const isCommon = range.from <= Math.min(range.to, a.run.endedAt, b.run.endedAt);
-  // An event that only one of them can have recorded is not a difference.
+  // If the logs do not overlap, compare nothing. An event that only one log could have recorded is not a difference.
   const scope = { range: isCommon ? range : NEVER, toleranceMs, unknown };
   const comparison = compare(a.decisions, b.decisions, scope);
   await new Output(terminals.stdout).lines(linesOf(comparison, { a, b, range }, args));
@@ -164,11 +171,11 @@ async function report(
 
 const NEVER: Span = { from: Infinity, to: -Infinity };
 
-/** Since when a log is known; Infinity where it never is. */
+/** Returns the time from which a log is known, or Infinity if no part of it is. */
 function knownSince({ unknownOfAll, beganAt }: Replay): number {
   const beginning = unknownOfAll.find(({ cause }) => cause === 'before the log');
   if (beginning === undefined) return beganAt;
-  // An entry of the same millisecond as the last unknown one may be that one.
+  // Start one millisecond later, because the last unknown entry has the time `toAt`.
   return beginning.to === null ? Infinity : beginning.toAt + 1;
 }
 
@@ -225,7 +232,8 @@ async function read(
   };
   const alertFilter = alert === null ? null : new AlertFilter(alert);
   const onProgress = (index: number): void => progress.at(index);
-  // An event may be inside the range in one log, and outside of it in the other.
+  // Read a margin around the range, because the same event may fall inside the range in one log and just outside it in
+  // the other.
   const marginMs = Math.max(LATE_MS_MAX, toleranceMs);
   const decisions = new Decisions();
   const run = new Replay(recording, {
@@ -241,7 +249,7 @@ async function read(
   return { name, directory, run, decisions, tookMs: performance.now() - began };
 }
 
-/** Notifications after the end of a log that ends early are not differences. */
+/** Returns a note if some differences exist only because one log ends before the other. */
 function beyondTheEnd(
   { differences }: Comparison,
   a: Side,
@@ -260,7 +268,7 @@ function beyondTheEnd(
   ];
 }
 
-/** `12 notifications the same, 1 only in A, 2 only in B, 0 later than 30s` */
+/** Returns the summary line, such as `12 notifications the same, 1 only in A, 2 only in B, 0 later than 30s`. */
 function verdict({ same, onlyInA, onlyInB, later }: Comparison, toleranceMs: number): string {
   const counts = [
     `${counted(same, 'notification')} the same`,
@@ -318,7 +326,7 @@ function columnsFor(labels: LabelsOf): readonly Column<Difference>[] {
   ];
 }
 
-/** A notification may have thousands of alerts; the first few identify it. */
+/** The number of alerts listed for one notification. It may have thousands, and the first few identify it. */
 const ALERTS_SHOWN = 3;
 
 function alertsText({ firing, resolved }: Content, labelsOf: LabelsOf, nameOf = shortName): string {
@@ -355,7 +363,10 @@ function whyText(
   return `${other} ${verb} at ${when}: ${reason}${alerts}${mutedText}`;
 }
 
-/** What the notification of the other log lacks, and what it has in addition. */
+/**
+ * Describes how the other log's notification (`instead`) differs from `notification`: which alerts it lacks, and which
+ * it adds.
+ */
 function otherAlertsText(notification: Decision, instead: Decision, labels: LabelsOf): string {
   const only = (word: string, one: Decision, other: Decision): string => {
     const text = alertsText(alertsOnlyIn(one, other), labels, alertName);

@@ -1,8 +1,7 @@
 /**
- * The timeline as text: a table that is printed while it grows, cells for other programs, JSON lines, or one JSON
- * document.
+ * Formats the timeline of `tocsin replay` as a table, CSV, Markdown, JSON lines or one JSON document.
  *
- * Promise: the first lines do not wait for the last, and memory does not grow with the log.
+ * All formats are streamed: the first lines are printed before the replay ends, and memory does not grow with the log.
  */
 
 import { eventJson } from '../../replay/timeline/event-json.ts';
@@ -24,15 +23,17 @@ export type Summary = Readonly<Record<string, unknown>>;
 export interface PrintOptions {
   readonly format: Format;
   readonly isColored: boolean;
-  /** The width of the terminal; without it, lines are not shortened. */
+  /** The width of the terminal. If undefined, lines are not shortened. */
   readonly width?: number | undefined;
-  /** The time zone of tables; null or left out is UTC. JSON is always in UTC. */
+  /** The time zone of tables. Null or undefined means UTC. JSON is always in UTC. */
   readonly zone?: string | null;
-  /** Names what mutes an alert, as of the event that was given last. */
+  /**
+   * Turns a recorded cause of muting into a readable name. It looks the cause up in the state at the most recent event.
+   */
   readonly causeText?: (recorded: string) => string;
 }
 
-/** The lines of a replay in a format; `summary` is called after the last event. */
+/** Yields the output lines of a replay in the chosen format. `summary` is called after the last event. */
 export async function* linesOf(
   events: AsyncIterable<TimelineEvent>,
   summary: () => Summary,
@@ -83,7 +84,10 @@ async function* each(events: AsyncIterable<TimelineEvent>): AsyncGenerator<Repea
   for await (const event of events) yield { event, times: 1, since: event.at };
 }
 
-/** Widths are those of the rows printed first; a wider cell later only shifts its own line. */
+/**
+ * Column widths are measured on this many rows before printing starts. A wider cell in a later row shifts only its own
+ * line.
+ */
 const MEASURED_ROWS = 200;
 
 interface Row {
@@ -98,7 +102,7 @@ async function* tableLines(
   let waiting: Row[] | null = [];
   let widths: readonly number[] = TITLES.map((title) => title.length);
   for await (const each of repeated) {
-    // Names are those of this event, so the cells are made before the next one is read.
+    // Build the cells before reading the next event, because `causeText` uses the state at the current event.
     const row = { what: each.event.what, cells: cellsOf(each, options).map(cellText) };
     if (waiting === null) {
       yield rowLine(row, widths, options);
@@ -148,7 +152,7 @@ function rowLine(
   return color === undefined ? line : `\u001b[${color}m${line}\u001b[0m`;
 }
 
-/** Shorter details are useless: when less width is left, they get a line of their own. */
+/** The minimum useful width of the DETAIL column. If less width is left, each detail is printed on a separate line. */
 const DETAIL_MIN = 40;
 
 function isNarrow(widths: readonly number[], width: number | undefined): boolean {
@@ -157,7 +161,8 @@ function isNarrow(widths: readonly number[], width: number | undefined): boolean
 }
 
 /**
- * Emphasizes important rows: notifications in bold, firing alerts in red, resolved ones in green.
+ * The ANSI styles that emphasize important rows, such as bold for notifications, red for firing and green for resolved
+ * alerts.
  */
 const COLORS: Partial<Readonly<Record<EventKind, string>>> = {
   firing: '31',
@@ -169,7 +174,7 @@ const COLORS: Partial<Readonly<Record<EventKind, string>>> = {
   gap: '35',
 };
 
-/** The widths of all cells but the last, whose width does not matter. */
+/** Returns the width of each column except the last, which needs no padding. `least` has the minimum widths. */
 function widthsOf(rows: readonly Row[], least: readonly number[]): readonly number[] {
   return least.map((width, i) =>
     rows.reduce(
@@ -179,5 +184,8 @@ function widthsOf(rows: readonly Row[], least: readonly number[]): readonly numb
   );
 }
 
-/** A single alert with many labels must not push the details of all others off the screen. */
+/**
+ * The maximum width of a column. Otherwise one alert with many labels would push the details of all rows off the
+ * screen.
+ */
 const WIDTH_MAX = 60;

@@ -1,8 +1,8 @@
 /**
- * A progress bar on a terminal, and nothing for other outputs.
+ * Draws a progress bar for a replay, if the output is a terminal.
  *
- * The number of entries is unknown before the log is read, so the bar counts segments, and the
- * entries within one.
+ * The number of entries is unknown before the log is read. The bar therefore measures progress in segments, and in
+ * entries within the current segment.
  */
 
 import type { Writable } from 'node:stream';
@@ -15,14 +15,14 @@ export class Progress {
   #drawnAt = -Infinity;
   #isDrawn = false;
 
-  /** `segments`: the first index of each, ascending. */
+  /** `segments` has the first index of each segment, in ascending order. */
   constructor(stream: Writable & { readonly isTTY?: boolean }, segments: readonly number[]) {
     this.#stream = stream;
     this.#isShown = stream.isTTY === true;
     this.#segments = segments;
   }
 
-  /** The replay has come to an index. */
+  /** Reports that the replay has reached `index`, and redraws the bar if that is due. */
   at(index: number): void {
     if (!this.#isShown) return;
     const now = performance.now();
@@ -34,7 +34,7 @@ export class Progress {
     this.#stream.write(`\r[${bar}] entry ${index.toLocaleString('en-US')}`);
   }
 
-  /** Removes the bar, so that the next output has its own line. */
+  /** Erases the bar, so that the next output starts on an empty line. */
   clear(): void {
     if (this.#isDrawn) this.#stream.write('\r\u001b[K');
     this.#isDrawn = false;
@@ -51,5 +51,5 @@ export class Progress {
 }
 
 const WIDTH = 30;
-/** Ten times a second is smooth enough. */
+/** The minimum time between two redraws. Ten redraws a second look smooth. */
 const REDRAW_MS = 100;

@@ -1,6 +1,6 @@
 /**
- * The summary of a replay: the number of entries, the result of the proof, differences, and
- * unreadable parts. As sentences for users, and as the summary of the JSON formats.
+ * Summarizes a replay: the number of entries, the result of the proof, differences from snapshots, and unreadable
+ * parts. The summary is available as sentences for stderr and as an object for the JSON formats.
  */
 
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
@@ -37,20 +37,22 @@ export function summaryOf(run: Replay, tookMs: number): Summary {
   };
 }
 
-/** The reliability of a replay, the worst first; `ok` when all of the range is known. */
+/**
+ * Returns the exit code for the most serious problem of a replay, or `ok` if it has none and the whole range is known.
+ */
 export function exitOf({ damages, unreadable, proof, unknown }: Replay): ExitCode {
   if (damages.length > 0) return EXIT.corrupt;
   if (unreadable.length > 0 || proof.differences.length > 0) return EXIT.refused;
   return unknown.length > 0 ? EXIT.unknown : EXIT.ok;
 }
 
-/** The exit code of an answer from several replays: the first that applies to one of them. */
+/** Combines the exit codes of several replays by returning the most serious. */
 export function worstOf(exits: readonly ExitCode[]): ExitCode {
   const order = [EXIT.corrupt, EXIT.refused, EXIT.unknown];
   return order.find((exit) => exits.includes(exit)) ?? EXIT.ok;
 }
 
-/** Sentences for stderr, the verdict last. */
+/** Returns the lines that are printed to stderr after a replay. The last line is the overall result. */
 export function closingLines(run: Replay, tookMs: number): readonly string[] {
   const { damages, unreadable, proof, tail, resumedAt } = run;
   return [
@@ -99,7 +101,10 @@ function entriesText(from: number, to: number | null): string {
   return from === to ? `entry ${from} is` : `entries ${from} to ${to} are`;
 }
 
-/** Prevents that a gap is mistaken for proof that an alert did not fire. */
+/**
+ * Returns the notes for a replay with `--alert`. They keep the user from taking an unknown part of the log as proof
+ * that the alert did not fire.
+ */
 function alertFilterLines({ alertFilter, unknown, possiblyMatching }: Replay): readonly string[] {
   if (alertFilter === null) return [];
   const possibly =
@@ -119,7 +124,7 @@ function alertFilterLines({ alertFilter, unknown, possiblyMatching }: Replay): r
   return ['note: no matching alert fired in the replayed range'];
 }
 
-/** `replayed 12,345 entries (1,234,567 readings) in 1.2 s; 7 of 7 root hashes match` */
+/** Returns the last line, such as `replayed 12,345 entries (1,234,567 readings) in 1.2 s; 7 of 7 root hashes match`. */
 function verdict({ tally, proof }: Replay, tookMs: number): string {
   const { entries, readings } = tally;
   const what = `replayed ${withCommas(entries)} entries (${withCommas(readings)} readings)`;
@@ -165,7 +170,9 @@ function rowLine({ table, key, recorded, replayed }: RowDifference): string {
   return `  ${table} ${cellText(key)}: recorded ${valueText(recorded)}, replayed ${valueText(replayed)}`;
 }
 
-/** A row may hold thousands of fingerprints; its beginning identifies it. */
+/**
+ * The number of characters shown of a row. A row may hold thousands of fingerprints, and its beginning identifies it.
+ */
 const VALUE_CHARACTERS = 200;
 
 function valueText(value: unknown): string {

@@ -1,13 +1,12 @@
 /**
- * `tocsin replay DATA-DIR`: folds the recorded log and prints the time line of events,
- * notifications and their reasons, and proves by the root hashes of the snapshots that it is
- * correct.
+ * `tocsin replay DATA-DIR` folds the recorded log and prints a timeline of events and notifications, with their
+ * reasons. It checks the replayed state against the root hashes of the snapshots.
  *
- * With `--against` it folds a second log, and prints what the two decided differently; a what-if folds the same log
- * once more with a change.
+ * With `--against`, it folds a second log and prints where the decisions of the two differ. With the flags of a
+ * what-if, it folds the same log a second time with a change.
  *
- * Promise: the directory is only read, also while a daemon runs on it; the time line goes to
- * stdout, everything else to stderr; the exit code shows whether the replay is reliable.
+ * The directory is only read, so a node may be running on it. The timeline goes to stdout, and everything else goes to
+ * stderr. The exit code says whether the replay can be trusted.
  */
 
 import { Command, Option } from 'commander';
@@ -50,11 +49,11 @@ export interface ReplayArgs extends WrittenRange {
   readonly directory: string;
   readonly alert: AlertQuery | null;
   readonly format: Format;
-  /** Null or left out shows all events. */
+  /** Selects the events to show. Null or undefined shows all events. */
   readonly filter?: EventFilter | null;
   /** The time zone of tables. */
   readonly zone?: string | null;
-  /** Whether colours may be used at all; they never are where stdout is no terminal. */
+  /** Whether colours are allowed. They are used only if stdout is also a terminal. */
   readonly color: boolean;
 }
 
@@ -168,7 +167,10 @@ function filterOf(flags: Flags): EventFilter | null {
   return isAny ? { by, isFailed: failed, isUncertain: uncertain, receiver, text, what } : null;
 }
 
-/** Filters of events: a what-if shows notifications, by `--alert`, `--receiver` and `--text`. */
+/**
+ * The event filters that a what-if rejects. A what-if lists notifications, and only `--alert`, `--receiver` and
+ * `--text` filter those.
+ */
 const NOT_IN_WHAT_IF = ['what', 'by', 'failed', 'uncertain'] as const;
 
 const TOLERANCE_MS = 30_000;
@@ -178,7 +180,10 @@ const PLACES_DIFFER =
 
 type TimeOrPosition = number | null | 'place';
 
-/** Both ends as epoch milliseconds, null for an open one; `place` for what only one log can find. */
+/**
+ * Returns both ends of the range in epoch milliseconds. An end is null if it is open. It is `'place'` if it is not a
+ * time but a position in one particular log, such as an index.
+ */
 function timesOf({
   around,
   from,
@@ -225,7 +230,7 @@ Examples:
   tocsin replay /var/lib/tocsin --from -2h --set checks.HighCpu.for=30s --without silence:4f1c
   tocsin replay /var/lib/tocsin -o jsonl | jq 'select(.what == "withhold")'`;
 
-/** Replays a directory; returns the exit code. */
+/** Replays a data directory, prints the timeline, and returns the exit code. */
 export function replay(args: ReplayArgs, io: Terminals): Promise<ExitCode> {
   const { directory } = args;
   const { stderr, stdout } = io;
@@ -264,7 +269,7 @@ async function replayRecording(
   const summary = (): Summary => summaryOf(run, tookMs());
   await out.lines(linesOf(events, summary, options));
   progress.clear();
-  // A reader that closes the output early does not need the proof of the rest.
+  // The reader closed the output early, as `head` does, so the rest of the log need not be verified.
   if (out.isGone) return EXIT.ok;
   const receiver = filter?.receiver ?? null;
   const isNothing = filter !== null && found.count === 0;
@@ -278,7 +283,10 @@ async function replayRecording(
   return exitOf(run);
 }
 
-/** `found` counts the events that the filter was asked for. */
+/**
+ * Yields the events that pass `filter`, and counts them in `found`. Events that no filter hides are yielded but not
+ * counted.
+ */
 async function* filtered(
   events: AsyncIterable<TimelineEvent>,
   run: Replay,

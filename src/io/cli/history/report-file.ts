@@ -1,4 +1,4 @@
-/** The file of a report: its format by its ending, written completely or not at all. */
+/** Writes a report to a file, completely or not at all. The file's extension selects the format. */
 
 import { constants } from 'node:fs';
 import { access, realpath, rename, stat, writeFile } from 'node:fs/promises';
@@ -11,18 +11,23 @@ export const REPORT_FORMATS = ['html', 'md', 'json'] as const;
 
 export type ReportFormat = (typeof REPORT_FORMATS)[number];
 
-/** The format that the ending of a file names; HTML for any other, and without a file. */
+/**
+ * Returns the format that the extension of `file` names. Returns HTML for any other extension, or if there is no file.
+ */
 export function formatOf(file: string | undefined): ReportFormat {
   return REPORT_FORMATS.find((format) => file?.endsWith(`.${format}`)) ?? 'html';
 }
 
-/** Where a text goes: `isReplaced` is false for a device or a pipe, which takes the text itself. */
+/**
+ * Where a report is written. A regular file is replaced atomically. A device or a pipe is written directly, and has
+ * `isReplaced` false.
+ */
 interface Target {
   readonly path: string;
   readonly isReplaced: boolean;
 }
 
-/** A link stays a link: the file that it names is replaced. */
+/** Resolves `file` to a target. For a symbolic link, the file that it points to is replaced and the link stays. */
 async function targetOf(file: string): Promise<Target> {
   const found = await stat(file).catch(() => null);
   if (found === null) return { path: file, isReplaced: true };
@@ -32,7 +37,10 @@ async function targetOf(file: string): Promise<Target> {
     : { path: file, isReplaced: false };
 }
 
-/** Prints why a file could not be written, before the log is read for it; null when it can. */
+/**
+ * Checks that `file` is writable, so that the command can fail before it reads the log. Returns null if it is;
+ * otherwise prints the reason and returns an exit code.
+ */
 export async function problemOfReport(file: string, diagnostics: Output): Promise<ExitCode | null> {
   try {
     const { isReplaced, path: target } = await targetOf(file);
@@ -43,7 +51,10 @@ export async function problemOfReport(file: string, diagnostics: Output): Promis
   }
 }
 
-/** Returns `exit` when the file is written; otherwise prints the reason and leaves no file. */
+/**
+ * Writes the report and returns `exit`. On failure, prints the reason, leaves no file, and returns the exit code for a
+ * disk error.
+ */
 export async function writeReport(
   file: string,
   text: string,
@@ -68,7 +79,7 @@ function replace(file: string, text: string): Promise<void> {
 }
 
 async function refuse(file: string, { message }: Error, diagnostics: Output): Promise<ExitCode> {
-  // The end of a message of Node.js names the unfinished file.
+  // Cut off the end of Node's error message, which names the temporary file.
   const why = message.replace(/, \w+ '.*$/s, '');
   await diagnostics.lines([`error: ${file} cannot be written: ${why}`]);
   return EXIT.disk;

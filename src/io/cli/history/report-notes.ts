@@ -1,13 +1,18 @@
-/** The notes of people about an incident, which `tocsin report --incident` shows: a file of text or Markdown. */
+/**
+ * Reads the file of `tocsin report --incident`: notes about the incident that people wrote, as plain text or Markdown.
+ */
 
 import { open } from 'node:fs/promises';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { decodeText, textProblemLine } from '../../lib/text/text.ts';
 
-/** Ten thousand words. A report stays below half a megabyte. */
+/** The maximum size of the notes, about ten thousand words. It keeps a report below half a megabyte. */
 const NOTES_BYTES_MAX = 64 * 1024;
 
-/** Reads no more than the limit, so a file of any size, or a pipe without end, is refused at once. */
+/**
+ * Returns the notes in `file`. Reading stops just beyond the limit, so a huge file or an endless pipe is rejected at
+ * once.
+ */
 export async function notesIn(file: string): Promise<Parsed<string>> {
   let bytes: Uint8Array;
   try {
@@ -25,7 +30,7 @@ export async function notesIn(file: string): Promise<Parsed<string>> {
   return lines === '' ? bad(`--incident ${file} has no text`) : good(lines);
 }
 
-/** Controls that are neither a line break nor a tab, and marks that turn the direction of text. */
+/** Matches control characters other than line breaks and tabs, and the characters that change the direction of text. */
 // oxlint-disable-next-line no-control-regex
 const CONTROL = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069]/g;
 

@@ -1,8 +1,8 @@
 /**
- * `tocsin report DATA-DIR`: what happened in a range of the log as one document.
+ * `tocsin report DATA-DIR` writes one document about what happened in a range of the log.
  *
- * Promise: the directory is only read; a file is written completely or not at all; the directories
- * of all members give the same bytes.
+ * The data directory is only read. An output file is written completely or not at all. The directories of all members
+ * produce identical documents.
  */
 
 import { Command, Option } from 'commander';

@@ -1,9 +1,9 @@
 /**
- * `tocsin verify DATA-DIR…`: whether the directories of several members contain one record, and if
- * not, from which entry on they differ.
+ * `tocsin verify DATA-DIR…` checks that the data directories of several members contain the same history. If they do
+ * not, it finds the first entry that differs.
  *
- * Promise: the directories are only read, also while nodes run on them; exit 0 only when every entry of every
- * log was read and all are the same.
+ * The directories are only read, so nodes may be running on them. The exit code is 0 only if every entry of every log
+ * was read and the logs agree.
  */
 
 import { Command } from 'commander';
@@ -108,7 +108,7 @@ function linesOf(verification: Verification, exit: ExitCode, format: Format): re
   }
 }
 
-/** One document, whose fields docs/schema/verify-1.json lists. */
+/** Returns the result as one JSON document. docs/schema/verify-1.json lists its fields. */
 function jsonText(verification: Verification, exit: ExitCode, format: Format): string {
   const { clusterIds, common, snapshots, stores } = verification;
   const document = {

@@ -1,4 +1,4 @@
-/** The flags of Alertmanager 0.34, and how their values are read. */
+/** Defines and parses the flags of Alertmanager 0.34, for `tocsin alertmanager`. */
 
 import { networkInterfaces } from 'node:os';
 import { type Command, InvalidArgumentError, Option } from 'commander';
@@ -13,7 +13,7 @@ export const CLUSTER_ADDRESS = '0.0.0.0:9094';
 
 const FORMATS = ['logfmt', 'json'] as const;
 
-/** What `--enable-feature` may name, as Alertmanager 0.34 has it. */
+/** The features that `--enable-feature` accepts in Alertmanager 0.34. */
 const FEATURES = [
   'receiver-name-in-metrics',
   'classic-mode',
@@ -93,7 +93,7 @@ export function addAlertmanagerFlags(command: Command): void {
         'path prefix of all HTTP routes (default: the path of the external URL)',
       )
         .default('')
-        // The root is an explicit path: it does not mean the path of the external URL.
+        // Keep an explicit `/`, because an empty prefix would mean the path of the external URL.
         .argParser(orEmpty((text) => parsePrefix(text) || '/')),
     )
     .addOption(
@@ -150,7 +150,10 @@ export function addAlertmanagerFlags(command: Command): void {
   }
 }
 
-/** In Go an address without a host is that of all interfaces in both families, and no port is a free one. */
+/**
+ * Parses a listen address as Go does. An empty host means all IPv4 and IPv6 interfaces, and an empty port means any
+ * free port.
+ */
 export function parseWebAddress(text: string): HostPort {
   const address = parseAddress(text.replace(/:$/, ':0'));
   const hasIPv6 = (): boolean =>
@@ -165,14 +168,14 @@ function parseLevel(text: string): LogLevel {
 }
 
 /**
- * An empty value counts as absent. Commander turns null and undefined into an empty text, so the
- * value stays empty.
+ * Wraps a parser so that an empty value means that the flag is not set. The result is then '', which is also what
+ * Commander would make of null or undefined.
  */
 export function orEmpty<T>(parseText: (text: string) => T): (text: string) => T | '' {
   return (text) => (text === '' ? '' : parseText(text));
 }
 
-/** A negative duration has the effect of zero. */
+/** Parses a Go duration into milliseconds. A negative duration counts as zero. */
 function goDurationFlag(text: string): number {
   const parsed = parseGoDuration(text.replace(/^-/, ''));
   if (!parsed.ok) throw new InvalidArgumentError(`${parsed.message}. Write 120h or 1m30s.`);

@@ -2,7 +2,7 @@
 
 import { type Command, Option } from 'commander';
 
-/** Flags with a value that have no effect here, with the reason. */
+/** The ignored flags that take a value, each with the reason why Tocsin does not need it. */
 const WITHOUT_MEANING: Readonly<Record<string, string>> = {
   'data.maintenance-interval': 'every change is on disk before it is acknowledged',
   'alerts.gc-interval': 'resolved alerts are forgotten when their groups are notified',
@@ -10,7 +10,7 @@ const WITHOUT_MEANING: Readonly<Record<string, string>> = {
   'dispatch.maintenance-interval': 'empty groups are forgotten at once',
   'silences.max-silences': 'the limits of the configuration apply',
   'silences.max-silence-size-bytes': 'the limits of the configuration apply',
-  // prometheus-operator writes this name.
+  // prometheus-operator passes the flag above under this name.
   'silences.max-per-silence-bytes': 'the limits of the configuration apply',
   'web.get-concurrency': 'reads have a limit of their own',
   'web.timeout': 'requests have limits of their own',
@@ -28,7 +28,7 @@ const WITHOUT_MEANING: Readonly<Record<string, string>> = {
   'cluster.reconnect-timeout': 'members share one log',
 };
 
-/** Switches without a value that have no meaning here. */
+/** The ignored flags that take no value, each with the reason why Tocsin does not need it. */
 const SWITCHES_WITHOUT_MEANING: Readonly<Record<string, string>> = {
   'log.silences': 'tocsin replay and /tocsin/v1/audit show who changed a silence',
   'cluster.allow-insecure-public-advertise-address-discovery':
@@ -45,7 +45,7 @@ export function addIgnoredFlags(command: Command): void {
   }
 }
 
-/** The note for a flag, named without its hyphens, if it has no effect. */
+/** Returns a note that the flag is ignored, or no note if the flag has an effect. `name` has no leading hyphens. */
 export function withoutMeaning(name: string): readonly string[] {
   const reason = WITHOUT_MEANING[name] ?? SWITCHES_WITHOUT_MEANING[name];
   return reason === undefined ? [] : [`--${name} has no effect: ${reason}`];

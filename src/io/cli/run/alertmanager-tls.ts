@@ -8,7 +8,7 @@ import { readConfigText } from '../../config/files/file.ts';
 import { problemText } from '../../config/problems.ts';
 import type { DaemonOptions } from '../../daemon/options.ts';
 
-/** An empty text counts as absent. */
+/** An optional string. An empty string counts as absent. */
 const optionalText = z
   .string()
   .nullish()
@@ -35,7 +35,10 @@ const clusterTls = z.object({
     .nullish(),
 });
 
-/** The files that Alertmanager's TLS file of the cluster names, or a sentence. */
+/**
+ * Reads Alertmanager's TLS configuration for cluster traffic, and returns it as Tocsin's peer TLS options. Returns an
+ * error message if the file is invalid.
+ */
 export async function readClusterTls(file: string): Promise<DaemonOptions['peerTls'] | string> {
   const flag = `--cluster.tls-config ${file}`;
   const text = await readConfigText(file, '--cluster.tls-config');

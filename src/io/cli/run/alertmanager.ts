@@ -1,9 +1,9 @@
 /**
- * `tocsin alertmanager`: a node that is started with the command line of Alertmanager 0.34, so that an
- * existing unit file, container command or operator starts it.
+ * `tocsin alertmanager` starts a node from the command line of Alertmanager 0.34. An existing unit file, container
+ * command or operator can therefore start Tocsin unchanged.
  *
- * Promise: each flag of Alertmanager is accepted. A flag without a meaning here is named in one
- * line at the start; one that Tocsin would need and does not support prevents the start.
+ * Every flag of Alertmanager is recognized. A flag that has no effect in Tocsin causes a one-line note at startup. A
+ * flag that would matter but is not supported prevents the start.
  */
 
 import { hostname } from 'node:os';
@@ -33,7 +33,9 @@ type Flags = AlertmanagerFlags & CommonFlags;
 const ANY_HOST = '0.0.0.0';
 const FREE_PORT: HostPort = { host: '127.0.0.1', port: 0 };
 
-/** Flags of `tocsin start` that errors name, with the corresponding ones here. */
+/**
+ * Maps the flags of `tocsin start` to their equivalents here, so that error messages name the flag that the user wrote.
+ */
 const FLAG_NAMES: FlagNames = {
   '--config': '--config.file',
   '--data-dir': '--storage.path',
@@ -51,14 +53,15 @@ const FLAG_NAMES: FlagNames = {
   '--start-delay': '--dispatch.start-delay',
 };
 
-/** Builds the subcommand; `finish` takes the exit code. */
+/** Builds the subcommand. `finish` is called with the exit code when the node has stopped. */
 export function alertmanagerCommand(finish: (code: ExitCode) => void): Command {
   const command = new Command('alertmanager')
     .description("run a node with Alertmanager's flags")
     .argument('[@file...]', 'files with more flags, one per line')
     .addHelpText('after', HELP);
   addAlertmanagerFlags(command);
-  // A fixed port would keep a second node on the machine from starting.
+  // Carbon listens on a free port by default. A fixed port would prevent a second node on the same machine from
+  // starting.
   addCommonFlags(command, '127.0.0.1:0');
   return command.action(async (files: readonly string[]) => {
     for (const file of files) await readFlagFile(command, file);
@@ -69,7 +72,10 @@ export function alertmanagerCommand(finish: (code: ExitCode) => void): Command {
   });
 }
 
-/** `@FILE` stands for the arguments in the lines of that file; `#` begins a comment. */
+/**
+ * Applies an argument of the form `@FILE`. The file has one argument on each line, and lines that begin with `#` are
+ * comments.
+ */
 async function readFlagFile(command: Command, argument: string): Promise<void> {
   if (!argument.startsWith('@')) command.error(`error: unexpected argument '${argument}'`);
   const text = await readConfigText(argument.slice(1), '@');
@@ -114,7 +120,10 @@ async function start(flags: Flags, ignored: readonly string[]): Promise<ExitCode
 
 type Cluster = Pick<DaemonOptions, 'advertise' | 'join'>;
 
-/** Without `--cluster.listen-address` Alertmanager does not read the other addresses. A text is an error. */
+/**
+ * Returns the addresses to advertise and to join, or an error message. Like Alertmanager, it ignores both if
+ * `--cluster.listen-address` is empty.
+ */
 function clusterOf(flags: Flags): Cluster | string {
   const listens = flags['cluster.listenAddress'];
   if (listens === '') return { advertise: null, join: [] };
@@ -177,20 +186,26 @@ function optionsOf(
   };
 }
 
-/** With one replica, prometheus-operator disables the peer port and lists the pod itself. */
+/**
+ * Detects a list of peers that names only this node. With one replica, prometheus-operator disables the peer port and
+ * lists the pod itself as the only peer.
+ */
 function listOptions(flags: Flags): Pick<DaemonOptions, 'clusterLabel' | 'listsOnlySelf'> {
   const listsOnlySelf = flags['cluster.listenAddress'] === '' && flags['cluster.peer'].length === 1;
   return { listsOnlySelf, clusterLabel: flags['cluster.label'] };
 }
 
-/** Two nodes on one machine need two names: a node replaces a dead one of its name. */
+/**
+ * Returns the host name, followed by the peer port if that is not the default. Two nodes on one machine need different
+ * names, because a node replaces a dead member that has its name.
+ */
 function defaultName({ port }: HostPort): string {
   return port === parseAddress(CLUSTER_ADDRESS).port || port === 0
     ? hostname()
     : `${hostname()}-${port}`;
 }
 
-/** As Alertmanager: the path of the external URL is also the prefix of the routes. */
+/** Returns the default prefix of the routes. As in Alertmanager, it is the path of the external URL. */
 function prefixOf(externalUrl: string | null): string {
   if (externalUrl === null) return '';
   // The router compares decoded paths.

@@ -1,6 +1,6 @@
 /**
- * The flags that `tocsin start` and `tocsin alertmanager` share: those without a counterpart in
- * Alertmanager. Each has its environment variable, since an operator fixes the arguments.
+ * The flags that Alertmanager does not have, and that `tocsin start` and `tocsin alertmanager` share. Each can also be
+ * set by an environment variable, because a Kubernetes operator may not allow extra arguments.
  */
 
 import { type Command, Option } from 'commander';

@@ -1,9 +1,9 @@
 /**
- * `tocsin demo`: one node with examples/quickstart.yml, and the inbox of examples/inbox.mjs, which
- * prints its notifications.
+ * `tocsin demo` runs one node with examples/quickstart.yml, together with the webhook receiver in examples/inbox.mjs,
+ * which prints the notifications.
  *
- * Promise: flags go to `tocsin start`, a signal reaches the node exactly once, and the exit code is
- * the node's. Its log goes to a file, so that the terminal shows only notifications and problems.
+ * Flags are passed on to `tocsin start`, each signal reaches the node exactly once, and the command exits with the
+ * node's exit code. The node's log goes to a file, so that the terminal shows only notifications and problems.
  */
 
 import { spawn, type ChildProcess } from 'node:child_process';
@@ -21,7 +21,7 @@ import type { Terminals } from '../shared/command-io.ts';
 import { example, MAIN } from '../programs.ts';
 import { replaceSignalHandlers } from './signals.ts';
 
-/** npm and the terminal both pass on one Ctrl-C; a signal within this time is the same one. */
+/** A second signal within this time is ignored, because npm and the terminal both deliver the same Ctrl-C. */
 const ECHO_MS = 500;
 /** The port that examples/quickstart.yml notifies. */
 const INBOX_PORT = 9095;
@@ -55,7 +55,7 @@ async function demo(flags: readonly string[], io: Terminals): Promise<number> {
   const inbox = await openInbox(io);
   const config = fileURLToPath(example('quickstart.yml'));
   const args = [MAIN, 'start', `--config=${config}`, `--data-dir=${DATA}`, ...flags];
-  // In its own process group, the node gets the terminal's Ctrl-C only from this process.
+  // The node gets a separate process group, so that it receives Ctrl-C only when this process forwards it.
   const node = spawn(process.execPath, args, {
     stdio: ['ignore', 'inherit', 'pipe'],
     detached: true,
@@ -101,7 +101,10 @@ async function openInbox({ stdout }: Terminals): Promise<Server | null> {
   }
 }
 
-/** `hasLogged` resolves with the first output of the node; before that, SIGHUP might end it. */
+/**
+ * Forwards signals to the node. SIGHUP is held back until `hasLogged` resolves with the node's first output, because an
+ * earlier SIGHUP might end the node.
+ */
 function forwardSignals(node: ChildProcess, hasLogged: Promise<unknown>): void {
   let forwardedAtMs = -Infinity;
   const stop = (): void => {
@@ -116,7 +119,10 @@ function forwardSignals(node: ChildProcess, hasLogged: Promise<unknown>): void {
   });
 }
 
-/** A terminal that closes sends SIGHUP too. `isTTY` is the state at the start, and `isatty` the present one. */
+/**
+ * Returns whether the terminal has closed since the start, which also sends SIGHUP. `isTTY` has the state at the start,
+ * and `isatty` has the current state.
+ */
 function hasTerminalClosed(): boolean {
   return [process.stdout, process.stderr].some(({ fd, isTTY }) => isTTY && !isatty(fd));
 }

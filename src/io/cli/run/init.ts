@@ -1,4 +1,4 @@
-/** `tocsin init`: writes a first configuration. An existing file is never replaced. */
+/** `tocsin init` writes a starter configuration. It never replaces an existing file. */
 
 import { readFile, writeFile } from 'node:fs/promises';
 import { Command } from 'commander';
@@ -16,7 +16,7 @@ export function initCommand(io: CommandIo): Command {
 }
 
 async function init(file: string, { stdout, stderr }: CommandIo): Promise<ExitCode> {
-  // With this line, editors complete the keys.
+  // This line gives editors the JSON Schema, so that they can complete keys.
   const schema = `# yaml-language-server: $schema=${CONFIG_SCHEMA.href}\n`;
   const text = schema + (await readFile(example('starter.yml'), 'utf8'));
   const start = `tocsin start --config ${shellQuoted(file)}`;

@@ -1,6 +1,6 @@
 /**
- * Runs the daemon in this process: SIGHUP reloads, SIGUSR2 accepts the wall clock, the first SIGTERM or
- * SIGINT stops in order, the second one stops at once.
+ * Runs the daemon in this process and handles its signals. SIGHUP reloads the configuration, and SIGUSR2 accepts the
+ * wall clock. The first SIGTERM or SIGINT stops the node gracefully; a second stops it at once.
  */
 
 import type { DaemonOptions } from '../../daemon/options.ts';
@@ -11,7 +11,8 @@ import { CONFIG_THREAD, HISTORY_THREAD } from '../programs.ts';
 import { replaceSignalHandlers } from './signals.ts';
 
 export async function runNode(options: Omit<DaemonOptions, 'programs'>): Promise<ExitCode> {
-  // Before the daemon is loaded, which takes a while: a signal in that time must not be lost.
+  // Install the handlers before importing the daemon. The import takes a while, and a signal during it must not be
+  // lost.
   const stop = new AbortController();
   const reload = new EventTarget();
   process.on('SIGHUP', () => reload.dispatchEvent(new Event('reload')));

@@ -1,4 +1,4 @@
-/** Signals of a command that stops in order, where a tool simply exits. */
+/** Replaces the program's default signal handlers, which exit at once, for commands that shut down gracefully. */
 
 export function replaceSignalHandlers(
   signals: readonly NodeJS.Signals[],
@@ -7,7 +7,8 @@ export function replaceSignalHandlers(
   for (const signal of signals) {
     const before = process.listeners(signal);
     process.on(signal, handler);
-    // In this order: Node forgets a signal that waits for a listener when the last one is removed.
+    // Remove the old listeners only after adding the new one. Node drops a pending signal when its last listener is
+    // removed.
     for (const listener of before) process.off(signal, listener);
   }
 }

@@ -1,9 +1,8 @@
 /**
- * `tocsin start`: reads the command line, runs the daemon, and handles signals.
+ * `tocsin start` parses the flags of a node and runs the daemon.
  *
- * Promise: everything that can be checked without opening the data directory is checked here, with
- * the flag named; SIGHUP reloads, the first SIGTERM or SIGINT stops in order, the second one at
- * once.
+ * Everything that can be validated without opening the data directory is validated here, with an error that names the
+ * flag. run-node.ts handles the signals.
  */
 
 import { hostname } from 'node:os';
@@ -54,7 +53,7 @@ interface Flags extends CommonFlags {
   readonly peerInsecure: boolean;
 }
 
-/** Builds the subcommand; `finish` takes the exit code. */
+/** Builds the subcommand. `finish` is called with the exit code when the node has stopped. */
 export function startCommand(finish: (code: ExitCode) => void): Command {
   const command = new Command('start')
     .description('run a node')
@@ -227,7 +226,10 @@ function problemOfPeers({ bootstrapExpect, etcd, join, peers }: Flags): string |
   return `--peers cannot be used with ${others}: the list already names all members. Remove one of them.`;
 }
 
-/** The three files belong together; a text says which one is missing. */
+/**
+ * Returns the three files for peer TLS, or null if none is given. If only some are given, returns an error message that
+ * names the missing flags.
+ */
 function peerTlsOf({ peerCa, peerCert, peerKey }: Flags): DaemonOptions['peerTls'] | string {
   if (peerCert !== undefined && peerKey !== undefined && peerCa !== undefined) {
     return { certificate: peerCert, key: peerKey, ca: peerCa };

@@ -1,6 +1,6 @@
-/** Ages such as `-2h` among the arguments of a command. */
+/** Lets users write an age such as `-2h` as a positional argument. */
 
-/** The parser would read `-2h` as a flag; `now-2h` means the same. */
+/** Rewrites each argument such as `-2h` to the equivalent `now-2h`, which the parser does not mistake for a flag. */
 export function withAges(args: readonly string[]): readonly string[] {
   return args.map((arg) => (/^-(?:\d+(?:ms|[smhdwy]))+$/.test(arg) ? `now${arg}` : arg));
 }

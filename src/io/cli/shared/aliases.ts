@@ -5,7 +5,7 @@ import { withSubcommands } from './subcommands.ts';
 
 const LIST_VERBS = ['ls', 'list'];
 
-/** A subcommand that has one of the names `ls` and `list` gets the other. */
+/** Makes `ls` and `list` interchangeable: a subcommand that has one of these names gets the other as an alias. */
 export function withListAliases(command: Command): Command {
   for (const each of withSubcommands(command)) {
     const names = new Set([each.name(), ...each.aliases()]);
@@ -16,8 +16,8 @@ export function withListAliases(command: Command): Command {
 }
 
 /**
- * A subcommand with an argument named `data-dir` also accepts it as `--data-dir` or `--data`.
- * Not for tools that a node runs for a client, which must not choose the directory.
+ * Lets every subcommand with a `data-dir` argument accept it as `--data-dir` or `--data` too. Do not use this for tools
+ * that a node runs for a client, because the client must not choose the directory.
  */
 export function withDataFlags(command: Command): Command {
   for (const each of withSubcommands(command)) {
@@ -40,7 +40,8 @@ function addDataFlag(command: Command, position: number): void {
   const processArguments = Reflect.get(command, step) as () => void;
   Reflect.set(command, step, () => {
     const directories = (command.getOptionValue('dataDir') ?? []) as readonly string[];
-    // With an earlier argument missing, the directory would be taken for that one.
+    // Insert the directory only if all earlier arguments are present. Otherwise it would be taken for the missing
+    // argument.
     if (command.args.length >= position) command.args.splice(position, 0, ...directories);
     processArguments.call(command);
   });

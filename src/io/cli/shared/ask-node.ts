@@ -1,4 +1,4 @@
-/** One request to a running node, for commands that print its answer or exit with its error. */
+/** Sends one API request to a running node, and returns either the validated answer or an error with an exit code. */
 
 import type { z } from 'zod';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
@@ -7,14 +7,14 @@ import type { Terminals } from './command-io.ts';
 import { Output } from './render-output.ts';
 import type { WebClient } from './web-client.ts';
 
-/** The flags of `nodeOptions`. */
+/** The values of the flags that `nodeOptions` defines. */
 export interface NodeFlags {
   readonly url: string;
   readonly timeout: number;
   readonly webClientConfig?: WebClient;
 }
 
-/** The list of alerts can be long in a large outage. */
+/** The maximum size of an answer. It is generous, because the list of alerts can be long during a large outage. */
 const LIST_BYTES_MAX = 256 * 1024 * 1024;
 
 interface Request extends Pick<Call, 'method' | 'body' | 'textType'> {
@@ -28,12 +28,14 @@ export type NodeResponse<Answer> =
       readonly ok: false;
       readonly exit: ExitCode;
       readonly message: string;
-      /** Of an answer with an error status: that status, and the sentence of the node. */
+      /** If the node answered with an error, `status` is the HTTP status and `reason` is the node's error message. */
       readonly status?: number;
       readonly reason?: string;
     };
 
-/** `path` is that of the API. Never rejects. */
+/**
+ * Sends a request to `path` on the node, and validates the answer with `schema`. Failures are returned, never thrown.
+ */
 export async function askNode<Answer>(
   { path, query, ...request }: Request,
   schema: z.ZodType<Answer>,
@@ -51,7 +53,7 @@ export async function askNode<Answer>(
   if (!answer.ok) return { ok: false, exit: EXIT.unavailable, message: answer.message };
   const { json, status } = answer;
   if (status !== 200 && status !== 201) {
-    // After 429, and after the answer of a node without a leader, a retry can succeed.
+    // A retry can succeed after a 429 or a 5xx, such as from a node without a leader. Other errors are final.
     const isRefusal = status < 500 && status !== 429;
     const exit = isRefusal ? EXIT.refused : EXIT.unavailable;
     const message = errorText(url, answer);
@@ -63,7 +65,7 @@ export async function askNode<Answer>(
   return { ok: false, exit: EXIT.unavailable, message };
 }
 
-/** Says why there is no answer. */
+/** Prints the error message of a failed request, and returns its exit code. */
 export async function refusal(
   { exit, message }: { readonly exit: ExitCode; readonly message: string },
   { stderr }: Terminals,

@@ -1,6 +1,6 @@
 /**
- * How the subcommands query a running node: one request, one JSON answer, and a sentence for each
- * error.
+ * The HTTP client of the subcommands. It sends one request to a running node, parses the JSON answer, and turns each
+ * failure into a message for the user.
  */
 
 import { InvalidArgumentError, Option } from 'commander';
@@ -14,14 +14,13 @@ export interface Call {
   readonly url: string;
   readonly body?: unknown;
   readonly timeoutMs: number;
-  /**
-   * The credentials of the client, and the CA with which it verifies the node; undefined for no
-   * credentials over plain HTTP.
-   */
+  /** The client's credentials and TLS settings, from `--web-client-config`. Undefined if that flag is not given. */
   readonly web: WebClient | undefined;
-  /** Longer answers are refused; 4 MiB when left out. */
+  /** The maximum size of the answer. A longer answer is an error. The default is 4 MiB. */
   readonly answerBytesMax?: number;
-  /** The media type of a successful answer that is returned as its text. */
+  /**
+   * If a successful answer has a media type that matches this, its body is returned as a string and not parsed as JSON.
+   */
   readonly textType?: RegExp;
 }
 
@@ -29,10 +28,16 @@ export type CallAnswer =
   | { readonly ok: true; readonly status: number; readonly json: unknown }
   | { readonly ok: false; readonly message: string };
 
-/** A status has a few kilobytes; a server that sends a thousand times as much is not a node. */
+/**
+ * The default limit on the size of an answer. A status has a few kilobytes, so a server that sends a thousand times as
+ * much is not a node.
+ */
 const ANSWER_BYTES_MAX = 4 * 1024 * 1024;
 
-/** Never rejects. An answer with an error status is an answer. */
+/**
+ * Sends one request, and never rejects. The result is `ok` whenever the server answered, even with an error status,
+ * except for 401.
+ */
 export async function call({
   answerBytesMax = ANSWER_BYTES_MAX,
   body,
@@ -72,7 +77,7 @@ export async function call({
   }
 }
 
-/** The error text of an answer with an error status. */
+/** Returns the error message for an answer with an error status. */
 export function errorText(
   url: string,
   { json, status }: { readonly json: unknown; readonly status: number },
@@ -83,13 +88,13 @@ export function errorText(
 
 const CREDENTIALS_HINT = 'put valid credentials in the file of --web-client-config';
 
-/** Null for an answer without a body. */
+/** Parses the body of an answer as JSON. Returns null if the body is empty. */
 function jsonOf(text: string, status: number): unknown {
   if (text === '') return null;
   try {
     return JSON.parse(text) as unknown;
   } catch (error) {
-    // An error of a proxy need not be JSON.
+    // An error page from a proxy may not be JSON, so it is returned as a string.
     if (status >= 400) return text;
     throw error;
   }
@@ -101,12 +106,11 @@ function causeOf(error: Error & { readonly code?: string }, timeoutMs: number): 
   if (error.code === 'ECONNREFUSED') {
     return `${error.message || error.code} (hint: no node listens there; give the address of another member with --url)`;
   }
-  // A host name with several addresses fails with an error for each of them, and without its own
-  // message.
+  // If a host name has several addresses, the error wraps one error for each address and has no message itself.
   return error.message || (error.code ?? error.name);
 }
 
-/** The flags for the address of the node, the time limit and the credentials. */
+/** Returns the flags `--url`, `--timeout` and `--web-client-config`, which all commands that contact a node share. */
 export function nodeOptions(): readonly [url: Option, timeout: Option, web: Option] {
   return [
     env(new Option('--url <url>', 'HTTP address of the node'))
@@ -139,7 +143,9 @@ export function parseWebClient(file: string): WebClient {
   throw new InvalidArgumentError(read.message);
 }
 
-/** The same place on another member: its own host and port, the scheme and prefix of `url`. */
+/**
+ * Returns the base URL of another member: the scheme and path prefix of `url`, with the host and port of `httpAddress`.
+ */
 export function urlOfMember(url: string, httpAddress: string): string {
   const other = new URL(url);
   other.host = httpAddress;

@@ -1,6 +1,4 @@
-/**
- * What `dispatch.ts` passes to every subcommand: the output streams, and the receiver of the exit code.
- */
+/** What `dispatch.ts` passes to every subcommand: the output streams, and a callback for the exit code. */
 
 import type { Writable } from 'node:stream';
 import type { ExitCode } from '../../daemon/process/exit.ts';
@@ -11,7 +9,10 @@ export type Terminal = Writable & { readonly isTTY?: boolean; readonly columns?:
 export interface Terminals {
   readonly stdout: Terminal;
   readonly stderr: Terminal;
-  /** The last entry of a log that may be shown: a node that answers shows what it has applied; all when left out. */
+  /**
+   * The index of the last log entry that may be shown. A node that runs a tool for a client sets this to its applied
+   * index. If undefined, the whole log may be shown.
+   */
   readonly lastIndex?: number;
 }
 

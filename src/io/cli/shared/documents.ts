@@ -1,8 +1,8 @@
 /**
- * The JSON documents that the subcommands print with `-o json`. Each names its schema; `docs/schema` has them as JSON
- * Schema.
+ * The schemas of the JSON documents that the subcommands print with `-o json`. Each document names its schema and
+ * version, such as `tocsin.alerts/1`. `docs/schema` has the same schemas as JSON Schema.
  *
- * Promise: within a number fields are only added.
+ * Within one version, fields may be added but are never changed or removed.
  */
 
 import { z } from 'zod';
@@ -31,7 +31,9 @@ const damage = z
 
 const snapshotState = z.enum(['good', 'damaged', 'unreadable', 'newer', 'lost']);
 
-/** The rows of each list. The document has them under the name of the list. */
+/**
+ * The schema of one row, for each kind of list. A list's document has the rows in a field with the name of the list.
+ */
 const ROWS = {
   alerts: alertSchema.extend({ ack: ackSchema.optional().describe('With --acked.') }),
   silences: silenceSchema,
@@ -148,7 +150,7 @@ const LISTS = Object.fromEntries(
   ]),
 );
 
-/** Every document by its name, as in `tocsin.NAME/1`. */
+/** The schema of every document, keyed by the NAME in `tocsin.NAME/1`. */
 export const DOCUMENTS: Readonly<Record<string, z.ZodType>> = {
   ...LISTS,
   explain: storiesSchema,

@@ -1,9 +1,9 @@
 /**
- * The environment variables of flags: `--data-dir` is TOCSIN_DATA_DIR.
+ * Binds flags to environment variables. For example, TOCSIN_DATA_DIR sets `--data-dir`.
  *
- * Promise: one rule for all commands. An empty or blank variable counts as not set, because docker
- * compose and Kubernetes pass an empty text for unset values. A switch is off for `false`, `no`,
- * `off` and `0`.
+ * The same rules apply to all commands. An empty or blank variable counts as not set, because docker compose and
+ * Kubernetes pass an empty string for unset values. A boolean flag is off if its variable is `false`, `no`, `n`, `off`
+ * or `0`.
  */
 
 import type { Option } from 'commander';
@@ -19,12 +19,15 @@ export function forgetEmptyVariables(environment: NodeJS.ProcessEnv): void {
   }
 }
 
-/** Gives a flag its variable. */
+/** Lets the flag's environment variable set it. */
 export function env(option: Option): Option {
   return option.env(variableOf(option));
 }
 
-/** Commander treats any set variable as true, and `TOCSIN_SHADOW=false` must be false. */
+/**
+ * Like {@link env}, for a boolean flag. Commander alone would treat any set variable as true, even
+ * `TOCSIN_SHADOW=false`.
+ */
 export function toggle(option: Option): Option {
   const off = option.default(false);
   return /^\s*(?:0|false|n|no|off)\s*$/i.test(process.env[variableOf(option)] ?? '')

@@ -1,6 +1,4 @@
-/**
- * Reads the values of flags. Each function throws an error of commander with the correct syntax.
- */
+/** Parsers for the values of flags. On invalid input, each throws a Commander error that shows the correct syntax. */
 
 import { isIPv6 } from 'node:net';
 import { posix } from 'node:path';
@@ -19,12 +17,12 @@ export interface Retention {
 
 export const DEFAULT_RETENTION: Retention = { ms: 14 * 86_400_000, bytes: 20e9 };
 
-/** Connections to one receiver: more than this are a load test. */
+/** The upper limit of `--send-concurrency`. More connections than this would amount to a load test of the receiver. */
 const SENDS_MAX = 4_096;
-/** The most members that a list may have; no cluster needs more. */
+/** The upper limit of `--bootstrap-expect`. No cluster needs more members. */
 const BOOTSTRAP_NODES_MAX = 15;
 
-/** `HOST:PORT`, `[::1]:PORT` or `:PORT`, which listens on all addresses as Go programs do. */
+/** Parses `HOST:PORT`, `[::1]:PORT` or `:PORT`. As in Go programs, an empty host means all addresses. */
 export function parseAddress(text: string): HostPort {
   const match = /^(?:\[([^\]]*)\]|([^:]*)):(\d{1,5})$/.exec(text);
   const port = Number(match?.[3]);
@@ -36,7 +34,8 @@ export function parseAddress(text: string): HostPort {
 }
 
 /**
- * A host name never has the characters of a variable that was not substituted, such as `${HOST}`.
+ * Returns whether the string is an IP address or a host name. This catches a variable that was not substituted, such as
+ * `${HOST}`.
  */
 function isHost(text: string): boolean {
   return isIPv6(text) || /^[\p{L}\p{N}_.-]+$/u.test(text);
@@ -47,9 +46,9 @@ export function parseHost(text: string): string {
   throw new InvalidArgumentError('write a host name or an IP address, without a port.');
 }
 
-/** A list of HOST:PORT; an empty text is an empty list. */
+/** Parses a comma-separated list of HOST:PORT. An empty string gives an empty list. */
 export function parseJoin(text: string): readonly string[] {
-  // Go takes brackets around any host, and scripts write them for both families of addresses.
+  // Drop brackets around a host that is not IPv6. Go accepts them around any host, so scripts write them for IPv4 too.
   const addresses = partsOf(text).map((each) => each.replace(/^\[([^:\]]+)\]/, '$1'));
   const wrong = addresses.find((address) => !isMemberAddress(address));
   if (wrong === undefined) return addresses;
@@ -64,7 +63,7 @@ export function parseExpected(text: string): number {
   throw new InvalidArgumentError(`write the number of nodes, from 1 to ${BOOTSTRAP_NODES_MAX}.`);
 }
 
-/** How many notifications may be sent to one integration at once. */
+/** Parses the number of notifications that may be sent to one integration at once. */
 export function parseConcurrency(text: string): number {
   const count = Number(text);
   if (/^\d+$/.test(text) && count >= 1 && count <= SENDS_MAX) return count;
@@ -72,7 +71,7 @@ export function parseConcurrency(text: string): number {
 }
 
 /**
- * Validated as the transport does, because the transport would retry an invalid address for ever.
+ * Validates a peer address by the same rules as the transport. The transport would retry an invalid address forever.
  */
 function isMemberAddress(text: string): boolean {
   const [, v6, host, port] = /^(?:\[(.+)\]|([\w.-]+)):([1-9]\d{0,4})$/.exec(text) ?? [];
@@ -95,7 +94,7 @@ export function parseOrigins(text: string): readonly string[] {
   throw new InvalidArgumentError(`${wrong} is not an origin. Write https://karma.example.com.`);
 }
 
-/** Appends to the values of earlier occurrences of the flag. */
+/** Parses IP addresses and networks, and appends them to those from earlier occurrences of the flag. */
 export function parseProxies(
   text: string,
   before: DaemonOptions['trustedProxies'],
@@ -119,7 +118,7 @@ function partsOf(text: string): readonly string[] {
   return parts.filter((part) => part !== '');
 }
 
-/** An unset variable of a shell must not become a path or a name. */
+/** Rejects an empty value. An unset shell variable expands to one, and it must not be used as a path or a name. */
 export function notEmpty(text: string): string {
   if (text.trim() === '') throw new InvalidArgumentError('it must not be empty.');
   return text;
@@ -138,17 +137,17 @@ export function parseFinalizeAfter(text: string): number | 'never' {
   return parsed.value;
 }
 
-/** The URL without slashes at the end of its path, because links append to it. */
+/** Validates the URL and removes trailing slashes from its path, because links are appended to it. */
 export function parseExternalUrl(text: string): string {
   const parsed = parseHttpUrl(text);
   if (parsed.ok) return text.replace(/^[^?#]*/, (start) => start.replace(/\/+$/, ''));
   throw new InvalidArgumentError(`it ${parsed.message}. Write http://host:9093/path.`);
 }
 
-/** `am`, `/am/` and `//am` are `/am`; the root is the empty text. */
+/** Normalizes a path prefix: `am`, `/am/` and `//am` all become `/am`. The root becomes the empty string. */
 export function parsePrefix(text: string): string {
   const prefix = posix.normalize(`/${text}`).replace(/\/$/, '');
-  // The router would read other characters as patterns.
+  // Only these characters are allowed, because the router would interpret others as patterns.
   if (/^[\p{L}\p{N}/_.~@+,= -]*$/u.test(prefix)) return prefix;
   throw new InvalidArgumentError('write a path such as /alerts.');
 }
@@ -167,7 +166,7 @@ export function parseRetention(text: string): Retention {
   return retention;
 }
 
-/** Bytes, or a size as Kubernetes writes it: `Mi` and `Gi` are binary, `M` and `G` decimal. */
+/** Parses a number of bytes, or a size as Kubernetes writes it: `Mi` and `Gi` are binary, `M` and `G` are decimal. */
 export function parseMemoryLimit(text: string): number {
   const [, amount, unit = '', binary] = /^(\d+(?:\.\d+)?)(?:([kKMGT])(i)?B?)?$/.exec(text) ?? [];
   const power = ['', 'K', 'M', 'G', 'T'].indexOf(unit.toUpperCase());
@@ -178,7 +177,9 @@ export function parseMemoryLimit(text: string): number {
   );
 }
 
-/** What a text means; ends the program with its problem if it means nothing. */
+/**
+ * Returns the parsed value. If parsing failed, throws a Commander error, which ends the program with a usage message.
+ */
 export function valueOf<T>(parsed: Parsed<T>): T {
   if (parsed.ok) return parsed.value;
   const hint = parsed.hint === '' ? '' : ` (hint: ${parsed.hint})`;

@@ -1,4 +1,4 @@
-/** A file, or standard input, that a command is given: its text, or a list in JSON. */
+/** Reads the input file of a command, or standard input, as a string or as a JSON list. */
 
 import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
@@ -8,8 +8,10 @@ import { parseJson } from '../../lib/text/json-syntax.ts';
 import { decodeText, textProblemLine } from '../../lib/text/text.ts';
 
 /**
- * The items, or one line that names the problem; `noun` is what an item is called there. A single
- * object is a list of one, as PowerShell's `ConvertTo-Json` and `jq '.[0]'` write it.
+ * Reads a JSON list and validates each item. Returns the items, or an error message that refers to an item by `noun`.
+ *
+ * A single object counts as a list of one item, because PowerShell's `ConvertTo-Json` and `jq '.[0]'` write it that
+ * way.
  */
 export async function readJsonList<Item>(
   file: string | undefined,
@@ -34,7 +36,7 @@ export async function readJsonList<Item>(
   return items;
 }
 
-/** The text of a file, or with `-` of standard input; `name` is what a message calls it. */
+/** Reads a file as text, or standard input if `file` is `-`. Error messages refer to the input by `name`. */
 export async function readInput(
   file: string,
   name: string,
@@ -43,7 +45,8 @@ export async function readInput(
 > {
   let bytes: Uint8Array;
   try {
-    // A socket, which many programs give their children as input, cannot be opened by a path.
+    // Read /dev/stdin from the stream too. Many programs give their children a socket as standard input, and a socket
+    // cannot be opened by path.
     const isStdin = file === '/dev/stdin' || file === '-';
     bytes = await (isStdin ? buffer(process.stdin) : readFile(file));
   } catch (error) {

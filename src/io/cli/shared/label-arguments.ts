@@ -1,13 +1,13 @@
 /**
- * Labels and matchers as arguments, with amtool's short form: a first word without an operator is the value
- * of `alertname`. Refuses with commander's error, which ends the program with exit code 2.
+ * Parses labels and matchers from command-line arguments. As in amtool, a first argument without an operator is the
+ * value of `alertname`. Invalid input throws a Commander error, which ends the program with exit code 2.
  */
 
 import { InvalidArgumentError } from 'commander';
 import { matcherText, type Matcher } from '../../../commands/matchers.ts';
 import { parseMatcher } from '../../config/matcher-text.ts';
 
-/** For `[matchers...]`: commander calls it with each argument. */
+/** Parses one argument of `[matchers...]` and appends it to `before`. Commander calls this for each argument. */
 export function collectMatchers(text: string, before: readonly Matcher[] = []): readonly Matcher[] {
   const whole = isShort(text, before) ? `alertname=${JSON.stringify(text)}` : text;
   const parsed = parseMatcher(whole, false);
@@ -17,19 +17,22 @@ export function collectMatchers(text: string, before: readonly Matcher[] = []): 
 
 export type LabelPairs = readonly (readonly [name: string, value: string])[];
 
-/** For `[labels...]`. */
+/** Parses one argument of `[labels...]` and appends it to `before`. */
 export function collectLabels(text: string, before: LabelPairs = []): LabelPairs {
   return isShort(text, before) ? [['alertname', text]] : collectPairs(text, before);
 }
 
-/** For flags such as `--annotation`, without a short form. */
+/**
+ * Parses NAME=VALUE for a flag such as `--annotation`, and appends it to `before`. There is no short form for
+ * `alertname`.
+ */
 export function collectPairs(text: string, before: LabelPairs): LabelPairs {
   const separator = text.indexOf('=');
   if (separator < 1) throw new InvalidArgumentError('write NAME=VALUE.');
   return [...before, [text.slice(0, separator), unquoted(text.slice(separator + 1))]];
 }
 
-/** The query of Alertmanager's API that lists what all matchers match. */
+/** Returns the query string with which Alertmanager's API lists only the items that match all `matchers`. */
 export function filterQuery(matchers: readonly Matcher[]): URLSearchParams {
   return new URLSearchParams(
     matchers.map((matcher) => ['filter', matcherText(matcher)] as [string, string]),
@@ -40,7 +43,10 @@ function isShort(text: string, before: readonly unknown[]): boolean {
   return before.length === 0 && !/[=~]/.test(text);
 }
 
-/** Users write `team="web"` as in a matcher, so the quotes are not part of the value. */
+/**
+ * Removes surrounding quotes. Users write `team="web"` as they would in a matcher, and do not mean the quotes as part
+ * of the value.
+ */
 function unquoted(value: string): string {
   if (!/^".*"$/.test(value)) return value;
   try {
@@ -50,7 +56,7 @@ function unquoted(value: string): string {
   }
 }
 
-/** For flags such as `--start`: an instant as RFC 3339. */
+/** Parses an RFC 3339 time for a flag such as `--start`, and returns it in UTC. */
 export function parseInstant(text: string): string {
   const isWhole = /^\d{4}-\d\d-\d\d[T ]\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:?\d\d)$/i.test(text);
   if (isWhole && !Number.isNaN(Date.parse(text))) return new Date(text).toISOString();

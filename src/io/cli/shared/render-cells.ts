@@ -1,8 +1,8 @@
-/** Rows for other programs: CSV for spreadsheets, Markdown for reports. */
+/** Formats rows as CSV or Markdown, and fits lines to the width of a terminal. */
 
 import { prefixOf, widthOf } from './render-width.ts';
 
-/** A row of CSV (RFC 4180). Cells are escaped so that a spreadsheet reads none as a formula. */
+/** Returns one row of CSV (RFC 4180). Cells are escaped so that a spreadsheet does not evaluate them as formulas. */
 export function csvLine(cells: readonly string[]): string {
   return cells.map(csvCell).join(',');
 }
@@ -18,30 +18,31 @@ export function markdownLine(cells: readonly string[]): string {
   return `| ${safe.join(' | ')} |`;
 }
 
-/** The titles of a Markdown table, and the line under them. */
+/** Returns the header row of a Markdown table and the separator line below it. */
 export function markdownHead(titles: readonly string[]): readonly string[] {
   return [markdownLine(titles), `|${titles.map(() => '---').join('|')}|`];
 }
 
-/** Titles as other programs name their columns: `NODE ID` is `node_id`. */
+/** Returns the CSV header. Titles become identifiers, so `NODE ID` becomes `node_id`. */
 export function csvHead(titles: readonly string[]): string {
   return csvLine(titles.map((title) => title.toLowerCase().replace(/\W+/g, '_')));
 }
 
-/** A line of a table as wide as the terminal allows; what is cut ends in `…`. */
+/** Cuts a line to the width of the terminal. A line that was cut ends in `…`. */
 export function fitted(line: string, width: number | undefined): string {
   if (width === undefined || width < WIDTH_MIN || widthOf(line) <= width) return line;
   return `${prefixOf(line, width - 1).trimEnd()}…`;
 }
 
-/** A sentence in as many lines as the terminal needs, broken between words; what follows the first is set in. */
+/** Wraps a line at spaces to fit the terminal. Continuation lines are indented. */
 export function* wrapped(line: string, width: number | undefined): Generator<string> {
   let rest = line;
   if (width !== undefined && width >= WIDTH_MIN) {
     for (let fits = prefixOf(rest, width); fits !== rest; fits = prefixOf(rest, width)) {
       let end = rest.lastIndexOf(' ', fits.length);
       if (rest.slice(0, Math.max(end, 0)).trim() === '') {
-        // A word that is longer than a line is left to the terminal; Chinese and Japanese have no spaces.
+        // There is no space to break at. Chinese and Japanese can break anywhere; any other overlong word is left for
+        // the terminal to wrap.
         if (!IDEOGRAPHIC.test(fits)) break;
         end = fits.length;
       }
@@ -54,8 +55,8 @@ export function* wrapped(line: string, width: number | undefined): Generator<str
 
 const IDEOGRAPHIC = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}]/u;
 
-/** In front of a line that continues the one above. */
+/** The indentation of a continuation line. */
 export const SET_IN = ' '.repeat(6);
 
-/** A smaller width means that the terminal reports no size. */
+/** A width below this is taken to mean that the terminal did not report its size. Lines are then left as they are. */
 export const WIDTH_MIN = 20;

@@ -1,8 +1,8 @@
 /**
- * Where results go: a stream that may end before the program does, as in `tocsin … | head`.
+ * Writes to an output stream that its reader may close early, as in `tocsin … | head`.
  *
- * Promise: when the reader has closed the stream, writes are ignored without an error; the writer
- * can query this and stop early. Any other error of the stream is thrown as {@link OutputFailed}.
+ * Once the reader has closed the stream, further writes are silently ignored. The caller can check `isGone` and stop
+ * early. Any other error of the stream is thrown as {@link OutputFailed}.
  */
 
 import type { Writable } from 'node:stream';
@@ -18,7 +18,7 @@ export class OutputFailed extends Error {
   override readonly name = 'OutputFailed';
 }
 
-/** Characters gathered before they are written: a line at a time would cost a system call each. */
+/** Lines are buffered up to this many characters. Writing each line separately would cost one system call per line. */
 const BLOCK_CHARACTERS = 16_384;
 
 export class Output {
@@ -26,11 +26,11 @@ export class Output {
   readonly #beforeWrite: () => void;
   #error: NodeJS.ErrnoException | null = null;
 
-  /** `beforeWrite` clears what is drawn on the same terminal. */
+  /** `beforeWrite` is called before each write, for example to erase a progress bar on the same terminal. */
   constructor(stream: Writable, beforeWrite: () => void = () => undefined) {
     this.#stream = stream;
     this.#beforeWrite = beforeWrite;
-    // The event follows the callback of the failed write; without a listener it would end the
+    // A failed write also emits an 'error' event after its callback. Without a listener, that event would end the
     // process.
     stream.on('error', (error) => {
       this.#error ??= error;
@@ -55,7 +55,7 @@ export class Output {
     await this.#write(block);
   }
 
-  /** Writes a text as it is. */
+  /** Writes a string as it is, without adding a line break. */
   async text(text: string): Promise<void> {
     await this.#write(text);
   }

@@ -1,6 +1,6 @@
 /**
- * Tables for people, as kubectl prints them: titles in capitals, two spaces between columns, no
- * lines. And the formats that every listing command offers.
+ * Formats lists in the output formats that all listing commands offer. Tables look like those of kubectl: titles in
+ * capitals, two spaces between columns, and no borders.
  */
 
 import { Option } from 'commander';
@@ -17,26 +17,29 @@ import {
 import { padded, widthOf } from './render-width.ts';
 
 /**
- * `table` fits the terminal, `wide` has all of each row; `json` is one document, `jsonl` one object a line; `csv` is
- * for spreadsheets, `md` for reports.
+ * The output formats of a list. `table` fits the terminal, and `wide` prints each row in full on one line. `json` is
+ * one document, and `jsonl` is one object per line. `csv` is for spreadsheets, and `md` is a Markdown table.
  */
 export const FORMATS = ['table', 'wide', 'json', 'jsonl', 'csv', 'md'] as const;
 
 export type Format = (typeof FORMATS)[number];
 
-/** The flag of commands that list something. */
+/** Returns the `--output` flag for a command that prints a list. */
 export function outputOption(): Option {
   return new Option('-o, --output <format>', 'output format').choices(FORMATS).default('table');
 }
 
 export interface Column<Row> {
   readonly title: string;
-  /** The CSV header where it differs from the title: programs depend on it. */
+  /**
+   * The CSV header, if it differs from the title. Programs depend on CSV headers, so a header stays when its title
+   * changes.
+   */
   readonly csvTitle?: string;
   readonly text: (row: Row) => string;
 }
 
-/** The lines of a table, its titles first. */
+/** Returns the lines of a table, beginning with the titles. */
 export function tableLines<Row>(
   columns: readonly Column<Row>[],
   rows: readonly Row[],
@@ -46,8 +49,8 @@ export function tableLines<Row>(
 }
 
 /**
- * The lines of a table for a terminal. Where it is too narrow for all columns, the last ones follow below
- * the others, set in, so that nothing that a table says is hidden.
+ * Returns the lines of a table that fits a terminal. Columns that do not fit are not dropped: they continue on an
+ * indented line below the row.
  */
 export function terminalLines<Row>(
   columns: readonly Column<Row>[],
@@ -67,7 +70,7 @@ export function terminalLines<Row>(
   );
 }
 
-/** Lines of one cell; `-o wide` has all of it. */
+/** The maximum number of lines for one wrapped cell. `-o wide` shows the whole cell. */
 const CELL_LINES_MAX = 4;
 
 function shortened(lines: readonly string[]): readonly string[] {
@@ -81,7 +84,7 @@ interface Deck {
   readonly to: number;
 }
 
-/** Which columns stand beside each other. */
+/** Splits the columns into runs that each fit on one line of the terminal. */
 function decksOf(widths: readonly number[], width: number | undefined): readonly Deck[] {
   const decks: Deck[] = [];
   let from = 0;
@@ -97,7 +100,7 @@ function decksOf(widths: readonly number[], width: number | undefined): readonly
 }
 
 interface Measured {
-  /** The cells of each line, the titles first. */
+  /** The cells of each line. The first line has the titles. */
   readonly lines: readonly (readonly string[])[];
   readonly widths: readonly number[];
 }
@@ -116,7 +119,7 @@ function joined(cells: readonly string[], widths: readonly number[]): string {
     .trimEnd();
 }
 
-/** A list in the format that was asked for; `name` says which document it is as JSON. */
+/** Returns the lines of a list in the given format. `name` is the name of the list's JSON document. */
 export function listLines<Name extends ListName, Row extends ListRow<Name>>(
   name: Name,
   columns: readonly Column<Row>[],
@@ -138,12 +141,12 @@ export function listLines<Name extends ListName, Row extends ListRow<Name>>(
   }
 }
 
-/** Columns of the terminal to which results go; undefined where they go elsewhere. */
+/** Returns the width of the terminal, or undefined if stdout is not a terminal. */
 export function terminalWidth(): number | undefined {
   return process.stdout.isTTY ? process.stdout.columns : undefined;
 }
 
-/** For other programs: every cell in full. */
+/** Returns the lines of a CSV or Markdown table. No cell is shortened. */
 export function cellLines<Row>(
   columns: readonly Column<Row>[],
   rows: readonly Row[],
@@ -156,7 +159,7 @@ export function cellLines<Row>(
     : [...markdownHead(titles), ...cells.map(markdownLine)];
 }
 
-/** `512 B`, `12.3 kB`, `4.5 MB`: powers of 1,000. */
+/** Formats a size in decimal units, such as `512 B`, `12.3 kB` or `4.5 MB`. */
 export function bytesText(bytes: number): string {
   const units = ['B', 'kB', 'MB', 'GB', 'TB'];
   let value = bytes;
@@ -181,6 +184,6 @@ export function cellText(text: string): string {
   return text.replace(CONTROL, (character) => JSON.stringify(character).slice(1, -1));
 }
 
-/** C0 and C1 controls, the line separators, and the marks that turn the direction of text. */
+/** Matches C0 and C1 control characters, line separators, and the characters that change the direction of text. */
 // oxlint-disable-next-line no-control-regex
 const CONTROL = /[\u0000-\u001f\u007f-\u009f\u2028\u2029\u202a-\u202e\u2066-\u2069]/g;

@@ -1,9 +1,9 @@
 /**
- * Text by the columns that a terminal gives it: two for a CJK character or an emoji, none for a
- * combining mark.
+ * Measures, pads and cuts strings by their width on a terminal. A CJK character or an emoji takes two columns, and a
+ * combining mark takes none.
  *
- * Promise: no cut divides a grapheme cluster. ASCII costs one test; other text costs a look-up for
- * each cluster, because `string-width` takes microseconds for one.
+ * A cut never splits a grapheme cluster. An ASCII string needs only one regular expression test. For other strings the
+ * width of each cluster is cached, because `string-width` takes microseconds per call.
  */
 
 import stringWidth from 'string-width';
@@ -13,17 +13,17 @@ const ASCII = /^[ -~]*$/;
 export function widthOf(text: string): number {
   if (ASCII.test(text)) return text.length;
   let width = 0;
-  // A sum needs no boundaries of clusters, which are slow to find.
+  // The total width does not depend on where clusters end, so skip the slow segmentation.
   for (const part of partsOf(text, (piece) => [piece])) width += knownWidth(part);
   return width;
 }
 
-/** With spaces at its end, up to `width` columns. */
+/** Appends spaces until the string is `width` columns wide. */
 export function padded(text: string, width: number): string {
   return width <= 0 ? text : text + ' '.repeat(Math.max(0, width - widthOf(text)));
 }
 
-/** The longest beginning that takes at most `width` columns. */
+/** Returns the longest prefix of the string that fits into `width` columns. */
 export function prefixOf(text: string, width: number): string {
   if (ASCII.test(text)) return text.slice(0, width);
   let [end, used] = [0, 0];
@@ -35,22 +35,25 @@ export function prefixOf(text: string, width: number): string {
   return text.slice(0, end);
 }
 
-/** At most `width` columns of it, and then `…` if there is more. */
+/** Cuts the string to `width` columns, and appends `…` if anything was cut. */
 export function abridged(text: string, width: number): string {
   const prefix = prefixOf(text, width);
   return prefix.length === text.length ? text : `${prefix}…`;
 }
 
-/** Characters that join a neighbour: marks, joiners, skin tones, halves of flags, Hangul jamo. */
+/** Matches characters that combine with a neighbour: marks, joiners, skin tones, halves of flags, and Hangul jamo. */
 const JOINING =
   /[\p{M}\p{Cf}\p{Emoji_Modifier}\p{Regional_Indicator}\u1100-\u11ff\ua960-\ua97f\ud7b0-\ud7ff]/u;
-/** Short pieces, because the segmenter takes time by the square of the length of a text. */
+/** Splits a string into short pieces for the segmenter, whose running time is quadratic in the length of its input. */
 const PIECE = /[ -~]?[^ -~]+|[ -~]/g;
 const segmenter = new Intl.Segmenter();
 
 type Split = (piece: string) => Iterable<string>;
 
-/** Its characters; `split` gets the pieces in which characters join. */
+/**
+ * Iterates over the characters of a string. A piece that has combining characters is passed to `split`, which decides
+ * how to divide it.
+ */
 function partsOf(text: string, split: Split): Iterable<string> {
   return JOINING.test(text) ? joinedPartsOf(text, split) : text;
 }

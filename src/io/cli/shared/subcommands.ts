@@ -1,4 +1,4 @@
-/** Settings that apply to a command and each of its subcommands. */
+/** Helpers for applying a setting to a command and to all of its subcommands. */
 
 import type { Command } from 'commander';
 
@@ -7,8 +7,8 @@ export function withSubcommands(command: Command): readonly Command[] {
 }
 
 /**
- * Commander looks for missing flags before unknown ones, so it answers `--confg` with the lack of `--config`. This
- * moves its check of required flags behind all others.
+ * Makes a command report an unknown flag before a missing one. By default, Commander would answer the typo `--confg` by
+ * saying that `--config` is missing.
  */
 export function nameUnknownFlagsFirst(command: Command): void {
   for (const option of command.options.filter(({ mandatory }) => mandatory)) {

@@ -1,12 +1,11 @@
-/**
- * Files that a command has begun and must not leave behind.
- *
- * Promise: they are gone when the command is over, also where a signal ends the program in the middle of it.
- */
+/** Removes the partly written files of a command, even if a signal ends the program while they are being written. */
 
 import { rmSync } from 'node:fs';
 
-/** Removes `paths`, files or folders, after `run`; what is to stay has got another name by then, or is off the list. */
+/**
+ * Calls `run`, and then removes the files and directories in `paths`. To keep a file, `run` must rename it or delete it
+ * from `paths`.
+ */
 export async function withoutRemains<Result>(
   paths: Iterable<string>,
   run: () => Promise<Result>,

@@ -1,9 +1,9 @@
 /**
- * `--web-client-config`: how the subcommands authenticate to a node. The file has the format of
- * amtool's `--http.config.file`.
+ * Reads the file of `--web-client-config`, which has the credentials and TLS settings for reaching a node. It has the
+ * format of amtool's `--http.config.file`.
  *
- * Promise: a key that this client does not support is refused, because a request without a
- * configured protection is worse than no request.
+ * A key that this client does not support is an error. Ignoring it could send a request without a protection that the
+ * user configured.
  */
 
 import { readFileSync } from 'node:fs';
@@ -37,7 +37,7 @@ const HONOURED = new Set([
 
 const VERSIONS = { TLS10: 'TLSv1', TLS11: 'TLSv1.1', TLS12: 'TLSv1.2', TLS13: 'TLSv1.3' } as const;
 
-/** Never throws. */
+/** Reads the file and returns the client settings. Problems are returned as a message, never thrown. */
 export function readWebClient(file: string): ReadWebClient {
   try {
     const emptyHint = 'add basic_auth, authorization or tls_config';
@@ -60,14 +60,14 @@ export function readWebClient(file: string): ReadWebClient {
   }
 }
 
-/** For undici's connections to `url`: without a CA of the client, those of the machine count. */
+/** Returns undici's TLS options for connecting to `url`. If `web` names no CA, the CAs of the machine are trusted. */
 export async function connectOptions(
   url: string,
   web: WebClient | undefined,
 ): Promise<buildConnector.BuildOptions> {
   if (!/^https:/i.test(url)) return {};
   const tls = web?.tls ?? {};
-  // With a key that cannot be used, the request fails and says why.
+  // If the key is unusable, pass the settings on unchanged. The request then fails with an error that explains why.
   return tlsOptionsFor(URL.parse(url)?.hostname ?? '', tls).then(
     ({ host: _host, ...options }) => options as buildConnector.BuildOptions,
     () => tls,
@@ -112,8 +112,8 @@ function authorizationOf(config: HttpConfig): string | null {
 }
 
 /**
- * The text itself or that of the file. A reference names a secret manager, which this client does
- * not have.
+ * Returns a setting that is given inline or in a file, or null if it is absent. Throws for a `reference` to a secret
+ * manager, because this client has none.
  */
 function contents(
   text: string | undefined,
@@ -125,7 +125,7 @@ function contents(
   if (!isGiven(file)) return null;
   const read = decodeText(readFileSync(file));
   if (read.ok) return read.value.trim();
-  // OpenSSL skips the text around the blocks of a certificate.
+  // Invalid UTF-8 is acceptable in a PEM file, because OpenSSL ignores the text around the blocks.
   if (read.lossy?.includes('-----BEGIN ') === true) return read.lossy;
   throw new Error(textProblemLine(file, read));
 }

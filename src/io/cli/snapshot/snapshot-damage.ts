@@ -1,16 +1,16 @@
 /**
- * Damage grouped by its cause: one flipped bit may damage hundreds of pages in every snapshot, and
- * is one line of the output.
+ * Groups damage to a snapshot store by its cause. One flipped bit may damage hundreds of pages in every snapshot, and
+ * is reported as a single line.
  */
 
 import { counted } from '../../lib/text/counted.ts';
 
-/** Pages of one snapshot that were lost by one cause, as the JSON outputs have it. */
+/** The pages of one snapshot that were lost to one cause. This is the shape used in JSON output. */
 export interface Damage {
-  /** The problem of each of them, as a predicate. */
+  /** What is wrong with each of the pages, worded to follow the name of a page in a sentence. */
   readonly fault: string;
   readonly pages: number;
-  /** The first of them, `path chunk`. */
+  /** The first few of the pages, each as its path followed by the hash of its chunk. */
   readonly examples: readonly string[];
 }
 
@@ -23,7 +23,7 @@ export interface LostPage {
 
 const EXAMPLES_MAX = 5;
 
-/** Groups the pages of one snapshot. */
+/** Groups the lost pages of one snapshot by cause. */
 export function damageOf(lost: readonly LostPage[]): readonly Damage[] {
   const groups = new Map<string, LostPage[]>();
   for (const page of lost) {
@@ -39,21 +39,21 @@ export function damageOf(lost: readonly LostPage[]): readonly Damage[] {
   }));
 }
 
-/** Problems with the same cause differ only in the position of their bytes. */
+/** Removes the byte offset from a fault. Faults that have the same cause differ only in that offset. */
 function withoutPlace(fault: string): string {
   return fault.replace(/, at byte \d+/, '');
 }
 
 interface Cause {
-  /** A sentence about the first that was found. */
+  /** A sentence about the first page or manifest that was found with this cause. */
   readonly first: string;
-  /** Chunks, or manifests, by their keys. */
+  /** The keys of all chunks or manifests that were lost to this cause. */
   readonly things: Set<string>;
   readonly snapshots: Set<number>;
   readonly noun: 'page' | 'manifest';
 }
 
-/** The most causes that are printed; a completely damaged store has one for each of its files. */
+/** The maximum number of causes printed. A completely damaged store has one cause for each of its files. */
 const LINES_MAX = 20;
 
 export class DamageReport {
@@ -64,7 +64,7 @@ export class DamageReport {
     return this.#causes.size === 0 && this.#sentences.length === 0;
   }
 
-  /** Damage of the store as a whole. */
+  /** Records damage that concerns the whole store, not a particular page or manifest. */
   addSentence(sentence: string): void {
     this.#sentences.push(sentence);
   }
@@ -74,13 +74,13 @@ export class DamageReport {
     this.#add({ noun: 'page', fault, first, thing: `${path} ${hash}`, snapshot });
   }
 
-  /** A manifest that cannot be used; `problem` begins with its snapshot. */
+  /** Records an unusable manifest. `problem` begins with the name of the snapshot and a colon. */
   addManifest(snapshot: number, problem: string): void {
     const fault = problem.slice(problem.indexOf(':') + 1);
     this.#add({ noun: 'manifest', fault, first: problem, thing: String(snapshot), snapshot });
   }
 
-  /** A line for each cause, with how much was lost with it. */
+  /** Returns a line for each cause, which also says how much was lost to it. */
   lines(): readonly string[] {
     const lines = [...this.#sentences, ...[...this.#causes.values()].map(causeText)];
     const more = lines.length - LINES_MAX;
@@ -112,11 +112,11 @@ function causeText({ first, noun, things, snapshots }: Cause): string {
   return `${first}${others} (${snapshotsText([...snapshots])})`;
 }
 
-/** `in snapshot 12`, `in 2 snapshots: 12 to 14`. */
+/** Returns a phrase such as `in snapshot 12` or `in 2 snapshots: 12 to 14`. */
 function snapshotsText(indexes: readonly number[]): string {
   const [first = 0] = indexes;
   if (indexes.length === 1) return `in snapshot ${first}`;
-  // Not spread: arguments are limited, indexes here are not.
+  // `Math.min(...indexes)` is avoided, because there may be more indexes than a call can take as arguments.
   const low = indexes.reduce((min, index) => Math.min(min, index), first);
   const high = indexes.reduce((max, index) => Math.max(max, index), first);
   return `in ${indexes.length} snapshots: ${low} to ${high}`;

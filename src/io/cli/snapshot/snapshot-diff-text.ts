@@ -1,4 +1,7 @@
-/** Rows that differ between two states, as text: the subject of each row, and readable times. */
+/**
+ * Formats the rows that differ between two states for `tocsin snapshot diff`. It names the alert, silence or series of
+ * each row, and prints times readably.
+ */
 
 import { labelsText } from '../../../commands/labels.ts';
 import { matcherText, type Matcher } from '../../../commands/matchers.ts';
@@ -8,22 +11,22 @@ import { timeText } from '../../lib/time/time-text.ts';
 import { listLines, type Column, type Format } from '../shared/render-table.ts';
 
 export interface Change {
-  /** `unreadable` for pages of a table that differ, where one of them cannot be read. */
+  /** `unreadable` stands for pages of a table that differ but cannot be compared, because one side cannot be read. */
   readonly change: 'added' | 'removed' | 'changed' | 'unreadable';
   readonly table: string;
-  /** Empty when unreadable. */
+  /** The key of the row. Empty if `change` is `unreadable`. */
   readonly key: string;
-  /** How many pages are unreadable. */
+  /** The number of unreadable pages, if `change` is `unreadable`. */
   readonly pages?: number;
-  /** Absent when added. */
+  /** The row in the first state. Absent if the row was added. */
   readonly before?: unknown;
-  /** Absent when removed. */
+  /** The row in the second state. Absent if the row was removed. */
   readonly after?: unknown;
 }
 
 /**
- * The table for people leaves out what changes with every tick, and counts it. `seriesName` returns
- * the name of a series by its id, if it is known.
+ * Returns the output lines for `changes`. The `table` format omits routine changes, such as timers, and counts them in
+ * `leftOut`. `seriesName` returns the name of a series by its id, if it is known.
  */
 export function changeLines(
   changes: readonly Change[],
@@ -52,7 +55,7 @@ function columnsWith(seriesName: (id: number) => string | undefined): readonly C
   ];
 }
 
-/** The fields that change each time that the sender of an alert confirms it. */
+/** The fields of an alert that change each time its sender pushes it again. */
 const CONFIRMED: ReadonlySet<string> = new Set(['endsAt', 'updatedAt', 'wakeAt']);
 
 function isUpkeep({ after, before, change, table }: Change): boolean {
@@ -65,10 +68,10 @@ function isUpkeep({ after, before, change, table }: Change): boolean {
   return changedFields(before, after).every((field) => CONFIRMED.has(field));
 }
 
-/** Their rows change with each reading. */
+/** The tables of expression checks. Their rows change with every reading. */
 const OF_EXPRESSIONS: ReadonlySet<string> = new Set(['tracks', 'instances']);
 
-/** The levels that are pending or firing, in a row of such a table. */
+/** Describes which levels are pending or firing in a row of `tracks` or `instances`. */
 function phasesIn(row: unknown): string {
   const instances = Array.isArray(row)
     ? (row as readonly Track[]).map(({ instance }) => instance)
@@ -98,7 +101,7 @@ function changedFields(before: Fields, after: Fields): readonly string[] {
   return [...fields].filter((field) => !isSameData(before[field], after[field]));
 }
 
-/** A row that was added or removed: its name, and its short values. */
+/** Describes a row that was added or removed, by its name and its scalar fields. */
 function rowText(row: unknown): string {
   if (!isRecord(row)) return valueText(row);
   const fields = Object.keys(row).filter((field) => field !== 'labels' && isTelling(row[field]));
@@ -107,13 +110,16 @@ function rowText(row: unknown): string {
   );
 }
 
-/** Unset values are left out. */
+/** Returns whether a field is worth printing, which means that it is a scalar and not null, false, '' or 0. */
 function isTelling(value: unknown): boolean {
   const isSet = value !== null && value !== false && value !== '' && value !== 0;
   return isSet && typeof value !== 'object';
 }
 
-/** Alerts are known by their labels, silences by their matchers; their keys are hashes. */
+/**
+ * Returns a readable name for a row: the labels of an alert, or the matchers of a silence. The keys of such rows mean
+ * nothing to a reader.
+ */
 function nameOf({ labels, matchers }: Fields): readonly string[] {
   if (Array.isArray(matchers))
     return [(matchers as readonly Matcher[]).map(matcherText).join(', ')];
@@ -121,7 +127,10 @@ function nameOf({ labels, matchers }: Fields): readonly string[] {
   return isNamed ? [labelsText(labels)] : [];
 }
 
-/** Rows keep times as epoch milliseconds; readings, which may be as large, are in `value`. */
+/**
+ * A number in this range is printed as a time, because rows store times as epoch milliseconds. The field `value` is
+ * exempt: it holds a reading, which may be just as large.
+ */
 const TIMES = { from: Date.parse('2001-09-09'), to: Date.parse('2200-01-01') } as const;
 
 function fieldText(field: string, row: Fields): string {
@@ -130,7 +139,7 @@ function fieldText(field: string, row: Fields): string {
   return value > TIMES.from && value < TIMES.to ? timeText(value) : valueText(value);
 }
 
-/** Characters of one value in the table; JSON has all of them. */
+/** A value that is longer than this is shown as `…` in the table. JSON output has the whole value. */
 const VALUE_CHARACTERS_MAX = 40;
 
 function valueText(value: unknown): string {

@@ -1,6 +1,6 @@
 /**
- * `tocsin snapshot diff`: which rows were added, removed or changed between two snapshots. Pages
- * that both share are not read, so the cost is what changed.
+ * `tocsin snapshot diff` lists the rows that were added, removed or changed between two snapshots. Pages that both
+ * snapshots share are not read, so the cost depends on how much has changed.
  */
 
 import { pagesOf, stateFrom, type StatePage } from '../../../projections/tables/snapshot-pages.ts';
@@ -29,7 +29,7 @@ import { inSessionOrLog, type Session, type SnapshotIo } from './snapshot-sessio
 
 export interface DiffArgs {
   readonly dataDir: string;
-  /** An index, `latest` or `previous`. */
+  /** The two states to compare. Each is `latest`, `previous`, the index of a snapshot, or any point of the log. */
   readonly from: string;
   readonly to: string;
   readonly filter: RowFilter;
@@ -45,7 +45,7 @@ export function diffCommand(args: DiffArgs, io: SnapshotIo): Promise<ExitCode> {
       const compare = (ends: readonly FoldedPoint[]): Promise<ExitCode> =>
         diffPoints(session, ends, args, io.redact);
       const exit = await atPoints(session, args, names, compare);
-      // The store can also be read without its log.
+      // Null means that there is no log. Continue with the snapshot store alone.
       if (exit !== null) return exit;
     }
     const from = await session.choose(listed, args.from);
@@ -89,7 +89,7 @@ async function printChanges(
   }
 }
 
-/** The rows that differ between the states at two points. */
+/** Prints the rows that differ between two states that were folded from the log. */
 async function diffPoints(
   session: Session,
   [from, to]: readonly FoldedPoint[],
@@ -118,7 +118,7 @@ async function diffPoints(
   return worstOf([from, to].map(({ replay }) => exitOf(replay)));
 }
 
-/** A row for each table of which pages cannot be compared. */
+/** Returns one `unreadable` row for each table that has pages among `paths`. */
 function unreadableRows(paths: readonly string[]): readonly Change[] {
   const counts = new Map<string, number>();
   for (const each of paths) {
@@ -128,7 +128,7 @@ function unreadableRows(paths: readonly string[]): readonly Change[] {
   return [...counts].map(([table, pages]) => ({ change: 'unreadable', table, key: '', pages }));
 }
 
-/** The part of a snapshot out of which a filter selects rows. */
+/** Reads only the pages of a snapshot that `filter` needs to select its rows, and returns them as a partial state. */
 async function stateFor(filter: RowFilter, session: Session, manifest: Manifest): Promise<State> {
   const chunks = manifest.chunks.filter(([path]) => filter.reads(path));
   const pages: StatePage[] = [];
@@ -139,7 +139,7 @@ async function stateFor(filter: RowFilter, session: Session, manifest: Manifest)
   return stateFrom(pages);
 }
 
-/** The rows that differ, and the paths of pages that differ and cannot be read. */
+/** Returns the rows that differ between two snapshots, and the paths of pages that differ but cannot be read. */
 async function changesOf(
   session: Session,
   from: Manifest,
@@ -160,7 +160,7 @@ async function changesOf(
     if (was !== undefined && is !== undefined) {
       return changesBetween(was, is).filter((change) => filter.has(change));
     }
-    // Its rows are not called removed.
+    // One side of the page is unreadable. Its rows must not be reported as added or removed.
     unreadable.push(path);
     return [];
   });
@@ -171,7 +171,10 @@ type Rows = ReadonlyMap<string, StateRow>;
 
 const NO_ROWS: Rows = new Map();
 
-/** The rows of some pages of a snapshot, by path and then by key. */
+/**
+ * Reads the pages at `paths` from a snapshot, and returns their rows by path and then by key. Unreadable pages are
+ * missing from the result.
+ */
 async function rowsAt(
   session: Session,
   manifest: Manifest,

@@ -1,9 +1,9 @@
 /**
- * Which rows of a state `tocsin snapshot` shows: `--table` names tables, `--where` selects the rows about
- * some alerts.
+ * Selects the rows that `tocsin snapshot` shows. `--table` selects tables, and `--where` selects the rows that concern
+ * certain alerts.
  *
- * Promise: a filter keeps the keys of the selected rows and no state, so two states can be compared
- * that were read one after the other.
+ * A filter remembers only the keys of the selected rows, and not the state. Two states can therefore be filtered one
+ * after the other and then compared.
  */
 
 import { InvalidArgumentError, Option, type Command } from 'commander';
@@ -33,7 +33,7 @@ import { valueOf } from '../shared/flag-values.ts';
 
 const NAMES = Object.keys(TABLES) as readonly TableName[];
 
-/** The tables whose rows are about alerts; the others have none for `--where`. */
+/** The tables whose rows concern alerts. `--where` selects no row of any other table. */
 const ABOUT_ALERTS = [
   'breaches',
   'tracks',
@@ -48,9 +48,9 @@ const ABOUT_ALERTS = [
 
 type TableAboutAlerts = (typeof ABOUT_ALERTS)[number];
 
-/** The tables out of which rows about alerts are found. */
+/** The tables that must be read to find the rows that concern an alert. */
 const READ_FOR_ALERTS: readonly TableName[] = [...ABOUT_ALERTS, 'config', 'facts', 'series'];
-/** The tables that have the names of series and checks in breach. */
+/** The tables that must be read to name the series and the check of a breach. */
 const READ_FOR_BREACHES: readonly TableName[] = ['facts', 'series'];
 const OF_CHECKS: readonly TableName[] = ['breaches', 'tracks', 'instances'];
 
@@ -80,7 +80,7 @@ function parseTables(text: string): readonly TableName[] {
   );
 }
 
-/** Ends the program with a usage error if the flags contradict each other. */
+/** Returns the filter that the flags describe. Exits with a usage error if they contradict each other. */
 export function filterOf({ table, where }: FilterFlags, command: Command): RowFilter {
   const others = where === undefined ? [] : (table ?? []).filter((name) => !isAboutAlerts(name));
   if (others.length === 0) return new RowFilter({ table, where });
@@ -89,19 +89,19 @@ export function filterOf({ table, where }: FilterFlags, command: Command): RowFi
   );
 }
 
-/** What a filter selects, for people and for documents. */
+/** Describes what a filter selects, for the heading of text output and for JSON documents. */
 export interface ShownRows {
   readonly tables: readonly TableName[];
-  /** Null for all rows. */
+  /** The `--where` query as a string, or null if all rows are selected. */
   readonly where: string | null;
 }
 
 export class RowFilter {
-  /** The tables that are shown, in the order in which they are printed; null for all. */
+  /** The tables to show, in the order in which they are printed. Null means all tables. */
   readonly tables: readonly TableName[] | null;
   readonly #where: AlertQuery | null;
   readonly #read: ReadonlySet<string> | null;
-  /** The selected rows of the states that were read. */
+  /** The keys of the rows that {@link select} has selected so far, by table. */
   readonly #keys: Readonly<Record<TableAboutAlerts, Set<string>>> = {
     breaches: new Set(),
     tracks: new Set(),
@@ -125,14 +125,14 @@ export class RowFilter {
     }
   }
 
-  /** Null for everything. */
+  /** A description of the selection, or null if everything is selected. */
   get about(): ShownRows | null {
     const where = this.#where;
     if (this.tables === null) return null;
     return { tables: this.tables, where: where === null ? null : queryText(where) };
   }
 
-  /** Whether {@link select} must see the states before {@link has} knows their rows. */
+  /** Whether {@link select} must be called with each state before {@link has} can answer for its rows. */
   get selects(): boolean {
     return this.#where !== null;
   }
@@ -152,7 +152,9 @@ export class RowFilter {
     return this.#where === null || (isAboutAlerts(table) && this.#keys[table].has(key));
   }
 
-  /** Selects the rows of a state, in addition to those of earlier ones. */
+  /**
+   * Adds the rows of `state` that match `--where` to the selection. Rows selected from earlier states stay selected.
+   */
   select(state: State): void {
     const where = this.#where;
     if (where === null) return;
@@ -188,7 +190,10 @@ export class RowFilter {
     for (const [id] of entries(state.withheld)) if (silences.has(id)) withheld.add(id);
   }
 
-  /** The instances that have or can have such an alert, with the tracks of their series. */
+  /**
+   * Selects the instances of expression checks that have, or could have, a matching alert. Also selects the tracks of
+   * their series.
+   */
   #selectInstances(state: State, where: AlertQuery, found: Map<string, Labels>): void {
     // A damaged snapshot may lack the configuration.
     if (state.config === null) return;
@@ -210,7 +215,7 @@ export class RowFilter {
     }
   }
 
-  /** The state with the selected rows; tables that are not about alerts stay as they are. */
+  /** Returns the state with only the selected rows. Tables that do not concern alerts are left unchanged. */
   narrowed(state: State): State {
     if (this.#where === null) return state;
     return stateFrom([...pagesOf(state)].flatMap((each) => this.#keptOf(each)));
@@ -244,7 +249,7 @@ function isWanted(query: AlertQuery, labels: Labels, key?: string): boolean {
     : query.fingerprint === (key ?? fingerprint(labels));
 }
 
-/** The alerts of checks in breach, pending and firing, with the ids of their series. */
+/** Yields the series id and the alert labels of each breach of a plain check, whether pending or firing. */
 function* breachesIn(state: State): Generator<readonly [series: number, labels: Labels]> {
   const checks = checksOf(state.config, state.facts).byId;
   for (const [id, breaches] of rowsOf(state.breaches)) {
@@ -259,8 +264,9 @@ function* breachesIn(state: State): Generator<readonly [series: number, labels: 
 }
 
 /**
- * A notification that was delivered outlives its alerts. All of them have the labels of its group, so
- * these answer for matchers on no others.
+ * Returns whether a notification concerns an alert that `query` selects. A delivered notification can outlive its
+ * alerts, whose labels are then unknown. All of those alerts had the labels of the group, so the group's labels decide
+ * if the query uses no other label.
  */
 function isNotificationAbout(
   query: AlertQuery,
@@ -276,7 +282,10 @@ function isNotificationAbout(
   );
 }
 
-/** Silences that match one of the alerts, and those with exactly these matchers, as `tocsin silence ls` finds them. */
+/**
+ * Returns the ids of the silences that match an alert in `found`. Also includes the silences that contain every matcher
+ * of the query, as `tocsin silence ls` would find them.
+ */
 function silencesOf(
   { silences }: State,
   query: AlertQuery,

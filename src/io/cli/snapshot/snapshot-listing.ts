@@ -14,11 +14,11 @@ export interface Listing<Name extends ListName, Row> {
   /** The name of the JSON document. */
   readonly name: Name;
   readonly columns: readonly Column<Row>[];
-  /** The rows, the newest snapshot first. */
+  /** Returns one row for each snapshot, newest first. */
   readonly rowsOf: (session: Session) => Promise<readonly Row[]>;
 }
 
-/** Reads the store of `args.dataDir` and prints it; the result is the exit code. */
+/** Prints the listing for the store in `args.dataDir`, and returns the exit code. */
 export function printListing<Name extends ListName, Row extends ListRow<Name>>(
   args: ListingArgs,
   io: SnapshotIo,

@@ -1,4 +1,4 @@
-/** `tocsin snapshot ls`: the snapshots, their sizes, and how much each of them added. */
+/** `tocsin snapshot ls` lists the snapshots with their sizes, and shows how many bytes each one added to the store. */
 
 import type { ExitCode } from '../../daemon/process/exit.ts';
 import type { Manifest } from '../../ports/snapshots.ts';
@@ -18,24 +18,24 @@ export function listCommand(args: ListingArgs, io: SnapshotIo): Promise<ExitCode
   return printListing(args, io, { name: 'snapshots', columns: COLUMNS, rowsOf });
 }
 
-/** The fields of the manifest are null for a snapshot whose manifest cannot be read. */
+/** One snapshot in the list. The fields that come from the manifest are null if the manifest cannot be read. */
 interface Row {
   readonly index: number;
   readonly state: SnapshotState;
   readonly term: number | null;
   readonly at: number | null;
   readonly chunks: number | null;
-  /** Chunks that cannot be read; they are not in the bytes. */
+  /** The number of chunks that cannot be read. Their sizes are not included in `bytes`. */
   readonly damagedChunks: number;
-  /** Bytes of all its chunks. */
+  /** The total size of the snapshot's chunks. */
   readonly bytes: number | null;
-  /** Bytes that the snapshot before it does not have; null when that one cannot be read. */
+  /** The size of the chunks that the previous snapshot does not have. Null if the previous snapshot cannot be read. */
   readonly newBytes: number | null;
   readonly root: string | null;
   readonly damage: readonly Damage[];
 }
 
-/** Enough of a root to distinguish two by eye; JSON has all of it. */
+/** The number of digits of a root hash shown in the table, enough to tell two apart. JSON output has the whole hash. */
 const ROOT_DIGITS = 16;
 
 const COLUMNS: readonly Column<Row>[] = [
@@ -49,7 +49,7 @@ const COLUMNS: readonly Column<Row>[] = [
   { title: 'STATE', text: stateText },
 ];
 
-/** The size of an unreadable snapshot is unknown. */
+/** Formats a size. Appends `+ ?` if some chunks are damaged, because their sizes are unknown. */
 function atLeast({ damagedChunks }: Row, bytes: number | null): string {
   if (bytes === null) return '';
   return damagedChunks === 0 ? bytesText(bytes) : `${bytesText(bytes)} + ?`;

@@ -1,6 +1,6 @@
 /**
- * States at any point of the log, for the subcommands of `tocsin snapshot`: folded from the log if
- * there is no snapshot at the point.
+ * Provides the state at any point of the log for `tocsin snapshot`. If there is no snapshot at the point, the state is
+ * folded from the log.
  */
 
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
@@ -22,23 +22,23 @@ interface Where {
 
 const WORDS: readonly string[] = ['latest', 'previous'];
 
-/** Whether a name is that of a snapshot, for which nothing needs to be folded. */
+/** Returns whether `name` refers to a snapshot, in which case nothing needs to be folded. */
 export function isSnapshot(listed: readonly ListedSnapshot[], name: string): boolean {
   if (name === 'latest') return listed.some(({ ok }) => ok);
   return name === 'previous' || listed.some(({ index }) => String(index) === name);
 }
 
-/** The index of the snapshot that `latest` or `previous` means; any other name as it is. */
+/** Replaces `latest` or `previous` by the index of that snapshot. Returns any other name unchanged. */
 export function indexOf(listed: readonly ListedSnapshot[], name: string): string {
-  // The latest state that a log without snapshots gives is that of its end.
+  // Without a readable snapshot, `latest` means the end of the log.
   if (name === 'latest' && !isSnapshot(listed, name)) return 'now';
   const named = listed.filter(({ ok }) => ok)[WORDS.indexOf(name)];
   return named === undefined ? name : String(named.index);
 }
 
 /**
- * Folds the states at some points and passes them to `run`; returns its exit code, or that of an
- * error. Null if there is no log.
+ * Folds the state at each of `names`, and passes the states to `run`. Returns the exit code of `run` or of an error.
+ * Returns null if the directory has no log.
  */
 export async function atPoints(
   session: Session,
@@ -72,8 +72,8 @@ export async function atPoints(
 }
 
 /**
- * Prints what proves the state of a point, after the answer, so that the answer does not wait for
- * the proof.
+ * Checks a folded state against the next snapshot, and prints the result. This runs after the answer has been printed,
+ * so that the answer does not wait for it.
  */
 async function proved(
   session: Session,

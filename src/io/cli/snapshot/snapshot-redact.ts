@@ -1,6 +1,6 @@
 /**
- * The state as it may be shown: the cluster's own secrets, and the values of the configuration that
- * only senders and monitors read, are redacted.
+ * Removes secrets from a state before it is shown. These are the cluster's own keys, and the secrets in the settings of
+ * integrations and monitors.
  */
 
 import type { AppliedConfig, State } from '../../../projections/state.ts';
@@ -11,7 +11,7 @@ import { LINK_KEY, type Secret } from '../../../projections/tables/secrets.ts';
 
 export const HIDDEN_SECRET: Secret = { value: '<secret>' };
 
-/** The text of a configuration file without its secrets. */
+/** Returns the text of a configuration file with its secrets redacted. */
 export type Redact = (source: string) => string;
 
 export function redactedConfig(applied: AppliedConfig, redact: Redact): AppliedConfig {
@@ -31,7 +31,7 @@ export function redactedConfig(applied: AppliedConfig, redact: Redact): AppliedC
     ...monitor,
     settings: redactedIn(['monitors', monitor.type], monitor.settings, redact),
   }));
-  // A weak key could be guessed from its hash.
+  // Hide the hash too, because a weak key could be guessed from it.
   const heartbeats = config.heartbeats?.map((each) =>
     each.keyHash === '' ? each : { ...each, keyHash: '<secret>' },
   );
@@ -53,7 +53,7 @@ export function redactedConfig(applied: AppliedConfig, redact: Redact): AppliedC
         ...(heartbeats && { heartbeats }),
         ...(hostedGraphite && { hostedGraphite }),
       },
-      // A template may contain a URL or a token, and its structure does not show where.
+      // Show only the length of a template. It may contain a URL or a token at any position.
       ...(templates === undefined
         ? {}
         : { templates: templates.map(({ name, text }) => ({ name, text: lengthOf(text) })) }),
@@ -63,7 +63,7 @@ export function redactedConfig(applied: AppliedConfig, redact: Redact): AppliedC
 
 export function redactedDefinition(row: DefinitionRow, redact: Redact): DefinitionRow {
   const { attachment, kind, text } = row;
-  // An attachment has the keys of another API, which do not show where its secrets are.
+  // Show only the length of an attachment. It uses the keys of another API, so its secrets cannot be identified.
   return {
     ...row,
     text: redactedIn([kind], text, redact),
@@ -76,8 +76,9 @@ function lengthOf(text: string): string {
 }
 
 /**
- * Settings are JSON, which is YAML. Whether a URL is a secret depends on the keys above it, so they
- * are redacted in their place and cut out again.
+ * Redacts JSON settings with the redactor for YAML files, which works because JSON is YAML. Whether a URL is secret
+ * depends on the keys above it. The settings are therefore wrapped in their parent `keys`, redacted, and unwrapped
+ * again.
  */
 function redactedIn(keys: readonly string[], settings: string, redact: Redact): string {
   const before = keys.map((key) => `{${JSON.stringify(key)}: [`).join('');

@@ -1,6 +1,6 @@
 /**
- * One run of a `tocsin snapshot` subcommand: opens the store for reading, and derives the exit code
- * from the damage that was found.
+ * The shared frame of the `tocsin snapshot` subcommands. It opens the store read-only, collects the damage that is
+ * found, and derives the exit code from it.
  */
 
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
@@ -16,14 +16,14 @@ import { DamageReport, type LostPage } from './snapshot-damage.ts';
 import type { Redact } from './snapshot-redact.ts';
 
 export interface SnapshotIo extends Streams {
-  /** Epoch milliseconds. */
+  /** Returns the current time in epoch milliseconds. */
   now(): number;
   readonly redact: Redact;
-  /** The last entry of the log that may be shown; all when left out. */
+  /** The index of the last log entry that may be shown. If undefined, the whole log may be shown. */
   readonly lastIndex?: number | undefined;
 }
 
-/** Runs `run` over the store of a data directory; returns the exit code. */
+/** Opens the snapshot store of a data directory, calls `run`, and returns the exit code. */
 export async function inSession(
   dataDir: string,
   io: SnapshotIo,
@@ -33,7 +33,10 @@ export async function inSession(
   return inOpened({ ...found, directories: directoriesIn(dataDir) }, io, run);
 }
 
-/** The same for what the log can answer, too: a directory with a log may have no store, or one that cannot be read. */
+/**
+ * Like {@link inSession}, for subcommands that can also answer from the log. It tolerates a missing or unreadable store
+ * if the directory has a log.
+ */
 export async function inSessionOrLog(
   dataDir: string,
   io: SnapshotIo,
@@ -79,10 +82,13 @@ async function inOpened(
   }
 }
 
-/** `unreadable` when its manifest is damaged, `damaged` when pages are. */
+/**
+ * The condition of a snapshot. `damaged` means that some pages cannot be read, and `unreadable` that the manifest
+ * cannot. `newer` means that it has a newer format, and `lost` that the latest snapshot is missing.
+ */
 export type SnapshotState = 'good' | 'damaged' | 'unreadable' | 'newer' | 'lost';
 
-/** `good`, `3 damaged` or `unreadable`, as the tables show it. */
+/** Returns the STATE column of a snapshot, such as `good`, `3 damaged` or `unreadable`. */
 export function stateText(row: {
   readonly state: SnapshotState;
   readonly damagedChunks: number;
@@ -90,7 +96,7 @@ export function stateText(row: {
   return row.state === 'damaged' ? `${row.damagedChunks} damaged` : row.state;
 }
 
-/** A snapshot that exists or existed. */
+/** A snapshot in the list of a store. It is not `ok` if it is missing or its manifest cannot be read. */
 export type ListedSnapshot =
   | { readonly ok: true; readonly index: number; readonly manifest: Manifest }
   | {
@@ -129,7 +135,7 @@ export class Session {
     this.damage.addPage(index, page);
   }
 
-  /** All snapshots, the newest first. Unreadable ones are included, and recorded as damage. */
+  /** Returns all snapshots, newest first. Unreadable snapshots are included, and are also recorded as damage. */
   async listed(): Promise<readonly ListedSnapshot[]> {
     const { indexes, problems, lost } = await this.snapshots.list();
     for (const problem of problems) this.damage.addSentence(problem);
@@ -152,8 +158,8 @@ export class Session {
   }
 
   /**
-   * The snapshot that a person named by its index, or as `latest` or `previous`; or an exit code,
-   * after the reason was printed. The two words skip unreadable snapshots, with a message.
+   * Returns the manifest of the snapshot that the user named by an index, `latest` or `previous`. On failure, prints
+   * the reason and returns an exit code. `latest` and `previous` skip unreadable snapshots, and a notice says so.
    */
   async choose(listed: readonly ListedSnapshot[], name: string): Promise<Manifest | ExitCode> {
     const readable = listed.flatMap((each) => (each.ok ? [each.manifest] : []));

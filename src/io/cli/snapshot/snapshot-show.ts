@@ -1,4 +1,4 @@
-/** `tocsin snapshot show`: a snapshot, or the state at any point of the log, as tables or as JSON. */
+/** `tocsin snapshot show` prints a snapshot, or the state at any point of the log, as tables or as JSON. */
 
 import {
   pagesOf,
@@ -24,7 +24,7 @@ export interface ShowArgs {
   readonly dataDir: string;
   /** `latest`, `previous`, the index of a snapshot, or any point of the log. */
   readonly index: string;
-  /** One page, such as `alerts/3/17`; null for all of them. */
+  /** The path of the one page to show, such as `alerts/3/17`. Null shows all pages. */
   readonly path: string | null;
   readonly filter: RowFilter;
   readonly format: Format;
@@ -40,7 +40,7 @@ export function showCommand(args: ShowArgs, io: SnapshotIo): Promise<ExitCode> {
           ? Promise.resolve(EXIT.refused)
           : showFolded(session, folded, args, io.redact);
       const exit = await atPoints(session, args, [indexOf(listed, args.index)], show);
-      // A store may be looked into without the log that belongs to it.
+      // Null means that there is no log. Continue with the snapshot store alone.
       if (exit !== null) return exit;
     }
     const manifest = await session.choose(listed, args.index);
@@ -51,7 +51,7 @@ export function showCommand(args: ShowArgs, io: SnapshotIo): Promise<ExitCode> {
   });
 }
 
-/** Between two snapshots: the fold of the log from the one before. */
+/** Prints a state that has no snapshot, and was folded from the log. */
 async function showFolded(
   session: Session,
   folded: FoldedPoint,
@@ -93,12 +93,12 @@ async function showState(
 
 interface Shown {
   readonly head: object;
-  /** The head as text. */
+  /** The same information as `head`, as lines for text output. */
   readonly lines: readonly string[];
   readonly state: State;
 }
 
-/** The selected rows of a state. */
+/** Returns the output lines for the rows of the state that `filter` selects. */
 function linesOf(
   { head, lines, state }: Shown,
   filter: RowFilter,
@@ -144,7 +144,9 @@ function pageText(page: StatePage): string {
   return JSON.stringify(storedPage(page), null, 2);
 }
 
-/** The pages that can be read, with secrets hidden; the others are named and left out. */
+/**
+ * Returns the readable pages with their secrets hidden. Unreadable pages are recorded as damage and returned in `lost`.
+ */
 async function goodPages(
   session: Session,
   manifest: Manifest,
@@ -176,7 +178,7 @@ function summaryOf(manifest: Manifest, bytes: number, lost: readonly LostPage[])
   return { ...manifest, chunks: manifest.chunks.length, bytes, ...damage };
 }
 
-/** One JSON document, written row by row: a million series do not fit in one string. */
+/** Yields one JSON document row by row, because a state with a million series does not fit into one string. */
 function* documentLines(summary: object, state: State, filter: RowFilter): Generator<string> {
   yield `{"schema": "tocsin.snapshot/1", "snapshot": ${JSON.stringify(summary)},`;
   yield `"state": {`;
@@ -200,7 +202,7 @@ function* documentLines(summary: object, state: State, filter: RowFilter): Gener
   yield `${closing(table)}}}`;
 }
 
-/** `config` and `facts` are one row, not a table of rows. */
+/** Returns the brace that closes a table. `config` and `facts` need none, because each is printed as a single row. */
 function closing(table: string): string {
   return table === 'config' || table === 'facts' || table === '' ? '' : '}';
 }

@@ -1,4 +1,4 @@
-/** Every snapshot of a store with every chunk read: the data that `ls` and `verify` print. */
+/** Reads every chunk of every snapshot in a store, for `tocsin snapshot ls` and `tocsin snapshot verify`. */
 
 import type { Manifest } from '../../ports/snapshots.ts';
 import { damageOf, type Damage, type LostPage } from './snapshot-damage.ts';
@@ -7,7 +7,7 @@ import type { Session, SnapshotState } from './snapshot-session.ts';
 export interface SurveyedSnapshot {
   readonly index: number;
   readonly state: SnapshotState;
-  /** Null when it cannot be read. */
+  /** Null if the manifest cannot be read. */
   readonly manifest: Manifest | null;
   readonly damagedChunks: number;
   readonly damage: readonly Damage[];
@@ -16,13 +16,16 @@ export interface SurveyedSnapshot {
 }
 
 export interface Survey {
-  /** The newest first. */
+  /** All snapshots, newest first. */
   readonly snapshots: readonly SurveyedSnapshot[];
-  /** Bytes of each chunk that can be read, by its hash. */
+  /** The size in bytes of each readable chunk, by its hash. */
   readonly sizes: ReadonlyMap<string, number>;
 }
 
-/** A chunk that several snapshots share is read once, and is damage of each of them. */
+/**
+ * Reads all snapshots of the store. A chunk that several snapshots share is read once; if it is damaged, each of them
+ * counts as damaged.
+ */
 export async function surveyOf(session: Session): Promise<Survey> {
   const sizes = new Map<string, number>();
   const lost = new Map<string, LostPage>();

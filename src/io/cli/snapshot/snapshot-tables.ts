@@ -1,4 +1,4 @@
-/** A state as tables: series, firing alerts, notifications, and due timers. */
+/** Prints a state as text tables, such as its series, firing alerts, notifications and timers. */
 
 import { rowsOfPage } from '../../../projections/store/page-rows.ts';
 import { pagesOf, sizesOf, tableOf } from '../../../projections/tables/snapshot-pages.ts';
@@ -12,20 +12,20 @@ import { bytesText, cellText, tableLines, type Column } from '../shared/render-t
 import { padded, widthOf } from '../shared/render-width.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 
-/** A table on a terminal; `-o jsonl` has all rows. */
+/** The maximum number of rows printed for one table. `-o jsonl` prints all rows. */
 const ROWS_SHOWN_MAX = 1_000;
 
 /** The fields of a manifest, without its list of chunks. */
 export type Summary = Omit<Manifest, 'chunks'> & {
   readonly chunks: number;
-  /** Bytes of all chunks that can be read. */
+  /** The total size of the readable chunks. */
   readonly bytes: number;
   readonly state: 'good' | 'damaged';
   readonly damagedChunks: number;
   readonly damage: readonly Damage[];
 };
 
-/** A line for each fact of a manifest. */
+/** Returns the heading for a snapshot, with one line for each field of its manifest. */
 export function summaryLines(summary: Summary, shown: ShownRows | null): readonly string[] {
   const { index, term, at, root, clusterId, config, chain, reducerVersion, format } = summary;
   return pairLines([
@@ -44,7 +44,7 @@ export function summaryLines(summary: Summary, shown: ShownRows | null): readonl
   ]);
 }
 
-/** The same for a state between two snapshots. */
+/** Returns the heading for a state that was folded from the log, and so has no manifest. */
 export function pointLines(
   { at, index, root }: Pick<Manifest, 'at' | 'index' | 'root'>,
   shown: ShownRows | null,
@@ -63,14 +63,14 @@ function wherePairs(shown: ShownRows | null): readonly Pair[] {
 
 type Pair = readonly [name: string, value: string];
 
-/** The line above all rows that says that some of them are missing. */
+/** Returns the line of the heading that warns that rows are missing, if the snapshot is damaged. */
 function damagePairs({ state, damagedChunks, damage }: Summary): readonly Pair[] {
   if (state === 'good') return [];
   const pages = damage.map(({ fault, pages: count }) => `${count}: ${fault}`).join('; ');
   return [['DAMAGED', `${damagedChunks} chunks, whose rows are omitted (${pages})`]];
 }
 
-/** The members by role, with their node ids; an empty list is left out, except for the voters. */
+/** Returns a line with the node ids of the voters, and a line for each other role that has members. */
 function memberPairs({
   voters,
   votersOutgoing,
@@ -87,8 +87,8 @@ function memberPairs({
 }
 
 /**
- * The sections of a state; a table without rows is left out. Of `shown` tables each has a section,
- * because a query about them needs an answer.
+ * Yields a section for each table of the state that has rows. If `shown` is given, yields a section for each table in
+ * it, even an empty one, so that the user sees that it has no rows.
  */
 export function* stateLines(state: State, shown: ShownRows | null = null): Generator<string> {
   if (shown !== null) {
@@ -111,7 +111,8 @@ function* shownLines(state: State, { tables }: ShownRows): Generator<string> {
       yield* sectionLines(name.toUpperCase(), ['KEY', 'ROW'], rowsAsStored(state, name), true);
     } else {
       const { columns, print, title } = section;
-      // Most configurations have no expression check, and `--where` selects their tables too.
+      // `--where` also selects the tables of expression checks, which most configurations do not have. Omit those
+      // tables if they are empty.
       const isAskedFor =
         (name !== 'tracks' && name !== 'instances') || !tables.includes('breaches');
       yield* sectionLines(title, columns, print(state, ROWS_SHOWN_MAX, timeText), isAskedFor);
@@ -119,7 +120,10 @@ function* shownLines(state: State, { tables }: ShownRows): Generator<string> {
   }
 }
 
-/** For a table without columns of its own, or with a section that it shares with others. */
+/**
+ * Returns the rows of a table as keys and raw JSON. This serves tables that have no section, or that share one with
+ * other tables.
+ */
 function rowsAsStored(state: State, name: TableName): SectionRows {
   const rows: (readonly string[])[] = [];
   let count = 0;

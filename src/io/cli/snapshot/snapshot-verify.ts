@@ -1,4 +1,4 @@
-/** `tocsin snapshot verify`: reads every chunk of every snapshot and reports the damaged ones. */
+/** `tocsin snapshot verify` reads every chunk of every snapshot, and reports the damaged chunks. */
 
 import type { ExitCode } from '../../daemon/process/exit.ts';
 import type { Column } from '../shared/render-table.ts';
@@ -20,7 +20,7 @@ export function verifyCommand(args: ListingArgs, io: SnapshotIo): Promise<ExitCo
 interface Row {
   readonly index: number;
   readonly state: SnapshotState;
-  /** Null when its manifest cannot be read. */
+  /** The time of the snapshot, in epoch milliseconds. Null if its manifest cannot be read. */
   readonly at: number | null;
   readonly chunks: number | null;
   readonly damagedChunks: number;

@@ -1,6 +1,6 @@
 /**
- * `tocsin snapshot`: reads the snapshots of a data directory, in place. It only
- * reads, so the daemon may run, and the store may be damaged or on read-only media.
+ * `tocsin snapshot` inspects the snapshots in a data directory. It never writes, so a node may be running on the
+ * directory, and the store may be damaged or on read-only media.
  */
 
 import { Command, Option } from 'commander';
@@ -20,7 +20,6 @@ interface Flags extends ZoneFlag, FilterFlags {
   readonly path?: string;
 }
 
-/** Builds the subcommand with its own subcommands. */
 export function snapshotCommand({ finish, lastIndex, stderr, stdout }: CommandIo): Command {
   const io: SnapshotIo = { stdout, stderr, lastIndex, now: Date.now, redact: redactSecrets };
   const ls = sub('ls', 'list the snapshots, newest first')
@@ -70,7 +69,7 @@ export function snapshotCommand({ finish, lastIndex, stderr, stdout }: CommandIo
 }
 
 const DATA_DIR = 'the data directory, or the snapshot store in it';
-/** The names of their values, as commander has them. */
+/** Commander's names for the flags `--table` and `--where`, which conflict with `--path`. */
 const FILTERS = ['table', 'where'];
 const WHICH = 'latest, previous, the index of a snapshot, or any point of the log';
 
@@ -93,7 +92,7 @@ Examples:
   tocsin snapshot diff data 03:10 03:12
   tocsin snapshot verify data`;
 
-/** A state is several tables, so it has no CSV format. */
+/** The output formats for a state. CSV is not offered, because a state consists of several tables. */
 const STATE_FORMATS = ['table', 'json', 'jsonl'] as const;
 
 function sub(name: string, description: string, formats: readonly Format[] = FORMATS): Command {

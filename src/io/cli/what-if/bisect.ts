@@ -1,6 +1,6 @@
 /**
- * `tocsin bisect DATA-DIR A.yml B.yml --expect 'to=db-pager alertname=DiskLow'`: which difference
- * between two configurations decides whether a notification is sent, for the events in a range of
+ * `tocsin bisect DATA-DIR A.yml B.yml --expect 'to=db-pager alertname=DiskLow'` finds the difference between two
+ * configurations that decides whether a notification is sent. It tries the configurations on the events in a range of
  * the log.
  */
 
@@ -91,7 +91,7 @@ damaged; 70 the proof of a what-if failed.
 Example:
   tocsin bisect /var/lib/tocsin before.yml after.yml --expect 'to=db-pager alertname=DiskLow' --from -2h`;
 
-/** Reads `to=db-pager alertname=DiskLow`; a leading `page` is ignored. */
+/** Parses the value of `--expect`, such as `to=db-pager alertname=DiskLow`. A leading word `page` is ignored. */
 function parseExpected(text: string): Parsed<Expected> {
   const words = text.trim().split(/\s+/);
   if (words[0] === 'page') words.shift();
@@ -112,7 +112,7 @@ interface BisectArgs extends WrittenRange {
   readonly text: string;
 }
 
-/** Ends the search with a sentence. */
+/** Ends the search with an error message and an exit code. */
 class Refused extends Error {
   readonly code: ExitCode;
 
@@ -148,7 +148,7 @@ function bisect(args: BisectArgs, terminals: Terminals): Promise<ExitCode> {
 }
 
 interface Search extends BisectArgs, Span {
-  /** The exit code of each what-if: whether it covered the whole range. */
+  /** Collects an exit code from each what-if. It is `ok` if that what-if knew the whole range. */
   readonly known: ExitCode[];
 }
 
@@ -209,7 +209,9 @@ function sectionsOf(source: string): Fields {
   return isFields(root) ? root : {};
 }
 
-/** The first file with some of the edits; null if they cannot be combined. */
+/**
+ * Returns the first configuration with `some` of the edits applied, or null if the result is not a valid configuration.
+ */
 function withSome(
   { command, file, sections, source }: ReadFile,
   some: readonly Difference[],
@@ -252,12 +254,15 @@ async function runWith(
   return run;
 }
 
-/** An edit that the redacted files do not have changes only secrets. */
+/**
+ * Formats an edit between the redacted files. `edit` is undefined if the redacted files do not differ there, which
+ * means that only a secret changed.
+ */
 function editText(edit: Difference | undefined): string {
   return edit === undefined ? SECRET : `${valueText(edit.before)} → ${valueText(edit.after)}`;
 }
 
-/** A whole section may be new. */
+/** The number of characters shown of a value, which may be a whole new section. */
 const VALUE_CHARACTERS = 120;
 
 function valueText(value: unknown): string {

@@ -1,4 +1,4 @@
-/** What `--set` and `--without` do to the definitions of the API. */
+/** Applies the changes of `--set` and `--without` to the definitions that the API owns. */
 
 import type { Definition, DefinitionKind, WrittenRoute } from '../../../commands/definitions.ts';
 import { isSameData } from '../../../projections/conditions/compiled-checks.ts';
@@ -13,7 +13,10 @@ import { ChangeRefused } from '../../replay/what-if/changes.ts';
 import { sectionsOf, type Put } from '../../replay/recording/definitions.ts';
 import type { DefinitionEdit } from '../../replay/what-if/definitions.ts';
 
-/** Adds to `used` the edits that name the definition. A position means an item of the file. */
+/**
+ * Returns the definition with those `edits` applied whose paths name it, and adds them to `used`. A path with a numeric
+ * position always refers to an item of the file, never to a definition.
+ */
 export function withEditsInDefinition(
   put: Put,
   applied: AppliedConfig['command'],
@@ -32,7 +35,8 @@ export function withEditsInDefinition(
   }
   if (found.length === 0) return put;
   const [item] = (jsonOf(sections) as Record<string, unknown[]>)[kind] ?? [];
-  // What it names already may come with the same command.
+  // Treat the receivers and intervals that the definition already names as existing. The same command may define them,
+  // so `applied` may not have them yet.
   const named = (section: DefinitionKind): readonly string[] =>
     usesOf(definition).flatMap((use) =>
       use.startsWith(`${section}/`) ? use.slice(section.length + 1) : [],
@@ -66,7 +70,10 @@ function jsonOf(value: Value): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, jsonOf(each)]));
 }
 
-/** Null for a kind of thing that no definition has or names. */
+/**
+ * Returns the edit of definitions for `--without THING:NAME`. Returns null if a definition can neither be nor name that
+ * kind of thing.
+ */
 export function withoutInDefinitions(thing: string, name: string): DefinitionEdit | null {
   const is = (put: Put, kind: DefinitionKind): boolean => put.kind === kind && put.name === name;
   const others = (names: readonly string[]): readonly string[] =>
@@ -83,7 +90,7 @@ export function withoutInDefinitions(thing: string, name: string): DefinitionEdi
       };
     case 'interval':
       return (put) =>
-        // The interval itself stays, as in a file. Its copy shows that the name exists.
+        // The interval itself stays, as it does in a file. Returning a copy tells the caller that the name exists.
         is(put, 'time_intervals')
           ? { ...put }
           : withRoutes(put, (route) => ({

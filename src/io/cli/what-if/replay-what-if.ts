@@ -1,9 +1,9 @@
 /**
- * `tocsin replay DATA-DIR --what-if …`: the notifications that would have been sent with another
- * configuration, without a silence, or with a receiver that is down.
+ * `tocsin replay DATA-DIR --what-if …` shows which notifications would have been sent with another configuration,
+ * without a silence, or with a receiver that is down. A is the recorded history, and B is the simulated one.
  *
- * Promise: nothing is printed where the proof fails that B without its change is the record. The exit code is 0 only
- * where all of the range is known and nothing would differ.
+ * The command proves that the simulation without the change reproduces the recorded history. If that proof fails, it
+ * prints no result. The exit code is 0 only if the whole range is known and nothing would differ.
  */
 
 import type { WhatIfDocument } from '../../api/what-if.ts';
@@ -45,7 +45,7 @@ export interface WhatIfArgs extends WrittenRange {
   readonly format: Format;
 }
 
-/** Closer times count as the same time. */
+/** The default of `--tolerance` in a what-if. Notifications that are closer in time than this count as simultaneous. */
 export const WHAT_IF_TOLERANCE_MS = 1_000;
 
 export function replayWhatIf(args: WhatIfArgs, terminals: Terminals): Promise<ExitCode> {
@@ -105,7 +105,8 @@ async function compared(
   }
   const isKnown = knowledgeOf(run, args) === EXIT.ok;
   const unused = query.edits.filter(({ hasApplied }) => !hasApplied());
-  // A range before the log has no configuration at all.
+  // An edit that was never applied is an error, unless the range lies before the log and so has no configuration at
+  // all.
   if (unused.length > 0 && end >= run.replay.knownAt) {
     const texts = unused.map(({ wanted }) => (wanted.kind === 'edit' ? wanted.text : ''));
     await stderr.lines([
@@ -163,7 +164,7 @@ async function compared(
   const isOpen = isStrict
     ? overdue > 0 || document.deferred.some(lacksMemory)
     : differences.mayLose;
-  // Notifications that differ for lack of results are no answer either.
+  // The log has no results for some Prometheus rules. Differences may be due to that alone, so the answer is unknown.
   if (isKnown && run.unrecordedRules.size > 0) return EXIT.unknown;
   return exit === EXIT.ok && isOpen ? EXIT.unknown : exit;
 }

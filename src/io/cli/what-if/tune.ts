@@ -1,6 +1,6 @@
 /**
- * `tocsin tune DATA-DIR --check NAME --for 5s,10s,30s`: what a check, or the waits of groups, would have done with
- * other values: one what-if for each.
+ * `tocsin tune DATA-DIR --check NAME --for 5s,10s,30s` shows what would have happened with other values for one setting
+ * of a check or of the root route. It runs one what-if for each value; replay/what-if/tune.ts has the analysis.
  */
 
 import { Command, Option } from 'commander';
@@ -63,7 +63,7 @@ const ofLevel = (flag: string, valueOf: (threshold: Condition) => number): Knob 
   isOfLevel: true,
 });
 
-/** For a key that Prometheus rules have too. */
+/** Extends a knob to Prometheus rules, which have the same setting in `field`. */
 const orOfRule = (knob: Knob, field: 'forMs' | 'keepFiringMs'): Knob => ({
   ...knob,
   valueOf: (config, name) => {
@@ -118,7 +118,7 @@ const KNOBS: readonly Knob[] = [
   }),
 ];
 
-/** Each value is a what-if of its own. */
+/** The maximum number of values in one run, because each value costs a full what-if. */
 const VALUES_MAX = 20;
 
 interface Flags extends RangeFlags {

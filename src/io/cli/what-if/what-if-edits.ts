@@ -1,4 +1,4 @@
-/** Changes of every configuration of a what-if: one value of the file, or one thing that is left out. */
+/** Parses `--set` and `--without` into edits. A what-if applies each edit to every configuration in its range. */
 
 import type { ApplyConfig, Config, Route } from '../../../commands/config.ts';
 import { parseEdit, withEdit, type Edit } from '../../config/edits.ts';
@@ -14,13 +14,15 @@ import { ruleSettingOf, withoutRule } from '../../replay/what-if/rule-edits.ts';
 
 export interface WantedEdit {
   readonly wanted: Wanted;
-  /** False until a configuration had what is to be changed. */
+  /** Returns whether the edit has found its target in any configuration so far. */
   readonly hasApplied: () => boolean;
 }
 
 /**
- * Reads settings such as `checks.HighCpu.for=30s`. Those of the file's text come first and are applied together,
- * because one may name what another adds, and reading the text anew would undo other edits.
+ * Parses the values of `--set`, such as `checks.HighCpu.for=30s`.
+ *
+ * Edits of the file's text are applied first and all at once, before edits of Prometheus rules. One edit may refer to
+ * something that another adds, and parsing the text again would undo earlier edits.
  */
 export function settingsOf(texts: readonly string[]): Parsed<readonly WantedEdit[]> {
   const [edits, ofRules]: [Edit[], WantedEdit[]] = [[], []];
@@ -42,7 +44,7 @@ export function settingsOf(texts: readonly string[]): Parsed<readonly WantedEdit
   return good([...ofText, ...ofRules]);
 }
 
-/** Adds to `applied` the edits whose paths the configuration has. */
+/** Returns the configuration with `edits` applied to its text. Adds to `applied` each edit whose path exists in it. */
 function withEdits(command: ApplyConfig, edits: readonly Edit[], applied: Set<Edit>): ApplyConfig {
   if (command.source === '') {
     const message = 'a configuration of this log has no text, so --set has nothing to change';
@@ -76,7 +78,7 @@ function withEdits(command: ApplyConfig, edits: readonly Edit[], applied: Set<Ed
   };
 }
 
-/** Reads `inhibition:2`, `interval:nights`, `receiver:team` and `check:HighCpu`. */
+/** Parses a value of `--without`, such as `inhibition:2`, `interval:nights`, `receiver:team` or `check:HighCpu`. */
 export function leavingOut(text: string): Parsed<WantedEdit> {
   const [, kind = '', name = ''] = /^(\w+):(.+)$/.exec(text) ?? [];
   const without = Object.hasOwn(WITHOUT, kind) ? WITHOUT[kind] : undefined;
@@ -89,7 +91,10 @@ export function leavingOut(text: string): Parsed<WantedEdit> {
   );
 }
 
-/** Applies `edit` once to each configuration; one that it answers null for stays as it is. */
+/**
+ * Returns a change that applies `edit` to each parsed configuration. If `edit` returns null, that configuration stays
+ * unchanged.
+ */
 function editingModel(
   text: string,
   edit: (config: Config) => Config | null,
@@ -116,7 +121,10 @@ function editingModel(
 
 type Without = (config: Config, name: string) => Config | null;
 
-/** Each gives null where the configuration does not have it. */
+/**
+ * A function for each kind of thing that `--without` can remove. It returns null if the configuration has no such thing
+ * with that name.
+ */
 const WITHOUT: Readonly<Record<string, Without | undefined>> = {
   inhibition: (config, name) => {
     const position = Number(name) - 1;
@@ -139,7 +147,7 @@ const WITHOUT: Readonly<Record<string, Without | undefined>> = {
     );
     return { ...config, route };
   },
-  // Its routes remain, but send no notifications.
+  // The receiver and its routes remain, but without integrations it sends no notifications.
   receiver: (config, name) => {
     if (!config.receivers.some((each) => each.name === name)) return null;
     const receivers = config.receivers.map((each) =>

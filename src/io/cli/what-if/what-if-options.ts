@@ -1,4 +1,4 @@
-/** The flags of `tocsin replay` for a what-if, and their meaning in one recording. */
+/** Defines the what-if flags of `tocsin replay`, and resolves their values against a recording. */
 
 import { existsSync } from 'node:fs';
 import { Option, type Command } from 'commander';
@@ -27,11 +27,14 @@ export interface WhatIfFlags {
   readonly without?: readonly string[];
   readonly withSilence?: readonly string[];
   readonly outcomes?: string;
-  /** Milliseconds. */
+  /** How long before the range the simulation starts, in milliseconds. */
   readonly warmUp?: number;
   readonly senders?: 'all';
   readonly failIfLost?: true;
-  /** Only notifications of this receiver, and those with this word in an alert, a group or a reason. */
+  /**
+   * These filter the output: `receiver` by receiver, `text` by a word in an alert, a group or a reason, and `alert` by
+   * alert.
+   */
   readonly receiver?: string;
   readonly text?: string;
   readonly alert?: AlertQuery;
@@ -74,8 +77,8 @@ export function whatIfOptions(): readonly Option[] {
 const PARTS = ['whatIf', 'set', 'without', 'withSilence', 'outcomes'] as const;
 
 /**
- * Whether the flags request a what-if. Ends the program if flags that need one are given without
- * it.
+ * Returns whether the flags request a what-if. Exits with a usage error if a flag that only modifies a what-if is given
+ * without one.
  */
 export function isWhatIf(flags: WhatIfFlags, command: Command): boolean {
   if (PARTS.some((part) => flags[part] !== undefined)) return true;
@@ -96,13 +99,14 @@ export interface WhatIfQuery {
   readonly outages: readonly Outage[];
 }
 
-/** What the flags mean in this recording. */
+/** Resolves the flags against the recording. For example, points become times, and `config:N` becomes an entry. */
 export async function queryOf(
   recording: Recording,
   flags: WhatIfFlags,
   clock: Clock,
 ): Promise<Parsed<WhatIfQuery>> {
-  // What reads configurations is loaded where one is asked for: every replay has these flags.
+  // Import the configuration reader only now. Every `tocsin replay` loads this file for its flags, and most run no
+  // what-if.
   const { leavingOut, settingsOf } = await import('./what-if-edits.ts');
   const wanted: Wanted[] = [];
   const settings = settingsOf(flags.set ?? []);
@@ -134,7 +138,10 @@ export async function queryOf(
   });
 }
 
-/** `FILE` or `FILE@POINT`; a file may have an @ in its name. */
+/**
+ * Reads the configuration that `--what-if FILE` or `--what-if FILE@POINT` names. If a file exists under the whole
+ * string, the @ is part of its name.
+ */
 async function fileOf(recording: Recording, text: string, clock: Clock): Promise<Parsed<Wanted>> {
   const [, before = '', point] = /^(.+?)@(@?[^@]+)$/.exec(text) ?? [];
   const isWhole = point === undefined || existsSync(text);
@@ -148,7 +155,7 @@ async function fileOf(recording: Recording, text: string, clock: Clock): Promise
   return good({ kind: 'config', command, from: from.value, text: file });
 }
 
-/** `config:N` and `silence:ID`. */
+/** Resolves `--without config:N` or `--without silence:ID` against the recording. */
 async function recordedThing(
   recording: Recording,
   text: string,
@@ -163,7 +170,10 @@ async function recordedThing(
   return isKnown ? good({ kind: 'without silence', id }) : found;
 }
 
-/** Whether exactly one silence of the first state of a log whose start is gone has such an id. */
+/**
+ * Returns whether `id` identifies a silence that was created before the retained log begins. Exactly one silence of the
+ * first known state must have an id that starts with `id`.
+ */
 async function isOneBeforeLog(recording: Recording, id: string): Promise<boolean> {
   const logFrom = recording.segments[0] ?? 1;
   const first = recording.manifests.find(({ index }) => index >= logFrom - 1);
@@ -173,7 +183,9 @@ async function isOneBeforeLog(recording: Recording, id: string): Promise<boolean
   return [...entries(state.silences)].filter(([key]) => key.startsWith(id)).length === 1;
 }
 
-/** The configuration of this number or, where there are not so many, that of the entry with this index. */
+/**
+ * Resolves `config:N` to the Nth configuration. If there are fewer than N, resolves it to the configuration in entry N.
+ */
 async function configurationOf(recording: Recording, text: string): Promise<Parsed<Wanted>> {
   const wanted = Number(text.slice('config:'.length));
   let before: ApplyConfig | null = null;
@@ -231,7 +243,9 @@ async function outcomesOf(
   return good({ model: 'down', outages: [{ receiver, from, until }] });
 }
 
-/** `WHAT@FROM..TO`, with both ends as points. */
+/**
+ * Parses `WHAT@FROM..TO`, where FROM and TO are points. Returns WHAT as `before`, and both times in epoch milliseconds.
+ */
 async function spanOf(
   recording: Recording,
   text: string,
@@ -256,7 +270,7 @@ async function timeOf(recording: Recording, text: string, clock: Clock): Promise
   return point.ok ? timeAt(recording, point.value) : point;
 }
 
-/** The time of a point of this log, in epoch milliseconds. */
+/** Returns the time of a point of this log, in epoch milliseconds. */
 export async function timeAt(recording: Recording, point: Point): Promise<Parsed<number>> {
   if (point.kind === 'time') return good(point.at);
   const entry = await entryUpTo(recording, point);

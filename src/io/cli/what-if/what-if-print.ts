@@ -1,4 +1,7 @@
-/** What a what-if prints: its proof, one line for each receiver, and one for each message that would differ. */
+/**
+ * Formats the result of a what-if: its proof, one line for each receiver, and one line for each message that would
+ * differ. A is the recorded history, and B is the simulated one.
+ */
 
 import type { WhatIfDocument } from '../../api/what-if.ts';
 import { spanText, timeText, timeTextIn } from '../../lib/time/time-text.ts';
@@ -24,7 +27,7 @@ import { counted } from '../../lib/text/counted.ts';
 type Row = WhatIfDocument['pages'][number];
 type ReceiverLine = WhatIfDocument['receivers'][number];
 
-/** Sentences about the assumptions of the result. */
+/** Returns two lines: what B changes, and the result of the proof with the first differing decision. */
 export function proofLines({ change, proof }: WhatIfDocument): readonly string[] {
   const { firstDifference: first, nullRoots } = proof;
   const changed = change.map(({ text }) => text).join(', ');
@@ -42,7 +45,7 @@ export function proofLines({ change, proof }: WhatIfDocument): readonly string[]
   ];
 }
 
-/** A sentence of the document, whose times are UTC, with the times of a zone. */
+/** Converts the UTC times within a sentence to the time zone `zone`. */
 export function inZone(sentence: string, zone: string | null): string {
   return sentence.replace(/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z/g, (time) => {
     const at = Date.parse(time);
@@ -52,9 +55,11 @@ export function inZone(sentence: string, zone: string | null): string {
 
 interface Shown {
   readonly format: Format;
-  /** The zone of the times in tables; null is UTC. */
+  /** The time zone of tables. Null means UTC. */
   readonly zone: string | null;
-  /** The number of notifications for which one side still waits at the end. */
+  /**
+   * The number of notifications that one side has sent and the other side is still waiting to send when the range ends.
+   */
   readonly overdue: number;
   /** Whether all of the range is known. */
   readonly isKnown: boolean;
@@ -86,7 +91,7 @@ export function reportLines(document: WhatIfDocument, shown: Shown): readonly st
   }
 }
 
-/** The document with the notifications that have a word in their description. */
+/** Returns the document with only those differing notifications that contain `text` in any field, ignoring case. */
 export function filtered(document: WhatIfDocument, text = ''): WhatIfDocument {
   const word = text.toLowerCase();
   const pages = document.pages.filter((row) => JSON.stringify(row).toLowerCase().includes(word));
@@ -121,10 +126,10 @@ const differenceColumns = (zone: string | null): readonly Column<Row>[] => [
   { title: 'BECAUSE', text: (row) => inZone(becauseText(row), zone) },
 ];
 
-/** Alerts that a line names: the first ones identify the rest. */
+/** The maximum number of alert names in one line. The remaining alerts are only counted. */
 const NAMES_MAX = 3;
 
-/** The alerts of both sides, where they differ. */
+/** Returns the ALERTS cell of a row. It lists the alerts of A and B separately if they differ. */
 function sidesText(row: Row): string {
   const { a, b } = row;
   if (a === null || b === null || onlyTexts(row).length === 0) return alertsText(row);
@@ -147,7 +152,7 @@ function namesText(names: readonly string[], what: string): string {
   if (names.length === 0) return '';
   const counts = new Map<string, number>();
   for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
-  // Pushed alerts of one name differ in labels that the name does not have.
+  // Count repeated names. Several pushed alerts can share a name and differ only in labels that the name omits.
   const all = Array.from(counts, ([name, times]) => (times === 1 ? name : `${name} ×${times}`));
   const shown = all.slice(0, NAMES_MAX).join(', ');
   const more = all.length > NAMES_MAX ? ` and ${all.length - NAMES_MAX} more` : '';
@@ -156,7 +161,7 @@ function namesText(names: readonly string[], what: string): string {
 
 function becauseText(row: Row): string {
   const { a, b, because, deltaMs } = row;
-  // Of two messages the later one needs a reason.
+  // If both sides sent the message, only the later side needs a reason.
   const causes = because.filter((each) => deltaMs === null || (each.a === null) === deltaMs >= 0);
   const sentences = causes.map((each) => (each.a === null ? `B: ${each.b ?? ''}` : `A: ${each.a}`));
   sentences.unshift(...onlyTexts(row));
@@ -203,7 +208,10 @@ function triesText(tries: number): string {
   return counted(tries, 'attempt is', 'attempts are');
 }
 
-/** The log ends before one side has decided what the other one has. */
+/**
+ * Returns a note about notifications that cannot be compared, because the log ends before the other side would decide
+ * them.
+ */
 export function undecidedOf({ undecided }: Differences): readonly string[] {
   if (undecided === 0) return [];
   return [
@@ -211,13 +219,13 @@ export function undecidedOf({ undecided }: Differences): readonly string[] {
   ];
 }
 
-/** What cannot be known from a log, as far as it matters here. */
+/** Returns a sentence for each thing that the log cannot tell and that affects this what-if. */
 export function unknownOf(
   { carried, deferred, replay, rootOfB, stateOfB, unrecordedRules }: WhatIf,
   receivers: RecordedReceivers,
   { end, start: from }: Span,
 ): readonly string[] {
-  // The time before the first entry of a cluster has no entries to name.
+  // Skip the time before the cluster's first entry, because it has no entries to name.
   const parts = replay.unknownOfAll.filter(({ to }) => to !== 0);
   const sentences = parts.map((each) => {
     const until = each.to === null ? 'on' : `to ${each.to}`;

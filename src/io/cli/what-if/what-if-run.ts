@@ -1,4 +1,4 @@
-/** One what-if over a range, for the commands that make several of them. */
+/** Runs one what-if over a range. `tocsin replay`, `tocsin tune` and `tocsin bisect` share this code. */
 
 import { INTEGRATION_TYPES } from '../../config/sections/receivers.ts';
 import { good, type Parsed } from '../../lib/parsed.ts';
@@ -16,7 +16,7 @@ import { clampNotes, rangeIn, type WrittenRange } from '../../replay/recording/w
 import type { Output } from '../shared/render-output.ts';
 import { timeAt, type WhatIfQuery } from './what-if-options.ts';
 
-/** Epoch milliseconds; infinite where the range has no end. */
+/** A range in epoch milliseconds. A bound is infinite where the range is open. */
 export interface Span {
   readonly start: number;
   readonly end: number;
@@ -24,9 +24,12 @@ export interface Span {
 
 export interface WhatIfRun extends Span, Pick<WhatIfModules, 'onBegin' | 'onFacts'> {
   readonly wanted: readonly Wanted[];
-  /** What was recorded, when left out. */
+  /** How receivers respond in the simulation. By default they respond as recorded. */
   readonly outcomes?: Pick<WhatIfQuery, 'model' | 'outages'>;
-  /** Milliseconds; as long as the configurations wait, when left out. */
+  /**
+   * How long before the range the simulation starts, in milliseconds. The default follows from the waiting times in the
+   * configurations.
+   */
   readonly warmUpMs?: number | undefined;
   readonly toleranceMs: number;
   readonly isEverySender?: boolean;
@@ -70,11 +73,12 @@ export const NOT_WHOLE =
 export const STILL_WAITS =
   'a notification still waits (for, group_wait) at the end: it comes later, or never';
 
-/** `ok` if all of the range was read and is known; otherwise the exit code. */
+/** Returns `ok` if the whole range could be read and is known. Otherwise returns the exit code for the problem. */
 export function knowledgeOf({ replay }: WhatIf, { end, start }: Span): ExitCode {
   if (replay.damages.length > 0) return EXIT.corrupt;
   if (replay.unreadable.length > 0 || replay.proof.differences.length > 0) return EXIT.refused;
-  // The replay reads more than the range, so it may find entries where the range has none.
+  // Check the bounds here. The replay also reads outside the range, so it may have found entries although the range has
+  // none.
   if (end < replay.knownAt || start > replay.endedAt) return EXIT.unknown;
   const range = {
     from: start === -Infinity ? null : ({ kind: 'time', at: start } as const),
@@ -83,14 +87,14 @@ export function knowledgeOf({ replay }: WhatIf, { end, start }: Span): ExitCode 
   return replay.unknownOfAll.some((each) => touches(range, each)) ? EXIT.unknown : EXIT.ok;
 }
 
-/** Every type counts as one that can be sent. */
+/** A set that contains every integration type, for `--senders all`. */
 class AllSenders extends Set<string> {
   override has(): boolean {
     return true;
   }
 }
 
-/** A range as times. */
+/** Converts the range that the user wrote into times. Prints a note if the range had to be clamped to the log. */
 export async function spanOf(
   recording: Recording,
   written: WrittenRange,
