@@ -10,7 +10,7 @@ import { MINUTE_MS, MinuteColumns } from '../../src/io/replay/readings/columns.t
 import { encodeRollup, Rollup } from '../../src/io/replay/readings/rollup.ts';
 import { RecentReader } from '../../src/io/replay/readings/recent.ts';
 import type { SeriesIdentity } from '../../src/io/replay/readings/series-identity.ts';
-import { Steps } from '../../src/io/replay/readings/buckets.ts';
+import { PlotBuckets } from '../../src/io/replay/readings/buckets.ts';
 import { limitedTo, openRecording } from '../../src/io/replay/recording/recording.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
 import { Desk } from '../support/scenario.ts';
@@ -56,7 +56,7 @@ describe('a rollup', () => {
         const rollup = await Rollup.open(reader(await encodeRollup(segment)));
         for (const id of [0, 1_023, 1_024, 70_000, -1]) {
           const range = { from: 0, to: HOUR_MS, stepMs: MINUTE_MS };
-          const [expected, found] = [new Steps(range), new Steps(range)];
+          const [expected, found] = [new PlotBuckets(range), new PlotBuckets(range)];
           for (const [at, value] of [
             ...named.filter((each) => each[0] % 3 === 1),
             ...known.filter((each) => each[0] === id),

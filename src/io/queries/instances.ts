@@ -26,7 +26,7 @@ import { timeOrNull } from '../lib/time/time-text.ts';
 import { waitingText } from './wording/waiting.ts';
 import { Evaluator, instanceName, stateOf } from './evaluations.ts';
 import { limitsOf, thresholdText } from './formula-text.ts';
-import { Leading } from './top-n.ts';
+import { TopN } from './top-n.ts';
 import { firstSeries, isSelected, type FoundSeries } from './series-search.ts';
 import { plainUnknownText } from './unknown-reasons.ts';
 
@@ -92,7 +92,7 @@ export function* plainSeries(
     }
     return { count, items: quiet.slice(offset) };
   }
-  const first = new Leading<Ranked & FoundSeries>(end, byRank);
+  const first = new TopN<Ranked & FoundSeries>(end, byRank);
   for (const [position, page] of pagesIn(state.breaches)) {
     for (const [row, breaches] of page.rows.entries()) {
       if (breachOf(breaches, compiled.id) === undefined) continue;
@@ -214,7 +214,7 @@ function* expressionInstances(
   at: number,
 ): Steps<First<EvaluationAnswer>> {
   const evaluator = new Evaluator(state, at);
-  const first = new Leading<Candidate>(offset + countMax, byRank);
+  const first = new TopN<Candidate>(offset + countMax, byRank);
   const selector = { glob: null, text };
   const candidatesOf = compiled.check.isNamed ? namedCandidates : seriesCandidates;
   let count = 0;

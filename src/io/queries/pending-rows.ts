@@ -7,7 +7,7 @@ import { pendingAlerts, type PendingView } from '../../projections/views.ts';
 import type { PendingAlert } from '../api/notifications.ts';
 import { timeOrNull } from '../lib/time/time-text.ts';
 import { waitingText } from './wording/waiting.ts';
-import { Leading } from './top-n.ts';
+import { TopN } from './top-n.ts';
 
 export function labelsOfPending({ labels }: Pick<PendingView, 'labels'>): Labels {
   return labelsFrom(Object.entries(labels));
@@ -19,7 +19,7 @@ export function* firstPending(
   wants: ((labels: Labels) => boolean) | null,
   countMax: number,
 ): Steps<First<PendingAlert>> {
-  const first = new Leading<PendingView>(countMax, (a, b) => orderOf(a) - orderOf(b));
+  const first = new TopN<PendingView>(countMax, (a, b) => orderOf(a) - orderOf(b));
   let count = 0;
   for (const view of pendingAlerts(state)) {
     yield;

@@ -9,7 +9,7 @@ import type { State } from '../../projections/state.ts';
 import { compareStrings } from '../../projections/store/compare-strings.ts';
 import { idAt, pagesIn, type Page } from '../../projections/store/pages.ts';
 import type { First, Steps } from '../../projections/store/steps.ts';
-import { Leading } from './top-n.ts';
+import { TopN } from './top-n.ts';
 import { DISTANCE_MIN, distanceTo } from './pattern-distance.ts';
 
 export interface SeriesSelector {
@@ -68,7 +68,7 @@ export function* firstSeries(
   wants: (id: number) => boolean = () => true,
 ): Steps<First<FoundSeries>> {
   const known = matching.of(`${selector.glob?.key ?? ''} ${selector.text}`);
-  const first = new Leading<FoundSeries>(countMax, (a, b) => compareStrings(a.name, b.name));
+  const first = new TopN<FoundSeries>(countMax, (a, b) => compareStrings(a.name, b.name));
   let count = 0;
   for (const [position, page] of pagesIn(series)) {
     const rows = known.get(page) ?? (yield* selectedRows(page, selector));

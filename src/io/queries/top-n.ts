@@ -3,7 +3,7 @@
 /** Items beyond the wanted ones that are collected between two sorts. */
 const SPARE_MIN = 1_024;
 
-export class Leading<Item> {
+export class TopN<Item> {
   readonly #countMax: number;
   readonly #compare: (a: Item, b: Item) => number;
   #items: Item[] = [];

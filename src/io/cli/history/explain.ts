@@ -17,7 +17,7 @@ import {
   overviewRows,
   storyMarkdown,
   storyText,
-  untoldLines,
+  noStoryLines,
 } from '../../replay/story/story-text.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { POINT_HELP, rangeOf, rangeOptions, sentenceOf, type RangeFlags } from './range-options.ts';
@@ -121,7 +121,7 @@ async function explainRecording(
   if (stories.stories.length > 0 || exit !== EXIT.ok) return exit;
   await diagnostics.lines([
     `error: no alert ${args.text} fired or was in breach in this range`,
-    ...untoldLines(stories),
+    ...noStoryLines(stories),
   ]);
   return EXIT.refused;
 }

@@ -247,7 +247,7 @@ export function deliveryBlocker({ decidedAt, lastResult, status, tries }: Notifi
 /**
  * Returns the blocker for a notification that a service has accepted but not confirmed, or has reported as undelivered.
  */
-export function triedBlocker(
+export function unconfirmedBlocker(
   state: State,
   { at, notification, unconfirmed }: LastNotified,
 ): Blocker {

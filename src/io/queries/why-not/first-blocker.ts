@@ -29,7 +29,7 @@ import { alertsText, receiverOf } from '../wording/names.ts';
 import {
   BLOCKING_REASONS,
   deliveryBlocker,
-  triedBlocker,
+  unconfirmedBlocker,
   mutedBlocker,
   type Blocker,
   type Failures,
@@ -131,7 +131,9 @@ function routeBlocker(
   const groups = groupsOf(state, alert);
   const group = groups.find(({ receiver }) => receiver === (query.receiver ?? receiver));
   if (group === undefined) {
-    const [further] = groups.flatMap((each) => furtherBlocker(state, each, queried, query) ?? []);
+    const [further] = groups.flatMap(
+      (each) => escalationBlocker(state, each, queried, query) ?? [],
+    );
     const [unnamed] = groups.flatMap((each) => personBlocker(state, each, query.receiver) ?? []);
     return further ?? unnamed ?? { kind: 'no route', receivers: receiversOf(groups) };
   }
@@ -153,7 +155,7 @@ function personBlocker(state: State, group: Group, name: string | null): Blocker
  * Returns the blocker for a person or a fallback receiver. Returns null if no escalation or fallback of this group
  * notifies them.
  */
-function furtherBlocker(
+function escalationBlocker(
   state: State,
   group: Group,
   queried: QueriedAlert,
@@ -235,7 +237,7 @@ function integrationBlocker(
     !resolved && reason === 'every alert is acknowledged' && get(state.acks, key) !== undefined;
   const notified = told[integration];
   if (notified?.[resolved ? 'resolved' : 'firing'].includes(key) === true) {
-    if (isOnlyTried(notified, key)) return triedBlocker(state, notified);
+    if (isOnlyTried(notified, key)) return unconfirmedBlocker(state, notified);
     const isStale = !resolved && reason === 'every alert is stale or acknowledged';
     const detail = isAcknowledged || isStale ? { detail: `and is not repeated: ${reason}` } : {};
     return { kind: 'notified', at: notified.at, ...detail };

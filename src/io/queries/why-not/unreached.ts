@@ -11,7 +11,7 @@ import type { Escalation } from '../../../projections/tables/groups.ts';
 import type { Blocker } from './blocker.ts';
 
 /** How far the escalation of an alert has progressed. */
-export interface Course {
+export interface EscalationProgress {
   /** The last step that was taken; null before the first step. */
   readonly last: Pick<Escalation, 'round' | 'step' | 'nextAt'> | null;
   readonly reached: readonly Reached[];
@@ -51,7 +51,11 @@ function stepsNaming(config: Config, { escalation }: Route, name: string) {
 /**
  * Returns the receiver whose fallback is `name`. Searches the receivers in `first`, and then their chains of fallbacks.
  */
-function fallingBackTo(config: Config, first: readonly string[], name: string): string | undefined {
+function receiverFallingBackTo(
+  config: Config,
+  first: readonly string[],
+  name: string,
+): string | undefined {
   const names = new Set(first);
   for (const each of names) {
     const fallback = routingOf(config).receivers.get(each)?.fallback?.receiver;
@@ -69,14 +73,14 @@ export function unreachedBlocker(
   config: Config,
   route: Route,
   { asked, name }: { readonly asked: string; readonly name: string },
-  { author, hasResolved, integrations, last, reached }: Course,
+  { author, hasResolved, integrations, last, reached }: EscalationProgress,
 ): Blocker | null {
   const isReached = reached.some((each) => each.name === name);
   const because = (why: string) =>
     ({ kind: 'not reached', receiver: isReached ? asked : name, why }) as const;
   const steps = stepsNaming(config, route, name);
   if (steps.length === 0 && !isReached) {
-    const failing = fallingBackTo(
+    const failing = receiverFallingBackTo(
       config,
       [route.receiver, ...reached.map((each) => each.name)],
       name,

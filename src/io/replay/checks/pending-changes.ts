@@ -8,18 +8,23 @@ import type { PendingChanged, Transition } from '../../../projections/transition
  * Returns the transition in the common form. Only plain checks have transitions of their own that need converting.
  * Returns null if the transition is not about a pending or deferred alert.
  */
-export function pendingChangeOf(fact: Transition): PendingChanged | null {
-  switch (fact.kind) {
+export function pendingChangeOf(transition: Transition): PendingChanged | null {
+  switch (transition.kind) {
     case 'breach':
-      return { kind: 'alertPending', ...namesOf(fact), value: fact.value, firesAt: fact.firesAt };
+      return {
+        kind: 'alertPending',
+        ...namesOf(transition),
+        value: transition.value,
+        firesAt: transition.firesAt,
+      };
     case 'recovered':
-      return { kind: 'alertCleared', ...namesOf(fact) };
+      return { kind: 'alertCleared', ...namesOf(transition) };
     case 'deferred':
-      return { kind: 'alertDeferred', ...namesOf(fact), limit: fact.limit };
+      return { kind: 'alertDeferred', ...namesOf(transition), limit: transition.limit };
     case 'alertPending':
     case 'alertCleared':
     case 'alertDeferred':
-      return fact;
+      return transition;
     default:
       return null;
   }

@@ -10,17 +10,17 @@ import type { Alert, State } from '../../../projections/state.ts';
 import { rowAt, rowsOf } from '../../../projections/store/pages.ts';
 import { entries, get } from '../../../projections/store/table.ts';
 import { Fold } from '../recording/fold.ts';
-import { KEPT_KINDS, type Inputs } from './inputs.ts';
+import { REPLAYED_KINDS, type Inputs } from './inputs.ts';
 import { Reader, type Start } from './reader.ts';
 
-export interface Wanted {
+export interface Selection {
   readonly selects: (name: string) => boolean;
   readonly inhibits: (alert: Alert) => boolean;
 }
 
 export class FoldingReader extends Reader {
   readonly #fold = new Fold();
-  readonly #wanted: Wanted;
+  readonly #selection: Selection;
   /**
    * For each series id, the position of its name in `inputs.names`: -1 if the series is not selected, undefined if the
    * id has not been looked up yet.
@@ -29,16 +29,16 @@ export class FoldingReader extends Reader {
   readonly #sources = new Set<string>();
 
   /** `state` is the complete state at `start`, whereas `start.state` holds only a few tables. */
-  constructor(start: Start, inputs: Inputs, state: State, wanted: Wanted) {
+  constructor(start: Start, inputs: Inputs, state: State, selection: Selection) {
     super(start, inputs);
-    this.#wanted = wanted;
+    this.#selection = selection;
     this.#fold.resumeFrom(this.index, state);
     // oxlint-disable-next-line walks/in-steps -- the node does not wait for this thread
     for (const [id, name] of rowsOf(state.series)) {
       inputs.addReading(this.at, (this.#positions[id] = this.#positionOf(name)), 0);
     }
     // oxlint-disable-next-line walks/in-steps -- the node does not wait for this thread
-    for (const [key, alert] of entries(state.alerts)) this.#source(this.at, key, alert);
+    for (const [key, alert] of entries(state.alerts)) this.#trackInhibitor(this.at, key, alert);
   }
 
   protected take(entry: LogEntry): number | null {
@@ -48,13 +48,14 @@ export class FoldingReader extends Reader {
     for (const command of batch.commands) this.#command(batch.at, command, before, after);
     for (const each of transitions) {
       if (each.kind !== 'firing' && each.kind !== 'resolved') continue;
-      this.#source(batch.at, each.fingerprint, get(after.alerts, each.fingerprint));
+      this.#trackInhibitor(batch.at, each.fingerprint, get(after.alerts, each.fingerprint));
     }
     return batch.at;
   }
 
   #command(at: number, command: Command, before: State, after: State): void {
-    if (KEPT_KINDS.includes(command.kind)) this.inputs.addEvent(at, { kind: 'command', command });
+    if (REPLAYED_KINDS.includes(command.kind))
+      this.inputs.addEvent(at, { kind: 'command', command });
     if (command.kind === 'forgetSeries') this.#forget(at, command.ids, before, after);
     // On a shard, a reload may free the id of any series.
     if (command.kind === 'config' && before.generations !== after.generations) {
@@ -88,8 +89,8 @@ export class FoldingReader extends Reader {
     if (own.length > 0) this.inputs.addEvent(at, { kind: 'forgotten', series: own });
   }
 
-  #source(at: number, fingerprint: string, alert: Alert | undefined): void {
-    const isSource = alert !== undefined && !alert.resolved && this.#wanted.inhibits(alert);
+  #trackInhibitor(at: number, fingerprint: string, alert: Alert | undefined): void {
+    const isSource = alert !== undefined && !alert.resolved && this.#selection.inhibits(alert);
     if (isSource === this.#sources.has(fingerprint)) return;
     if (isSource) this.#sources.add(fingerprint);
     else this.#sources.delete(fingerprint);
@@ -102,6 +103,6 @@ export class FoldingReader extends Reader {
   }
 
   #positionOf(name: string): number {
-    return this.#wanted.selects(name) ? this.inputs.positionOf(name, this.at) : -1;
+    return this.#selection.selects(name) ? this.inputs.positionOf(name, this.at) : -1;
   }
 }

@@ -12,7 +12,7 @@ import { NO_TIME, timeOrArrival } from '../../../commands/observe.ts';
 import { PREVIEW_LIMITS } from '../../ports/preview.ts';
 
 /** The kinds of recorded commands that a preview folds unchanged. */
-export const KEPT_KINDS: readonly Command['kind'][] = [
+export const REPLAYED_KINDS: readonly Command['kind'][] = [
   'lead',
   'silence',
   'expireSilence',
@@ -20,7 +20,7 @@ export const KEPT_KINDS: readonly Command['kind'][] = [
   'cancelOverride',
 ];
 
-export type Happening =
+export type PreviewEvent =
   | { readonly kind: 'command'; readonly command: Command }
   /** Series were forgotten. `series` holds their positions in {@link Inputs.names}. */
   | { readonly kind: 'forgotten'; readonly series: readonly number[] }
@@ -28,7 +28,7 @@ export type Happening =
   | { readonly kind: 'source'; readonly fingerprint: string; readonly labels: Labels | null };
 
 /** An event with its time. `row` is the number of rows of readings that come before the event. */
-export type InputEvent = Happening & { readonly at: number; readonly row: number };
+export type TimedEvent = PreviewEvent & { readonly at: number; readonly row: number };
 
 export class Inputs {
   readonly names: string[] = [];
@@ -44,7 +44,7 @@ export class Inputs {
   times = new Float64Array(4_096);
   /** For each reading, 1 if it was polled. A polled point replaces an earlier point of the same series and time. */
   replaces = new Uint8Array(4_096);
-  readonly events: InputEvent[] = [];
+  readonly events: TimedEvent[] = [];
   /** The first limit that was reached, and when. The inputs are incomplete from that time on. */
   full: { readonly what: string; readonly at: number } | null = null;
   /**
@@ -98,12 +98,12 @@ export class Inputs {
     this.rowEnds[this.rowTimes.length - 1] = ++this.#count;
   }
 
-  addEvent(at: number, happening: Happening): void {
+  addEvent(at: number, event: PreviewEvent): void {
     if (!this.#fits(this.events.length, 'events', at)) return;
-    if (happening.kind === 'forgotten') {
-      for (const position of happening.series) this.#existing.delete(position);
+    if (event.kind === 'forgotten') {
+      for (const position of event.series) this.#existing.delete(position);
     }
-    this.events.push({ ...happening, at, row: this.rowTimes.length });
+    this.events.push({ ...event, at, row: this.rowTimes.length });
     this.#isRowOpen = false;
   }
 

@@ -20,8 +20,8 @@ import { localTimeIn } from '../../lib/time/zone.ts';
 import { PREVIEW_LIMITS, type PreviewQuery } from '../../ports/preview.ts';
 import { delivering } from '../what-if/outcome-models.ts';
 import { VirtualLeader } from '../what-if/virtual-leader.ts';
-import type { InputEvent, Inputs } from './inputs.ts';
-import { stepMsOf } from './resolution.ts';
+import type { TimedEvent, Inputs } from './inputs.ts';
+import { resolutionMsOf } from './resolution.ts';
 
 export interface Firing {
   readonly labels: Labels;
@@ -30,7 +30,7 @@ export interface Firing {
   endsAt: number | null;
 }
 
-export interface PlayOptions {
+export interface PreviewRunOptions {
   readonly query: PreviewQuery;
   /** The state before the first input. */
   readonly before: Pick<State, 'facts' | 'overrides' | 'silences'>;
@@ -48,7 +48,7 @@ export class RefusedCheck extends Error {}
 
 class LimitReached extends Error {}
 
-export class Play {
+export class PreviewRun {
   readonly firings: Firing[] = [];
   readonly notifications = new Map<string, number>();
   /** The series that existed in the range, as positions in `inputs.names`. */
@@ -58,9 +58,9 @@ export class Play {
   /** The time of the last entry that was folded. */
   at = 0;
   /** Readings within this many milliseconds are folded as one entry. With 0, each reading is folded at its own time. */
-  readonly stepMs: number;
+  readonly resolutionMs: number;
   readonly #inputs: Inputs;
-  readonly #options: PlayOptions;
+  readonly #options: PreviewRunOptions;
   readonly #leader: VirtualLeader;
   readonly #names = finished(seriesIdsOf(INITIAL_STATE));
   /** For each position in `inputs.names`, the id of the series in the preview's fold; -1 until it is known. */
@@ -70,16 +70,16 @@ export class Play {
   #index = 0;
   #hasBegun = false;
 
-  constructor(inputs: Inputs, options: PlayOptions) {
+  constructor(inputs: Inputs, options: PreviewRunOptions) {
     this.#inputs = inputs;
     this.#options = options;
-    this.stepMs = stepMsOf(options.query.definition.model, inputs, options);
+    this.resolutionMs = resolutionMsOf(options.query.definition.model, inputs, options);
     this.#ids = new Int32Array(inputs.names.length).fill(-1);
     const { overrides, silences } = options.before;
     // Copy the recorded gaps, because the buckets of windows are aligned to log time minus gaps.
     const { gaps } = options.before.facts;
     const facts = { ...INITIAL_STATE.facts, ...(gaps && { gaps }) };
-    this.#projection = this.#over({ ...INITIAL_STATE, facts, overrides, silences });
+    this.#projection = this.#projectionOf({ ...INITIAL_STATE, facts, overrides, silences });
     const state = (): State => this.#projection.state;
     const log = {
       get state(): State {
@@ -98,7 +98,7 @@ export class Play {
   /** Folds all inputs, or as many as the limits allow. Throws {@link RefusedCheck} if the fold rejects the check. */
   run(): this {
     try {
-      this.#playAll();
+      this.#foldAll();
     } catch (error) {
       if (!(error instanceof LimitReached)) throw error;
       this.limit = error.message;
@@ -106,7 +106,7 @@ export class Play {
     return this;
   }
 
-  #playAll(): void {
+  #foldAll(): void {
     const { from, query, to } = this.#options;
     const { events, rowTimes } = this.#inputs;
     const { config, limits } = query;
@@ -117,33 +117,33 @@ export class Play {
     ]);
     let [row, end] = [0, to];
     for (const event of events) {
-      row = this.#playRows(row, event.row);
-      if (event.at <= to) this.#playEvent(event);
+      row = this.#foldRows(row, event.row);
+      if (event.at <= to) this.#foldEvent(event);
       else if (event.kind === 'command' && event.command.kind === 'lead') {
         // This leader took office after the range. If the gap before it began inside the range, stop where the gap
         // began.
         end = Math.min(end, event.command.previousAt);
       }
     }
-    this.#playRows(row, rowTimes.length);
+    this.#foldRows(row, rowTimes.length);
     this.#advanceTo(Math.max(from, end) + 1);
   }
 
   /** Folds the rows from `first` up to but excluding `end`, and returns `end`. */
-  #playRows(first: number, end: number): number {
+  #foldRows(first: number, end: number): number {
     const { from, to } = this.#options;
     const { rowEnds, rowTimes } = this.#inputs;
     for (let row = first; row < end && (rowTimes[row] as number) <= to; row++) {
       const [begin, beganAt] = [rowEnds[row - 1] ?? 0, rowTimes[row] as number];
-      const until = beganAt < from ? from : Math.min(beganAt + this.stepMs, to);
+      const until = beganAt < from ? from : Math.min(beganAt + this.resolutionMs, to);
       while (row + 1 < end && (rowTimes[row + 1] as number) < until) row++;
       const at = rowTimes[row] as number;
       // At a coarse resolution, deadlines and ticks that fall between two consecutive entries wait for the later entry.
-      const isNextStep = this.#hasBegun && at - this.at < 2 * this.stepMs;
-      if (!isNextStep) this.#advanceTo(at);
+      const isConsecutive = this.#hasBegun && at - this.at < 2 * this.resolutionMs;
+      if (!isConsecutive) this.#advanceTo(at);
       this.#append(at, this.#commands(begin, rowEnds[row] as number));
-      if (isNextStep) this.#leader.start(at);
-      if (this.stepMs > 0 && this.#hasBegun) this.#leader.advanceTo(at + 1);
+      if (isConsecutive) this.#leader.start(at);
+      if (this.resolutionMs > 0 && this.#hasBegun) this.#leader.advanceTo(at + 1);
     }
     return end;
   }
@@ -192,7 +192,7 @@ export class Play {
     };
   }
 
-  #playEvent(event: InputEvent): void {
+  #foldEvent(event: TimedEvent): void {
     const { at } = event;
     if (event.kind === 'command' && event.command.kind === 'lead') {
       return this.#lead(at, event.command);
@@ -250,10 +250,10 @@ export class Play {
       groups: [],
     };
     const alerts = changedTable(state.alerts, [[fingerprint, row]]);
-    this.#projection = this.#over({ ...state, alerts });
+    this.#projection = this.#projectionOf({ ...state, alerts });
   }
 
-  #over(state: State): Projection {
+  #projectionOf(state: State): Projection {
     return new Projection(state, THIS_BUILD, this.#names);
   }
 
@@ -280,18 +280,23 @@ export class Play {
     return transitions;
   }
 
-  #count(at: number, fact: Transition): void {
-    if (fact.kind === 'firing') {
+  #count(at: number, transition: Transition): void {
+    if (transition.kind === 'firing') {
       const { alerts } = PREVIEW_LIMITS;
       if (this.firings.length >= alerts) throw new LimitReached(`${alerts} alerts`);
-      const firing = { labels: fact.labels, value: fact.value, startsAt: at, endsAt: null };
+      const firing = {
+        labels: transition.labels,
+        value: transition.value,
+        startsAt: at,
+        endsAt: null,
+      };
       this.firings.push(firing);
-      this.#open.set(fact.fingerprint, firing);
-    } else if (fact.kind === 'resolved') {
-      const firing = this.#open.get(fact.fingerprint);
+      this.#open.set(transition.fingerprint, firing);
+    } else if (transition.kind === 'resolved') {
+      const firing = this.#open.get(transition.fingerprint);
       if (firing !== undefined) firing.endsAt = at;
-    } else if (fact.kind === 'notification' && fact.outcome?.result === 'delivered') {
-      const { receiver } = fact.row;
+    } else if (transition.kind === 'notification' && transition.outcome?.result === 'delivered') {
+      const { receiver } = transition.row;
       this.notifications.set(receiver, (this.notifications.get(receiver) ?? 0) + 1);
     }
   }

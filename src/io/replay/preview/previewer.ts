@@ -19,7 +19,7 @@ import { parseRange, rangeIn } from '../recording/written-range.ts';
 import { FoldingReader } from './folding-reader.ts';
 import { inhibitorsOf, sourceMatchersOf } from './inhibitors.ts';
 import { Inputs } from './inputs.ts';
-import { Play, RefusedCheck } from './preview-run.ts';
+import { PreviewRun, RefusedCheck } from './preview-run.ts';
 import { startFor, type Bounds, type Reader } from './reader.ts';
 import { Scanner } from './scanner.ts';
 
@@ -57,7 +57,7 @@ interface Span {
 }
 
 export class Previewer {
-  #kept: { readonly key: string; readonly reader: Reader } | null = null;
+  #cached: { readonly key: string; readonly reader: Reader } | null = null;
 
   /** `recording` must end with the entry at `moment.appliedIndex`. */
   async preview(
@@ -74,7 +74,7 @@ export class Previewer {
       return refusal(410, 'this node has no snapshot from which its log can be read: ask another');
     }
     try {
-      return played(reader, query, span, moment);
+      return runPreview(reader, query, span, moment);
     } catch (error) {
       if (error instanceof RefusedCheck) return refusal(400, `check: ${error.message}`);
       throw error;
@@ -92,7 +92,7 @@ export class Previewer {
     const sources = sourceMatchersOf(query);
     const inhibition = sources.length === 0 ? null : [query.name, sources];
     const key = JSON.stringify([patterns.map(({ text }) => text), inhibition]);
-    let reader = this.#keptFor(key, from);
+    let reader = this.#takeCached(key, from);
     if (reader === null) {
       const start = await startFor(recording, from);
       if (start === null) return null;
@@ -100,17 +100,17 @@ export class Previewer {
       await scanner.begin(recording, query);
       reader = scanner;
     }
-    this.#kept = { key, reader };
-    await readOn(reader, recording, query, bounds);
+    this.#cached = { key, reader };
+    await continueReading(reader, recording, query, bounds);
     if (!(reader instanceof Scanner)) return reader;
     if (!reader.isUncertain && (inhibition === null || !isCheapToFold(reader))) return reader;
     const { inputs, start } = reader;
     const state = await snapshotTables(recording, start.manifest, null);
     if (state === null) throw new Error(`snapshot ${start.manifest?.index} is damaged`);
-    const wanted = { selects, inhibits: inhibitorsOf(query) };
-    const folding = new FoldingReader(start, new Inputs(inputs.from), state, wanted);
-    this.#kept = { key, reader: folding };
-    await readOn(folding, recording, query, bounds);
+    const selection = { selects, inhibits: inhibitorsOf(query) };
+    const folding = new FoldingReader(start, new Inputs(inputs.from), state, selection);
+    this.#cached = { key, reader: folding };
+    await continueReading(folding, recording, query, bounds);
     return folding;
   }
 
@@ -118,9 +118,9 @@ export class Previewer {
    * Returns the cached reader if it fits this query, or else null. Always clears the cache, so that useless inputs are
    * freed before new inputs are read.
    */
-  #keptFor(key: string, from: number): Reader | null {
-    const kept = this.#kept;
-    this.#kept = null;
+  #takeCached(key: string, from: number): Reader | null {
+    const kept = this.#cached;
+    this.#cached = null;
     if (kept?.key !== key) return null;
     const { inputs, start } = kept.reader;
     const lateMs = Math.max(from, start.isEarliest ? start.knownFrom : 0) - inputs.from;
@@ -128,7 +128,7 @@ export class Previewer {
   }
 }
 
-async function readOn(
+async function continueReading(
   reader: Reader,
   recording: Recording,
   query: PreviewQuery,
@@ -170,7 +170,7 @@ async function spanOf(
   return { from: Math.min(from, now), to: Math.min(to, now) };
 }
 
-function played(
+function runPreview(
   reader: Reader,
   query: PreviewQuery,
   span: Span,
@@ -178,50 +178,53 @@ function played(
 ): PreviewResult {
   const { inputs, start } = reader;
   const from = Math.max(span.from, start.knownFrom);
-  let cut = cutOf(reader, span.to, appliedIndex);
-  if (cut !== null && cut.at < from) {
+  let truncation = truncationOf(reader, span.to, appliedIndex);
+  if (truncation !== null && truncation.at < from) {
     const advice = 'use a narrower pattern or a later from, or try again';
-    return refusal(inputs.full === null ? 503 : 400, `${cut.why} before the range: ${advice}`);
+    return refusal(
+      inputs.full === null ? 503 : 400,
+      `${truncation.why} before the range: ${advice}`,
+    );
   }
-  const to = cut?.at ?? span.to;
-  const play = new Play(inputs, {
+  const to = truncation?.at ?? span.to;
+  const run = new PreviewRun(inputs, {
     query,
     before: start.state,
     from,
     to: Math.min(to, listenedAt),
     isLate: () => elapsedMs() > PREVIEW_LIMITS.totalMs,
   }).run();
-  if (play.limit !== null) cut = { why: limitText(play.limit), at: Math.max(from, play.at) };
-  const isInhibitionLeft = reader instanceof Scanner && sourceMatchersOf(query).length > 0;
+  if (run.limit !== null) truncation = { why: limitText(run.limit), at: Math.max(from, run.at) };
+  const isInhibitionIgnored = reader instanceof Scanner && sourceMatchersOf(query).length > 0;
   const warnings = [
     ...query.warnings,
     from > span.from && `this node has no readings before ${timeText(from)}`,
-    cut !== null && `${cut.why}, so the answer ends at ${timeText(cut.at)}`,
-    play.stepMs > 0 &&
-      `the range has many readings, so they were judged in steps of ${Math.ceil(play.stepMs / 1_000)} s: a shorter range is exact`,
-    isInhibitionLeft &&
+    truncation !== null && `${truncation.why}, so the answer ends at ${timeText(truncation.at)}`,
+    run.resolutionMs > 0 &&
+      `the range has many readings, so they were judged in steps of ${Math.ceil(run.resolutionMs / 1_000)} s: a shorter range is exact`,
+    isInhibitionIgnored &&
       'inhibition by other alerts is not considered, because the log of this range is too large',
   ];
   const isEmpty = to < from;
   const preview: Preview = {
-    series: isEmpty ? 0 : play.series.size,
-    alerts: (isEmpty ? [] : play.firings).map(({ endsAt, labels, startsAt, value }) => ({
+    series: isEmpty ? 0 : run.series.size,
+    alerts: (isEmpty ? [] : run.firings).map(({ endsAt, labels, startsAt, value }) => ({
       labels: Object.fromEntries(labelPairs(labels)),
       value,
       startsAt: timeText(startsAt),
       endsAt: endsAt === null ? null : timeText(endsAt),
     })),
-    notifications: Object.fromEntries(isEmpty ? [] : play.notifications),
+    notifications: Object.fromEntries(isEmpty ? [] : run.notifications),
     from: timeText(Math.min(from, to)),
-    to: timeText(cut?.at ?? to),
-    truncated: cut !== null,
+    to: timeText(truncation?.at ?? to),
+    truncated: truncation !== null,
     warnings: warnings.filter((each) => each !== false),
   };
   return { ok: true, preview };
 }
 
 /** Returns why and when the inputs end before the range does, or null if they cover the whole range. */
-function cutOf(
+function truncationOf(
   { at, index, inputs: { full }, isAtHole }: Reader,
   to: number,
   appliedIndex: number,

@@ -90,10 +90,10 @@ export abstract class Reader {
 
   async read(recording: Recording, { isLate, lastIndex, to }: Bounds): Promise<void> {
     let hasTime = true;
-    const goesOn = (): boolean =>
+    const shouldContinue = (): boolean =>
       hasTime && this.index < lastIndex && this.at <= to && !this.isDone();
     const take = (entry: LogEntry): void => {
-      if (entry.index <= this.index || !goesOn()) return;
+      if (entry.index <= this.index || !shouldContinue()) return;
       // Set the flag first, so that an entry for which `take` throws also counts as a hole.
       this.isAtHole = true;
       if (entry.index > this.index + 1) return;
@@ -105,17 +105,17 @@ export abstract class Reader {
     const pass = async (): Promise<void> => {
       for (const [i, from] of recording.segments.entries()) {
         const last = Math.min((recording.segments[i + 1] ?? Infinity) - 1, lastIndex);
-        if (last <= this.index || !goesOn()) continue;
+        if (last <= this.index || !shouldContinue()) continue;
         (await recording.load({ from, to: last }))?.(take);
-        if (last <= this.index || !goesOn()) continue;
+        if (last <= this.index || !shouldContinue()) continue;
         for await (const item of recording.read({ from: this.index + 1, to: last })) {
           if (item.kind === 'entry') take(item.entry);
           if (item.kind === 'damage' && item.damage.index > this.index) this.isAtHole = true;
-          if (!goesOn()) break;
+          if (!shouldContinue()) break;
         }
       }
     };
     await pass();
-    for (const waitMs of WRITE_WAITS_MS) if (goesOn()) await sleep(waitMs).then(pass);
+    for (const waitMs of WRITE_WAITS_MS) if (shouldContinue()) await sleep(waitMs).then(pass);
   }
 }

@@ -21,13 +21,13 @@ const EVALUATIONS_MAX = 150_000;
  * The fewest entries in each `missing` period, stale period or window of the check. At a coarser resolution, readings
  * would appear to be absent.
  */
-const STEPS_PER_PERIOD = 4;
+const ENTRIES_PER_PERIOD_MIN = 4;
 
 /**
  * Returns the resolution: readings within this many milliseconds are folded as one entry. Returns 0 if each reading can
  * be folded at its own time.
  */
-export function stepMsOf(
+export function resolutionMsOf(
   { checks, expressionChecks }: Model,
   { names, rowEnds, rowTimes }: Inputs,
   { from, to }: { readonly from: number; readonly to: number },
@@ -45,7 +45,7 @@ export function stepMsOf(
     checks?.condition.missingMs,
     expressionChecks?.staleAfterMs,
     compiled?.ok === true ? compiled.formula.windowMs : 0,
-  ].map((ms) => (ms || Infinity) / STEPS_PER_PERIOD);
+  ].map((ms) => (ms || Infinity) / ENTRIES_PER_PERIOD_MIN);
   const spanMs = (rowTimes[last] as number) - (rowTimes[first + 1] as number);
   return Math.ceil(Math.min(spanMs / entriesMax, ...periods));
 }

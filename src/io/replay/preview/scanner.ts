@@ -16,11 +16,11 @@ import type { PresentSeries, PreviewQuery } from '../../ports/preview.ts';
 import { readEntry, type OtherCommands, type ReadingsHandler } from '../readings/entry-readings.ts';
 import type { Recording } from '../recording/recording.ts';
 import { snapshotTables } from '../recording/state-at.ts';
-import { KEPT_KINDS, type Inputs } from './inputs.ts';
+import { REPLAYED_KINDS, type Inputs } from './inputs.ts';
 import { Reader, type Bounds, type Start } from './reader.ts';
 
 const DECODED_TAGS: ReadonlySet<number> = new Set(
-  [...KEPT_KINDS, 'forgetSeries' as const, 'config' as const].map(tagOf),
+  [...REPLAYED_KINDS, 'forgetSeries' as const, 'config' as const].map(tagOf),
 );
 
 type Present = Pick<PreviewQuery, 'generation' | 'series'>;
@@ -93,7 +93,9 @@ export class Scanner extends Reader {
 
   readonly #addReadings: ReadingsHandler = (at, count, ids, values, fields) => {
     const { generation = 0, names = [], replaces, times } = fields;
-    const named = names.map((name) => (this.#selects(name) ? this.#named(name, generation) : -1));
+    const named = names.map((name) =>
+      this.#selects(name) ? this.#positionOfNamed(name, generation) : -1,
+    );
     const positions = this.#positions;
     let isUnpacked = false;
     this.readings += count;
@@ -119,7 +121,7 @@ export class Scanner extends Reader {
     else if (command.kind === 'config') {
       // On a shard, a reload may free ids, and the command does not list them.
       this.isUncertain ||= this.#hasFreedIds && command.config.shard !== undefined;
-    } else if (KEPT_KINDS.includes(command.kind)) {
+    } else if (REPLAYED_KINDS.includes(command.kind)) {
       this.inputs.addEvent(at, { kind: 'command', command });
     }
   }
@@ -128,7 +130,7 @@ export class Scanner extends Reader {
    * Returns the position of a selected series whose name came with a reading. Returns -1 and sets `isUncertain` if its
    * id at that time cannot be determined.
    */
-  #named(name: string, generation: number): number {
+  #positionOfNamed(name: string, generation: number): number {
     const before = this.#namedIn.get(name);
     if (before === null || before === generation) return this.inputs.positionOf(name, this.at);
     const now = this.#present.get(name);

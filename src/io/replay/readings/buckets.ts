@@ -12,18 +12,18 @@ export interface PlotColumns {
   readonly last: readonly number[];
 }
 
-interface Step {
+interface Bucket {
   min: number;
   max: number;
   last: number;
   lastAt: number;
 }
 
-export class Steps {
+export class PlotBuckets {
   readonly #from: number;
   readonly #to: number;
   readonly #stepMs: number;
-  readonly #steps = new Map<number, Step>();
+  readonly #buckets = new Map<number, Bucket>();
 
   constructor(range: { readonly from: number; readonly to: number; readonly stepMs: number }) {
     this.#from = range.from;
@@ -40,30 +40,30 @@ export class Steps {
     for (let i = 0; i < minute.length; i++) {
       const at = (minute[i] as number) * MINUTE_MS;
       if (at + MINUTE_MS <= this.#from || at > this.#to || !series.owns(at)) continue;
-      const step = { min: min[i] as number, max: max[i] as number, last: last[i] as number };
-      this.#merge(at, { ...step, lastAt: at });
+      const bucket = { min: min[i] as number, max: max[i] as number, last: last[i] as number };
+      this.#merge(at, { ...bucket, lastAt: at });
     }
   }
 
   columns(): PlotColumns {
-    const steps = [...this.#steps].sort(([a], [b]) => a - b);
+    const buckets = [...this.#buckets].sort(([a], [b]) => a - b);
     return {
-      at: steps.map(([at]) => at),
-      min: steps.map(([, { min }]) => min),
-      max: steps.map(([, { max }]) => max),
-      last: steps.map(([, { last }]) => last),
+      at: buckets.map(([at]) => at),
+      min: buckets.map(([, { min }]) => min),
+      max: buckets.map(([, { max }]) => max),
+      last: buckets.map(([, { last }]) => last),
     };
   }
 
-  #merge(at: number, added: Step): void {
+  #merge(at: number, added: Bucket): void {
     const begin = Math.floor(at / this.#stepMs) * this.#stepMs;
-    const step = this.#steps.get(begin);
-    if (step === undefined) {
-      this.#steps.set(begin, { ...added });
+    const bucket = this.#buckets.get(begin);
+    if (bucket === undefined) {
+      this.#buckets.set(begin, { ...added });
       return;
     }
-    step.min = Math.min(step.min, added.min);
-    step.max = Math.max(step.max, added.max);
-    if (added.lastAt >= step.lastAt) [step.last, step.lastAt] = [added.last, added.lastAt];
+    bucket.min = Math.min(bucket.min, added.min);
+    bucket.max = Math.max(bucket.max, added.max);
+    if (added.lastAt >= bucket.lastAt) [bucket.last, bucket.lastAt] = [added.last, added.lastAt];
   }
 }

@@ -28,7 +28,7 @@ export class MinuteColumns {
   #previous = new Int32Array(1_024);
 
   add(id: number, at: number, value: number): void {
-    if (id >= this.#newest.length) this.#newest = grown(this.#newest, id + 1);
+    if (id >= this.#newest.length) this.#newest = enlarge(this.#newest, id + 1);
     const minute = Math.floor(at / MINUTE_MS);
     const row = (this.#newest[id] as number) - 1;
     if (row >= 0 && this.#minute[row] === minute) {
@@ -43,11 +43,11 @@ export class MinuteColumns {
   #append(id: number, minute: number, value: number): void {
     const row = this.#size++;
     if (row === this.#previous.length) {
-      this.#previous = grown(this.#previous, row + 1);
-      this.#minute = grown(this.#minute, row + 1);
-      this.#min = grown(this.#min, row + 1);
-      this.#max = grown(this.#max, row + 1);
-      this.#last = grown(this.#last, row + 1);
+      this.#previous = enlarge(this.#previous, row + 1);
+      this.#minute = enlarge(this.#minute, row + 1);
+      this.#min = enlarge(this.#min, row + 1);
+      this.#max = enlarge(this.#max, row + 1);
+      this.#last = enlarge(this.#last, row + 1);
     }
     this.#previous[row] = this.#newest[id] as number;
     this.#minute[row] = minute;
@@ -86,7 +86,7 @@ export class MinuteColumns {
   }
 }
 
-function grown<Column extends Float64Array | Int32Array | Uint32Array>(
+function enlarge<Column extends Float64Array | Int32Array | Uint32Array>(
   column: Column,
   least: number,
 ): Column {

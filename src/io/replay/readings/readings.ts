@@ -12,7 +12,7 @@ import { MINUTE_MS, MinuteColumns, type Minutes } from './columns.ts';
 import type { Rollup } from './rollup.ts';
 import { readingsIn, type SegmentRange } from './segment-readings.ts';
 import type { SeriesIdentity } from './series-identity.ts';
-import { Steps, type PlotColumns } from './buckets.ts';
+import { PlotBuckets, type PlotColumns } from './buckets.ts';
 
 /** The store for the rollups of closed segments. */
 export interface Rollups {
@@ -59,23 +59,23 @@ export async function readingsOf(
   query: ReadingsQuery,
   options: ReadingsOptions,
 ): Promise<PlotColumns> {
-  const steps = new Steps(query);
+  const buckets = new PlotBuckets(query);
   const segments = segmentsOf(recording);
   const first = await firstSegment(recording, segments, query.from, options);
   for (const segment of segments.slice(first)) {
     options.onProgress();
     const toAt =
       query.stepMs >= MINUTE_MS
-        ? await addMinutes(recording, segment, { query, steps, options })
-        : await addReadings(recording, segment, { query, steps, options });
+        ? await addMinutes(recording, segment, { query, buckets, options })
+        : await addReadings(recording, segment, { query, buckets, options });
     if (toAt > query.to) break;
   }
-  return steps.columns();
+  return buckets.columns();
 }
 
 interface Work {
   readonly query: ReadingsQuery;
-  readonly steps: Steps;
+  readonly buckets: PlotBuckets;
   readonly options: ReadingsOptions;
 }
 
@@ -92,11 +92,11 @@ function segmentsOf({ segments }: Recording): readonly SegmentRange[] {
 async function addReadings(
   recording: Recording,
   segment: SegmentRange,
-  { options: { onProgress }, query: { from, series, to }, steps }: Work,
+  { options: { onProgress }, query: { from, series, to }, buckets }: Work,
 ): Promise<number> {
   const { readings, toAt } = await readingsIn(recording, segment, series, onProgress);
   for (const { at, isNamed, value } of readings) {
-    if (at >= from && at <= to && (isNamed || series.owns(at))) steps.add(at, value);
+    if (at >= from && at <= to && (isNamed || series.owns(at))) buckets.add(at, value);
   }
   return toAt;
 }
@@ -106,9 +106,9 @@ async function addMinutes(
   segment: SegmentRange,
   work: Work,
 ): Promise<number> {
-  const { query, steps } = work;
+  const { query, buckets } = work;
   const { minutes, toAt } = await minutesOf(recording, segment, work);
-  for (const each of minutes) steps.addMinutes(each, query.series);
+  for (const each of minutes) buckets.addMinutes(each, query.series);
   return toAt;
 }
 

@@ -142,8 +142,8 @@ export class Rollup {
     const known = await this.#series('', id);
     const names = await this.#block('names');
     if (known === null || names === null) return null;
-    const place = names.length === 0 ? -1 : namesIn(names).indexOf(name);
-    const named = await this.#series('n', place);
+    const position = names.length === 0 ? -1 : namesIn(names).indexOf(name);
+    const named = await this.#series('n', position);
     return named === null ? null : [...named, ...known];
   }
 
@@ -157,9 +157,9 @@ export class Rollup {
 
   /** Returns the unpacked block: empty if there is no block of that name, null if the block is damaged. */
   async #block(name: string): Promise<Uint8Array | null> {
-    const place = this.#blocks[name];
-    if (place === undefined) return new Uint8Array(0);
-    const [offset, length, unpacked, digest] = place;
+    const location = this.#blocks[name];
+    if (location === undefined) return new Uint8Array(0);
+    const [offset, length, unpacked, digest] = location;
     const packed = await this.#read(this.#begin + offset, length);
     if (hex(nodeDigest.sha256(packed)) !== digest || unpacked > BLOCK_BYTES_MAX) return null;
     return brotliCompressor.decompress(packed, unpacked);

@@ -49,8 +49,8 @@ export async function readingsIn(
   const begin = (): ReadingsHandler => {
     readings = [];
     return (at, count, ids, values, { names = [] }) => {
-      const place = names.indexOf(name);
-      const named = place < 0 ? NO_ID : -1 - place;
+      const position = names.indexOf(name);
+      const named = position < 0 ? NO_ID : -1 - position;
       for (let i = 0; i < count; i++) {
         const id = ids[i] as number;
         if (id !== known && id !== named) continue;
@@ -68,20 +68,20 @@ export async function minutesIn(
   onProgress: () => void,
 ): Promise<SegmentMinutes> {
   let [known, named] = [new MinuteColumns(), new MinuteColumns()];
-  let places = new Map<string, number>();
+  let positions = new Map<string, number>();
   const begin = (): ReadingsHandler => {
-    [known, named, places] = [new MinuteColumns(), new MinuteColumns(), new Map()];
+    [known, named, positions] = [new MinuteColumns(), new MinuteColumns(), new Map()];
     return (at, count, ids, values, { names = [] }) => {
-      for (const name of names) if (!places.has(name)) places.set(name, places.size);
+      for (const name of names) if (!positions.has(name)) positions.set(name, positions.size);
       for (let i = 0; i < count; i++) {
         const id = ids[i] as number;
         if (id >= 0) known.add(id, at, values[i] as number);
-        else named.add(places.get(names[-1 - id] ?? '') ?? 0, at, values[i] as number);
+        else named.add(positions.get(names[-1 - id] ?? '') ?? 0, at, values[i] as number);
       }
     };
   };
   const times = await takeReadings(recording, segment, begin, onProgress);
-  return { ...times, known, named, names: [...places.keys()] };
+  return { ...times, known, named, names: [...positions.keys()] };
 }
 
 /**

@@ -49,7 +49,7 @@ export async function identityOf(
   now: SeriesNow | null,
   to: number,
 ): Promise<SeriesIdentity> {
-  if (now === null) return forgotten(recording, name, to);
+  if (now === null) return forgottenIdentity(recording, name, to);
   const { id, isReused: isSecond } = now;
   if (!isSecond) return { name, id, owns: always };
   const since = await ownedSince(recording, name, id);
@@ -57,7 +57,11 @@ export async function identityOf(
 }
 
 /** Looks up a series that has since been forgotten, in the last snapshot at or before `to`. */
-async function forgotten(recording: Recording, name: string, to: number): Promise<SeriesIdentity> {
+async function forgottenIdentity(
+  recording: Recording,
+  name: string,
+  to: number,
+): Promise<SeriesIdentity> {
   const manifest = recording.manifests.findLast(({ at }) => at <= to);
   const state = manifest === undefined ? null : await snapshotTables(recording, manifest, TABLES);
   const found = state === null ? null : seriesIn(state, name);

@@ -19,7 +19,7 @@ import type { Range } from '../recording/point.ts';
 import type { Recording } from '../recording/recording.ts';
 import type { Folded } from '../recording/fold.ts';
 import { isInRange, Replay } from '../recording/run.ts';
-import { StoryTeller } from '../story/stories.ts';
+import { StoryCollector } from '../story/stories.ts';
 import { Facts, type AppliedConfiguration } from './facts.ts';
 import { changesBeyondLimit, withoutEach, type Without } from './without.ts';
 
@@ -83,7 +83,7 @@ export async function reportOf(
   const { build, localTimeIn, notes, onProgress, range, redact, senders, title, zone } = options;
   const facts = new Facts();
   const every = new AlertFilter({ kind: 'matchers', matchers: [] });
-  const teller = new StoryTeller(every);
+  const collector = new StoryCollector(every);
   const noise = new Noise(['alertname'], zone);
   let last: { readonly state: State | null; readonly chain: string } = { state: null, chain: '' };
   /** Who led before the range, if the replay has passed the beginning of that. */
@@ -95,7 +95,7 @@ export async function reportOf(
     onProgress,
     onStart: (state, { at, index }) => {
       every.begin(state);
-      teller.begin(state, index - 1);
+      collector.begin(state, index - 1);
       noise.begin(state);
       facts.begin(state, at);
     },
@@ -116,11 +116,11 @@ export async function reportOf(
     facts.event(event, run.state);
     noise.take(event, run);
     every.includes(event);
-    teller.take(event, run);
+    collector.take(event, run);
   }
   if (facts.lacksFirstLeader)
     facts.ledFirst(leader ?? (await leaderAt(recording, facts.firstIndex)));
-  const { more: moreStories, stories } = teller.told(null, last, facts.endedAt);
+  const { more: moreStories, stories } = collector.finish(null, last, facts.endedAt);
   const report = {
     title,
     notes,

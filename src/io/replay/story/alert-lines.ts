@@ -7,24 +7,24 @@ import type { State } from '../../../projections/state.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { alertsText } from '../../queries/wording/names.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
-import { OF_EDIT, type LineContent } from './story-lines.ts';
+import { EDIT_KEY, type LineContent } from './story-lines.ts';
 
 export function firingLine(event: EventOf<'firing'>, state: State | null): LineContent {
   const { at, check, pushedBy, replaces, startsAt } = event;
   if (replaces !== undefined) {
     const text = `fires after an edit, in place of ${alertsText(replaces, state)}`;
-    return { what: 'firing', text, key: OF_EDIT };
+    return { what: 'firing', text, key: EDIT_KEY };
   }
   const began = startsAt !== 0 && startsAt < at ? `; it began at ${timeText(startsAt)}` : '';
   const text = check === null ? `fires, pushed by ${pushedBy ?? 'somebody'}${began}` : 'fires';
   return { what: 'firing', text, key: 'fires' };
 }
 
-export function endLine(
+export function resolvedLine(
   { cause, replacedBy }: EventOf<'resolved'>,
   state: State | null,
 ): LineContent {
   if (replacedBy === undefined) return { what: 'resolved', text: `resolved: ${cause}` };
   const text = `replaced by an edit; its problem goes on as ${alertsText(replacedBy, state)}`;
-  return { what: 'resolved', text, key: OF_EDIT };
+  return { what: 'resolved', text, key: EDIT_KEY };
 }

@@ -25,7 +25,7 @@ import {
 } from '../timeline/timeline-event.ts';
 import { timeOrNull, timeText } from '../../lib/time/time-text.ts';
 import { BLOCKING_REASONS, mutedBlocker, withheldBlocker } from '../../queries/why-not/blocker.ts';
-import { endLine, firingLine } from './alert-lines.ts';
+import { resolvedLine, firingLine } from './alert-lines.ts';
 import { definitionLine, keepsReceivers } from './definitions.ts';
 import { EscalationTrail, type OnCallEvent } from './escalation-trail.ts';
 import {
@@ -137,7 +137,7 @@ export class AlertStory {
     return this.#state === 'resolved';
   }
 
-  breach(event: EventOf<'breach'>): void {
+  onBreach(event: EventOf<'breach'>): void {
     const { at, check, condition, waitsFor } = event;
     this.#begin('for', at);
     this.#check = check;
@@ -147,7 +147,7 @@ export class AlertStory {
   }
 
   /** Adds a breach that began before the range. */
-  carried(waiting: WaitingAlert, { index, limit, config }: Beginning): void {
+  addCarriedBreach(waiting: WaitingAlert, { index, limit, config }: Beginning): void {
     const { check, deferredAt, gapsMs, labels, since, value, waitsFor } = waiting;
     const words = breachWords(checkOfAlert(config, labels), value);
     this.#begin('for', since);
@@ -164,7 +164,7 @@ export class AlertStory {
     this.#lines.add({ at: deferredAt, index }, { what: 'deferred', text: why });
   }
 
-  deferred(event: EventOf<'deferred'>): void {
+  onDeferred(event: EventOf<'deferred'>): void {
     // The alert of a heartbeat can be deferred without being pending first.
     if (this.#clock === null) this.#begin('for', event.at);
     this.#clock?.move('deferred', event.at);
@@ -173,7 +173,7 @@ export class AlertStory {
     this.#lines.add(event, { what: 'deferred', text: `deferred: ${deferredText(event)}` });
   }
 
-  recovered(event: EventOf<'recovered'>): void {
+  onRecovered(event: EventOf<'recovered'>): void {
     const { at, isByReload = false } = event;
     this.#breach = { ...(this.#breach ?? ENDED), endedAt: isByReload ? null : timeText(at) };
     const text = `${isByReload ? 'its check changed' : 'recovered'} before it fired`;
@@ -184,7 +184,7 @@ export class AlertStory {
     );
   }
 
-  firing(event: EventOf<'firing'>, state: State | null, values: Story['whenFired']): void {
+  onFiring(event: EventOf<'firing'>, state: State | null, values: Story['whenFired']): void {
     this.#whenFired = values;
     const { annotations, at, check, generatorUrl, labels, value } = event;
     if (this.#clock === null || check === null) this.#begin('group', at);
@@ -204,13 +204,13 @@ export class AlertStory {
     this.#lines.add(event, firingLine(event, state));
   }
 
-  resolved(event: EventOf<'resolved'>, state: State | null): void {
+  onResolved(event: EventOf<'resolved'>, state: State | null): void {
     this.#readTexts(state);
     this.#replacedBy = event.replacedBy;
     this.#resolvedAt = event.at;
     this.#receiversAtEnd = this.#receivers;
     this.#state = 'resolved';
-    this.#lines.add(event, endLine(event, state));
+    this.#lines.add(event, resolvedLine(event, state));
     this.#end(
       event,
       (times, longestMs) => `fired ${times} times, for ${roundedSpan(longestMs)} at most`,
@@ -218,21 +218,21 @@ export class AlertStory {
   }
 
   /** Adds the line that says why a heartbeat fires. */
-  wentDown(event: EventOf<'overdue' | 'ping'>): void {
+  onHeartbeatDown(event: EventOf<'overdue' | 'ping'>): void {
     const key = event.what === 'ping' ? 'failed' : event.reason;
     this.#check = event.heartbeat;
     this.#lines.add(event, { what: 'breach', text: detailText(event), key });
   }
 
-  dropped(event: EventOf<'dropped'>): void {
+  onDropped(event: EventOf<'dropped'>): void {
     this.#lines.add(event, { what: 'given up', text: droppedText(event) });
   }
 
-  onCall(event: OnCallEvent): void {
+  onEscalation(event: OnCallEvent): void {
     for (const line of this.#trail.take(event)) this.#lines.add(event, line);
   }
 
-  decided(event: Decision, state: State | null): void {
+  onDecision(event: Decision, state: State | null): void {
     this.#trail.observe(state, this.fingerprint);
     const { at, firing, integration, muted, reason, resolved, what } = event;
     const progress = this.#progressOf(integration, state);
@@ -265,21 +265,21 @@ export class AlertStory {
     }
   }
 
-  attempted({ at, firing, integration }: EventOf<'attempt'>, state: State | null): void {
+  onAttempt({ at, firing, integration }: EventOf<'attempt'>, state: State | null): void {
     const progress = this.#progressOf(integration, state);
     if (firing.includes(this.fingerprint)) progress.clock?.move('receiver', at);
   }
 
-  accepted(event: EventOf<'accepted'>, state: State | null): void {
+  onAccepted(event: EventOf<'accepted'>, state: State | null): void {
     const progress = this.#progressOf(event.integration, state);
     addReceiverLine(this.#lines, progress, event, noteAccepted(progress, event));
   }
 
-  answered(event: EventOf<'outcome'>, state: State | null): void {
+  onOutcome(event: EventOf<'outcome'>, state: State | null): void {
     noteOutcome(this.#lines, this.#progressOf(event.integration, state), event, this.fingerprint);
   }
 
-  givenUp(event: EventOf<'replaced'>, state: State | null): void {
+  onAbandoned(event: EventOf<'replaced'>, state: State | null): void {
     const { at, cause, integration } = event;
     if (cause === 'newer decision') return;
     const progress = this.#progressOf(integration, state);
@@ -297,7 +297,7 @@ export class AlertStory {
    * Handles a new configuration. Adds a line if it renames the alert's receivers or routes the alert to other
    * receivers.
    */
-  configured(event: EventOf<'config' | 'definition'>, state: State | null): void {
+  onConfig(event: EventOf<'config' | 'definition'>, state: State | null): void {
     const renamed = this.#renames.take(event.index, state, this.#progress, this.#trail);
     if (renamed !== null && !this.#isIdle) this.#lines.add(event, renamed);
     const before = this.#renames.receiversAfter(this.#receivers);
@@ -313,16 +313,16 @@ export class AlertStory {
     this.#lines.add(event, { what: 'config', text });
   }
 
-  defined(event: EventOf<'definition'>, state: State | null): void {
+  onDefinition(event: EventOf<'definition'>, state: State | null): void {
     const line = definitionLine(event, this.#labels, this.#check, state);
     if (line !== null && !this.#isIdle) this.#lines.add(event, line);
-    if (line !== null && event.change !== 'deleted') this.configured(event, state);
+    if (line !== null && event.change !== 'deleted') this.onConfig(event, state);
   }
 
   /** For each receiver that a reload added after the alert fired, the time of that reload. */
   readonly #routedSince = new Map<string, number>();
 
-  led(event: EventOf<'leader'>): void {
+  onLeader(event: EventOf<'leader'>): void {
     const { at, leaderlessMs, node } = event;
     if (leaderlessMs === 0 || this.#isIdle) return;
     this.#clock?.pause(leaderlessMs, at);
@@ -341,7 +341,7 @@ export class AlertStory {
   }
 
   /** Marks a part of the log, before or after this event, in which the alert's events are unknown. */
-  unknown(event: TimelineEvent, text: string): void {
+  onUnknownPart(event: TimelineEvent, text: string): void {
     this.#lines.add(event, { what: 'not known', text });
     this.#progress.clear();
     this.#breach = null;
@@ -349,7 +349,7 @@ export class AlertStory {
   }
 
   /** Continues from the snapshot after an unknown part, in which the alert may have fired or resolved. */
-  resumed(event: EventOf<'snapshot'>, state: State): void {
+  onSnapshot(event: EventOf<'snapshot'>, state: State): void {
     const row = get(state.alerts, this.fingerprint);
     const isFiring = row?.resolved === false;
     if (isFiring === (this.#state === 'firing')) return;
@@ -362,13 +362,13 @@ export class AlertStory {
   }
 
   /** Notes that the range ends inside an unknown part of the log. */
-  endsUnknown(position: Pick<TimelineEvent, 'at' | 'index'>): void {
+  endInUnknownPart(position: Pick<TimelineEvent, 'at' | 'index'>): void {
     if (this.#state === 'firing')
       this.#lines.add(position, { what: 'not known', text: END_NOT_KNOWN });
   }
 
   /** Adds a decision that was recorded in an unknown part of the log, so its effect is unknown. */
-  mayBeDecided(event: Decision): void {
+  onUnknownDecision(event: Decision): void {
     const { integration: receiver, reason, what } = event;
     const decided = what === 'notify' ? 'was to be notified' : 'was not to be notified';
     const text = `${decided} (${reason}); whether it took effect is not known`;
@@ -379,7 +379,7 @@ export class AlertStory {
    * Returns the finished history. `why` is the receiver that `--why-not` asks about, or null. `waiting` is the alert's
    * pending or deferred breach in `state`, or null.
    */
-  told(
+  finish(
     why: string | null,
     state: State | null,
     waiting: Story['breach'],

@@ -23,7 +23,7 @@ import {
   reachedOf,
   unnamedBlocker,
   unreachedBlocker,
-  type Course,
+  type EscalationProgress,
   type Reached,
 } from '../../queries/why-not/unreached.ts';
 import { receiverOf } from '../../queries/wording/names.ts';
@@ -55,10 +55,10 @@ export function onCallText(event: OnCallEvent): string {
 export class EscalationTrail {
   #config: Config | undefined;
   #routes: readonly Route[] = [];
-  #last: Course['last'] = null;
+  #last: EscalationProgress['last'] = null;
   /** The people and receivers that the escalation has reached, keyed by name and schedule. */
   readonly #reached = new Map<string, Reached>();
-  #integrations: Course['integrations'] = [];
+  #integrations: EscalationProgress['integrations'] = [];
   #author: string | undefined;
 
   /** Starts a new episode of the alert, with the acknowledgement and the escalation that `state` has for it. */

@@ -55,19 +55,19 @@ export async function explain(
   { onProgress, query, range, text, whyNot }: ExplainOptions,
 ): Promise<Explained> {
   const alertFilter = new AlertFilter(query);
-  const teller = new StoryTeller(alertFilter);
+  const collector = new StoryCollector(alertFilter);
   let hasBegun = false;
   const begin = (state: State | null, index: number): void => {
     hasBegun = true;
     if (state === null) return;
-    teller.begin(state, index);
-    teller.addWaiting(state);
+    collector.begin(state, index);
+    collector.addWaiting(state);
   };
   // If the range ends at a time, the replay also folds the first entry after that time. Keep the state from before that
   // entry.
-  let behind = null as { readonly state: State | null } | null;
+  let beyondRange = null as { readonly state: State | null } | null;
   const entry = ({ batch, before, index }: Folded): void => {
-    if (range.to?.kind === 'time' && batch.at > range.to.at) behind ??= { state: before };
+    if (range.to?.kind === 'time' && batch.at > range.to.at) beyondRange ??= { state: before };
     if (hasBegun || (range.from !== null && isAfter(range.from, index, batch.at))) return;
     // If the range has no entries, the state before the next entry is the state during the range, unless a part of the
     // log is unknown.
@@ -76,29 +76,29 @@ export async function explain(
   };
   const follower = { begin: () => undefined, entry };
   const run: Replay = new Replay(recording, { range, alertFilter, follower, onProgress });
-  for await (const event of run.events()) teller.take(event, run);
+  for await (const event of run.events()) collector.take(event, run);
   if (!hasBegun && run.unknown.length === 0) begin(run.state, run.tally.lastIndex);
-  const end = { state: (behind ?? run).state, unknown: run.unknown };
-  teller.addFiring(end);
+  const end = { state: (beyondRange ?? run).state, unknown: run.unknown };
+  collector.addFiring(end);
   const { firstAt, firstIndex, lastAt, lastIndex } = run.tally;
   const endsAt = range.to?.kind === 'time' ? Math.min(range.to.at, lastAt) : lastAt;
-  const { more, stories: told } = teller.told(whyNot, end, endsAt);
+  const { more, stories: found } = collector.finish(whyNot, end, endsAt);
   const known = run.unknown.length === 0 ? end.state : null;
-  const isUntold = told.length === 0 && known !== null && query.kind === 'matchers';
+  const hasNoStory = found.length === 0 && known !== null && query.kind === 'matchers';
   const stories: Stories = {
     schema: 'tocsin.explain/1',
     alert: text,
     from: { index: firstIndex, at: firstAt === 0 ? null : timeText(firstAt) },
     to: { index: lastIndex, at: lastAt === 0 ? null : timeText(lastAt) },
-    stories: told.map((story) => {
+    stories: found.map((story) => {
       const isWaiting = story.breach !== null && story.breach.state !== 'ended';
       if (story.check === null || (story.firings > 0 && !isWaiting)) return story;
       const atEnd = valuesOf(labelsFrom(Object.entries(story.labels)), known, endsAt, run);
       return atEnd === undefined ? story : { ...story, atEnd };
     }),
-    ...(isUntold ? finished(explainedChecks(known, query.matchers, endsAt)) : {}),
+    ...(hasNoStory ? finished(explainedChecks(known, query.matchers, endsAt)) : {}),
     more,
-    unknown: teller.unknown,
+    unknown: collector.unknown,
   };
   return { stories, run };
 }
@@ -118,7 +118,7 @@ function valuesOf(
 
 interface Carried {
   readonly labels: Labels;
-  readonly tell: (story: AlertStory) => void;
+  readonly addTo: (story: AlertStory) => void;
 }
 
 /**
@@ -127,7 +127,7 @@ interface Carried {
  */
 const LEADERS_MAX = 1_000;
 
-export class StoryTeller {
+export class StoryCollector {
   readonly unknown: string[] = [];
   readonly #filter: AlertFilter;
   readonly #stories = new Map<string, AlertStory>();
@@ -154,8 +154,8 @@ export class StoryTeller {
     for (const waiting of waitingAlerts(state)) {
       const { labels } = waiting;
       if (!this.#filter.select(labels)) continue;
-      const tell = (story: AlertStory): void => story.carried(waiting, beginning);
-      this.#carried.set(fingerprint(labels), { labels, tell });
+      const addTo = (story: AlertStory): void => story.addCarriedBreach(waiting, beginning);
+      this.#carried.set(fingerprint(labels), { labels, addTo });
     }
   }
 
@@ -175,29 +175,29 @@ export class StoryTeller {
         const key = 'fingerprint' in event ? event.fingerprint : fingerprint(event.labels);
         const story = this.#storyOf(key, event.labels, state);
         if (event.what === 'firing')
-          story?.firing(
+          story?.onFiring(
             event,
             state,
             event.check === null ? undefined : valuesOf(event.labels, state, event.at, run),
           );
-        else if (event.what === 'breach') story?.breach(event);
-        else if (event.what === 'recovered') story?.recovered(event);
-        else story?.resolved(event, state);
+        else if (event.what === 'breach') story?.onBreach(event);
+        else if (event.what === 'recovered') story?.onRecovered(event);
+        else story?.onResolved(event, state);
         return;
       }
       case 'deferred':
-        this.#storyOf(fingerprint(event.labels), event.labels, state)?.deferred(event);
+        this.#storyOf(fingerprint(event.labels), event.labels, state)?.onDeferred(event);
         return;
       case 'ping':
       case 'overdue':
         if (event.what === 'ping' && (event.signal !== 'fail' || event.effectUnknown)) return;
-        this.#storyOf(fingerprint(event.labels), event.labels, state)?.wentDown(event);
+        this.#storyOf(fingerprint(event.labels), event.labels, state)?.onHeartbeatDown(event);
         return;
       case 'held':
         this.#storyOf(fingerprint(event.labels), event.labels, state)?.mention(event);
         return;
       case 'dropped':
-        this.#storyOf(event.fingerprint, event.labels, state)?.dropped(event);
+        this.#storyOf(event.fingerprint, event.labels, state)?.onDropped(event);
         return;
       case 'ack':
       case 'unack':
@@ -211,15 +211,15 @@ export class StoryTeller {
           'alerts' in event ? event.alerts : [event.fingerprint],
           state,
         ))
-          story.onCall(event);
+          story.onEscalation(event);
         return;
       case 'notify':
       case 'withhold': {
         const muted = event.muted.map((each) => each.fingerprint);
         const named = [...event.firing, ...event.resolved, ...muted];
         for (const story of this.#named(named, state)) {
-          if (event.effectUnknown === true) story.mayBeDecided(event);
-          else story.decided(event, state);
+          if (event.effectUnknown === true) story.onUnknownDecision(event);
+          else story.onDecision(event, state);
         }
         return;
       }
@@ -230,20 +230,20 @@ export class StoryTeller {
         // A latency cannot be computed from a decision whose effect is unknown.
         if (event.effectUnknown === true) return;
         for (const story of this.#named([...event.firing, ...event.resolved], state)) {
-          if (event.what === 'attempt') story.attempted(event, state);
-          else if (event.what === 'accepted') story.accepted(event, state);
-          else if (event.what === 'outcome') story.answered(event, state);
-          else story.givenUp(event, state);
+          if (event.what === 'attempt') story.onAttempt(event, state);
+          else if (event.what === 'accepted') story.onAccepted(event, state);
+          else if (event.what === 'outcome') story.onOutcome(event, state);
+          else story.onAbandoned(event, state);
         }
         return;
       case 'config':
-        for (const story of this.#stories.values()) story.configured(event, state);
+        for (const story of this.#stories.values()) story.onConfig(event, state);
         return;
       case 'definition':
-        for (const story of this.#stories.values()) story.defined(event, state);
+        for (const story of this.#stories.values()) story.onDefinition(event, state);
         return;
       case 'leader':
-        for (const story of this.#stories.values()) story.led(event);
+        for (const story of this.#stories.values()) story.onLeader(event);
         if (this.#carried.size > 0 && this.#leaders.length < LEADERS_MAX) this.#leaders.push(event);
         return;
       case 'gap':
@@ -254,12 +254,13 @@ export class StoryTeller {
         this.unknown.push(text);
         if (event.what === 'gap') this.#openGap = event;
         this.#gap = { event, text };
-        for (const story of this.#stories.values()) story.unknown(event, text);
+        for (const story of this.#stories.values()) story.onUnknownPart(event, text);
         return;
       }
       case 'snapshot':
         this.#openGap = null;
-        if (state !== null) for (const story of this.#stories.values()) story.resumed(event, state);
+        if (state !== null)
+          for (const story of this.#stories.values()) story.onSnapshot(event, state);
         return;
       default:
         if (definitionOf(event).storyLine === undefined) return;
@@ -281,29 +282,29 @@ export class StoryTeller {
   /**
    * Returns the finished histories. `state` is the state at the end of the range, and `now` is the time of that end.
    */
-  told(
+  finish(
     whyNot: string | null,
     { state }: Pick<Replay, 'state'>,
     now: number,
   ): Pick<Stories, 'stories' | 'more'> {
     const gap = this.#openGap;
-    if (gap !== null) for (const story of this.#stories.values()) story.endsUnknown(gap);
+    if (gap !== null) for (const story of this.#stories.values()) story.endInUnknownPart(gap);
     const waiting = new Map(state === null || gap !== null ? [] : this.#waitingIn(state));
     const end =
       whyNot === null || state === null || gap !== null
         ? null
         : { state, suppressions: finished(Suppressions.at({ state, now, localTimeIn })) };
     const stories = [...this.#stories].map(([key, story]) =>
-      story.told(whyNot, state, waiting.get(key) ?? null, end),
+      story.finish(whyNot, state, waiting.get(key) ?? null, end),
     );
     return { stories, more: this.#others.size };
   }
 
   /** Yields the fingerprint and breach of each pending or deferred alert that has a history. */
   *#waitingIn(state: State): Generator<readonly [string, Story['breach']]> {
-    const told = new Set([...this.#stories.values()].map(({ labels }) => labelsText(labels)));
+    const withStory = new Set([...this.#stories.values()].map(({ labels }) => labelsText(labels)));
     for (const { deferredAt, firesAt, labels, waitsFor } of waitingAlerts(state)) {
-      if (!told.has(labelsText(labels))) continue;
+      if (!withStory.has(labelsText(labels))) continue;
       const isDeferred = deferredAt !== null;
       yield [
         fingerprint(labels),
@@ -338,11 +339,11 @@ export class StoryTeller {
     const carried = this.#carried.get(key);
     if (carried !== undefined) {
       this.#carried.delete(key);
-      carried.tell(story);
-      for (const event of this.#leaders) story.led(event);
+      carried.addTo(story);
+      for (const event of this.#leaders) story.onLeader(event);
     }
     // Earlier events of this alert may lie in the unknown part.
-    if (this.#gap !== null) story.unknown(this.#gap.event, this.#gap.text);
+    if (this.#gap !== null) story.onUnknownPart(this.#gap.event, this.#gap.text);
     this.#stories.set(key, story);
     return story;
   }

@@ -54,7 +54,7 @@ export class StoryLines {
   add({ at, index }: Position, content: LineContent): Line {
     if (this.#lines.length >= LINES_MAX) {
       for (const line of this.#lines) this.#replaced.add(line);
-      this.#lines = folded(this.#lines).map((line) => ({ ...line }));
+      this.#lines = mergeLines(this.#lines).map((line) => ({ ...line }));
       this.#quiet = null;
     }
     const { blocker, receiver = '', key = content.text, latency = null } = content;
@@ -84,7 +84,7 @@ export class StoryLines {
     const own = this.#lines.slice(start);
     const [first] = own;
     const last = own.at(-1);
-    const isQuiet = own.every(({ key, what }) => EPISODE.has(what) && key !== OF_EDIT);
+    const isQuiet = own.every(({ key, what }) => EPISODE.has(what) && key !== EDIT_KEY);
     if (first === undefined || last === undefined || !isQuiet) {
       this.#quiet = null;
       return;
@@ -127,11 +127,11 @@ export function linesJson(lines: readonly Line[]): readonly StoryLine[] {
 /**
  * The key of a line that says that an edit replaced the alert. An episode with such a line does not count as flapping.
  */
-export const OF_EDIT = 'edit';
+export const EDIT_KEY = 'edit';
 
 const EPISODE: ReadonlySet<Line['what']> = new Set(['breach', 'recovered', 'firing', 'resolved']);
 
-type Foldable = Pick<Line, 'what' | 'receiver' | 'text' | 'times'> & {
+type Mergeable = Pick<Line, 'what' | 'receiver' | 'text' | 'times'> & {
   readonly at: number | string;
   readonly until: number | string;
   readonly untilIndex: number;
@@ -139,7 +139,7 @@ type Foldable = Pick<Line, 'what' | 'receiver' | 'text' | 'times'> & {
 };
 
 /** Merges all lines that say the same into one line, at the position of the first. */
-export function folded<L extends Foldable>(lines: readonly L[]): readonly L[] {
+export function mergeLines<L extends Mergeable>(lines: readonly L[]): readonly L[] {
   const byKey = new Map<string, L>();
   for (const line of lines) {
     const said = line.what === 'flapped' ? undefined : line.key;
@@ -147,7 +147,9 @@ export function folded<L extends Foldable>(lines: readonly L[]): readonly L[] {
     const same = byKey.get(key);
     const { until, untilIndex } = line;
     const about =
-      same?.what === 'flapped' ? bothFlapped(same, line) : { text: withoutTries(same?.text ?? '') };
+      same?.what === 'flapped'
+        ? mergeFlapped(same, line)
+        : { text: withoutTries(same?.text ?? '') };
     byKey.set(
       key,
       same === undefined
@@ -164,13 +166,13 @@ function withoutTries(text: string): string {
 }
 
 /** Returns the text of two merged `flapped` lines: the sum of their counts, and the longer of their durations. */
-function bothFlapped(a: Foldable, b: Foldable): Pick<Foldable, 'text' | 'key'> {
+function mergeFlapped(a: Mergeable, b: Mergeable): Pick<Mergeable, 'text' | 'key'> {
   const { key, text } = longestIn(b) > longestIn(a) ? b : a;
   const both = { text: text.replace(/\d+ times/, `${a.times + b.times} times`) };
   return key === undefined ? both : { ...both, key };
 }
 
-function longestIn({ text }: Foldable): number {
+function longestIn({ text }: Mergeable): number {
   const longest = parseDuration(/, for (\S+) at most/.exec(text)?.[1] ?? '');
   return longest.ok ? longest.value : 0;
 }

@@ -8,7 +8,7 @@ import { labelsFrom } from '../../../commands/labels.ts';
 import { evaluationLines } from '../../lib/text/evaluation-text.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
 import { alertName } from '../../queries/wording/names.ts';
-import { END_NOT_KNOWN, folded } from './story-lines.ts';
+import { END_NOT_KNOWN, mergeLines } from './story-lines.ts';
 import { breachText } from '../../queries/wording/waiting.ts';
 
 /** The most lines shown of one history, so that it fits on a screen together with its heading. */
@@ -25,7 +25,7 @@ export interface TextOptions {
 export function storyText(story: Story, options: TextOptions): readonly string[] {
   const { annotations, lines, whyNot } = story;
   const summary = annotations['summary'] ?? annotations['description'] ?? '';
-  const shown = options.isFull ? lines : shortened(lines);
+  const shown = options.isFull ? lines : shorten(lines);
   const isOneDay = new Set(lines.map(({ at }) => dayOf(at, options))).size < 2;
   const rows = shown.map((line) =>
     typeof line === 'string' ? line : lineText(line, isOneDay, options),
@@ -47,7 +47,7 @@ function valueLines(when: string, evaluation: Story['whenFired']): readonly stri
 }
 
 /** Returns the lines for a query that selected no alert: what the checks of that name see at the end of the range. */
-export function untoldLines({
+export function noStoryLines({
   checks = [],
   hint = '',
 }: Pick<Stories, 'checks' | 'hint'>): readonly string[] {
@@ -95,10 +95,15 @@ function stateOf(story: Story): string {
 }
 
 /** The stages whose texts are clear without the name of the stage in front. */
-const SAYS_ALL: ReadonlySet<string> = new Set(['notified', 'not firing', 'no route', 'no leader']);
+const SELF_EXPLAINING_STAGES: ReadonlySet<string> = new Set([
+  'notified',
+  'not firing',
+  'no route',
+  'no leader',
+]);
 
 function answerText({ kind, stage, text }: NonNullable<Story['whyNot']>): string {
-  return SAYS_ALL.has(stage) || kind === 'withheld' || kind === 'no integrations'
+  return SELF_EXPLAINING_STAGES.has(stage) || kind === 'withheld' || kind === 'no integrations'
     ? text
     : `${stage}; ${text}`;
 }
@@ -137,9 +142,9 @@ function nameOf({ labels }: Story): string {
 }
 
 /** Merges lines that say the same. If there are still too many lines, drops those in the middle. */
-function shortened(lines: readonly StoryLine[]): readonly (StoryLine | string)[] {
+function shorten(lines: readonly StoryLine[]): readonly (StoryLine | string)[] {
   if (lines.length <= LINES_SHOWN) return lines;
-  const short = folded(lines);
+  const short = mergeLines(lines);
   if (short.length <= LINES_SHOWN) return short;
   const half = Math.floor(LINES_SHOWN / 2);
   const rest = short.length - 2 * half;
