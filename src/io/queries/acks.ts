@@ -18,14 +18,17 @@ import { isFiring, labelsObject } from '../../projections/views.ts';
 import type { AckAnswer, EscalationAnswer } from '../api/acks.ts';
 import { timeOrNull } from '../lib/time/time-text.ts';
 
-/** A row stays until the entry after its deadline, but is no longer in force. */
+/**
+ * Returns the acknowledgement of a firing alert, unless it has expired. The row of an expired acknowledgement stays in
+ * the state until the next entry is folded.
+ */
 export function ackInForce(state: State, now: number, fingerprint: string): Ack | undefined {
   const ack = get(state.acks, fingerprint);
   if (ack === undefined || (ack.expiresAt !== 0 && ack.expiresAt <= now)) return undefined;
   return isFiringNow(state, now, fingerprint) ? ack : undefined;
 }
 
-/** Null for an alert without an acknowledgement. */
+/** Returns an alert's acknowledgement as the API shows it, or null if none is in force. */
 export function ackRow(state: State, now: number, fingerprint: string): AckAnswer | null {
   const ack = ackInForce(state, now, fingerprint);
   if (ack === undefined) return null;
@@ -39,7 +42,7 @@ export function ackRow(state: State, now: number, fingerprint: string): AckAnswe
   };
 }
 
-/** The latest first. */
+/** Yields the acknowledgements, newest first. */
 export function* ackRows(state: State, now: number): Generator<AckAnswer | null | void> {
   const all: (readonly [string, Ack])[] = [];
   for (const entry of entries(state.acks)) {
@@ -50,7 +53,7 @@ export function* ackRows(state: State, now: number): Generator<AckAnswer | null 
   for (const [fingerprint] of ordered) yield ackRow(state, now, fingerprint);
 }
 
-/** The fingerprints of the firing alerts that match. */
+/** Returns the fingerprints of the firing alerts that match. */
 export function* firingMatches(
   state: State,
   now: number,
@@ -64,7 +67,10 @@ export function* firingMatches(
   return found;
 }
 
-/** Those of these alerts that fire, and began to before a log index; each once. */
+/**
+ * Filters `fingerprints` to the alerts that fire now and began to fire before the log index `before`. Duplicates are
+ * removed.
+ */
 export function* firingAmong(
   state: State,
   now: number,
@@ -86,8 +92,9 @@ function isFiringNow(state: State, now: number, fingerprint: string): boolean {
 }
 
 /**
- * The next step first. One whose alerts were muted keeps its row until the next decision, but runs no more.
- * With a group `key`, only its escalations are listed, each with its open alerts.
+ * Yields the running escalations, ordered by the time of their next step. An escalation without open alerts is left
+ * out, although its row stays until the next decision. If a group `key` is given, yields only the escalations of that
+ * group, each with its open alerts.
  */
 export function* escalationRows(at: StateAtTime, key?: string): Generator<EscalationAnswer | void> {
   const running: (readonly [Group, Escalation, readonly string[]])[] = [];
@@ -121,7 +128,10 @@ export function* escalationRows(at: StateAtTime, key?: string): Generator<Escala
   }
 }
 
-/** The people and receivers that the steps of a group have reached, and the people and receivers that the steps have only tried. */
+/**
+ * Returns the people and receivers that a group's escalation has reached (`notified`), and the ones it has tried
+ * without a confirmed delivery (`tried`).
+ */
 export function notifiedAndTried(group: Group): {
   readonly notified: readonly string[];
   readonly tried?: readonly string[];
@@ -135,7 +145,10 @@ export function notifiedAndTried(group: Group): {
   return { notified: [...notified], ...(tried.length > 0 && { tried }) };
 }
 
-/** After an edit has moved an escalation to the group of a successor, only the former group knows the outcomes of earlier steps. */
+/**
+ * Returns whether an integration was notified while the escalation belonged to another group. When an edit moves an
+ * escalation to a successor's group, the outcomes of earlier steps stay with the former group.
+ */
 function wasNotifiedElsewhere({ doubts, owed, told }: Group, reach: Reach): boolean {
   const { integration, isOffCall, status } = reach;
   const record = told[integration] ?? owed[integration] ?? doubts?.[integration];

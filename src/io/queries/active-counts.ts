@@ -1,4 +1,7 @@
-/** Counts what is in force: the tables also keep resolved alerts and expired silences for a while. */
+/**
+ * Counts the firing alerts and active silences. The sizes of the tables would be too high, because they keep resolved
+ * alerts and expired silences for a while.
+ */
 
 import { silenceStatus } from '../../projections/suppressors/silences.ts';
 import type { Steps } from '../../projections/store/steps.ts';

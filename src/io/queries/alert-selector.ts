@@ -1,4 +1,4 @@
-/** The alerts that an explanation is about. */
+/** Selects the alerts that an explanation is about. */
 
 import { matcherText, type Matcher } from '../../commands/matchers.ts';
 
@@ -7,7 +7,7 @@ export type AlertSelector =
   | { readonly fingerprint: string }
   | { readonly matchers: readonly Matcher[] };
 
-/** The selector as `--alert` of `tocsin replay` takes it. */
+/** Formats a selector as an argument for `tocsin replay --alert`. */
 export function selectorText(selector: AlertSelector): string {
   if ('fingerprint' in selector) return selector.fingerprint;
   return `{${selector.matchers.map(matcherText).join(', ')}}`;

@@ -1,8 +1,8 @@
 /**
- * The shifts that a calendar shows.
+ * Lists the on-call shifts for a calendar.
  *
- * Promise: a shift has the same start in every request, so its event keeps its UID. The shifts come one at a time, and
- * their number is limited.
+ * A shift has the same start in every request, so its calendar event keeps its UID. Shifts are yielded one at a time,
+ * and their number is limited.
  */
 
 import { firstShowing } from '../../projections/on-call/schedules.ts';
@@ -18,26 +18,31 @@ import { DAY_MS } from '../lib/time/durations.ts';
 
 const PAST_MS = 28 * DAY_MS;
 const FUTURE_MS = 366 * DAY_MS;
-/** These two limits allow for the whole range if shifts last 10 minutes. */
+/**
+ * The most shifts before and after now in a feed. Both limits cover the whole range if shifts last at least 10 minutes.
+ */
 const PAST_SHIFTS_MAX = 5_000;
 export const FUTURE_SHIFTS_MAX = 55_000;
-/** A shift that is still running after so many years is taken to have no end. */
+/** A shift that would still be running after this many years counts as endless. */
 const ENDLESS_YEARS = 10;
-/** iCalendar has no later year. */
+/** iCalendar cannot represent a later year. */
 const TIME_MAX = Date.UTC(9999, 11, 1);
 
 export interface CalendarShift extends Shift {
   readonly person: string;
-  /** When the shift begins. It is earlier than `startsAt` if a range has cut the shift. */
+  /** The real start of the shift. It is earlier than `startsAt` if the requested range has cut the shift. */
   readonly wholeStartsAt: number;
   /** The schedule gives the shift no end, and `endsAt` is only a date in the far future. */
   readonly isEndless?: true;
 }
 
-/** Undefined is a pause in long work. */
+/** Yields `undefined` between shifts, so that the caller can let other work run. */
 export type CalendarShifts = Generator<CalendarShift | void>;
 
-/** The shifts of a range, which are cut to that range. A null `person` selects all people. */
+/**
+ * Yields the given shifts, which are already cut to a range, and adds the real start of each. A null `person` selects
+ * all people.
+ */
 export function* shiftsOfRange(
   roster: Roster,
   shifts: readonly Shift[],
@@ -50,12 +55,12 @@ export function* shiftsOfRange(
 }
 
 /**
- * The shifts of the last four weeks and of the next year, each with its whole times. If they are too many, the shifts
+ * Yields the shifts of the last four weeks and the next year, with uncut times. If there are too many, the shifts
  * nearest to `now` are kept. A null `person` selects all people.
  */
 export function* shiftsOfFeed(roster: Roster, now: number, person: string | null): CalendarShifts {
   const from = yield* feedStart(roster, now);
-  // The start of a year, so that an endless event stays the same from one request to the next.
+  // Round to the start of a year, so that the event of an endless shift stays the same between requests.
   const farFuture = Date.UTC(new Date(now).getUTCFullYear() + ENDLESS_YEARS, 0);
   let futureShifts = 0;
   let shift: Shift | undefined;
@@ -85,7 +90,10 @@ function isShown(
   return shift.person !== null && shift.person === (person ?? shift.person);
 }
 
-/** Four weeks before `now`, or a later time if these weeks have more than {@link PAST_SHIFTS_MAX} shifts. */
+/**
+ * Returns the start of a feed: four weeks before `now`, or later if those weeks have more than {@link PAST_SHIFTS_MAX}
+ * shifts.
+ */
 function* feedStart(roster: Roster, now: number): Steps<number> {
   let spanMs = PAST_MS;
   while (yield* hasTooManyShifts(roster, now - spanMs, now)) spanMs = Math.floor(spanMs / 4);
@@ -104,7 +112,10 @@ function* hasTooManyShifts(roster: Roster, from: number, to: number): Steps<bool
   return false;
 }
 
-/** When a shift began. A shift that is older than the search goes back is taken to begin with its override or rotation. */
+/**
+ * Returns the real start of a shift. If the shift is older than the search looks back, returns the start of its
+ * override or rotation.
+ */
 function* wholeStart(roster: Roster, shift: Shift): Steps<number> {
   const found = yield* uncutStart(roster, shift);
   if (found > 0) return found;

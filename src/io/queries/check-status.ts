@@ -1,4 +1,7 @@
-/** The status of checks: their counts, their unknown instances, and the patterns that match nothing with the names that they may mean. */
+/**
+ * Computes the status of checks: their counts of series and alerts, their unknown instances, and their patterns that
+ * match no series, with similar series names as suggestions.
+ */
 
 import {
   alertCountOf,
@@ -30,16 +33,24 @@ import { plainInstance } from './instances.ts';
 import { firstSeries, nearestSeries } from './series-search.ts';
 import { notEvaluatedText } from './unknown-reasons.ts';
 
-/** The searches of similar names for one answer, and the names that they may compare together; the first is always made. */
+/**
+ * Limits for one answer: the number of searches for similar series names, and the total number of names that these
+ * searches compare. The first search is made even if it exceeds `COMPARED_NAMES_MAX`.
+ */
 const SEARCHES_MAX = 20;
 const COMPARED_NAMES_MAX = 1_000_000;
 
-/** With more series, the alerts of a check are taken from the count of all, which is kept by page. */
+/**
+ * A check with up to this many series has its alerts counted directly. A larger check uses the count for all checks,
+ * which is cached for each page of rows.
+ */
 const OWN_SERIES_MAX = 16_384;
 
 /**
- * The result gives the status of each check of one answer. The first costs what its own series cost, and the second a
- * count of all checks. Similar names are searched only if there are at most `searchedMax` series. `at` is a log time.
+ * Returns a function that gives the status of a check; use it for all checks of one answer. Its first call counts only
+ * that check's series. Its second call counts all checks at once, and later calls reuse that count.
+ *
+ * Similar names are searched only if the state has at most `searchedMax` series. `at` is a log time.
  */
 export function* checkStatuses(
   state: State,
@@ -102,7 +113,7 @@ function* unknownStatus(
 ): Steps<NonNullable<CheckStatus['unknown']>> {
   const of = instanceCountOf(state, check, series);
   const instance = yield* instanceAt(state, check, example, at);
-  // A count of very many series is reused, so its example may have got a value since.
+  // With very many series the count is cached, so its example instance may have received a value in the meantime.
   const reason = cause === 'no-value' ? 'no value' : notEvaluatedText(state, check.id);
   const why = instance?.unknown ?? { cause, reason };
   return { count: Math.min(count, of), of, instance: instance?.name ?? '', ...why };

@@ -1,7 +1,8 @@
 /**
- * The values behind the state of an instance: its inputs, its functions, the result, and each level with its reason.
+ * Shows the values behind the state of an instance of an expression check: its inputs, its function calls, the result,
+ * and each level with its reason.
  *
- * Promise: it evaluates with the code of the fold, at the time that the caller names, and writes nothing.
+ * It evaluates with the same code as the fold, at the time that the caller gives, and changes no state.
  */
 
 import { fingerprint, labelValue, sameLabels, type Labels } from '../../commands/labels.ts';
@@ -55,10 +56,10 @@ import { notEvaluatedText } from './unknown-reasons.ts';
 type InputAnswer = EvaluationAnswer['inputs'][number];
 type LevelAnswer = EvaluationAnswer['levels'][number];
 
-/** Series of an input whose readings are shown. */
+/** The most series of one input whose readings are shown. */
 const READINGS_MAX = 5;
 
-/** Evaluates instances of one state at one log time. What the instances of a check share is computed once. */
+/** Evaluates instances in one state at one log time. Values that the instances of a check share are computed once. */
 export class Evaluator {
   readonly #state: State;
   readonly #at: number;
@@ -74,7 +75,7 @@ export class Evaluator {
     this.#rows = rowsOfState(state);
   }
 
-  /** The instance of a single pattern for a series; null if there is none, as in {@link namedInstance}. */
+  /** Returns the instance that a check with a single pattern has for a series, or null if it has none. */
   seriesInstance(compiled: CompiledExpressionCheck, id: number): InstanceView | null {
     const track = this.#rows.tracksOf(id)?.find(({ checkId }) => checkId === compiled.id);
     if (track === undefined || typeof track.instance === 'string') return null;
@@ -88,7 +89,10 @@ export class Evaluator {
     return { compiled, instance, values, seriesOf: seriesOfInputs(this.#rows, compiled, instance) };
   }
 
-  /** Null unless an expression check has an instance for these labels. `guess` may know the id of a series. */
+  /**
+   * Evaluates the instance whose alert has these labels. Returns null if no expression check has such an instance.
+   * `guess` may return the id of a series, which saves a search.
+   */
   *ofAlert(labels: Labels, guess?: (series: string) => number): Steps<EvaluationAnswer | null> {
     for (const compiled of checksByName(this.#state).get(labelValue(labels, 'alertname')) ?? []) {
       if (!('formula' in compiled)) continue;
@@ -161,7 +165,8 @@ export class Evaluator {
     );
     const levels = facts.map((each, level) => this.#level(view, each, verdicts[level] as Verdict));
     const verdict = mostUrgent(verdicts);
-    // Of levels with an alert the highest, and of quiet ones the lowest, which is the next to be reached.
+    // Show the highest level that has an alert. If no level has an alert, show the lowest, which would be reached
+    // first.
     const isQuiet = verdict === 'ok' || isUnknown(verdict);
     const shown = isQuiet ? verdicts.indexOf(verdict) : verdicts.lastIndexOf(verdict);
     const { state, text } = levels[shown] as LevelAnswer;
@@ -261,7 +266,10 @@ export class Evaluator {
   }
 }
 
-/** The evaluation of the instance that has, or would have, the alert with these labels; null for other alerts. */
+/**
+ * Evaluates the instance that has, or would have, the alert with these labels. Returns null if no expression check has
+ * such an instance.
+ */
 export function evaluationOfAlert(
   state: State,
   labels: Labels,
@@ -279,7 +287,7 @@ export function instanceName({
   return compiled.formula.captures.map((name, i) => `${name}=${values[i] ?? ''}`).join(', ');
 }
 
-/** The API has one state for both causes of an unknown instance. */
+/** Returns the state that the API shows for a verdict. Both kinds of unknown instance are shown as `no-data`. */
 export function stateOf(verdict: Verdict): InstanceState {
   return isUnknown(verdict) ? 'no-data' : verdict;
 }

@@ -1,9 +1,9 @@
 /**
- * Explains why an alert was notified or not: for each selected alert its state, what mutes it, its
+ * Explains why an alert was notified or not. For each selected alert it shows the state, what mutes the alert, its
  * groups with their last decision, and every notification about it.
  *
- * Promise: a pure function of one state; each reason has the log index of its decision, so that
- * `tocsin replay` finds it. Removed data is reported as unknown, never denied.
+ * The answer depends on one state only. Each reason includes the log index of its decision, so that `tocsin replay` can
+ * find it. If data was removed from the state, the answer says that it is unknown, and never that nothing happened.
  */
 
 import { integrationKey } from '../../commands/config.ts';
@@ -50,7 +50,7 @@ import { retainedHistory } from './retained-history.ts';
 import { byDecision, notificationJson } from './notification-rows.ts';
 import { timeOrNull } from '../lib/time/time-text.ts';
 
-/** Alerts that one explanation covers; the answer says when there were more. */
+/** The most alerts in one explanation. If more are selected, the answer has `truncated: true`. */
 const EXPLAINED_ALERTS_MAX = 100;
 
 const STALE_TEXT =
@@ -58,7 +58,10 @@ const STALE_TEXT =
 
 export type Explanation = Omit<ExplanationAnswer, 'index' | 'term' | 'now'>;
 
-/** Explains in steps, because all alerts and notifications may be selected. `seriesId` spares the search of a series. */
+/**
+ * Explains the selected alerts. It yields often, because a selector may match all alerts and notifications. `seriesId`
+ * looks up the id of a series, which saves a search.
+ */
 export function* explain(
   stateAt: StateAtTime,
   selector: AlertSelector,
@@ -142,7 +145,8 @@ function* selectedPending(state: State, selector: AlertSelector): Steps<First<Pe
     'fingerprint' in selector
       ? fingerprintOf(labels) === selector.fingerprint
       : matchesAll(selector.matchers, labels);
-  // An open alert of the web interface is asked for every few seconds; it has no waiting breach.
+  // A firing alert cannot also be pending, so skip the search. The web interface sends this query every few seconds for
+  // the alert that it shows.
   if ('fingerprint' in selector && get(state.alerts, selector.fingerprint)?.resolved === false) {
     return { items: [], count: 0 };
   }
@@ -151,7 +155,7 @@ function* selectedPending(state: State, selector: AlertSelector): Steps<First<Pe
 
 type NotificationEntry = readonly [id: string, row: Notification];
 
-/** Notifications by the fingerprints that they name, the oldest decision first. */
+/** Returns the notifications about each of these alerts, oldest decision first. */
 function* notificationsOf(
   state: State,
   fingerprints: ReadonlySet<string>,
@@ -232,7 +236,10 @@ function alertJson(
   };
 }
 
-/** The failed attempts of notifications that have replaced one another, the oldest first. */
+/**
+ * Adds up the failed attempts since the last delivery. `rows` are notifications that replaced one another, oldest
+ * first.
+ */
 function failuresIn(rows: readonly Notification[]): Failures | undefined {
   let all: Failures | undefined;
   for (const { lastResult, status, tries } of rows) {
@@ -300,7 +307,7 @@ function groupJson(
   };
 }
 
-/** Those whom a group notifies beside the receiver of its route. */
+/** Returns the group's escalation, and the integrations that the group notifies in addition to its route's receiver. */
 function recipientsJson(
   group: Group,
   now: number,
@@ -339,7 +346,7 @@ function recipientsJson(
   };
 }
 
-/** The last decision about the group, and what muted this alert in it. */
+/** Returns the group's last decision, with the causes that muted this alert in that decision. */
 function lastJson(fingerprint: string, { last }: Group): ExplainedGroup['last'] {
   if (last === null) return null;
   return {

@@ -1,4 +1,7 @@
-/** What an explanation says of a name that has no alert: the checks with that name and their instances, or that nothing has it. */
+/**
+ * Explains an alert name for which no alert exists: shows the checks of that name with their instances, or says that
+ * nothing has this name.
+ */
 
 import type { Matcher } from '../../commands/matchers.ts';
 import { checksByName, inputsOf, type AnyCheck } from '../../projections/census/checks.ts';
@@ -19,16 +22,19 @@ import { heartbeatText, ruleText } from './origins.ts';
 const CHECKS_MAX = 10;
 const INSTANCES_MAX = 10;
 const EXCLUSIONS_SHOWN = 10;
-/** Names that are compared with an unknown one between two pauses. */
+/** The number of names that are compared with an unknown name between two yields. */
 const NAMES_PER_STEP = 64;
 
 export interface ExplainedChecks {
   readonly checks: NonNullable<ExplanationAnswer['checks']>;
-  /** One line for each definition with the name, or one that says that there is none. */
+  /** One line for each definition with that name, or a single line saying that there is none. */
   readonly hint: string;
 }
 
-/** Without a matcher `alertname="…"`, only checks that exclude the series of the question are named. `now` is a log time. */
+/**
+ * Describes the checks, heartbeat and Prometheus rules that the matcher `alertname="…"` names. Without that matcher, it
+ * names only the checks that exclude the queried series. `now` is a log time.
+ */
 export function* explainedChecks(
   state: State,
   matchers: readonly Matcher[],
@@ -66,7 +72,10 @@ export function* explainedChecks(
   return { checks, hint: [...checks.map(({ text }) => text), ...others].join('\n') };
 }
 
-/** Says that the series of the question is excluded. For a question without a series, it lists the patterns of `exclude`. */
+/**
+ * Returns a clause saying that the check excludes the queried series, or an empty string if it does not. If the query
+ * names no series, the clause lists the patterns of `exclude`.
+ */
 function excludedText(compiled: AnyCheck, series: string | undefined): string {
   const { exclude } = compiled.check;
   if (exclude === undefined) return '';
@@ -81,7 +90,7 @@ function excludedText(compiled: AnyCheck, series: string | undefined): string {
     : `; the series ${series} is excluded by the pattern ${pattern}`;
 }
 
-/** One line for each check that excludes the series of the question. */
+/** Returns one line for each check that excludes the queried series. */
 function* excludingChecksText(state: State, matchers: readonly Matcher[]): Steps<string> {
   const series = exactValue(matchers, 'series');
   if (series === undefined) return '';
@@ -104,7 +113,7 @@ function exactValue(matchers: readonly Matcher[], label: string): string | undef
   return matchers.find(({ name, op }) => name === label && op === '=')?.value;
 }
 
-/** The heartbeat and the rules with this name. */
+/** Describes the heartbeat and the Prometheus rules that have this name. */
 function* otherDefinitions(state: State, name: string): Steps<readonly string[]> {
   const texts = [heartbeatText(state, name) ?? []].flat();
   for (const placed of ruleIndexOf(state).rules.values()) {

@@ -1,4 +1,4 @@
-/** The terms of a formula and the thresholds of a check, written as in the configuration. */
+/** Prints the terms of an expression and the thresholds of a check as they are written in the configuration. */
 
 import type { Condition } from '../../commands/config.ts';
 import type { Operator } from '../../projections/conditions/expression.ts';
@@ -22,7 +22,7 @@ const BINDING: Readonly<Record<Operator, number>> = {
 };
 const UNARY_BINDING = 7;
 
-/** With parentheses if its operator binds less than `binding`. */
+/** Prints a term. It gets parentheses if the precedence of its operator is lower than `binding`. */
 export function termText(formula: Formula, term: Term, binding = 0): string {
   const nameOf = (input: number): string => formula.inputs[input]?.name ?? '';
   switch (term.kind) {
@@ -57,7 +57,10 @@ export function termText(formula: Formula, term: Term, binding = 0): string {
   }
 }
 
-/** The function calls that have one value for an instance, inner ones first. Within a function over series, others have not. */
+/**
+ * Returns the function calls in a term that have a single value for an instance, innermost first. A call inside an
+ * aggregate over series has one value for each series, so it is left out.
+ */
 export function callsIn(formula: Formula, term: Term, isOverSeries = false): readonly Term[] {
   const within = (inner: Term): readonly Term[] => callsIn(formula, inner, isOverSeries);
   const own = isOverSeries ? [] : [term];
@@ -92,7 +95,7 @@ export function thresholdText({ high, kind, low, missingMs }: Condition): string
   return `${kind} ${kind === 'above' ? high : low}`;
 }
 
-/** Only the ones that this kind of condition uses. */
+/** Returns the thresholds of a condition. Thresholds that this kind of condition does not use are null. */
 export function limitsOf({ high, kind, low, recoverHigh, recoverLow }: Condition): Limits {
   const hasLow = kind === 'below' || kind === 'outside';
   const hasHigh = kind === 'above' || kind === 'outside';

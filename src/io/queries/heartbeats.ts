@@ -13,18 +13,18 @@ export interface HeartbeatStatus {
   readonly state: 'new' | 'up' | 'down';
   readonly lastPingAt: string | null;
   readonly dueAt: string;
-  /** When its alert fires unless a ping comes first; null while it is down. */
+  /** When the heartbeat's alert fires unless a ping arrives first. Null while the heartbeat is down. */
   readonly firesAt: string | null;
-  /** The start of a run that has not ended. */
+  /** When the current run began; null if no run is in progress. */
   readonly startedAt: string | null;
   readonly reason: DownReason | null;
 }
 
-/** Null without such a heartbeat. */
+/** Returns the status of a heartbeat, or null if no heartbeat has this name. */
 export function heartbeatStatus(state: State, name: string): HeartbeatStatus | null {
   const [heartbeat, stored] = [heartbeatsOf(state).get(name), get(state.heartbeats, name)];
   if (heartbeat === undefined || stored === undefined) return null;
-  // The leader records the time of cron one entry after a ping.
+  // After a ping, the leader records the next cron time in a later entry. Until then, compute that time here.
   const row =
     heartbeat.cron === null || stored.cronDueAt !== 0
       ? stored
@@ -39,7 +39,7 @@ export function heartbeatStatus(state: State, name: string): HeartbeatStatus | n
   };
 }
 
-/** The last pings of a heartbeat, the newest first. */
+/** Returns the most recent pings of a heartbeat, newest first. */
 export function recentPingsOf(state: State, name: string): readonly PingAnswer[] {
   const pings = get(state.heartbeats, name)?.recentPings ?? [];
   return pings.toReversed().map(({ at, durationMs, exitStatus, output, runId, signal }) => ({

@@ -1,4 +1,4 @@
-/** One page of the series or instances of a check, the most urgent first. */
+/** Lists the series or instances of a check, most urgent first, with an offset and a limit. */
 
 import { fingerprint, type Labels } from '../../commands/labels.ts';
 import type { AnyCheck } from '../../projections/census/checks.ts';
@@ -31,11 +31,14 @@ import { firstSeries, isSelected, type FoundSeries } from './series-search.ts';
 import { plainUnknownText } from './unknown-reasons.ts';
 
 export interface InstanceQuery {
-  /** In lower case: only instances whose name contains it. */
+  /** Selects the instances whose name contains this string, which must be in lower case. */
   readonly text: string;
   readonly offset: number;
   readonly countMax: number;
-  /** Only instances without a pending or firing alert, of which an alert would have such labels. */
+  /**
+   * If set, selects only instances that have no pending or firing alert, and whose alert would have labels that this
+   * function accepts.
+   */
   readonly quietWith?: (labels: Labels) => boolean;
 }
 
@@ -54,7 +57,7 @@ interface Ranked {
 const byRank = (a: Ranked, b: Ranked): number => a.rank - b.rank || compareStrings(a.name, b.name);
 const rankOf = (verdict: Verdict): number => VERDICTS.indexOf(verdict);
 
-/** `at` is a log time. */
+/** Returns the selected instances of a check, and their total number. `at` is a log time. */
 export function* instancesOfCheck(
   state: State,
   check: AnyCheck,
@@ -66,7 +69,10 @@ export function* instancesOfCheck(
   return { count, items: items.map((series) => plainInstance(state, check, series, at)) };
 }
 
-/** The series in breach, then the unknown ones, and then the others, each by name. */
+/**
+ * Returns the selected series of a plain check: first the series in breach, then the unknown series, then the rest.
+ * Each group is sorted by name.
+ */
 export function* plainSeries(
   state: State,
   compiled: CompiledCheck,
@@ -108,10 +114,13 @@ export function* plainSeries(
   return { count, items: [...first.items(), ...items].slice(offset, end) };
 }
 
-/** Series of a plain check among which those without an alert are looked for. */
+/** The most series of a plain check that a query with `quietWith` examines. */
 const QUIET_CANDIDATES_MAX = 1_000;
 
-/** The state has a value only during a breach, and a time only for `missing`; `last` adds what the log has. */
+/**
+ * Describes one series of a plain check. The state has the series' value only during a breach, so the caller may pass
+ * the last reading from the log as `last`.
+ */
 export function plainInstance(
   state: State,
   compiled: CompiledCheck,
@@ -127,7 +136,8 @@ export function plainInstance(
     last?.value ?? (hasValue ? valueOfBreach(state, breach, rowAt(state.values, id)) : null);
   const readAt = timeOrNull(last?.at ?? 0);
   const stored = new Verdicts(state, at).ofSeries(compiled, id);
-  // Before version 9 only the log shows a breach that an edited check has not evaluated.
+  // Before reducer version 9, the state does not show that an edited check has yet to evaluate a series. Only a reading
+  // from the log that is in breach reveals it.
   const isUnseen = stored === 'ok' && value !== null && inBreach(condition, value, false);
   const verdict = isUnseen && !hasRule(state, 'readTimes') ? 'not-evaluated' : stored;
   const own = stateOf(verdict);
@@ -175,7 +185,7 @@ export function plainInstance(
   };
 }
 
-/** What the last reading would give, if the log has it. */
+/** Says whether the last reading would be in breach. Returns nothing if that reading is unknown. */
 function lastReadingText(
   condition: CompiledCheck['check']['condition'],
   value: number | null,
@@ -202,7 +212,7 @@ function plainReason(
     : `${shown} is not ${words}`;
 }
 
-/** An instance before it is evaluated; its view is made only if it is shown. */
+/** An instance that has been ranked but not evaluated. `view` is called only if it is needed, because it costs more. */
 interface Candidate extends Ranked {
   readonly view: () => InstanceView | null;
 }
@@ -242,7 +252,7 @@ function* expressionInstances(
   return { count, items };
 }
 
-/** A page at a time. */
+/** Yields the candidates of one page of rows at a time. */
 function* seriesCandidates(
   state: State,
   compiled: CompiledExpressionCheck,
@@ -264,7 +274,7 @@ function* seriesCandidates(
   }
 }
 
-/** Undefined is a pause. */
+/** Also yields `undefined`, so that the caller can let other work run. */
 function* namedCandidates(
   state: State,
   compiled: CompiledExpressionCheck,

@@ -1,4 +1,4 @@
-/** The deliveries of each integration, from the notifications that the state still has. */
+/** Summarizes the deliveries of each integration, from the notifications that are still in the state. */
 
 import { deliveriesInSteps } from '../../projections/notifications/deliveries.ts';
 import type { Notification, State } from '../../projections/state.ts';
@@ -7,7 +7,7 @@ import { entries } from '../../projections/store/table.ts';
 import type { IntegrationAnswer } from '../api/notifications.ts';
 import { timeOrNull } from '../lib/time/time-text.ts';
 
-/** Each integration of the applied configuration, those that fail first. */
+/** Yields a row for each integration of the applied configuration. Failing integrations come first. */
 export function* integrationRows(state: State): Generator<IntegrationAnswer | void> {
   const ended = yield* endedBy(state);
   for (const view of yield* deliveriesInSteps(state)) {
@@ -33,13 +33,13 @@ export function* integrationRows(state: State): Generator<IntegrationAnswer | vo
   }
 }
 
-/** The notifications of one integration that have ended. */
+/** Counts the finished notifications of one integration. */
 class Ended {
   delivered = 0;
   rejected = 0;
   uncertain = 0;
   unconfirmed = 0;
-  /** The duration of each delivered attempt. */
+  /** The duration of each attempt that delivered a notification. */
   readonly tookMs: number[] = [];
 
   add({ attempts = [], status, uncertain }: Notification): void {

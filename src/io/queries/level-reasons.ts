@@ -1,4 +1,4 @@
-/** Why the alert of one level of an expression check fires, waits, or does not fire, in words. */
+/** Explains in words why the alert of one level of an expression check fires, waits, or does not fire. */
 
 import type { ExpressionCheck } from '../../commands/expression-checks.ts';
 import { resultOfLevel } from '../../projections/conditions/levels.ts';
@@ -16,23 +16,26 @@ export interface LevelFacts {
   readonly check: ExpressionCheck;
   readonly level: number;
   readonly alert: LevelAlert | undefined;
-  /** NaN for no value, as is `when`; that is 1 in a check without it. */
+  /**
+   * The results of the check's `value` and `when` expressions; NaN means no value. `when` is 1 if the check has no such
+   * expression.
+   */
   readonly value: number;
   readonly when: number;
   readonly inputs: EvaluationAnswer['inputs'];
-  /** Whether the data that is still to come could change the result. */
+  /** Whether data that has yet to arrive could change the result. */
   readonly isOpen: boolean;
   /** The names of the inputs whose newest point waits for the other points of its step. */
   readonly heldInputs: readonly string[];
-  /** A listening time, and what makes it a log time. */
+  /** The current listening time. Adding `gapsMs` to a listening time gives log time. */
   readonly now: number;
   readonly gapsMs: number;
   readonly limit: AlertLimit | null;
-  /** Since when the instance was not evaluated, in words; null if it was. */
+  /** A sentence that says since when the instance has not been evaluated; null if it has been evaluated. */
   readonly notEvaluated: string | null;
 }
 
-/** Whether the condition has no value, so that `no_data` applies. */
+/** Returns whether the condition has no value, in which case the check's `no_data` setting applies. */
 function hasNoValue({ alert, check, level, value, when }: LevelFacts): boolean {
   return Number.isNaN(resultOfLevel(check, level, value, when, alert));
 }
@@ -52,7 +55,7 @@ export function levelReason(facts: LevelFacts): string {
   return `${waitingLevelText(facts)}: ${reasons}`;
 }
 
-/** The reasons without the state that they lead to. */
+/** Returns the reasons for a level's state, without naming the state. */
 export function reasonsOf(facts: LevelFacts): string {
   return [
     facts.notEvaluated ?? [],
@@ -65,7 +68,7 @@ export function reasonsOf(facts: LevelFacts): string {
     .join('; ');
 }
 
-/** Why the result begins or ends no alert, although it looks as if it would. */
+/** Explains why the result neither fires nor resolves an alert, although it appears that it should. */
 function waitTexts(facts: LevelFacts): readonly string[] {
   const { alert, check, heldInputs, isOpen, level, value, when } = facts;
   const texts: string[] = [];
@@ -87,7 +90,10 @@ function waitTexts(facts: LevelFacts): readonly string[] {
   return texts;
 }
 
-/** An alert that is still recorded as in breach, although the result is now false, has not been ended by an evaluation. */
+/**
+ * Explains an alert that is still recorded as in breach although the result is now false. No evaluation has resolved
+ * that alert yet.
+ */
 function inheritedText({ alert, check, level, value, when }: LevelFacts): readonly string[] {
   if (alert?.phase !== 'firing' || !alert.isInBreach || check.among !== null) return [];
   if (resultOfLevel(check, level, value, when, alert) !== 0) return [];
@@ -118,7 +124,7 @@ function conditionText(facts: LevelFacts): string {
 function noValueText({ check, inputs }: LevelFacts): string {
   const causes = inputs.flatMap(({ name, readings, series }) => {
     if (series === 0) return `${name} has no series`;
-    // The newest reading is first.
+    // The readings are sorted newest first.
     const [newest] = readings;
     if (newest?.readAt === null) return `${name} has had no reading`;
     return newest?.isStale === true ? staleText(name, check.staleAfterMs) : [];

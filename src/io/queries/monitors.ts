@@ -10,15 +10,21 @@ import type { PollFailure } from '../../projections/tables/polls.ts';
 import type { MonitorReport } from '../ports/status.ts';
 
 interface MonitorStatus {
-  /** The names of the members that poll it. */
+  /** The names of the members that poll the monitor. */
   readonly members: readonly string[];
-  /** Why its last poll failed; of several members or rule groups, that of the one that has failed longest. */
+  /**
+   * Why the last poll failed, or null. If several members or rule groups fail, this is the problem that has lasted
+   * longest.
+   */
   readonly problem: string | null;
   readonly lastPollAt: number | null;
   readonly failingSince: number | null;
 }
 
-/** `local` is the report of this member. Until an upgrade is finalized the log has no results, and only it is known. */
+/**
+ * Returns the status of a monitor. `local` is this member's own report. It is used until an upgrade is finalized,
+ * because the log has no poll results before then.
+ */
 export function monitorStatus(
   state: State,
   monitor: Monitor,

@@ -1,4 +1,7 @@
-/** The series of a shard whose alerts still fire here, although no shard refreshes them. */
+/**
+ * Tells a shard which of its series have alerts that still fire in this notifying cluster, although no shard refreshes
+ * these alerts any more.
+ */
 
 import { fingerprint } from '../../commands/labels.ts';
 import { marksOf, senderOf, TAKE_OVER_MAX, type MovedSeries } from '../../commands/senders.ts';
@@ -12,20 +15,29 @@ import { entries, get } from '../../projections/store/table.ts';
 import type { Announcement, MovedAnswer } from '../ports/announcement.ts';
 import type { View } from '../ports/node.ts';
 
-/** Characters of the names in one answer. A sender reads 1 MiB of it. */
+/** The most characters of series names in one answer. The asking shard reads at most 1 MiB of an answer. */
 const NAMES_LENGTH_MAX = 150_000;
 
 type Found = Map<string, { readonly name: string; alerts: MovedSeries['alerts'] }>;
 
-/** A shard refreshes each alert once in four of its announcements. */
+/**
+ * An alert counts as abandoned after this many announcement periods without a refresh. A shard normally refreshes each
+ * alert once in four periods.
+ */
 const ANNOUNCEMENTS_UNTIL_STALE = 6;
 
-/** Whether a shard should ask for its series: the shards are being resized, or one of them has been silent. */
+/**
+ * Returns whether a shard should ask for its moved series. It should while the shards are being resized, or after a
+ * shard has been silent.
+ */
 export function shouldAsk({ senders }: State, { name, refreshMs, shards }: Announcement): boolean {
   return shards.length > 0 && settledMs(senders, name) < 2 * refreshMs;
 }
 
-/** One page, in the order of a hash of the names, which is short enough for a header. */
+/**
+ * Returns the next batch of moved series after the cursor `after`. Series are ordered by a hash of their name, so that
+ * the cursor is short enough for an HTTP header.
+ */
 export function* movedSeries(
   { at, state }: Pick<View, 'at' | 'state'>,
   asker: Announcement,
@@ -54,7 +66,7 @@ export function* movedSeries(
   return { series: [...page.values()], next: isWhole ? null : ([...page.keys()].at(-1) ?? null) };
 }
 
-/** Whether the asker owns the series, and the sender of its alert has released it. */
+/** Returns whether the asking shard owns the series, and the shard that forwarded the alert has given the series up. */
 function hasMoved(
   { senders }: State,
   asker: Announcement,
@@ -66,14 +78,14 @@ function hasMoved(
   if (!owns({ name: asker.name, of: asker.shards }, name)) return false;
   const sender = senderOf(url) ?? '';
   if (sender === asker.name) {
-    // Under another cluster id, the shard has lost its state.
+    // The alert came from this shard under another cluster id, so the shard has lost its state since then.
     if (marksOf(url, 'via').at(-1) !== asker.cluster) return true;
-    // It no longer refreshes the alert of a series that it has released and got back.
+    // A shard that gave a series up and got it back no longer refreshes the old alert.
     const staleMs = Math.min(ANNOUNCEMENTS_UNTIL_STALE * asker.periodMs, asker.refreshMs / 2);
     return isHeld(alert) || at - alert.updatedAt > staleMs;
   }
   const row = get(senders, sender);
-  // Another installation may forward to this cluster too.
+  // Ignore alerts from unrelated shards: another installation may also forward to this cluster.
   if (row?.terms.shards.some((each) => asker.shards.includes(each)) !== true) return false;
   return row.state === 'left' || !owns({ name: sender, of: row.terms.shards }, name);
 }

@@ -16,14 +16,14 @@ export function isStatus(text: string): text is NotificationStatus {
 export const STATUS_WORDS = NOTIFICATION_STATUSES.join(', ');
 
 export interface NotificationQuery {
-  /** Empty selects all. */
+  /** The statuses to select. An empty list selects all. */
   readonly statuses: readonly NotificationStatus[];
   /** The key of an integration; undefined selects all. */
   readonly integration: string | undefined;
   readonly countMax: number;
 }
 
-/** Newest first. */
+/** Returns the selected notifications, newest first. */
 export function* notificationRows(
   state: State,
   { countMax, integration, statuses }: NotificationQuery,
@@ -67,7 +67,10 @@ export function notificationJson(id: string, row: Notification): NotificationAns
   };
 }
 
-/** The authors are removed from a row when it is final, and an answer must not change with that. */
+/**
+ * Leaves out who acknowledged. The fold removes that field when a notification becomes final, and the answer must not
+ * change when it does.
+ */
 function withoutAuthors(
   onCall: NonNullable<Notification['onCall']>,
 ): NonNullable<NotificationAnswer['onCall']> {
@@ -75,7 +78,7 @@ function withoutAuthors(
   return context;
 }
 
-/** Orders ids `<log index>.<position>`, the oldest decision first. */
+/** Compares notification ids, which have the form `<log index>.<position>`. The oldest decision sorts first. */
 export function byDecision(a: string, b: string): number {
   return indexOf(a) - indexOf(b) || positionOf(a) - positionOf(b);
 }

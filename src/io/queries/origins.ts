@@ -1,4 +1,4 @@
-/** What has raised an alert that nobody pushed: a check, a heartbeat or a rule. */
+/** Describes the source of an alert that was not pushed: a check, a heartbeat, a Prometheus rule or a silent sender. */
 
 import { labelValue, sameLabels, type Labels } from '../../commands/labels.ts';
 import { checksByName } from '../../projections/census/checks.ts';
@@ -16,7 +16,10 @@ import { limitsOf } from './formula-text.ts';
 import { heartbeatStatus } from './heartbeats.ts';
 import { senderText } from './senders.ts';
 
-/** Null when it was pushed. `evaluation` is that of its instance, if it has one. */
+/**
+ * Returns the source of an alert, or null if the alert was pushed. `evaluation` is the evaluation of the alert's
+ * instance if an expression check raised it.
+ */
 export function originOf(
   state: State,
   fingerprint: string,
@@ -45,7 +48,10 @@ export function originOf(
   return { ...known, limits: plainLimits(state, check, labels) };
 }
 
-/** Those of the plain check of this name that gives these labels; null without one. */
+/**
+ * Returns the thresholds of the plain check called `name` whose alert has these labels, or null if there is no such
+ * check.
+ */
 export function plainLimits(state: State, name: string, labels: Labels): Limits | null {
   const series = labelValue(labels, 'series');
   for (const each of checksByName(state).get(name) ?? []) {
@@ -56,7 +62,7 @@ export function plainLimits(state: State, name: string, labels: Labels): Limits 
   return null;
 }
 
-/** Undefined without such a heartbeat. */
+/** Describes a heartbeat's status in one sentence. Returns undefined if no heartbeat has this name. */
 export function heartbeatText(state: State, name: string): string | undefined {
   const status = heartbeatStatus(state, name);
   if (status === null) return undefined;

@@ -1,4 +1,7 @@
-/** How far the name of a series is from matching a pattern, by the mistakes that people make in patterns. */
+/**
+ * Measures how far a series name is from matching a pattern. The costs reflect the mistakes that people make in
+ * patterns.
+ */
 
 import {
   literalSteps,
@@ -12,20 +15,22 @@ import { editDistance, EDITED_LENGTH_MAX } from '../lib/text/edit-distance.ts';
 const COSTS = { typingError: 1, tags: 2, absentPart: 3, otherPart: 4 } as const;
 
 export const DISTANCE_MIN = COSTS.typingError;
-/** Two small mistakes, or one large one. */
+/** The largest distance that still counts as similar: two small mistakes, or one large mistake. */
 const DISTANCE_MAX = 4;
-/** Texts whose cost is remembered for one part of the pattern. */
+/** The most strings whose cost is cached for one part of the pattern. */
 const REMEMBERED_MAX = 4_096;
-/** Alternatives of braces that are compared. */
+/** The most alternatives in braces that are checked for a typing error. */
 const ALTERNATIVES_MAX = 16;
 
 interface Judge {
-  /** Whether it takes only some texts, so that a match with it means something. */
+  /** Whether the part accepts only some strings. A match with a bare `*` says nothing about similarity. */
   readonly isSpecific: boolean;
   readonly costOf: (text: string) => number;
 }
 
-/** The function gives Infinity for a name that is not similar. */
+/**
+ * Returns a function that gives the distance from a series name to the pattern, or Infinity if the name is not similar.
+ */
 export function distanceTo({ parts, tags }: Glob): (series: string) => number {
   const judges = parts.map(judgeOf);
   const ofTags = tags.map(({ name, value }) => ({ name, judge: judgeOf(value) }));
@@ -61,12 +66,15 @@ function pathCost(judges: readonly Judge[], texts: readonly string[]): number {
   return best;
 }
 
-/** The longer list loses its item at `skipped`. Infinity also if the two have nothing in common but wildcards. */
+/**
+ * Compares pattern and name part by part. If one has an extra part, the part at `skipped` is left out. Returns Infinity
+ * if the cost is too high, or if only wildcards match.
+ */
 function alignedCost(judges: readonly Judge[], texts: readonly string[], skipped: number): number {
   const length = Math.min(judges.length, texts.length);
   let sum = judges.length === texts.length ? 0 : COSTS.absentPart;
   let hasCommonPart = false;
-  // From the end, where names differ most, so that most comparisons stop at their first part.
+  // Start at the end, where names differ most, so that most comparisons stop after one part.
   for (let i = length - 1; i >= 0; i--) {
     const shifted = i < skipped ? i : i + 1;
     const { costOf, isSpecific } = judges[judges.length > length ? shifted : i] as Judge;
@@ -81,7 +89,7 @@ function alignedCost(judges: readonly Judge[], texts: readonly string[], skipped
 function judgeOf(part: Part): Judge {
   if (/^\*+$/.test(part.text)) return { isSpecific: false, costOf: () => 0 };
   const remembered = new Map<string, number>();
-  // The text before the first wildcard stands for an alternative that has one.
+  // For an alternative with a wildcard, only the characters before the first wildcard are compared.
   const starts = part.alternatives.slice(0, ALTERNATIVES_MAX).map((steps) => {
     const end = steps.findIndex(({ kind }) => kind !== 'char');
     return { text: literalSteps(end < 0 ? steps : steps.slice(0, end)) ?? '', isWhole: end < 0 };

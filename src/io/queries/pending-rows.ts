@@ -13,7 +13,10 @@ export function labelsOfPending({ labels }: Pick<PendingView, 'labels'>): Labels
   return labelsFrom(Object.entries(labels));
 }
 
-/** Deferred ones first, then those that fire soonest. Without `wants` all are selected. */
+/**
+ * Returns up to `countMax` waiting alerts whose labels `wants` accepts; null accepts all. Deferred alerts come first,
+ * then the pending alerts that fire soonest.
+ */
 export function* firstPending(
   state: State,
   wants: ((labels: Labels) => boolean) | null,

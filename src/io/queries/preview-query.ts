@@ -1,4 +1,7 @@
-/** What the preview of a check needs of the present state, which the history thread does not have. */
+/**
+ * Extracts from the present state what the preview of a check needs. The preview runs in the history thread, which has
+ * no access to that state.
+ */
 
 import { changedLists, fileConfigOf, withLists } from '../../projections/definitions/lists.ts';
 import { configOf } from '../../projections/match/routing.ts';
@@ -15,7 +18,10 @@ import {
 } from '../ports/preview.ts';
 import { firstSeries } from './series-search.ts';
 
-/** A sentence if the check selects too many series. The state must have a configuration. */
+/**
+ * Returns the query for a preview, or an error message if the check selects too many series. The state must have a
+ * configuration.
+ */
 export function* previewQueryOf(
   state: State,
   { others, ...asked }: PreviewedCheck & Pick<PreviewQuery, 'from' | 'to'>,

@@ -1,10 +1,13 @@
-/** The definitions of the API that a reload has replaced with different ones of the file. */
+/**
+ * Reports the definitions that were made through the API, and that a reload replaced with different definitions from
+ * the file.
+ */
 
 import type { State } from '../../projections/state.ts';
 import type { NodeStatusAnswer } from '../api/status.ts';
 import { timeOrNull } from '../lib/time/time-text.ts';
 
-/** How long the status has them, unless a changed file is applied before. */
+/** How long the status reports them. Applying a changed file ends the report earlier. */
 const SHOWN_MS = 24 * 3_600_000;
 
 export function replacedDefinitions(

@@ -1,6 +1,6 @@
 /**
- * Describes what the state no longer has: ended rows are removed from the state, but not from the
- * log. Answers from the state say so, because an empty list would deny alerts that may have fired.
+ * Describes what the state has forgotten. Resolved alerts and finished notifications are removed from the state but
+ * stay in the log. An answer must say so, because an empty list would otherwise suggest that nothing fired.
  */
 
 import { RESOLVED_KEEP_MS } from '../../projections/alerts/alerts.ts';
@@ -14,17 +14,17 @@ import { timeOrNull } from '../lib/time/time-text.ts';
 import { shellQuoted } from '../lib/text/text.ts';
 
 export interface RetainedHistory {
-  /** Every alert that ended at or after this time is known, and no other one that has ended. */
+  /** The state has every alert that resolved at or after this time, and no alert that resolved earlier. */
   readonly alertsSince: string | null;
-  /** The same of notifications that were delivered, rejected or replaced. */
+  /** The same boundary for notifications that were delivered, rejected or replaced. */
   readonly notificationsSince: string | null;
-  /** What may be missing in this answer. */
+  /** A sentence that says what may be missing from this answer. */
   readonly notKnown: string;
-  /** The command that reads it from the log, for a shell on a machine of the cluster. */
+  /** The shell command that reads the missing history from the log, on a machine of the cluster. */
   readonly ask: string;
 }
 
-/** The time since which ended notifications are known. */
+/** Returns the time since which the state has all finished notifications. */
 export function notificationsSince(state: State, now: number): string | null {
   return timeOrNull(notificationsKnownSince(state, now));
 }

@@ -1,7 +1,8 @@
 /**
- * The answer of `GET /rules/metrics`: the series that Prometheus writes for the alerts of its own rules.
+ * Builds the answer of `GET /rules/metrics`: the series that Prometheus itself would write for the alerts of its rules.
  *
- * Promise: any Prometheus can scrape it. Label names are classic ones, and no series occurs twice.
+ * Any version of Prometheus can scrape the answer: label names use only the classic character set, and no series occurs
+ * twice.
  */
 
 import { fingerprint, labelPairs, labelsFrom, type Labels } from '../../commands/labels.ts';
@@ -9,7 +10,10 @@ import type { State } from '../../projections/state.ts';
 import { entries } from '../../projections/store/table.ts';
 import type { RuleAlert } from '../../projections/tables/prometheus.ts';
 
-/** The parts of the text; undefined is a pause. `offsetMs` is how far the wall clock is ahead of log time. */
+/**
+ * Yields the answer in pieces, and `undefined` where other work may run. `offsetMs` is how far the wall clock is ahead
+ * of log time.
+ */
 export function* ruleMetricsText(state: State, offsetMs: number): Generator<string | void> {
   yield* family(state, 'ALERTS', 'Pending and firing alerts of rules.', (alerts) => {
     const isFiring = alerts.some(({ phase }) => phase === 'firing');
@@ -22,7 +26,7 @@ export function* ruleMetricsText(state: State, offsetMs: number): Generator<stri
 }
 
 interface Sample {
-  /** Labels that replace the alert's own labels. */
+  /** Labels to add. They override labels of the alert that have the same name. */
   readonly own: readonly (readonly [string, string])[];
   readonly value: number;
 }

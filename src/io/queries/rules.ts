@@ -1,7 +1,8 @@
 /**
- * The answer of `GET /rules`: the configured Prometheus rules with their state.
+ * Builds the answer of `GET /rules`: the configured Prometheus rules with their state.
  *
- * Promise: it depends on the state and the time alone, so every member gives the same, and it comes in parts of one alert.
+ * The answer depends only on the state and the time, so every member gives the same answer. It is produced one alert at
+ * a time.
  */
 
 import type { AlertingRule, RuleGroup } from '../../commands/rule-groups.ts';
@@ -19,7 +20,7 @@ import { labelsObject } from '../../projections/views.ts';
 import type { RuleAlertAnswer, RuleAnswer, RuleGroupAnswer } from '../api/rules.ts';
 import { timeOrNull, timeText } from '../lib/time/time-text.ts';
 
-/** An empty set selects all. */
+/** Filters for the rules. An empty set selects all. */
 export interface RulesQuery {
   readonly names: ReadonlySet<string>;
   readonly groups: ReadonlySet<string>;
@@ -31,7 +32,7 @@ export interface RulesQuery {
 /** The zero time of Go, which clients of Prometheus expect. */
 const NEVER = '0001-01-01T00:00:00Z';
 
-/** The parts of a JSON text; undefined is a pause. */
+/** Yields the JSON in pieces, and `undefined` where other work may run. */
 export function* rulesText(state: State, now: number, query: RulesQuery): Generator<string | void> {
   const selects = (wanted: ReadonlySet<string>, name: string): boolean =>
     wanted.size === 0 || wanted.has(name);
@@ -125,7 +126,7 @@ function alertJson(set: ActiveSet, { clock, evaluatedAt }: RuleRow): RuleAlertAn
     annotations: labelsObject(annotations),
     state: stateOf(set),
     activeAt: timeText(activeAt),
-    // After a gap it is later by as much as the end is.
+    // A gap postpones the end of `keep_firing_for`, so this time moves forward by the same amount.
     ...(absentSince === null
       ? {}
       : { keepFiringSince: timeText(evaluatedAt - (clock - absentSince)) }),
@@ -133,7 +134,7 @@ function alertJson(set: ActiveSet, { clock, evaluatedAt }: RuleRow): RuleAlertAn
   };
 }
 
-/** As Go's `FormatFloat(v, 'e', -1, 64)`, whose exponent has at least two digits. */
+/** Formats a number like Go's `FormatFloat(v, 'e', -1, 64)`, which writes at least two digits in the exponent. */
 function withExponent(value: string): string {
   const number = Number(value);
   return Number.isFinite(number) ? number.toExponential().replace(/e([+-])(\d)$/, 'e$10$2') : value;

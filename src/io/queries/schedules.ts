@@ -1,4 +1,4 @@
-/** Schedules as the API and the command line show them. All times are by the clock of clients. */
+/** Presents schedules as the API and the command line show them. All times are wall-clock times, not log times. */
 
 import { isHonoured } from '../../projections/on-call/schedules.ts';
 import {
@@ -16,7 +16,7 @@ import { DAY_MS } from '../lib/time/durations.ts';
 
 const RANGE_MS_MAX = RANGE_DAYS_MAX * DAY_MS;
 const RANGE_MS_DEFAULT = 28 * DAY_MS;
-/** Names that an error lists. */
+/** The most known names that an error message lists. */
 const NAMES_MAX = 20;
 
 export function* shiftsBetween(
@@ -74,12 +74,15 @@ export function* scheduleDetails(roster: Roster, now: number): Steps<ScheduleDet
 
 interface Duty {
   readonly person: string | null;
-  /** Of its first shift. */
+  /** The id of the override behind the first shift of the duty, or null if that shift comes from a rotation. */
   readonly override: string | null;
   readonly until: number | null;
 }
 
-/** Adjacent shifts of one person are one duty, whether they come from a rotation or an override. */
+/**
+ * Returns who is on call at `from`, and until when. Adjacent shifts of one person count as one duty, whether they come
+ * from a rotation or an override.
+ */
 function* dutyFrom(roster: Roster, from: number, to: number): Steps<Duty> {
   let first: Shift | undefined;
   let until: number | null = null;
@@ -94,7 +97,7 @@ function* dutyFrom(roster: Roster, from: number, to: number): Steps<Duty> {
   return { person: first?.person ?? null, override: first?.override ?? null, until };
 }
 
-/** The sentence for a schedule or a person that the configuration lacks. */
+/** Returns the error message for a schedule or a person that is not in the configuration. */
 export function unknownName(
   kind: 'schedule' | 'person',
   name: string,

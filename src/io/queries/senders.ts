@@ -1,4 +1,4 @@
-/** The senders of a state, and why one holds an alert. */
+/** Lists the senders that announce themselves to this cluster, and explains why an alert is held for a sender. */
 
 import { byCodePoint } from '../../commands/labels.ts';
 import { senderOf } from '../../commands/senders.ts';
@@ -28,7 +28,10 @@ export function senderText({ senders }: State, name: string): string {
   return `The sender ${name} is ${row.state === 'left' ? 'gone' : row.state} (announced ${heard})`;
 }
 
-/** Undefined unless the alert is held. */
+/**
+ * Explains why an alert keeps firing although its sender no longer refreshes it. Returns undefined if the alert is not
+ * held.
+ */
 export function heldText(state: State, alert: Alert): string | undefined {
   const name = isHeld(alert) ? senderOf(alert.generatorUrl) : null;
   if (name === null) return undefined;

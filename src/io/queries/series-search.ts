@@ -1,7 +1,8 @@
 /**
- * Finds series by a pattern, by a part of the name, and by similarity to a pattern that matches nothing.
+ * Finds series by a pattern, by a part of the name, or by similarity to a pattern that matches nothing.
  *
- * Promise: the last searches are kept for each page of names, so a repeated one reads only the pages that changed.
+ * The results of recent searches are cached for each page of names, so a repeated search reads only the pages that
+ * changed.
  */
 
 import { globMatches, type Glob } from '../../projections/match/glob.ts';
@@ -14,7 +15,7 @@ import { DISTANCE_MIN, distanceTo } from './pattern-distance.ts';
 
 export interface SeriesSelector {
   readonly glob: Glob | null;
-  /** In lower case; empty for any name. */
+  /** A string that the name must contain, in lower case. An empty string selects every name. */
   readonly text: string;
 }
 
@@ -23,7 +24,7 @@ export interface FoundSeries {
   readonly name: string;
 }
 
-/** The results of the last searches, each by page. */
+/** A cache of the most recent searches. Each search has one result for each page of names. */
 class Searches<Result> {
   readonly #byKey = new Map<string, WeakMap<Page<string>, Result>>();
   readonly #countMax: number;
@@ -42,14 +43,16 @@ class Searches<Result> {
   }
 }
 
-/** Indexes of the rows that match, in the order of their names: at most 2 MB for a million series. */
+/**
+ * For each page, the indexes of the matching rows, sorted by name. One search takes at most 2 MB for a million series.
+ */
 const matching = new Searches<Uint16Array>(8);
 
-/** Names between two pauses, for a pattern of a usual length. */
+/** The number of names matched between two yields, for a pattern of the usual length. */
 const NAMES_PER_STEP = 64;
 const USUAL_PATTERN_MAX = 128;
 
-/** A long pattern can take milliseconds for one name. */
+/** Returns how many names to match between two yields. A long pattern can take milliseconds for a single name. */
 function namesPerStep(glob: Glob | null): number {
   return (glob?.key.length ?? 0) > USUAL_PATTERN_MAX ? 1 : NAMES_PER_STEP;
 }
@@ -60,7 +63,10 @@ export function isSelected({ glob, text }: SeriesSelector, name: string): boolea
   );
 }
 
-/** The first selected series by name that `wants` takes, and the number of all selected series. */
+/**
+ * Returns the first `countMax` selected series that `wants` accepts, sorted by name. `count` is the number of all
+ * selected series, whatever `wants` says.
+ */
 export function* firstSeries(
   { series }: State,
   selector: SeriesSelector,
@@ -109,7 +115,10 @@ function nearest(all: readonly Near[]): readonly Near[] {
     .slice(0, NEAREST_MAX);
 }
 
-/** The names that a pattern without a match most likely means; none unless they are similar. */
+/**
+ * Returns the series names that the author of a pattern without matches most likely meant. Returns none if no name is
+ * similar.
+ */
 export function* nearestSeries({ series }: State, glob: Glob): Steps<readonly string[]> {
   const known = similar.of(glob.text);
   const distanceOf = distanceTo(glob);
@@ -129,13 +138,14 @@ export function* nearestSeries({ series }: State, glob: Glob): Steps<readonly st
     if ((best[NEAREST_MAX - 1]?.distance ?? Infinity) <= DISTANCE_MIN) break;
     yield;
   }
-  // Beside a typing error, a name with another part is no suggestion.
+  // Drop names that are much further away than the best. If one name has a typing error, a name with a different part
+  // is a poor suggestion.
   return best
     .filter(({ distance }) => distance <= 2 * (best[0]?.distance ?? 0))
     .map(({ name }) => name);
 }
 
-/** The id of a series, or -1. A node has an index for this; a state has none. */
+/** Returns the id of a series, or -1. It scans all names, because only a running node has an index of them. */
 export function* seriesIdIn({ series }: State, name: string): Steps<number> {
   for (const [position, page] of pagesIn(series)) {
     const row = page.rows.indexOf(name);

@@ -1,8 +1,8 @@
 /**
- * Writes that would not do on a shard what their author expects. Nothing mutes forwarding, so a silence or an
- * acknowledgement stops only the notifications that the shard sends to receivers itself.
+ * Rejects, or warns about, writes to a shard that would not do what the user expects. Forwarding cannot be muted, so a
+ * silence or an acknowledgement on a shard stops only the notifications that the shard itself sends to receivers.
  *
- * Promise: a write that can stop such a notification is never refused, and each sentence names the right place.
+ * A write that could stop such a notification is never rejected. Each message says where the write belongs.
  */
 
 import type { Config } from '../../commands/config.ts';
@@ -18,11 +18,11 @@ import { entries, get } from '../../projections/store/table.ts';
 
 export interface ForwardingShard {
   readonly name: string;
-  /** A member of the cluster to which it forwards. */
+  /** The URL of a member of the notifying cluster, to which the shard forwards. */
   readonly notifyingUrl: string;
 }
 
-/** Undefined unless this cluster is a shard that forwards alerts. */
+/** Returns undefined unless this cluster is a shard that forwards alerts. */
 export function forwardingShardOf(state: Pick<State, 'config'>): ForwardingShard | undefined {
   const config = state.config?.command.config;
   if (config?.shard === undefined) return undefined;
@@ -30,7 +30,7 @@ export function forwardingShardOf(state: Pick<State, 'config'>): ForwardingShard
   return notifyingUrl === undefined ? undefined : { name: config.shard.name, notifyingUrl };
 }
 
-/** The first URL to which a cluster forwards, without credentials. */
+/** Returns the first URL to which the cluster forwards, without credentials, or undefined if it does not forward. */
 function targetUrlOf(config: Config): string | undefined {
   const [forward] = forwardsOf(config);
   if (forward === undefined) return undefined;
@@ -44,7 +44,7 @@ export function shardSentence({ name, notifyingUrl }: ForwardingShard): string {
   return `this cluster is shard ${name}, which forwards its alerts to the notifying cluster at ${notifyingUrl}`;
 }
 
-/** Why a silence with these matchers is refused; null if it may stop a notification. */
+/** Returns why a silence with these matchers is rejected, or null if the silence might stop a notification. */
 export function* silenceRefusal(state: State, matchers: readonly Matcher[]): Steps<string | null> {
   const [shard, config] = [forwardingShardOf(state), state.config?.command.config];
   if (shard === undefined || config === undefined) return null;
@@ -55,7 +55,7 @@ export function* silenceRefusal(state: State, matchers: readonly Matcher[]): Ste
   return `this silence would stop no notification: ${shardSentence(shard)}. Create the silence there`;
 }
 
-/** For a silence that is accepted by a cluster that forwards alerts. */
+/** Returns the warnings for a silence that was accepted. There is a warning if the cluster forwards alerts. */
 export function silenceWarnings(state: State): readonly string[] {
   const url = state.config === null ? undefined : targetUrlOf(state.config.command.config);
   if (url === undefined) return [];
@@ -64,7 +64,10 @@ export function silenceWarnings(state: State): readonly string[] {
   ];
 }
 
-/** Why an acknowledgement of these firing alerts is refused; null unless a shard only forwards one of them. */
+/**
+ * Returns why an acknowledgement of these firing alerts is rejected: this shard only forwards one of the alerts, and
+ * notifies nobody of it. Returns null otherwise.
+ */
 export function* ackRefusal(state: State, alerts: readonly string[]): Steps<string | null> {
   const [shard, config] = [forwardingShardOf(state), state.config?.command.config];
   if (shard === undefined || config === undefined) return null;
@@ -80,7 +83,9 @@ export function* ackRefusal(state: State, alerts: readonly string[]): Steps<stri
   return null;
 }
 
-/** For a definition of the API that is accepted by a shard, or by the notifying cluster of shards. */
+/**
+ * Returns the warnings for a definition that a shard, or the notifying cluster of shards, has accepted through the API.
+ */
 export function* definitionWarnings(state: State, kind: DefinitionKind): Steps<readonly string[]> {
   const shard = state.config?.command.config.shard;
   const forwarding = forwardingShardOf(state);
@@ -115,14 +120,17 @@ const BELONGS_THERE: Readonly<Record<DefinitionKind, string>> = {
   time_intervals: 'Define time intervals there, because they do not stop forwarding',
 };
 
-/** Whether the route sends notifications that a silence can stop. */
+/** Returns whether the route sends notifications that a silence can stop. */
 function notifiesDirectly(config: Config, { route }: RouteNode): boolean {
   if (route.escalation !== undefined) return true;
   const integrations = routingOf(config).receivers.get(route.receiver)?.integrations ?? [];
   return integrations.length > 0 && !onlyForwards(config, route);
 }
 
-/** False if no alert can match both `matchers` and the way to the route. It compares only labels that one side fixes with `=`. */
+/**
+ * Returns false if no alert can match both `matchers` and the matchers of the route and its parents. It compares only
+ * labels that one side fixes with `=`, so true means "maybe".
+ */
 function mayReach(node: RouteNode | null, matchers: readonly Matcher[]): boolean {
   if (node === null) return true;
   const excludes = (fixed: Matcher, other: Matcher): boolean =>

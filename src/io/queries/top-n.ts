@@ -1,6 +1,9 @@
-/** The first items of many in an order, where they are too many for `firstOf`, which inserts each one. */
+/**
+ * Keeps the first N of many items in sort order. Use it when N is too large for `firstOf`, which inserts items one by
+ * one.
+ */
 
-/** Items beyond the wanted ones that are collected between two sorts. */
+/** The number of extra items that are collected before the list is sorted and cut to N again. */
 const SPARE_MIN = 1_024;
 
 export class TopN<Item> {
@@ -14,12 +17,12 @@ export class TopN<Item> {
     this.#compare = compare;
   }
 
-  /** False if the item is known to be behind the wanted ones. */
+  /** Returns false if the item is already known not to be among the first N. */
   mayTake(item: Item): boolean {
     return this.#last === undefined || this.#compare(item, this.#last) < 0;
   }
 
-  /** Returns what {@link mayTake} has said. */
+  /** Adds the item if {@link mayTake} allows it, and returns whether it did. */
   offer(item: Item): boolean {
     if (!this.mayTake(item)) return false;
     this.#items.push(item);

@@ -1,4 +1,4 @@
-/** Why an instance of a check is unknown, in words. */
+/** Explains in words why the state of an instance of a check is unknown. */
 
 import { editOf, type UnknownCause } from '../../projections/census/verdicts.ts';
 import type { CompiledCheck } from '../../projections/match/checks.ts';
@@ -18,7 +18,7 @@ export function staleText(input: string, staleAfterMs: number): string {
   return `the last reading of ${input} is older than stale_after (${durationText(staleAfterMs)})`;
 }
 
-/** The reason for a series of a plain check. */
+/** Explains why the state of a plain check's series is unknown. */
 export function plainUnknownText(
   state: State,
   { check, id: checkId }: CompiledCheck,

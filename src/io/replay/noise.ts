@@ -1,8 +1,9 @@
 /**
- * How much noise alerts made: how often and how long they fired, which flapped, which notifications
- * they caused, and which of these were unnecessary.
+ * Measures how much noise alerts made: how often and how long they fired, which flapped, how many notifications they
+ * caused, and how many of those were needless.
  *
- * Promise: pure; what is kept grows with the rows of the answer and with what fires at once, not with the log.
+ * Memory grows with the rows of the answer and with the alerts that fire at the same time, not with the length of the
+ * log.
  */
 
 import type { Route } from '../../commands/config.ts';
@@ -19,17 +20,20 @@ import { receiverOf } from '../queries/wording/names.ts';
 import type { TimelineEvent } from './timeline/timeline-event.ts';
 import { offsetAt } from '../lib/time/zone.ts';
 
-/** What rows are made by: `check`, `receiver`, `person`, `hour`, or any label. */
+/** What the rows are grouped by: `check`, `receiver`, `person`, `hour`, or the name of any label. */
 export type Dimension = string;
 
-/** Only a range with people or acknowledgements has these. */
+/** Counts that are shown only if the range has notifications to people or acknowledgements. */
 interface PeopleCounts {
-  /** Decisions that told a person of a firing alert, however many integrations delivered them. */
+  /**
+   * The number of decisions that notified a person of a firing alert. A decision counts once, however many integrations
+   * delivered it.
+   */
   pages: number;
   nightPages: number;
-  /** Firings that were acknowledged. */
+  /** The number of firings that were acknowledged. */
   acks: number;
-  /** Half of them were acknowledged so many milliseconds after they began; null without any. */
+  /** The median time from firing to acknowledgement; null if nothing was acknowledged. */
   ackMedianMs: number | null;
 }
 
@@ -37,27 +41,36 @@ export interface NoiseRow extends Partial<PeopleCounts> {
   /** The value of each dimension; empty for a label that an alert does not have. */
   readonly by: Readonly<Record<Dimension, string>>;
   firings: number;
-  /** Half of the firings were over after so many milliseconds; null while none has ended. */
+  /** The median duration of a firing; null if no firing has resolved. */
   medianMs: number | null;
-  /** Firings soon after the one before: within its group interval, or three times as long as that one lasted. */
+  /**
+   * The number of firings that began soon after the alert had resolved: within its group interval, or within three
+   * times the duration of the previous firing.
+   */
   flaps: number;
-  /** The `for` of the check by which what flapped would not have fired, in milliseconds; null where nothing did. */
+  /**
+   * The `for` duration with which the check would not have fired for any of the flaps. Null if nothing flapped, or if a
+   * longer `for` would not help.
+   */
   quietForMs: number | null;
-  /** Notifications that were delivered. */
+  /** The number of notifications that were delivered. */
   notified: number;
-  /** Messages that a receiver did not take at first; further tries of the same content do not count. */
+  /** The number of messages whose first attempt failed. Further attempts with the same content are not counted. */
   failed: number;
-  /** Attempts without an answer: the receiver may have been notified. */
+  /** The number of attempts that got no answer, so the receiver may have been notified. */
   uncertain: number;
-  /** Delivered after all that they said to fire had ended. */
+  /** The number of notifications delivered after all the alerts that they reported as firing had resolved. */
   needless: number;
-  /** Delivered between 22:00 and 7:00. */
+  /** The number of notifications delivered between 22:00 and 7:00. */
   asleep: number;
 }
 
-/** More rows are added up in one, whose values are `…`. */
+/** The most rows. Further rows are added up in a single row whose values are `…`. */
 const ROWS_MAX = 10_000;
-/** The integrations of one decision deliver close together, so older pages are forgotten. */
+/**
+ * The most decisions remembered in `#paged`; a full set is cleared. Old decisions are not needed, because the
+ * integrations of one decision deliver close together.
+ */
 const PAGED_MAX = 100_000;
 const FLAP_LIVES = 3;
 const HOUR_MS = 3_600_000;
@@ -66,11 +79,11 @@ type EventOf<What extends TimelineEvent['what']> = Extract<TimelineEvent, { read
 
 interface Episode {
   readonly firedAt: number;
-  /** 0 while it fires. */
+  /** When the alert resolved; 0 while it fires. */
   endedAt: number;
-  /** Whether it began soon after the one before. */
+  /** Whether this episode began soon after the previous episode of the same alert. */
   readonly isFlap: boolean;
-  /** Whether it began before the range. */
+  /** Whether this episode began before the range. */
   readonly isCarried: boolean;
   isAcknowledged?: boolean;
 }
@@ -86,36 +99,42 @@ export class Noise {
   readonly #dimensions: readonly Dimension[];
   readonly #zone: string | null;
   readonly #rows = new Map<string, Kept>();
-  /** The last life of each alert that may still flap. */
+  /** The latest episode of each alert that may still flap, by fingerprint. */
   readonly #lives = new Map<string, Episode>();
-  /** The content of the message that an integration of a group has not taken yet. */
+  /** For each integration of a group, the content of the message that it has failed to deliver so far. */
   readonly #failing = new Map<string, string>();
 
-  /** The decisions of the last pages, each with its person and group. */
+  /** The recent decisions that have already been counted in `pages`, keyed by person, group and log index. */
   readonly #paged = new Set<string>();
   #hasPeople = false;
 
-  /** `zone` is that of hours and nights. Without it a person has the nights of their schedule, and all else is UTC. */
+  /**
+   * `zone` is the time zone for hours and nights. If it is null, a person's nights follow the zone of their schedule,
+   * and everything else uses UTC.
+   */
   constructor(dimensions: readonly Dimension[], zone: string | null) {
     this.#dimensions = dimensions;
     this.#zone = zone;
   }
 
-  /** The busiest first. */
+  /** The rows of the answer, with the most firings first. */
   get rows(): readonly NoiseRow[] {
     const rows = [...this.#rows.values()].map(({ lives, people, row, untilAck }) => ({
       ...row,
       medianMs: lives.median,
       ...(this.#hasPeople && { ...people, ackMedianMs: untilAck.median }),
     }));
-    // Only what a person got or did counts for them.
+    // When grouping by person, drop the row that collects everything that concerns no person.
     const isOfPeople = this.#hasPeople && this.#dimensions.includes('person');
     return rows
       .filter(({ by }) => !isOfPeople || by['person'] !== '')
       .sort((a, b) => b.firings - a.firings || b.notified - a.notified || byText(a, b));
   }
 
-  /** Takes the alerts of the state with which the range begins: they may end in it, and fire again. */
+  /**
+   * Records the alerts in the state at the start of the range. They may resolve and fire again inside the range, which
+   * is a flap.
+   */
   begin(state: State): void {
     for (const [key, { endsAt, replacedBy, resolved, startsAt }] of entries(state.alerts)) {
       if (replacedBy !== undefined) continue;
@@ -151,7 +170,7 @@ export class Noise {
   }
 
   #fired({ at, fingerprint, labels, replaces = [] }: EventOf<'firing'>, state: State | null): void {
-    // The successor of an edited alert continues that firing.
+    // If an edit replaced a firing alert with this alert, the episode continues and no new firing is counted.
     const continued = replaces
       .map((key) => this.#lives.get(key))
       .find((life) => life?.endedAt === 0);
@@ -182,7 +201,7 @@ export class Noise {
     for (const { lives, row } of this.#rowsOf([labels], receiversOf(labels, state), life.firedAt)) {
       lives.add(lastedMs);
       if (!life.isFlap || forMs === undefined) continue;
-      // A breach that is over before its `for` never fires.
+      // A breach that ends before `for` has elapsed never fires.
       const quietMs = Math.ceil((forMs + lastedMs + 1) / 1_000) * 1_000;
       row.quietForMs = Math.max(row.quietForMs ?? 0, quietMs);
     }
@@ -207,7 +226,7 @@ export class Noise {
     }
   }
 
-  /** Whether no other integration of the person has delivered the same decision. */
+  /** Returns true unless another integration of the person has already delivered the same decision. */
   #isNewPage({ group, notification }: EventOf<'outcome'>, person: string): boolean {
     const key = JSON.stringify([person, group, Number.parseInt(notification, 10)]);
     if (this.#paged.has(key)) return false;
@@ -216,7 +235,7 @@ export class Noise {
     return true;
   }
 
-  /** What ended over an hour ago hardly flaps. */
+  /** Forgets the episodes that ended over an hour ago, because their alerts are unlikely to flap. */
   #forget(at: number): void {
     for (const [fingerprint, { endedAt }] of this.#lives) {
       if (endedAt !== 0 && endedAt < at - HOUR_MS) this.#lives.delete(fingerprint);
@@ -231,7 +250,7 @@ export class Noise {
     const isFirstFailure = content !== null && this.#failing.get(place) !== content;
     if (content === null) this.#failing.delete(place);
     else this.#failing.set(place, content);
-    // A receiver may be down for thousands of attempts, which count for no row.
+    // Return early for repeated failures, which no row counts. A receiver may be down for thousands of attempts.
     if (!isFirstFailure && result !== 'delivered' && result !== 'unknown') return;
     const labels = [...firing, ...resolved].flatMap((fingerprint) => {
       const known = run.labelsOf(fingerprint);
@@ -265,7 +284,7 @@ export class Noise {
     }
   }
 
-  /** The rows to which something belongs: one for each combination of values. */
+  /** Returns the rows in which an event counts: one row for each distinct combination of dimension values. */
   #rowsOf(
     all: readonly Labels[],
     receivers: readonly string[],
@@ -358,7 +377,10 @@ function routesTaken(labels: Labels, state: State | null): readonly Route[] {
   );
 }
 
-/** Values of which the median is asked for: all of them, or of many each second, fourth, eighth. */
+/**
+ * A bounded sample from which to compute a median. It keeps every value at first, then every second value, then every
+ * fourth, and so on.
+ */
 class Sample {
   #values: number[] = [];
   #seen = 0;
@@ -380,7 +402,10 @@ class Sample {
 
 const SAMPLE_MAX = 1_000;
 
-/** Undefined unless a longer `for` would keep the alert from firing. */
+/**
+ * Returns the `for` duration of the alert's check. Returns undefined if the alert has no check, or if a longer `for`
+ * would not keep it from firing.
+ */
 function forOf(labels: Labels, state: State | null): number | undefined {
   const check = checkOfAlert(state?.config?.command.config, labels)?.check;
   return check === undefined || (!isPlain(check) && check.among !== null) ? undefined : check.forMs;

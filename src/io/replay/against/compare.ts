@@ -1,11 +1,10 @@
 /**
- * The notifications of two logs side by side: which of them are the same, which have no counterpart,
- * and which came at another time.
+ * Compares the notifications of two logs, A and B: which are the same, which have no counterpart, and which came at a
+ * different time.
  *
- * Promise: pure. Notifications are the same when they notify one integration of the same alerts, each
- * firing or resolved, in a group of the same labels, and when both are repeats or neither is. They are
- * paired in order of time, while their alerts fire in both logs. Where one of the logs is not known, no
- * difference is claimed.
+ * Two notifications are the same if they have the same integration, group labels, firing alerts and resolved alerts,
+ * and either both are repeats or neither is. They are paired in time order, as long as their alerts fire in both logs.
+ * No difference is reported for a time in which either log is unknown.
  */
 
 import { contentKey, overlaps, type Span } from '../messages/message.ts';
@@ -21,14 +20,14 @@ export interface Scope {
 
 export interface Difference {
   readonly what: 'only in A' | 'only in B' | 'later in A' | 'later in B';
-  /** When it was notified first. */
+  /** The time of the earlier of the two notifications, or of the only one. */
   readonly at: number;
   readonly a: Decision | null;
   readonly b: Decision | null;
-  /** The notification: A's where both have it. */
+  /** The notification to show. If both logs have it, this is the notification from A. */
   readonly notification: Decision;
   readonly laterMs: number;
-  /** What the log without the notification decided about its alerts instead; null for nothing. */
+  /** What the log without the notification decided about the same alerts instead; null if it decided nothing. */
   readonly instead: Decision | null;
 }
 
@@ -37,15 +36,15 @@ export interface Comparison {
   readonly onlyInA: number;
   readonly onlyInB: number;
   readonly later: number;
-  /** Notifications of one log, so near to an unknown part of the other that it may have them. */
+  /** The number of notifications that cannot be compared, because the other log has an unknown part near that time. */
   readonly undecided: number;
-  /** In the order of time. */
+  /** The differences in time order. */
   readonly differences: readonly Difference[];
 }
 
 /**
- * Notifications that are further apart belong to two incidents, or are two repeats, and not one
- * delayed notification.
+ * Notifications that are further apart than this are never paired. They belong to two incidents or are two repeats, and
+ * are not one delayed notification.
  */
 export const LATE_MS_MAX = 3_600_000;
 
@@ -54,7 +53,8 @@ export function compare(a: Decisions, b: Decisions, scope: Scope): Comparison {
   const isIn = ({ decidedAt: at }: Decision): boolean => at >= range.from && at <= range.to;
   let [same, undecided] = [0, 0];
   const differences: Difference[] = [];
-  // Paired first and cut after: a notification on the border has its counterpart beyond it.
+  // Pair first and apply the range afterwards, because a notification near the edge of the range may have its
+  // counterpart outside.
   for (const pair of pairMessages(a.notifications, b.notifications, pairingRules(toleranceMs))) {
     if (pair.a !== null && pair.b !== null) {
       const laterMs = Math.abs(pair.b.decidedAt - pair.a.decidedAt);
@@ -64,7 +64,7 @@ export function compare(a: Decisions, b: Decisions, scope: Scope): Comparison {
       } else if (isIn(earlier)) {
         const what = pair.b === earlier ? 'later in A' : 'later in B';
         const at = earlier.decidedAt;
-        // What came between them is not known everywhere, so it may have come sooner.
+        // If a part of the time between the two is unknown, the later log may have notified earlier than it appears.
         if (isKnown(pair.a.decidedAt, pair.b.decidedAt, unknown)) {
           differences.push({ ...pair, what, at, notification: pair.a, laterMs, instead: null });
         } else {
@@ -125,7 +125,7 @@ function pairingRules(toleranceMs: number): PairingRules<Decision> {
   };
 }
 
-/** From the first firing to the last end of the alerts in a notification. */
+/** Returns the time from when the first of a notification's alerts fired until the last resolved. */
 function spanOf({ episodes }: Decision): Span {
   return {
     from: episodes.reduce((least, { from }) => Math.min(least, from), Infinity),

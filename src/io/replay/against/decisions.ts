@@ -1,10 +1,10 @@
 /**
- * The decisions of one log: its notifications, the withheld ones, and their alerts.
+ * Collects the decisions of one log, to notify or to withhold, together with their alerts.
  *
- * Promise: bounded by what was decided, not by the log. Decisions that withhold the same for the same
- * reason at tick after tick are one, from the first to the last of them; so are repeated decisions
- * about the same content until it is delivered, because the receiver gets it once. Nothing is taken
- * from where the state is not known: whether it took effect is not known either.
+ * Memory grows with the number of distinct decisions, not with the length of the log. Consecutive decisions that
+ * withhold the same alerts for the same reason are merged. So are repeated decisions to send the same undelivered
+ * content, because the receiver gets it once. Decisions in an unknown part of the log are ignored, because their effect
+ * is unknown.
  */
 
 import { labelsText, type Labels } from '../../../commands/labels.ts';
@@ -21,34 +21,40 @@ type DecisionEvent = Extract<TimelineEvent, { readonly what: 'notify' | 'withhol
 export interface Decision extends Message, Pick<DecisionEvent, 'what' | 'muted'> {
   /** The labels of the group: `{alertname="HighCpu"}`. */
   readonly group: string;
-  /** When it was taken for the last time in a row. */
+  /** The time of the last of the consecutive decisions that were merged into this one. */
   readonly until: number;
-  /** How often it was taken in a row. */
+  /** The number of consecutive decisions that were merged into this one. */
   readonly times: number;
-  /** When each alert of `firing` and `resolved` fired; from -Infinity if it began before the replay. */
+  /**
+   * For each alert in `firing` and `resolved`, the time during which it fired. `from` is -Infinity if it fired before
+   * the replay began.
+   */
   readonly episodes: readonly Span[];
 }
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 export class Decisions {
-  /** Decisions to notify. */
+  /** The decisions to notify. */
   readonly notifications: Decision[] = [];
   /** The labels of the alerts that were seen, by fingerprint. */
   readonly labels = new Map<string, Labels>();
-  /** All decisions that name an alert, by integration and fingerprint, in their order. */
+  /** All decisions that mention an alert, in log order, keyed by integration and fingerprint. */
   readonly #naming = new Map<string, Decision[]>();
   readonly #groups = new Map<string, string>();
-  /** The last decision about an integration of a group, if it withheld. */
+  /** For each integration of a group, the last decision if that decision withheld. */
   readonly #withheld = new Map<string, Mutable<Decision>>();
-  /** The last decision to notify an integration of a group, as long as it is not delivered. */
+  /** For each integration of a group, the last decision to notify, until it is delivered. */
   readonly #undelivered = new Map<string, Mutable<Decision>>();
-  /** The key in {@link #undelivered} of each notification that is still owed. */
+  /** For each undelivered notification id, its key in {@link #undelivered}. */
   readonly #owed = new Map<string, string>();
   /** The latest episode of each alert. */
   readonly #episodes = new Map<string, Mutable<Span>>();
 
-  /** Takes the messages that are not delivered in the state before a range: a tick that repeats one makes no new one. */
+  /**
+   * Records the undelivered messages in the state before the range. Otherwise a tick that repeats such a message would
+   * count as a new message.
+   */
   begin(state: State): void {
     const rows = [...entries(state.notifications)].sort(
       ([, a], [, b]) => a.decidedAt - b.decidedAt,
@@ -77,8 +83,8 @@ export class Decisions {
   }
 
   /**
-   * The decision that is nearest in time and names one of the notification's alerts to its
-   * integration.
+   * Returns the decision nearest in time that is about the notification's integration and mentions one of its alerts;
+   * null if there is none.
    */
   nearest({ integration, group, decidedAt: at, firing, resolved }: Decision): Decision | null {
     let nearest: Decision | null = null;
@@ -86,7 +92,7 @@ export class Decisions {
     for (const fingerprint of [...firing, ...resolved]) {
       for (const decision of this.#naming.get(nameOf(integration, fingerprint)) ?? []) {
         const distanceMs = Math.max(decision.decidedAt - at, at - decision.until, 0);
-        // At one instant the group itself says more than others that hold the same alert.
+        // On a tie, prefer the decision of the notification's own group to those of other groups with the same alert.
         const isNearer =
           distanceMs < leastMs || (distanceMs === leastMs && decision.group === group);
         if (!isNearer) continue;
@@ -134,7 +140,8 @@ export class Decisions {
   #decided(event: DecisionEvent, run: Replay): void {
     const { what, index, at, integration, reason, firing, resolved, muted } = event;
     const group = this.#groupLabels(event.group, run);
-    // The key, since two routes may have groups of the same labels, and each sends its own.
+    // Use the group's key and not its labels: two routes may have groups with the same labels, and each group notifies
+    // separately.
     const key = nameOf(integration, event.group);
     const episodes = [...firing, ...resolved].map((fingerprint) => this.#episodeOf(fingerprint));
     if (what === 'notify') this.#owed.set(event.notification ?? '', key);
@@ -171,7 +178,7 @@ export class Decisions {
     return episode;
   }
 
-  /** An alert that fired before the replay began is known to the state only. */
+  /** Looks up the labels of an alert in the state. No event has them if the alert fired before the replay began. */
   #learn(fingerprint: string, { state }: Replay): void {
     if (state === null || this.labels.has(fingerprint)) return;
     const alert = get(state.alerts, fingerprint);
@@ -193,8 +200,8 @@ function nameOf(integration: string, what: string): string {
 }
 
 /**
- * Whether a decision says once more what one before it said. What is still to be delivered stays the
- * same message when the reason is another by now; what is withheld does not.
+ * Returns whether decision `b` repeats the earlier decision `a`. An undelivered message stays the same message even if
+ * its reason changes. A decision to withhold repeats only if the reason is also the same.
  */
 function isSame(a: Decision, b: DecisionEvent, episodes: readonly Span[]): boolean {
   if (a.what === 'withhold') {

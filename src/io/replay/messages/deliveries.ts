@@ -1,23 +1,23 @@
-/** Follows messages from their first decision to their result, through the notifications that replace each other. */
+/** Follows each message from its first decision to its result, across the notifications that replace one another. */
 
 import type { FinalOutcome } from '../../../commands/delivery.ts';
 import type { Message } from './message.ts';
 
 export interface Delivery extends Message {
-  /** `unconfirmed`: a service has accepted it, and has not reported whether it reached somebody. */
+  /** `unconfirmed` means that a service has accepted the message, and has not reported whether it reached a person. */
   result: 'delivered' | 'waiting' | 'refused' | 'given up' | 'unconfirmed';
-  /** When it got that result; 0 while it waits. */
+  /** When the message got its result; 0 while it waits. */
   endedAt: number;
-  /** Whether the receiver may have got it more than once. */
+  /** Whether the receiver may have received the message more than once. */
   isUncertain: boolean;
 }
 
 export const WAITING = { result: 'waiting', endedAt: 0 } as const;
 
 export class Deliveries<M extends Delivery> {
-  /** In the order of their first decisions. */
+  /** The messages, in the order of their first decisions. */
   readonly all: M[] = [];
-  /** Messages beyond the limit, which are only counted. */
+  /** The number of messages beyond the limit. They are counted but not kept. */
   more = 0;
   /** Waiting messages, by the id of their current notification. */
   readonly #waiting = new Map<string, M>();
@@ -38,13 +38,13 @@ export class Deliveries<M extends Delivery> {
     return message;
   }
 
-  /** The message stays known by its id, because its outcome may still come. */
+  /** Marks a message as accepted by a service. It stays in `#waiting`, because its outcome may still arrive. */
   accepted(id: string, at: number): void {
     const message = this.#waiting.get(id);
     if (message !== undefined) Object.assign(message, { result: 'unconfirmed', endedAt: at });
   }
 
-  /** Takes the outcome of an attempt; the message goes on waiting if another attempt follows. */
+  /** Records the outcome of an attempt. The message keeps waiting if another attempt will follow. */
   answered(id: string, result: FinalOutcome['result'], at: number): void {
     const message = this.#waiting.get(id);
     if (result === 'unknown' && message?.result === 'unconfirmed') this.#waiting.delete(id);
@@ -57,7 +57,10 @@ export class Deliveries<M extends Delivery> {
     this.#end(id, 'given up', at);
   }
 
-  /** The notification `id` continues a message that was not delivered, and is no message of its own. */
+  /**
+   * Records that the notification `id` continues the undelivered `message`. If a new message was added for `id`, it is
+   * removed.
+   */
   resume(id: string, message: M): void {
     const own = this.#waiting.get(id);
     const position = own === undefined ? -1 : this.all.lastIndexOf(own);

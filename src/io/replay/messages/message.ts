@@ -1,16 +1,16 @@
 /**
- * A message: a notification as its receiver counts it. A group decides again at every tick until its
- * receiver accepts the notification; those decisions are one message.
+ * Defines a message: a notification as its receiver counts it. A group decides again at every tick until the receiver
+ * accepts the notification, and all those decisions count as one message.
  */
 
-/** What `replay --against`, what-if and the report all know of a message. */
+/** The fields of a message that `replay --against`, what-if and the report have in common. */
 export interface Message extends Content {
   /** The key of the integration: `web/webhook[0]`. */
   readonly integration: string;
   readonly reason: string;
-  /** The log index of its first decision. */
+  /** The log index of the message's first decision. */
   readonly index: number;
-  /** The time of its first decision; epoch milliseconds, as all times here. */
+  /** The time of the message's first decision. All times in this file are epoch milliseconds. */
   readonly decidedAt: number;
 }
 
@@ -20,7 +20,7 @@ export interface Content {
   readonly resolved: readonly string[];
 }
 
-/** A part of the time, with both ends; -Infinity and Infinity where it has none. */
+/** A time interval, inclusive at both ends. An open end is -Infinity or Infinity. */
 export interface Span {
   readonly from: number;
   readonly to: number;
@@ -30,12 +30,12 @@ export function isRepeat({ reason }: Pick<Message, 'reason'>): boolean {
   return reason === 'repeat interval elapsed';
 }
 
-/** The same text for the same alerts, in any order. */
+/** Returns a key that is equal for messages with the same alerts, in any order. */
 export function contentKey({ firing, resolved }: Content): string {
   return JSON.stringify([firing.toSorted(), resolved.toSorted()]);
 }
 
-/** The alerts that one message has and the other lacks. */
+/** Returns the alerts that are in `one` and not in `other`. */
 export function alertsOnlyIn(one: Content, other: Content): Content {
   const only = (what: keyof Content): readonly string[] => {
     const others = new Set(other[what]);

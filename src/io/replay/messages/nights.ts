@@ -1,4 +1,4 @@
-/** Whether a notification came at night, for `noise` and what-if. */
+/** Decides whether a notification came at night, for `noise` and what-if. */
 
 import type { Config } from '../../../commands/config.ts';
 import { offsetAt } from '../../lib/time/zone.ts';
@@ -10,7 +10,11 @@ export function isNight(at: number, zone: string): boolean {
   return hour >= NIGHT.from || hour < NIGHT.to;
 }
 
-/** The zone of the schedule that reached a person, or else of the first one that lists them, or of the first of all, or UTC. */
+/**
+ * Returns the time zone in which to evaluate a person's nights. It is the zone of the schedule that reached the person;
+ * failing that, of the first schedule that lists them; failing that, of the first schedule. Without any schedule it is
+ * UTC.
+ */
 export function zoneOfPerson(
   config: Config | undefined,
   person: string,

@@ -1,28 +1,31 @@
 /**
  * Pairs the messages of two sides, for `replay --against` and for what-if.
  *
- * Promise: pure. Every message is in exactly one pair. Two messages are paired only if they go to the same
- * integration, share a key, and are both repeats or neither is.
+ * Every message ends up in exactly one `Pair`. Two messages are paired only if they go to the same integration, share a
+ * key, and are either both repeats or both not.
  */
 
 import { isRepeat, type Message } from './message.ts';
 
-/** A message of both sides, or of one. */
+/** A message with its counterpart on the other side, or with null if it has none. */
 export type Pair<M> =
   | { readonly a: M; readonly b: M }
   | { readonly a: M; readonly b: null }
   | { readonly a: null; readonly b: M };
 
 export interface PairingRules<M> {
-  /** One pass for each function, over the messages that are still single. It gives the keys of a message. */
+  /**
+   * Each function returns the keys of a message. There is one pass for each function, over the messages that are still
+   * unpaired.
+   */
   readonly passes: readonly ((message: M) => readonly string[])[];
   readonly timeOf: (message: M) => number;
-  /** Whether two messages with a common key, `distanceMs` apart, are about the same incident. */
+  /** Returns whether two messages that share a key and are `distanceMs` apart are about the same incident. */
   readonly canPair: (a: M, b: M, distanceMs: number) => boolean;
   /**
-   * A message has two neighbours on the other side. `nearest`: it takes the nearer one. Otherwise, for passes with
-   * one key for each message: it takes the earlier one if that is within so many milliseconds, so that a side with a
-   * constant delay has no differences.
+   * How to choose between the earlier and the later candidate on the other side. `nearest` takes the nearer candidate.
+   * `earlierWithinMs` takes the earlier candidate if it is within that time, so that a side with a constant delay shows
+   * no differences; it needs passes with one key for each message.
    */
   readonly prefer: 'nearest' | { readonly earlierWithinMs: number };
 }
@@ -57,7 +60,10 @@ function singles<M>(as: readonly M[], bs: readonly M[]): readonly Pair<M>[] {
   return [...as.map((a) => ({ a, b: null })), ...bs.map((b) => ({ a: null, b }))];
 }
 
-/** Only neighbours are candidates, so that a repeat that one side lacks does not shift all later ones. */
+/**
+ * Pairs the closest messages first. Only direct neighbours in time are candidates, so that a repeat that one side lacks
+ * does not shift all later pairs.
+ */
 function nearestFirst<M>(
   as: readonly M[],
   bs: readonly M[],
@@ -87,7 +93,10 @@ function nearestFirst<M>(
   return [...pairs, ...singles(as.filter(isSingle), bs.filter(isSingle))];
 }
 
-/** Walks both sides in the order of time. A message stays single if its successor is nearer to the other side's. */
+/**
+ * Walks both sides in time order. A message stays unpaired if the next message on its side is closer to the candidate
+ * on the other side.
+ */
 function inOrder<M>(
   as: readonly M[],
   bs: readonly M[],
@@ -117,7 +126,7 @@ function inOrder<M>(
   });
 }
 
-/** The items of each key, in their order. */
+/** Groups items by key, keeping their order. */
 export function byKey<Item>(items: readonly Item[], keysOf: KeysOf<Item>): Map<string, Item[]> {
   const all = new Map<string, Item[]>();
   for (const item of items) {
@@ -130,7 +139,7 @@ export function byKey<Item>(items: readonly Item[], keysOf: KeysOf<Item>): Map<s
   return all;
 }
 
-/** The position of the first item whose time is `at` or later, by binary search. */
+/** Returns the position of the first item whose time is `at` or later. The items must be sorted by time. */
 export function firstFrom<Item>(
   items: readonly Item[],
   at: number,

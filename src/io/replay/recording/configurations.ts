@@ -1,8 +1,8 @@
 /**
- * The applied configurations of a recorded log, in order.
+ * Lists the configurations that were applied in a recorded log, in order.
  *
- * Promise: only one is in memory at a time, for any number of reloads. If entries are missing, the
- * configuration comes from the next snapshot.
+ * Only one configuration is in memory at a time, however many reloads there were. If entries are missing, the
+ * configuration is taken from the next snapshot.
  */
 
 import { actorText, type Actor } from '../../../commands/actor.ts';
@@ -16,17 +16,17 @@ import { COMMANDS } from './fold.ts';
 import { recordedState, type Recording } from './recording.ts';
 
 export interface RecordedConfiguration {
-  /** From 1, in the order of the log. */
+  /** The position of this configuration in the log, counted from 1. */
   readonly number: number;
   readonly index: number;
   readonly at: number;
-  /** Who applied it; empty where that was not recorded. */
+  /** Who applied the configuration; empty if that was not recorded. */
   readonly by: string;
   readonly command: Omit<ApplyConfig, 'kind' | 'actor'>;
 }
 
 export interface ConfigurationsRead {
-  /** What of the log could not be read: there may have been others. */
+  /** Describes each part of the log that could not be read. Such a part may have held further configurations. */
   readonly damages: string[];
 }
 
@@ -40,7 +40,7 @@ export async function* configurationsOf(
   }
 }
 
-/** A command that configures, or entries that are missing and may have done so. */
+/** A command that changes the configuration, or a run of missing entries that may have changed it. */
 export type Configuring =
   | {
       readonly kind: 'command';
@@ -51,9 +51,9 @@ export type Configuring =
     }
   | (Gap & {
       readonly kind: 'gap';
-      /** That of the snapshot behind them. */
+      /** The state in the snapshot after the missing entries, or null if there is none. */
       readonly state: State | null;
-      /** The last configuration that they applied, if that snapshot still has it. */
+      /** The last configuration that the missing entries applied, if that snapshot still has it. */
       readonly lost: RecordedConfiguration | null;
     });
 

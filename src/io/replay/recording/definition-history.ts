@@ -1,8 +1,9 @@
 /**
- * The reloads and the changes of the API in a recorded log, in order, each with the definitions after it.
+ * Lists the reloads and the API's changes of definitions in a recorded log, in order, each with the definitions after
+ * it.
  *
- * Promise: only these commands are folded, so it costs little more than to read the log. A change that was refused is
- * not listed, unless missing entries hide whether it was.
+ * Only these commands are folded, so this costs little more than reading the log. A rejected change is not listed,
+ * unless missing entries make it impossible to tell that it was rejected.
  */
 
 import { INITIAL_STATE } from '../../../projections/initial.ts';
@@ -26,14 +27,14 @@ import type { WithDefinitions } from './definitions.ts';
 import type { Recording } from './recording.ts';
 
 export interface Revision {
-  /** The file in force. It was applied by this entry if `isReload`. */
+  /** The configuration file in force. If `isReload` is true, this entry applied it. */
   readonly file: RecordedConfiguration;
   readonly isReload: boolean;
   readonly index: number;
   readonly at: number;
   readonly by: string;
   readonly events: readonly EventOf<'definition'>[];
-  /** Null where missing entries hide the definitions. */
+  /** The definitions after the change; null if they are unknown because entries are missing. */
   readonly state: WithDefinitions | null;
 }
 
@@ -81,13 +82,16 @@ const EMPTY: State = { ...INITIAL_STATE, reducers: { version: RULES.definitions.
 
 class DefinitionsFold {
   #projection: Projection | null = new Projection(EMPTY);
-  /** The entry after which the projection's state holds; a snapshot may lie ahead of the log. */
+  /**
+   * The index of the last change that the projection's state includes. After a snapshot is loaded, this may be ahead of
+   * the entry being read.
+   */
   #index = 0;
-  /** A file is folded only when a definition needs it. */
+  /** The last reload, if it has not been folded yet. Folding a file is put off until a definition needs it. */
   #waiting: Entry | null = null;
   #hasDefinitions = false;
 
-  /** Null where no snapshot follows the missing entries. */
+  /** Continues after missing entries. `state` is the state in the next snapshot, or null if no snapshot follows. */
   resumeFrom(state: State | null): void {
     this.#waiting = null;
     this.#projection = null;

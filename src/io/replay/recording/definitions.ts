@@ -1,4 +1,6 @@
-/** The definitions of the API in a state, in the form that a `define` command gives them. */
+/**
+ * Extracts from a state the definitions that were made through the API, in the form that a `define` command carries.
+ */
 
 import {
   DEFINITION_KINDS,
@@ -20,7 +22,7 @@ interface Named {
 
 const byName = new WeakMap<readonly Named[], ReadonlyMap<string, Named>>();
 
-/** Null where the API does not own the name. */
+/** Returns the definition of this kind and name, or null if the API does not own that name. */
 export function definitionIn(
   { config, definitions }: WithDefinitions,
   { kind, name }: Pick<DefinitionChange, 'kind' | 'name'>,
@@ -40,7 +42,7 @@ export function definitionIn(
 /** A change that creates or replaces a definition. */
 export type Put = DefinitionChange & { readonly definition: Definition };
 
-/** All of them, in the order of the configuration. */
+/** Returns all definitions that the API owns, in the order of the configuration. */
 export function definitionsIn(state: WithDefinitions): readonly Put[] {
   const config = state.config?.command.config;
   if (config === undefined) return [];
@@ -54,7 +56,10 @@ export function definitionsIn(state: WithDefinitions): readonly Put[] {
   );
 }
 
-/** As they were written, with their secrets, in the sections of a file. */
+/**
+ * Arranges definitions as the sections of a configuration file. They appear as they were written, including their
+ * secrets.
+ */
 export function sectionsOf(puts: readonly Put[]): Readonly<Record<string, readonly object[]>> {
   const sections: Record<string, object[]> = {};
   for (const { definition, kind, name } of puts) {

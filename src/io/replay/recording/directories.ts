@@ -1,9 +1,11 @@
-/** Which data directories a text names: the tools take those of several members instead of one. */
+/**
+ * Parses the argument that names data directories. The history tools accept the directories of several members at once.
+ */
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 
-/** Absolute paths. They are separated by commas; one whose name has a comma is taken as it is. */
+/** Splits a comma-separated list into absolute paths. If the whole string is an existing path, it is not split. */
 export function directoriesIn(given: string): readonly string[] {
   const isOne = !given.includes(',') || existsSync(given);
   const named = isOne ? [given] : given.split(',').filter((each) => each !== '');

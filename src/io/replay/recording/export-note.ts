@@ -1,4 +1,4 @@
-/** The description of an exported store, in `export.json`. */
+/** Reads `export.json`, the file that describes an exported store. */
 
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
@@ -7,19 +7,19 @@ export const EXPORT_FILE = 'export.json';
 
 export interface ExportNote {
   readonly schema: 'tocsin.export/1';
-  /** The entries that it holds; the state before the first is its oldest snapshot. */
+  /** The range of entries in the export. Its oldest snapshot holds the state before `firstIndex`. */
   readonly firstIndex: number;
   readonly lastIndex: number;
   readonly clusterId: string;
-  /** Who led at its first entry; absent where that is not known, or names are replaced. */
+  /** The leader at the first entry. Absent if the leader is unknown, or if the export is redacted. */
   readonly leader?: string | undefined;
-  /** The version that wrote it. */
+  /** The version of Tocsin that wrote the export. */
   readonly build: string;
-  /** Whether labels, names and texts are replaced: then its hashes are those of the replaced content. */
+  /** Whether labels, names and other strings were replaced. If so, the export's hashes cover the replaced content. */
   readonly isRedacted: boolean;
 }
 
-/** Null where the directory is that of a node. */
+/** Returns the description of an export, or null if the directory is not an export. */
 export async function exportNoteIn(directory: string): Promise<ExportNote | null> {
   try {
     const note = JSON.parse(
@@ -32,7 +32,7 @@ export async function exportNoteIn(directory: string): Promise<ExportNote | null
   }
 }
 
-/** Notes about those of some directories that are exports. */
+/** Returns a note for the user about each directory that is an export. */
 export async function exportNotesOf(directories: readonly string[]): Promise<readonly string[]> {
   const notes: string[] = [];
   for (const directory of directories) {

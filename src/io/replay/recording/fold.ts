@@ -1,9 +1,9 @@
 /**
- * The fold of a recorded log: each state, and the effects of each entry.
+ * Folds a recorded log, giving the state and the transitions after each entry.
  *
- * Promise: it is the fold of the node, over the same bytes. Where entries are missing the state is
- * not known, and is not guessed: what was recorded is still given, without transitions, until a
- * snapshot is taken up. It reads no files and prints nothing.
+ * It runs the same fold as a node, over the same bytes. After missing entries the state is unknown and is never
+ * guessed: the recorded commands are still returned, without transitions, until a snapshot is loaded. This file reads
+ * no files and prints nothing.
  */
 
 import { readingsIn, type Batch } from '../../../commands/command.ts';
@@ -14,27 +14,30 @@ import { Projection } from '../../../projections/projection.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Transition } from '../../../projections/transitions.ts';
 
-/** An entry that holds commands, and what they did. */
+/** An entry that holds commands, together with the effects of those commands. */
 export interface Folded {
   readonly index: number;
   readonly term: number;
-  /** Where the state is known, a refresh is given as its push, which a state without that alert can fold too. */
+  /**
+   * The commands. If the state is known, each refresh is expanded to the full push, so that a state without that alert
+   * can fold it too.
+   */
   readonly batch: Batch;
-  /** The states around it; null where the state is not known. */
+  /** The states before and after the entry; null if the state is unknown. */
   readonly before: State | null;
   readonly after: State | null;
   readonly transitions: readonly Transition[];
 }
 
-/** What has been folded so far. */
+/** Counts what has been folded so far. */
 export interface Tally {
   entries: number;
   readings: number;
   firstIndex: number;
   lastIndex: number;
-  /** The time of the oldest entry that has one; 0 before it. */
+  /** The time of the first entry with commands; 0 until such an entry is folded. */
   firstAt: number;
-  /** The time of the newest entry that has one; 0 before the first. */
+  /** The time of the latest entry with commands; 0 until such an entry is folded. */
   lastAt: number;
 }
 
@@ -47,16 +50,16 @@ export class Fold {
     firstAt: 0,
     lastAt: 0,
   };
-  /** The last index that is folded; the state is that after it. */
+  /** The index of the last entry that was folded. */
   #index = 0;
   #projection: Projection | null = new Projection(INITIAL_STATE);
 
-  /** The state after the last entry, or null where it is not known. */
+  /** The state after the last entry, or null if it is unknown. */
   get state(): State | null {
     return this.#projection?.state ?? null;
   }
 
-  /** The id of a series, or -1. */
+  /** Returns the id of a series, or -1 if the series or the state is unknown. */
   seriesId(name: string): number {
     return this.#projection?.seriesId(name) ?? -1;
   }
@@ -72,15 +75,15 @@ export class Fold {
     this.#projection = new Projection(state);
   }
 
-  /** Entries up to `index` are missing: what they did is not known. */
+  /** Marks the state as unknown, because the entries up to `index` are missing. */
   invalidate(index: number): void {
     this.#index = index;
     this.#projection = null;
   }
 
   /**
-   * Folds the next entry; null when it holds no commands. Throws MalformedCommand when it cannot
-   * be decoded, and whatever the reducers throw; the state is lost in both cases.
+   * Folds the next entry. Returns null if the entry holds no commands. Throws MalformedCommand if it cannot be decoded,
+   * and passes on errors of the reducers. After an error the state is unknown.
    */
   entry({ index, term, type, data }: LogEntry): Folded | null {
     this.#index = index;
@@ -109,9 +112,12 @@ export class Fold {
   }
 }
 
-/** The types of entries in the log, as src/io/node/consensus/entries.ts numbers them for ever. */
+/**
+ * The type of a log entry that holds commands. src/io/node/consensus/entries.ts assigns these numbers, which never
+ * change.
+ */
 export const COMMANDS = 1;
-/** Entries of consensus itself: a leader's first, and changes of membership. */
+/** The types of Raft's own entries: a leader's first entry, and a change of membership. */
 const CONSENSUS: ReadonlySet<number> = new Set([2, 3]);
 
 const NONE: readonly Transition[] = [];

@@ -1,8 +1,9 @@
 /**
- * One log out of those of several members: what is missing or damaged in the first is taken from the others.
+ * Reads the logs of several members as one log. Entries that are missing or damaged in the first log are taken from the
+ * others.
  *
- * Promise: an entry is taken from another member only where the hash chains of both agree behind it, so it is
- * the entry that the first one had. Entries are held one at a time.
+ * An entry is taken from another member only if both logs have the same hash chain at a later index, which proves that
+ * the first log had the same entry. Only one entry is held in memory at a time.
  */
 
 import type { ReadModules } from '../../../log/disk.ts';
@@ -13,8 +14,8 @@ import { readLog, type LogItem, type LogRange } from '../../../log/read-log.ts';
 type EntryItem = Extract<LogItem, { readonly kind: 'entry' }>;
 
 /**
- * The entries of a range. `logs` begins with the one that is the most up to date. `healed` gets a sentence for
- * each stretch that came from another log, once.
+ * Yields the entries of a range. The most up-to-date log must be first in `logs`. For each run of entries that is taken
+ * from another log, one sentence is added to `healed`.
  */
 export async function* readJoined(
   range: LogRange,
@@ -35,7 +36,7 @@ export async function* readJoined(
     else {
       const hole = { from: next, to: item.entry.index - 1 };
       if (hole.from <= hole.to) {
-        // The entry is a view of a buffer that stays as it is while others are read.
+        // `item` is a view of a buffer, which stays valid while the other logs are read.
         next = yield* fill(hole, item, { first, others, problems, healed });
       }
       if (next === item.entry.index) noteHealed(problems, first, healed);
@@ -71,7 +72,10 @@ interface Hole {
   readonly to: number;
 }
 
-/** Gives what the others have of a hole that ends somewhere before `behind`; returns the next index wanted. */
+/**
+ * Yields the entries of a hole that the other logs have. `behind` is an entry of the first log after the hole. Returns
+ * the index of the next entry that is needed.
+ */
 async function* fill(
   { from, to }: Hole,
   behind: EntryItem,
@@ -106,7 +110,7 @@ function follows(
   return equal(chainAfter(before, entry, digest), chain);
 }
 
-/** Whether a log has this entry, and therefore the same entries before it. */
+/** Returns whether a log has this entry with the same hash chain, and therefore the same entries before it. */
 async function holds(log: ReadModules, { chain, entry }: EntryItem): Promise<boolean> {
   const found = await firstEntryOf({ from: entry.index, to: entry.index }, log);
   return found !== null && equal(found.chain, chain);
@@ -135,7 +139,10 @@ export function equal(a: Uint8Array, b: Uint8Array): boolean {
   return a.length === b.length && a.every((byte, i) => byte === b[i]);
 }
 
-/** The term and index of the last entry of a log: of two logs, the greater one has all that was committed. */
+/**
+ * Returns the term and index of a log's last entry. Of two logs, the log with the greater term and index has all
+ * committed entries.
+ */
 export async function lastOf(
   log: ReadModules,
   segments: readonly number[],

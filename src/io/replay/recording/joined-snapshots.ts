@@ -1,7 +1,8 @@
 /**
- * The snapshots of several members as one store: a page that one of them cannot read is taken from another.
+ * Reads the snapshots of several members as one store. A page that cannot be read from one member is taken from
+ * another.
  *
- * Promise: a page is known by its hash, so it does not matter whose it is.
+ * A page is identified by its hash, so it does not matter which member supplies it.
  */
 
 import { existsSync } from 'node:fs';
@@ -14,7 +15,10 @@ import {
 } from '../../snapshots/read-only.ts';
 import { directoriesIn } from './directories.ts';
 
-/** Opens the snapshots of all directories that a text names; one of them is enough. */
+/**
+ * Opens the snapshots of all directories in the comma-separated list `given`. It succeeds if at least one directory has
+ * snapshots.
+ */
 export async function openSnapshotsOf(given: string): Promise<OpenedReadOnlySnapshots> {
   const all = await Promise.all(directoriesIn(given).map(openSnapshotsReadOnly));
   const stores = all.flatMap((each) => (each.ok ? [each.snapshots] : []));
@@ -31,14 +35,14 @@ export async function openSnapshotsOf(given: string): Promise<OpenedReadOnlySnap
   return all[0] ?? { ok: false, code: 'missing', message: 'no directory is named' };
 }
 
-/** What is wrong with directories of these clusters instead of one; null for nothing. */
+/** Returns an error message if the ids belong to different clusters, or else null. */
 export function clustersProblem(ids: ReadonlySet<string>): string | null {
   const origins = new Set(Array.from(ids, (id) => epochOf(id).origin));
   if (origins.size < 2) return null;
   return `these are directories of different clusters (${[...ids].join(', ')}): name those of one`;
 }
 
-/** By the newest snapshot that can be read; nothing where there is none. */
+/** Returns the cluster id in the newest readable snapshot, or an empty list if no snapshot is readable. */
 async function clusterOf(store: ReadOnlySnapshots): Promise<readonly string[]> {
   for (const index of (await store.list()).indexes) {
     const read = await store.manifest(index);
@@ -47,10 +51,13 @@ async function clusterOf(store: ReadOnlySnapshots): Promise<readonly string[]> {
   return [];
 }
 
-/** Opens them where the log of a directory serves as well: a store that is missing or unreadable has no snapshots. */
+/**
+ * Opens the snapshots for a tool that can also work from the log alone. If a directory has a log, a missing or
+ * unreadable store is treated as an empty store.
+ */
 export async function openSnapshotsOrNone(given: string): Promise<{
   readonly opened: OpenedReadOnlySnapshots;
-  /** Why there are none; null where there is a store. */
+  /** Why an empty store was substituted; null if it was not. */
   readonly lacks: { readonly message: string; readonly isDamage: boolean } | null;
 }> {
   const opened = await openSnapshotsOf(given);
@@ -83,7 +90,7 @@ export function joinSnapshots(stores: readonly ReadOnlySnapshots[]): ReadOnlySna
       const indexes = new Set(listings.flatMap((listing) => listing.indexes));
       return {
         indexes: [...indexes].sort((a, b) => b - a),
-        // What one has lost, another one still has.
+        // Report no problem if any store is intact, because it has what the others have lost.
         problems: listings.some(({ problems }) => problems.length === 0)
           ? []
           : listings.flatMap(({ problems }) => problems),

@@ -1,22 +1,23 @@
 /**
- * Who led when an entry was appended. The state does not say, so this reads the log of that term.
+ * Finds the node that was leader when an entry was appended. The state does not record the leader, so this searches the
+ * log of that term.
  *
- * Promise: reads a few segments, however long the term has lasted.
+ * It reads only a few segments, however long the term lasted.
  */
 
 import { decodeBatch } from '../../../log/codec.ts';
 import { COMMANDS } from './fold.ts';
 import type { Recording } from './recording.ts';
 
-/** Segments that are searched from the first one that the log has of a term. */
+/** The most segments that are searched, starting with the segment in which the term begins. */
 const SEGMENTS_MAX = 4;
 
-/** The name of the node; null where the log does not show it. */
+/** Returns the name of the leader at `index`, or null if the log does not show it. */
 export async function leaderAt(recording: Recording, index: number): Promise<string | null> {
   const { exportedLeader, segments } = recording;
   const term = await termFrom(recording, index);
   if (term === null) return null;
-  // The last segment that begins in an earlier term has the beginning of this one.
+  // Search for the last segment that begins in an earlier term. This term begins in that segment.
   let [low, high] = [0, segments.length - 1];
   while (low < high) {
     const middle = Math.ceil((low + high) / 2);
@@ -31,7 +32,8 @@ export async function leaderAt(recording: Recording, index: number): Promise<str
     if (entry.index === segments[0] && exportedLeader !== null) return exportedLeader;
     if (entry.term > term || entry.index >= until) break;
     if (entry.type !== COMMANDS) continue;
-    // Only a leader makes attempts, so one names it where the beginning of its term is gone.
+    // Only the leader makes attempts, so an attempt identifies the leader even if the start of its term has been
+    // compacted away.
     for (const command of decodeBatch(entry.data).commands) {
       if (command.kind === 'lead' || command.kind === 'attempt') return command.node;
     }
