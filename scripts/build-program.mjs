@@ -34,7 +34,8 @@ export async function buildProgram() {
   const minify = {
     mangle: { toplevel: false, keepNames: { function: true, class: true } },
     compress: false,
-    codegen: { removeWhitespace: false },
+    // V8 keeps the text of every module in memory, at two bytes a character if any character is not Latin-1.
+    codegen: { removeWhitespace: false, asciiOnly: true },
   };
   await bundle(programs, path.join(dist, 'io/bundle'), ssr, { comments, minify });
   await bundle(modules(), dist, { external: true }, { preserveModules: true });

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { LIMITS } from '../../commands/limits.ts';
 import { checkFields } from './checks/fields.ts';
 import { deliveryFailuresFields } from './sections/delivery-failures.ts';
-import { list, maps, maybe, text } from '../schema/fields.ts';
+import { lazy, list, maps, maybe, text } from '../schema/fields.ts';
 import { globalFields } from '../schema/global.ts';
 import { heartbeatFields } from './sections/heartbeats.ts';
 import { hostedGraphiteFields } from './sections/hosted-graphite.ts';
@@ -28,7 +28,7 @@ const intervals = maybe(maps(intervalFields()));
 export const ALERTMANAGER_SECTIONS = {
   global: maybe(globalFields),
   route: routeFields(labels),
-  receivers: maybe(maps(receiverFields(labels, 'receivers'))),
+  receivers: lazy(() => maybe(maps(receiverFields(labels, 'receivers')))),
   inhibit_rules: maybe(maps(inhibitFields(labels))),
   time_intervals: intervals,
   mute_time_intervals: intervals,
@@ -41,10 +41,10 @@ export const IGNORED_SECTIONS = { tracing: maybe(z.unknown()), event_recorder: m
 export const SECTIONS = {
   ...ALERTMANAGER_SECTIONS,
   monitors: maybe(list(monitorFields)),
-  checks: maybe(list(checkFields(labels))),
-  heartbeats: maybe(list(heartbeatFields(labels))),
-  people: maybe(maps(receiverFields(labels, 'people'))),
-  schedules: maybe(maps(scheduleFields())),
+  checks: lazy(() => maybe(list(checkFields(labels)))),
+  heartbeats: lazy(() => maybe(list(heartbeatFields(labels)))),
+  people: lazy(() => maybe(maps(receiverFields(labels, 'people')))),
+  schedules: lazy(() => maybe(maps(scheduleFields()))),
   escalations: maybe(maps(escalationFields)),
   ack_timeout: maybe(period),
   ...LIMIT_FIELDS,

@@ -8,7 +8,6 @@
  */
 
 import { dirname } from 'node:path';
-import { getRounds } from 'bcryptjs';
 import { LIMITS } from '../../commands/limits.ts';
 import {
   exclusive,
@@ -168,7 +167,7 @@ const bcryptHash = leaf((value) => {
   if (!BCRYPT.test(value)) {
     return bad('is not a bcrypt hash', 'make one with htpasswd -nBC 10 "" | tr -d ":\\n"');
   }
-  const cost = getRounds(value);
+  const cost = Number(value.split('$')[2]);
   return cost >= 4 && cost <= BCRYPT_COST_MAX
     ? good(value)
     : bad(

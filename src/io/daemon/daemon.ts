@@ -47,7 +47,7 @@ import { Cleanups } from './process/cleanups.ts';
 import { EXIT, type ExitCode } from './process/exit.ts';
 import { diskStartupError, exitOf, logFailure, storageError } from './process/failure.ts';
 import { withFlagNames } from './process/flag-names.ts';
-import { memoryShares } from './process/memory-shares.ts';
+import { letYoungGenerationGrow, memoryShares } from './process/memory-shares.ts';
 import { StartupError } from './process/startup-error.ts';
 import { realClock, realRandom, stderrLogger, SYSTEM_PORTS } from './process/system-ports.ts';
 import { VERSION } from './version.ts';
@@ -373,9 +373,22 @@ class Daemon {
       transport,
     });
     this.#node = node;
+    this.#preloadIntegrations(node);
     transport.enterCluster(clusterId);
+    letYoungGenerationGrow(this.#options.memoryLimitBytes ?? null);
     node.start();
     return node;
+  }
+
+  /** Loads the packages of an integration type once the cluster's configuration uses that type. */
+  #preloadIntegrations(node: Node): void {
+    let seen: unknown;
+    node.onApplied(() => {
+      const receivers = node.view().state.config?.command.config.receivers;
+      if (receivers === undefined || receivers === seen) return;
+      seen = receivers;
+      this.#notifiers.preload(receivers);
+    });
   }
 
   /** Lets this node and the other members find each other at their present addresses. */

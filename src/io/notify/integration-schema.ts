@@ -13,6 +13,7 @@ import {
   fields,
   flag,
   goDuration,
+  lazy,
   maybe,
   refuse,
   secret,
@@ -91,9 +92,10 @@ export function integrationSchema<
     ...(isHttp ? { http_config: maybe(httpConfig) } : {}),
     ...(hasTimeout ? { timeout: maybe(goDuration) } : {}),
   };
-  const file = fields({ ...keys, ...common }).superRefine((given, context) =>
-    definition.check?.(given as Given<S> & CommonKeys, context),
-  );
+  const file = () =>
+    fields({ ...keys, ...common }).superRefine((given, context) =>
+      definition.check?.(given as Given<S> & CommonKeys, context),
+    );
   return {
     type,
     sendResolved,
@@ -104,47 +106,51 @@ export function integrationSchema<
       ...(definition.plainKeys ?? []),
     ],
     warning: (settings) => definition.warning?.(settings) ?? null,
-    item: file.transform((read) => {
-      const given = read as Given<S> & CommonKeys & { readonly timeout?: number };
-      return {
-        sendResolved: given.send_resolved,
-        settings: (global: GlobalSettings): Parsed<SettingsOf<S, D, H>> => {
-          const inherited = definition.fromGlobal?.(given, global) ?? good({});
-          if (!inherited.ok) return inherited;
-          const isInherited = (key: string): boolean =>
-            (inherited.value as Readonly<Record<string, unknown>>)[key] !== undefined;
-          // An empty text is a text, but where `global` has another: there Go takes it for none.
-          const own = Object.keys(keys)
-            .map((key) => [key, given[key]] as const)
-            .filter(([key, value]) => !(value === '' && isInherited(key)));
-          return good({
-            ...defaults,
-            ...(isHttp
-              ? {
-                  timeout_ms: given.timeout ?? 0,
-                  http_config: given.http_config ?? global.http_config ?? {},
-                }
-              : {}),
-            ...defined(Object.entries(inherited.value)),
-            ...defined(own),
-          } as unknown as SettingsOf<S, D, H>);
-        },
-      };
-    }),
-    stored: z.object({
-      ...Object.fromEntries(
-        Object.entries(keys).map(([key, schema]) => {
-          const form = storedForm(schema);
-          return [key, key in defaults ? form.default((defaults as Given<S>)[key]) : form];
-        }),
-      ),
-      ...(isHttp
-        ? {
-            timeout_ms: z.number().default(0),
-            http_config: storedForm(httpConfig).default({} as z.infer<typeof httpConfig>),
-          }
-        : {}),
-    }) as unknown as z.ZodType<SettingsOf<S, D, H>>,
+    item: lazy(() =>
+      file().transform((read) => {
+        const given = read as Given<S> & CommonKeys & { readonly timeout?: number };
+        return {
+          sendResolved: given.send_resolved,
+          settings: (global: GlobalSettings): Parsed<SettingsOf<S, D, H>> => {
+            const inherited = definition.fromGlobal?.(given, global) ?? good({});
+            if (!inherited.ok) return inherited;
+            const isInherited = (key: string): boolean =>
+              (inherited.value as Readonly<Record<string, unknown>>)[key] !== undefined;
+            // An empty text is a text, but where `global` has another: there Go takes it for none.
+            const own = Object.keys(keys)
+              .map((key) => [key, given[key]] as const)
+              .filter(([key, value]) => !(value === '' && isInherited(key)));
+            return good({
+              ...defaults,
+              ...(isHttp
+                ? {
+                    timeout_ms: given.timeout ?? 0,
+                    http_config: given.http_config ?? global.http_config ?? {},
+                  }
+                : {}),
+              ...defined(Object.entries(inherited.value)),
+              ...defined(own),
+            } as unknown as SettingsOf<S, D, H>);
+          },
+        };
+      }),
+    ),
+    stored: z.lazy(() =>
+      z.object({
+        ...Object.fromEntries(
+          Object.entries(keys).map(([key, schema]) => {
+            const form = storedForm(schema);
+            return [key, key in defaults ? form.default((defaults as Given<S>)[key]) : form];
+          }),
+        ),
+        ...(isHttp
+          ? {
+              timeout_ms: z.number().default(0),
+              http_config: storedForm(httpConfig).default({} as z.infer<typeof httpConfig>),
+            }
+          : {}),
+      }),
+    ) as unknown as z.ZodType<SettingsOf<S, D, H>>,
   };
 }
 

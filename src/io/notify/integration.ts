@@ -91,6 +91,8 @@ export interface Integration<Settings> {
   readonly repeatability: Repeatability;
   /** Whether a program reads the labels, which must then be the labels that silences and the API have. */
   sendsStoredLabels?(settings: Settings): boolean;
+  /** Loads the packages that only this type needs, so that its first notification does not wait for them. */
+  preload?(): Promise<unknown>;
   /**
    * One attempt. Rejects with a `TemplateError` of `texts.exact` alone: any other fault is a result. It
    * calls `delivery.confirm` after it has connected, and writes the first byte only while the

@@ -5,6 +5,7 @@
  * was being sent has its result. The notifiers of a shadow never open a socket or a file.
  */
 
+import type { Config } from '../../commands/config.ts';
 import { Canceller, type Cancellation } from '../lib/cancellation.ts';
 import { KeptConnections } from '../http-client/kept-connections.ts';
 import type { Line } from '../http-client/line.ts';
@@ -36,6 +37,8 @@ export type NotifiersModules = Pick<IntegrationContext, 'clock' | 'zones' | 'onO
 
 export interface Notifiers {
   readonly byType: ReadonlyMap<string, Notifier>;
+  /** Starts to load the packages that the integrations of these receivers need. */
+  preload(receivers: Config['receivers']): void;
   /** Aborts what is being sent and waits for the results. */
   close(): Promise<void>;
 }
@@ -95,6 +98,16 @@ export function createNotifiers(
         },
       ]),
     ),
+    preload: (receivers) => {
+      for (const integration of INTEGRATIONS) {
+        if (integration.preload === undefined) continue;
+        const isUsed = receivers.some(({ integrations }) =>
+          integrations.some(({ type }) => type === integration.schema.type),
+        );
+        // If the load fails, the attempt to send reports the error.
+        if (isUsed) integration.preload().catch(() => undefined);
+      }
+    },
     close: async () => {
       closed = true;
       for (const ends of running.keys()) ends.abort();

@@ -152,6 +152,13 @@ export function maybe<T>(schema: z.ZodType<T>): z.ZodType<T | undefined> {
   return withStoredForm(read, () => storedForm(schema).optional());
 }
 
+/** Returns a schema that calls `build` on first use. A node would otherwise keep large schemas that it never uses. */
+export function lazy<T>(build: () => z.ZodType<T>): z.ZodType<T> {
+  let built: z.ZodType<T> | undefined;
+  const schema = (): z.ZodType<T> => (built ??= build());
+  return writtenAs(z.lazy(schema), () => jsonSchemaOf(schema()));
+}
+
 const secretForms = new WeakMap<z.ZodType, z.ZodType>();
 
 /**

@@ -14,7 +14,6 @@ import { proposeInTurn } from '../../http/proposals.ts';
 import { importCommands } from '../../http/tocsin/import.ts';
 import { carryOver, type CarryOverModules } from '../merge/carry-over.ts';
 import type { DaemonOptions } from '../options.ts';
-import { readStorage } from './alertmanager-files.ts';
 import type { Storage } from './storage.ts';
 
 type TakeOverOptions = Pick<DaemonOptions, 'classicNames' | 'dataDirectory'>;
@@ -46,6 +45,8 @@ async function importAlertmanager(
   { classicNames, dataDirectory: folder }: TakeOverOptions,
   { logger, node, signal }: CarryOverModules,
 ): Promise<void> {
+  // Loaded on use, because protobufjs takes memory and few nodes ever need it.
+  const { readStorage } = await import('./alertmanager-files.ts');
   const stored = await readStorage(folder).catch((error: Error) => error);
   if (stored === null) return;
   if (stored instanceof Error) {

@@ -44,13 +44,24 @@ export function memoryShares(limitBytes: number | null = null): MemoryShares {
 }
 
 /**
- * Call it before the daemon is loaded, which enlarges the young generation to up to 128 MiB where V8
- * does not know the limit. The sizes of the heap cannot be set once a process runs, but their growth can.
+ * Sets V8's flags for the memory limit. Call it before the daemon is loaded. The sizes of the heap cannot be set once a
+ * process runs, but their growth can.
+ *
+ * The young generation keeps its size until {@link letYoungGenerationGrow}. Nearly all objects that are created during the
+ * start survive, so V8 would enlarge it to 32 MiB or more, which an idle node does not need.
  */
 export function tuneHeapFor(limitBytes: number | null): void {
-  if (limitBytes === null || limitBytes >= 1024 * MIB) return;
   setFlagsFromString('--semi-space-growth-factor=1');
-  if (limitBytes >= OPTIMIZING_FROM_BYTES) return;
+  if (limitBytes === null || limitBytes >= OPTIMIZING_FROM_BYTES) return;
   setFlagsFromString('--no-turbofan');
   setFlagsFromString('--max-optimized-bytecode-size=0');
+}
+
+/**
+ * Restores V8's default, under which the young generation doubles as the load grows. Does nothing under a memory limit
+ * of less than 1 GiB, because V8 may not know the limit and would take up to 128 MiB.
+ */
+export function letYoungGenerationGrow(limitBytes: number | null): void {
+  if (limitBytes === null || limitBytes >= 1024 * MIB)
+    setFlagsFromString('--semi-space-growth-factor=2');
 }

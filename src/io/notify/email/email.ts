@@ -11,6 +11,7 @@ import { readTls } from '../../http-client/settings.ts';
 import { readSecret, UnsendableText, UnusableSetting } from '../http-settings.ts';
 import type { Integration } from '../integration.ts';
 import { composeMail, readableMail, type EmailSettings } from './mail.ts';
+import { loadNodemailer } from './nodemailer.ts';
 import { sendToRest } from './recipients.ts';
 import { emailSchema } from './schema.ts';
 import { openSession, sendMail, type SmtpServer } from './smtp.ts';
@@ -21,6 +22,7 @@ const SMTPS_PORT = 465;
 export const email: Integration<EmailSettings> = {
   schema: emailSchema,
   repeatability: 'same-id',
+  preload: loadNodemailer,
   send: async (delivery, settings, { clock, texts }, signal) => {
     try {
       const mail = await composeMail(delivery, settings, texts);

@@ -5,14 +5,12 @@
  * recognises a repeated mail. Headers have no line breaks, whatever a label contains.
  */
 
-import addressparser from 'nodemailer/lib/addressparser';
-import MailComposer from 'nodemailer/lib/mail-composer';
-import { encodeWords, foldLines } from 'nodemailer/lib/mime-funcs';
 import { createHash } from 'node:crypto';
 import type { Delivery, RenderedMessage } from '../../ports/notifier.ts';
 import { UnsendableText } from '../http-settings.ts';
 import { incidentKey } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
+import { loadNodemailer, type Nodemailer } from './nodemailer.ts';
 import { DEFAULT_HTML, type emailSchema } from './schema.ts';
 
 const DEFAULT_SUBJECT = '{{ template "email.default.subject" . }}';
@@ -37,11 +35,12 @@ export async function composeMail(
   settings: EmailSettings,
   texts: NotificationTexts,
 ): Promise<Mail> {
+  const nodemailer = await loadNodemailer();
   const { exact, text } = texts;
   const { notification } = delivery;
   const fromText = exact(settings.from ?? '');
   const toText = exact(settings.to ?? '');
-  const [from, ...others] = addressesOf('from', fromText);
+  const [from, ...others] = addressesOf(nodemailer, 'from', fromText);
   if (from === undefined || others.length > 0) {
     throw new UnsendableText('from: must be one address');
   }
@@ -62,10 +61,12 @@ export async function composeMail(
     (name) => [name, taken(name.toLowerCase()) ?? usual[name] ?? ''] as const,
   ).filter(([, value]) => value.trim() !== '');
   // The composer would drop what is no address, such as `To: Ops Team`, and every Bcc.
-  const asGiven = named.filter(([name, value]) => name === 'Bcc' || addressesIn(value) === null);
+  const asGiven = named.filter(
+    ([name, value]) => name === 'Bcc' || addressesIn(nodemailer, value) === null,
+  );
   const { htmlPart, textPart } = partsOf(settings, texts);
   const thread = threadOf(delivery, settings);
-  const composer = new MailComposer({
+  const composer = new nodemailer.MailComposer({
     subject: taken('subject') ?? '',
     messageId: taken('message-id') ?? messageId(delivery, from),
     date: new Date(notification.decidedAt),
@@ -83,9 +84,9 @@ export async function composeMail(
     disableFileAccess: true,
     disableUrlAccess: true,
   });
-  const head = asGiven.map(([name, value]) => headerLine(name, value)).join('');
+  const head = asGiven.map(([name, value]) => headerLine(nodemailer, name, value)).join('');
   const bytes = Buffer.concat([Buffer.from(head), await composer.compile().build()]);
-  return { from, to: addressesOf('to', toText), bytes };
+  return { from, to: addressesOf(nodemailer, 'to', toText), bytes };
 }
 
 /** The default mail with a link also has it as text, for pagers and watches that show no HTML. */
@@ -100,7 +101,7 @@ function partsOf(
   return { htmlPart, textPart: hasLink && isDefault ? text(DEFAULT_TEXT) : own };
 }
 
-function headerLine(name: string, value: string): string {
+function headerLine({ encodeWords, foldLines }: Nodemailer, name: string, value: string): string {
   const oneLine = value.replaceAll(/[\p{Cc}\s]+/gu, ' ').trim();
   return `${foldLines(`${name}: ${encodeWords(oneLine, 'Q', 52)}`)}\r\n`;
 }
@@ -143,14 +144,14 @@ const ENTITIES: Readonly<Record<string, string>> = {
   nbsp: ' ',
 };
 
-function addressesOf(setting: string, text: string): readonly string[] {
-  const addresses = addressesIn(text);
+function addressesOf(nodemailer: Nodemailer, setting: string, text: string): readonly string[] {
+  const addresses = addressesIn(nodemailer, text);
   if (addresses !== null) return [...new Set(addresses)];
   throw new UnsendableText(`${setting}: is not an address such as team@example.com`);
 }
 
 /** Null unless the text is a list of addresses. */
-function addressesIn(text: string): readonly string[] | null {
+function addressesIn({ addressparser }: Nodemailer, text: string): readonly string[] | null {
   const addresses = addressparser(text, { flatten: true }).map(({ address }) => address);
   const isList = addresses.every((address) => /^[^\s@]+@[^\s@]+$/.test(address));
   return addresses.length > 0 && isList ? addresses : null;

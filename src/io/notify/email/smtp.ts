@@ -7,7 +7,7 @@
  * server waits for the message, if that took long.
  */
 
-import SMTPConnection from 'nodemailer/lib/smtp-connection';
+import type SMTPConnection from 'nodemailer/lib/smtp-connection';
 import { Readable } from 'node:stream';
 import type { ConnectionOptions } from 'node:tls';
 import { Canceller, type Cancellation } from '../../lib/cancellation.ts';
@@ -19,6 +19,7 @@ import type { Confirmation, DeliveryResult } from '../../ports/notifier.ts';
 import type { Clock } from '../../ports/system.ts';
 import { blankOut, printable } from '../redaction.ts';
 import type { Mail } from './mail.ts';
+import { loadNodemailer } from './nodemailer.ts';
 
 export interface SmtpServer {
   readonly host: string;
@@ -76,13 +77,14 @@ export async function openSession(
   clock: Clock,
   signal: Cancellation,
 ): Promise<SMTPConnection> {
+  const nodemailer = await loadNodemailer();
   const usesTls = isImplicitTls || requireTls;
   const options: ConnectionOptions = usesTls ? await tlsOptionsFor(host, tls) : {};
   // Nodemailer itself would ask DNS before the hosts file.
   const socket = await connectTcp({ host, port }, clock, signal).catch((error: unknown) => {
     throw signal.aborted ? error : new Error(`cannot reach ${host}:${port}: ${problemOf(error)}`);
   });
-  const connection = new SMTPConnection({
+  const connection = new nodemailer.SMTPConnection({
     // Nodemailer sends this name in the handshake unless it is an address.
     host: options.host ?? host,
     port,
