@@ -195,6 +195,12 @@ module.exports = {
       to: { path: '^src/io/', pathNot: `^src/io/(${templates}|${ports})` },
     },
     {
+      name: 'ports-know-no-lib',
+      comment: 'lib/ is written against the ports, so the ports do not import it.',
+      from: { path: '^src/io/ports/' },
+      to: { path: '^src/io/lib/' },
+    },
+    {
       name: 'sim-brings-its-own-world',
       comment:
         'The simulator runs the production node and snapshot store on its own disks, network and clock.',

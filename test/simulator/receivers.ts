@@ -9,7 +9,7 @@
 import { UNREADABLE_DETAIL, UNREADABLE_STATUS } from '../../src/commands/delivery.ts';
 import { labelPairs } from '../../src/commands/labels.ts';
 import { hashOf } from '../../src/projections/store/table.ts';
-import type { Cancellation } from '../../src/io/lib/cancellation.ts';
+import type { Cancellation } from '../../src/io/ports/cancellation.ts';
 import type {
   Delivery,
   DeliveryResult,

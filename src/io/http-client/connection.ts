@@ -8,7 +8,7 @@
 import type { X509Certificate } from 'node:crypto';
 import net from 'node:net';
 import tls from 'node:tls';
-import type { Cancellation } from '../lib/cancellation.ts';
+import type { Cancellation } from '../ports/cancellation.ts';
 import { linkedCertificates } from '../lib/net/certificate-chains.ts';
 import { lookUp } from '../lib/net/look-up.ts';
 import { AdaptiveTimeout } from '../lib/net/adaptive-timeout.ts';

@@ -1,6 +1,6 @@
 /** How an exchange ends early, and its problem as text that contains nothing of the request. */
 
-import type { Cancellation } from '../lib/cancellation.ts';
+import type { Cancellation } from '../ports/cancellation.ts';
 
 /** An exchange that this client itself has ended; the message is for users. */
 export class HttpClientError extends Error {}

@@ -8,7 +8,7 @@
  * that is replaced.
  */
 
-import type { Cancellation } from '../lib/cancellation.ts';
+import type { Cancellation } from '../ports/cancellation.ts';
 import type { Confirmation } from '../ports/notifier.ts';
 import type { Clock } from '../ports/system.ts';
 import { connect, type Connection, type Route } from './connection.ts';

@@ -7,7 +7,8 @@
  * token of a slow server is then there for the next attempt.
  */
 
-import { Canceller, type Cancellation } from '../lib/cancellation.ts';
+import { Canceller } from '../lib/cancellation.ts';
+import type { Cancellation } from '../ports/cancellation.ts';
 import { JWT_BEARER, type HttpConfig } from '../schema/http-config.ts';
 import { jsonObject } from '../lib/text/json-answer.ts';
 import { AdaptiveTimeout } from '../lib/net/adaptive-timeout.ts';

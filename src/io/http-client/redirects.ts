@@ -5,7 +5,7 @@
  * None is followed from TLS to plain text. A request loses its body only where the caller allows it.
  */
 
-import type { Cancellation } from '../lib/cancellation.ts';
+import type { Cancellation } from '../ports/cancellation.ts';
 import type { Route } from './connection.ts';
 import {
   exchange,

@@ -7,13 +7,7 @@
  * Promise: each listener is called once at most, in the order in which they were added.
  */
 
-/** Says that work must end. An `AbortSignal` is one. */
-export interface Cancellation {
-  readonly aborted: boolean;
-  readonly reason: unknown;
-  addEventListener(type: 'abort', listener: () => void): void;
-  removeEventListener(type: 'abort', listener: () => void): void;
-}
+import type { Cancellation } from '../ports/cancellation.ts';
 
 export class Canceller implements Cancellation {
   aborted = false;

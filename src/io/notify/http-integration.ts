@@ -11,7 +11,8 @@
  */
 
 import { UNREADABLE_DETAIL, UNREADABLE_STATUS } from '../../commands/delivery.ts';
-import { Canceller, type Cancellation } from '../lib/cancellation.ts';
+import { Canceller } from '../lib/cancellation.ts';
+import type { Cancellation } from '../ports/cancellation.ts';
 import type { HttpConfig } from '../schema/http-config.ts';
 import { basicAuthorization, connect, credentialsOf } from '../http-client/connection.ts';
 import { problemOf } from '../http-client/errors.ts';

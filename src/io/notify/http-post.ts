@@ -6,7 +6,7 @@
  * result (303); after 301 and 302 a POST would become a GET, and the notification would be lost.
  */
 
-import type { Cancellation } from '../lib/cancellation.ts';
+import type { Cancellation } from '../ports/cancellation.ts';
 import type { Exchanged, ExchangeModules, ExchangeOptions } from '../http-client/exchange.ts';
 import type { Headers } from '../http-client/head.ts';
 import { exchangeFollowing, type Redirect } from '../http-client/redirects.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { z } from 'zod';
-import type { Cancellation } from '../lib/cancellation.ts';
+import type { Cancellation } from '../ports/cancellation.ts';
 import type { GlobalSettings } from '../schema/global.ts';
 import type { Parsed } from '../lib/parsed.ts';
 import type { KeptConnections } from '../http-client/kept-connections.ts';

@@ -6,7 +6,8 @@
  */
 
 import type { Config } from '../../commands/config.ts';
-import { Canceller, type Cancellation } from '../lib/cancellation.ts';
+import { Canceller } from '../lib/cancellation.ts';
+import type { Cancellation } from '../ports/cancellation.ts';
 import { KeptConnections } from '../http-client/kept-connections.ts';
 import type { Line } from '../http-client/line.ts';
 import { endTokenRequests } from '../http-client/oauth2.ts';

@@ -5,7 +5,7 @@ import type { TemplateFile } from '../../commands/config.ts';
 import type { Labels } from '../../commands/labels.ts';
 import type { Receipt } from '../../commands/delivery.ts';
 import type { Notification, NotifiedAlert } from '../../projections/state.ts';
-import type { Cancellation } from '../lib/cancellation.ts';
+import type { Cancellation } from './cancellation.ts';
 
 /** The confirmation by a quorum that this process leads. */
 export interface Confirmation {

@@ -10,7 +10,8 @@
 import type SMTPConnection from 'nodemailer/lib/smtp-connection';
 import { Readable } from 'node:stream';
 import type { ConnectionOptions } from 'node:tls';
-import { Canceller, type Cancellation } from '../../lib/cancellation.ts';
+import { Canceller } from '../../lib/cancellation.ts';
+import type { Cancellation } from '../../ports/cancellation.ts';
 import { connectTcp } from '../../http-client/connection.ts';
 import { HttpClientError, problemOf } from '../../http-client/errors.ts';
 import { AdaptiveTimeout } from '../../lib/net/adaptive-timeout.ts';

@@ -5,7 +5,7 @@
 
 import { senderName } from '../../../commands/senders.ts';
 import { LEASE_MS_MAX } from '../../../projections/notifications/forwards.ts';
-import type { Cancellation } from '../../lib/cancellation.ts';
+import type { Cancellation } from '../../ports/cancellation.ts';
 import { inParts } from '../../lib/long-work.ts';
 import type { Delivery, DeliveryResult, Forwarding } from '../../ports/notifier.ts';
 import { canConnect } from '../http-integration.ts';

@@ -5,7 +5,7 @@
  * The result is `rejected` only if a URL has refused the body because of its alerts, or if every URL has refused it.
  */
 
-import type { Cancellation } from '../../lib/cancellation.ts';
+import type { Cancellation } from '../../ports/cancellation.ts';
 import type { DeliveryResult, Posting } from '../../ports/notifier.ts';
 import {
   attemptOverHttp,

@@ -3,7 +3,7 @@
  * once, and five seconds before a request is repeated.
  */
 
-import type { Cancellation } from '../../lib/cancellation.ts';
+import type { Cancellation } from '../../ports/cancellation.ts';
 import type { DeliveryResult } from '../../ports/notifier.ts';
 import type { Integration } from '../integration.ts';
 

@@ -7,7 +7,8 @@
  */
 
 import type * as providers from '@aws-sdk/credential-providers';
-import { Canceller, type Cancellation } from '../../lib/cancellation.ts';
+import { Canceller } from '../../lib/cancellation.ts';
+import type { Cancellation } from '../../ports/cancellation.ts';
 import { HttpClientError, unlessAborted } from '../../http-client/errors.ts';
 import { UnusableSetting } from '../../lib/secret-files.ts';
 import { TemporaryValues } from '../../lib/temporary-values.ts';

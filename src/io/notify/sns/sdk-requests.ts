@@ -3,7 +3,7 @@
  * rules of all connections. They take the receiver's proxy and TLS settings, and not its headers.
  */
 
-import type { Cancellation } from '../../lib/cancellation.ts';
+import type { Cancellation } from '../../ports/cancellation.ts';
 import type { HttpConfig } from '../../schema/http-config.ts';
 import { HttpClientError } from '../../http-client/errors.ts';
 import { exchange } from '../../http-client/exchange.ts';

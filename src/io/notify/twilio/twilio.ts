@@ -5,7 +5,7 @@
 
 import { basicAuthorization } from '../../http-client/connection.ts';
 import { jsonObject } from '../../lib/text/json-answer.ts';
-import type { Cancellation } from '../../lib/cancellation.ts';
+import type { Cancellation } from '../../ports/cancellation.ts';
 import type { AcceptedMessage, MessageStatus } from '../../ports/notifier.ts';
 import { unlessBlank } from '../fitted-fields.ts';
 import {
