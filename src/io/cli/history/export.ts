@@ -15,7 +15,7 @@ import { VERSION } from '../../daemon/version.ts';
 import { exportRange } from '../../replay/export/export.ts';
 import { NotExported } from '../../replay/export/not-exported.ts';
 import { Redaction } from '../../replay/export/redact/redaction.ts';
-import type { ReadFile } from '../../replay/export/redact/words.ts';
+import type { ReadFile } from '../../replay/export/redact/context.ts';
 import type { Range } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import type { WrittenRange } from '../../replay/recording/written-range.ts';

@@ -5,10 +5,10 @@ import type { ExpressionCheck } from '../../../../commands/expression-checks.ts'
 import { labelPairs } from '../../../../commands/labels.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import { isPlain, type AnyCheck } from '../../../../projections/conditions/check-of-alert.ts';
-import type { Words } from './words.ts';
+import type { Context } from './context.ts';
 
-export function checkOf(check: AnyCheck, words: Words): object {
-  const { names, patterns } = words;
+export function checkOf(check: AnyCheck, context: Context): object {
+  const { names, patterns } = context;
   const own = [...labelPairs(check.labels)].filter(([label]) => label !== 'alertname');
   return {
     name: names.value('alertname', check.name),
@@ -19,7 +19,7 @@ export function checkOf(check: AnyCheck, words: Words): object {
           for: durationText(check.forMs),
           ...(check.staleAfterMs && { stale_after: durationText(check.staleAfterMs) }),
         }
-      : expressionKeysOf(check, words)),
+      : expressionKeysOf(check, context)),
     ...(check.exclude && { exclude: check.exclude.map((pattern) => patterns.glob(pattern)) }),
     labels: Object.fromEntries(own.map(([label, value]) => [label, names.value(label, value)])),
   };
@@ -36,8 +36,8 @@ function conditionOf(condition: Condition): Readonly<Record<string, unknown>> {
   return conditions[kind];
 }
 
-function expressionKeysOf(check: ExpressionCheck, words: Words): object {
-  const { names, patterns } = words;
+function expressionKeysOf(check: ExpressionCheck, context: Context): object {
+  const { names, patterns } = context;
   const { among, inputs, isNamed } = check;
   const inputName = (name: string): string => names.of('input', name).replaceAll('-', '_');
   const expression = (text: string | null): string | undefined =>
@@ -56,7 +56,7 @@ function expressionKeysOf(check: ExpressionCheck, words: Words): object {
     isNamed: {},
     value: { value: expression(check.value) },
     when: { when: expression(check.when) },
-    levels: thresholdsOf(check, words),
+    levels: thresholdsOf(check, context),
     forMs: among === null ? { for: durationText(check.forMs) } : {},
     among: among === null ? {} : { for: `${among.count} of ${among.readings}` },
     keepFiringMs: { keep_firing_for: durationText(check.keepFiringMs) },
@@ -68,7 +68,7 @@ function expressionKeysOf(check: ExpressionCheck, words: Words): object {
   return Object.fromEntries(Object.values(keys).flatMap((each) => Object.entries(each)));
 }
 
-function thresholdsOf({ levels }: ExpressionCheck, { names }: Words): object {
+function thresholdsOf({ levels }: ExpressionCheck, { names }: Context): object {
   const keys: Record<string, object> = {};
   for (const { severity, threshold } of levels) {
     if (threshold === null) return {};

@@ -1,187 +1,114 @@
-/**
- * The commands of an entry with pseudonyms: the same ones in the same order, except for imported
- * notifications.
- */
+/** Redacts the commands of a log entry. The commands keep their order, and only three kinds are left out. */
 
-import type { Command } from '../../../../commands/command.ts';
+import type { Command, CommandKind } from '../../../../commands/command.ts';
 import type { Define } from '../../../../commands/definitions.ts';
-import { fingerprint } from '../../../../commands/labels.ts';
-import type { Words, RedactedConfig } from './words.ts';
-import { defineIn, type DefinitionWords } from './definitions.ts';
-import {
-  ackIn,
-  calendarLinkIn,
-  contentIn,
-  escalationIn,
-  verdictIn,
-  overrideIn,
-} from './on-call.ts';
-import { evaluationIn } from './rules.ts';
-import { actorIn, mutedIn, pollersIn } from './state.ts';
+import { fingerprint as fingerprintOf } from '../../../../commands/labels.ts';
+import { redactChanges } from './definitions.ts';
+import * as field from './fields.ts';
+import { ACTOR, fingerprint, fingerprints, integration, labels, node } from './fields.ts';
+import { each, emptyList, emptyString, keep, omit, redact, type Redactors } from './redactors.ts';
+import type { Context, RedactConfig } from './context.ts';
 
-export interface CommandWords extends DefinitionWords {
+export interface CommandContext extends Context {
+  /** Returns whether the original command changed the state. */
   readonly tookEffect: (command: Define) => boolean;
-  readonly redacted: RedactedConfig;
-  /** The new key of a group, by the state before the entry. */
+  readonly redactConfig: RedactConfig;
+  /** Returns the redacted key of a group, which is looked up in the state before the entry. */
   readonly groupKey: (key: string) => string;
 }
 
-export function redactedCommand(command: Command, words: CommandWords): readonly Command[] {
-  const { groupKey, names, patterns, redacted } = words;
-  switch (command.kind) {
-    case 'observe':
-      return [
-        {
-          ...command,
-          source: names.of('source', command.source),
-          names: command.names.map((name) => names.series(name)),
-        },
-      ];
-    case 'alerts':
-      // A later refresh names it by its fingerprint, also if it never fires.
-      for (const { labels } of command.alerts) names.learn(fingerprint(labels), labels);
-      return [
-        {
-          ...command,
-          source: names.of('source', command.source),
-          alerts: command.alerts.map((alert) => ({
-            ...alert,
-            labels: names.labels(alert.labels),
-            annotations: [],
-            generatorUrl: names.generatorUrl(alert.generatorUrl),
-          })),
-        },
-      ];
-    case 'refresh': {
-      const fingerprints = command.fingerprints.map((each) => names.fingerprint(each));
-      return [{ ...command, source: names.of('source', command.source), fingerprints }];
-    }
-    case 'silence':
-      return [
-        {
-          ...withoutActor(command, words),
-          matchers: command.matchers.map((matcher) => patterns.matcher(matcher)),
-          createdBy: names.of('person', command.createdBy),
-          comment: '',
-          annotations: [],
-        },
-      ];
-    case 'expireSilence':
-      return [withoutActor(command, words)];
-    case 'config': {
-      const { actor, kind, ...applied } = command;
-      // Only the new form is copied: a field that it lacks, such as the templates, must not remain.
-      const by = actor === undefined ? {} : { actor };
-      return [withoutActor({ ...redacted(applied), ...by, kind }, words)];
-    }
-    case 'flush':
-      return [
-        {
-          ...contentIn(command, names),
-          group: groupKey(command.group),
-          ...(command.overdue && { overdue: command.overdue.map((key) => names.integration(key)) }),
-          muted: command.muted.map((muted) => mutedIn(muted, words)),
-          verdicts: command.verdicts.map((verdict) => verdictIn(verdict, names)),
-          ...(command.escalation?.next && {
-            escalation: {
-              ...command.escalation,
-              next: escalationIn(command.escalation.next, names),
-            },
-          }),
-        },
-      ];
-    case 'digest': {
-      const groups = command.groups.map((part) => ({
-        ...contentIn(part, names),
-        group: groupKey(part.group),
-      }));
-      return [{ ...command, integration: names.integration(command.integration), groups }];
-    }
-    case 'ack':
-    case 'unack': {
-      const alerts = command.alerts.map((each) => names.fingerprint(each));
-      const own = command.kind === 'ack' ? ackIn(command, names) : command;
-      return [{ ...withoutActor(own, words), alerts }];
-    }
-    case 'override':
-    case 'cancelOverride': {
-      const own = command.kind === 'override' ? overrideIn(command, names) : command;
-      return [{ ...withoutActor(own, words), schedule: names.of('schedule', command.schedule) }];
-    }
-    case 'calendarLink':
-      return [withoutActor(calendarLinkIn(command, names), words)];
-    case 'revokeCalendarLink':
-      return [withoutActor(command, words)];
-    case 'attempt':
-    case 'lead':
-    case 'lost':
-      return [{ ...command, node: names.of('node', command.node) }];
-    case 'outcome': {
-      const { receipt: _receipt, ...outcome } = command;
-      return [{ ...outcome, detail: codeIn(command.detail) }];
-    }
-    case 'member': {
-      const name = names.of('node', command.name);
-      return [{ ...command, name, peer: '', http: '', configHash: '' }];
-    }
-    case 'pollers':
-      return [{ ...command, ...pollersIn(command, words) }];
-    case 'admin': {
-      const subject = names.of('subject', command.subject);
-      return [{ ...withoutActor(command, words), subject, detail: '' }];
-    }
-    case 'ping': {
-      const { exitStatus, kind, runId, signal } = command;
-      const heartbeat = names.value('alertname', command.heartbeat);
-      const run = runId === undefined ? {} : { runId: names.runId(runId) };
-      return [{ kind, heartbeat, signal, exitStatus, output: '', ...run }];
-    }
-    case 'sender': {
-      const terms = command.terms && names.senderTerms(command.terms);
-      return [
-        { ...withoutActor(command, words), sender: names.value('shard', command.sender), terms },
-      ];
-    }
-    case 'takeOver': {
-      const series = command.series.map(({ alerts, name }) => ({
-        name: names.series(name),
-        alerts: alerts.map((each) => ({
-          ...each,
-          fingerprint: names.fingerprint(each.fingerprint),
-        })),
-      }));
-      return [{ ...command, series }];
-    }
-    case 'schedule':
-      return [{ ...command, heartbeat: names.value('alertname', command.heartbeat) }];
-    case 'evaluation':
-      return [evaluationIn(command, names)];
-    case 'define':
-      return [withoutActor(defineIn(command, words.tookEffect(command), words), words)];
-    case 'imported':
-    case 'linkKey':
-    case 'polls':
-      return [];
-    case 'clock':
-    case 'forgetMember':
-    case 'forgetSeries':
-    case 'reducers':
-    case 'request':
-    case 'room':
-      return [command];
+const source = field.pseudonym('source');
+const group = (key: string, { groupKey }: CommandContext): string => groupKey(key);
+
+/** The redactors for each kind of command. Null leaves the command out of the export. */
+const COMMANDS: {
+  readonly [Kind in Exclude<CommandKind, 'config'>]: Redactors<
+    Extract<Command, { readonly kind: Kind }>,
+    CommandContext
+  > | null;
+} = {
+  observe: { source, names: each(field.series) },
+  alerts: { source, alerts: { labels, annotations: emptyList, generatorUrl: field.generatorUrl } },
+  refresh: { fingerprints, source },
+  define: {
+    request: keep,
+    changes: redactChanges,
+    actor: ACTOR,
+  },
+  silence: { id: keep, freshId: keep, actor: ACTOR, ...field.SILENCE },
+  expireSilence: { id: keep, actor: ACTOR },
+  flush: {
+    ...field.FIRING_AND_RESOLVED,
+    group,
+    overdue: each(integration),
+    muted: field.MUTED,
+    verdicts: field.VERDICT,
+    escalation: { next: field.RUNNING_ESCALATION },
+  },
+  digest: { groups: { ...field.FIRING_AND_RESOLVED, group }, integration },
+  attempt: { notification: keep, node },
+  outcome: { notification: keep, detail: errorCodeIn, receipt: omit },
+  ack: { alerts: fingerprints, ...field.AUTHOR_AND_COMMENT, actor: ACTOR },
+  unack: { alerts: fingerprints, actor: ACTOR },
+  override: { ...field.OVERRIDE, actor: ACTOR, schedule: field.schedule },
+  cancelOverride: { id: keep, actor: ACTOR, schedule: field.schedule },
+  calendarLink: { id: keep, ...field.CALENDAR_LINK, actor: ACTOR },
+  revokeCalendarLink: { id: keep, actor: ACTOR },
+  lead: { node },
+  lost: { node, losses: { reason: keep } },
+  member: { node: keep, ...field.MEMBER },
+  forgetMember: { node: keep },
+  request: { node: keep },
+  pollers: field.POLLERS,
+  admin: { subject: field.pseudonym('subject'), detail: emptyString, actor: ACTOR },
+  ping: { heartbeat: field.alertName, runId: field.runId, output: emptyString, outputEnd: omit },
+  schedule: { heartbeat: field.alertName, cron: { expression: keep, zone: keep } },
+  sender: { terms: field.SENDER_TERMS, actor: ACTOR, sender: field.shard },
+  takeOver: { series: { name: field.series, alerts: { fingerprint } } },
+  evaluation: {
+    group: fingerprint,
+    results: {
+      replicas: { id: fingerprint },
+      rule: fingerprint,
+      error: field.ruleError,
+      generatorUrl: () => null,
+      // The values of samples are kept, like the values of readings.
+      appeared: { lackedBy: fingerprints, labels, annotations: emptyList, value: keep },
+      updated: { lackedBy: fingerprints, fingerprint, annotations: () => null, value: keep },
+      vanished: fingerprints,
+    },
+  },
+  clock: {},
+  forgetSeries: {},
+  reducers: {},
+  room: {},
+  imported: null,
+  linkKey: null,
+  polls: null,
+};
+
+/** Returns the redacted command, or an empty list if the export leaves the command out. */
+export function redactCommand(command: Command, context: CommandContext): readonly Command[] {
+  if (command.kind === 'config') {
+    // The configuration is written anew, so no field of the original, such as its templates, is copied.
+    const { actor, kind, ...original } = command;
+    const config = context.redactConfig(original);
+    return [{ ...config, ...(actor && { actor: redact(actor, ACTOR, context) }), kind }];
   }
+  if (command.kind === 'alerts') {
+    // A later refresh names a pushed alert by its fingerprint, even if the alert never fires.
+    for (const alert of command.alerts)
+      context.names.learn(fingerprintOf(alert.labels), alert.labels);
+  }
+  const redactors = COMMANDS[command.kind];
+  if (redactors === null) return [];
+  // A refused `define` must be refused in the export too. No configuration has the index 0.
+  const isRefused = command.kind === 'define' && !context.tookEffect(command);
+  const original = isRefused ? { ...command, readWith: 0, changes: [] } : command;
+  return [redact<Command, CommandContext>(original, redactors, context)];
 }
 
-/** With the pseudonym of whoever did it, where that is recorded. */
-function withoutActor<Acted extends { readonly actor?: Parameters<typeof actorIn>[0] | undefined }>(
-  command: Acted,
-  words: Words,
-): Acted {
-  const actor = actorIn(command.actor ?? null, words);
-  return actor === null ? command : { ...command, actor };
-}
-
-/** Of an error only its code stays, such as `ECONNREFUSED`: the rest may name hosts and tokens. */
-function codeIn(detail: string): string {
+/** Returns only the code of an error, such as `ECONNREFUSED`. The rest of the message may name hosts and tokens. */
+function errorCodeIn(detail: string): string {
   return /\bE[A-Z]{4,15}\b/.exec(detail)?.[0] ?? '';
 }

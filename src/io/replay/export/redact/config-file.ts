@@ -23,9 +23,11 @@ import { destinationOf } from '../../../../projections/reload/destinations.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import { allChecks } from '../../../../projections/conditions/check-of-alert.ts';
 import { checkOf } from './checks.ts';
+import { alertName, fingerprint, labels, pseudonym } from './fields.ts';
 import { policyOf, promisesOf, scheduleOf } from './on-call.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
-import type { Words } from './words.ts';
+import { emptyList, redact, type Redactors } from './redactors.ts';
+import type { Context } from './context.ts';
 
 const URL = 'http://redacted.invalid/';
 
@@ -71,30 +73,30 @@ function numberIn(pseudonym: string): number {
   return Number(pseudonym.slice(pseudonym.lastIndexOf('-') + 1));
 }
 
-export function configFileOf(config: Config, words: Words): string {
-  const { names } = words;
+export function configFileOf(config: Config, context: Context): string {
+  const { names } = context;
   const people = config.receivers.filter(({ isPerson }) => isPerson === true);
   const head =
     '# Redacted by tocsin export: names are replaced, integrations have no settings of their own.\n';
   // A new field of the configuration does not compile until it is written, or left out, here.
   const sections: Record<keyof Config, object> = {
     resolveTimeoutMs: { global: { resolve_timeout: durationText(config.resolveTimeoutMs) } },
-    checks: { checks: allChecks(config).map((check) => checkOf(check, words)) },
+    checks: { checks: allChecks(config).map((check) => checkOf(check, context)) },
     expressionChecks: {},
     heartbeats: {
-      heartbeats: config.heartbeats?.map((heartbeat) => heartbeatOf(heartbeat, words)),
+      heartbeats: config.heartbeats?.map((heartbeat) => heartbeatOf(heartbeat, context)),
     },
     monitors: { monitors: ruleMonitorsOf(config, names) },
-    route: { route: routeOf(config.route, words, null) },
-    inhibitRules: { inhibit_rules: config.inhibitRules.map((rule) => ruleOf(rule, words)) },
+    route: { route: routeOf(config.route, context, null) },
+    inhibitRules: { inhibit_rules: config.inhibitRules.map((rule) => ruleOf(rule, context)) },
     timeIntervals: {
-      time_intervals: config.timeIntervals.map((interval) => intervalOf(interval, words)),
+      time_intervals: config.timeIntervals.map((interval) => intervalOf(interval, context)),
     },
     receivers: {
       receivers: config.receivers
         .filter(({ isPerson }) => isPerson !== true)
-        .map((receiver) => receiverOf(receiver, words)),
-      people: people.length === 0 ? undefined : people.map((person) => receiverOf(person, words)),
+        .map((receiver) => receiverOf(receiver, context)),
+      people: people.length === 0 ? undefined : people.map((person) => receiverOf(person, context)),
     },
     schedules: { schedules: config.schedules?.map((schedule) => scheduleOf(schedule, names)) },
     escalations: { escalations: config.escalations?.map((policy) => policyOf(policy, names)) },
@@ -136,38 +138,37 @@ function ruleMonitorsOf({ monitors }: Config, names: Pseudonyms): readonly objec
   return written.length === 0 ? undefined : written;
 }
 
+const RULE_GROUP: Redactors<RuleGroup> = {
+  params: pseudonym('params'),
+  // An id is a hash of names, so the names could be guessed from it.
+  id: fingerprint,
+  name: pseudonym('group'),
+  file: pseudonym('file'),
+  rules: {
+    id: fingerprint,
+    name: alertName,
+    expr: pseudonym('query'),
+    labels,
+    annotations: emptyList,
+  },
+};
+
 /** What was read from {@link configFileOf}, with the rule groups of `original`, which are in no text. */
-export function withRedactedRules(read: Config, original: Config, names: Pseudonyms): Config {
+export function withRedactedRules(read: Config, original: Config, context: Context): Config {
   const all = original.monitors.flatMap(({ ruleGroups }) =>
     ruleGroups === undefined ? [] : [ruleGroups],
   );
   if (all.length === 0) return read;
-  const groupOf = (group: RuleGroup): RuleGroup => ({
-    ...group,
-    ...(group.params === undefined ? {} : { params: names.of('params', group.params) }),
-    // An id is a hash of names, from which they could be guessed.
-    id: names.fingerprint(group.id),
-    name: names.of('group', group.name),
-    file: names.of('file', group.file),
-    rules: group.rules.map((rule) => ({
-      ...rule,
-      id: names.fingerprint(rule.id),
-      name: names.value('alertname', rule.name),
-      expr: names.of('query', rule.expr),
-      labels: names.labels(rule.labels),
-      annotations: [],
-    })),
-  });
   const monitors = read.monitors.map((monitor, i) => ({
     ...monitor,
-    ruleGroups: (all[i] ?? []).map(groupOf),
+    ruleGroups: (all[i] ?? []).map((group) => redact(group, RULE_GROUP, context)),
   }));
   return { ...read, monitors };
 }
 
 export function heartbeatOf(
   { cron, graceMs, intervalMs, labels, name }: Heartbeat,
-  { names }: Words,
+  { names }: Context,
 ): object {
   const own = [...labelPairs(names.labels(labels))].filter(([label]) => label !== 'alertname');
   return {
@@ -180,8 +181,8 @@ export function heartbeatOf(
   };
 }
 
-function routeOf(route: Route, words: Words, parent: Route | null): object {
-  const { names, patterns } = words;
+function routeOf(route: Route, context: Context, parent: Route | null): object {
+  const { names, patterns } = context;
   const intervals = (all: readonly string[]): readonly string[] =>
     all.map((name) => names.of('interval', name));
   return {
@@ -201,34 +202,34 @@ function routeOf(route: Route, words: Words, parent: Route | null): object {
           mute_time_intervals: intervals(route.muteIntervals),
           active_time_intervals: intervals(route.activeIntervals),
         }),
-    routes: route.routes.map((child) => routeOf(child, words, route)),
+    routes: route.routes.map((child) => routeOf(child, context, route)),
   };
 }
 
 function ruleOf(
   { equal, sourceMatchers, targetMatchers }: InhibitRule,
-  { patterns }: Words,
+  { patterns }: Context,
 ): object {
   const texts = (all: InhibitRule['sourceMatchers']): readonly string[] =>
     all.map((matcher) => matcherText(patterns.matcher(matcher)));
   return { source_matchers: texts(sourceMatchers), target_matchers: texts(targetMatchers), equal };
 }
 
-export function receiverOf(receiver: Receiver, words: Words): object {
+export function receiverOf(receiver: Receiver, context: Context): object {
   const { integrations, isPerson, name } = receiver;
   const lists: Record<string, object[]> = {};
   for (const integration of integrations) {
     const { afterMs, sendResolved, type } = integration;
-    const destination = words.names.of('destination', destinationOf(integration));
+    const destination = context.names.of('destination', destinationOf(integration));
     const after = afterMs === undefined ? undefined : durationText(afterMs);
     const settings = { ...LEAST[type]?.(destination), send_resolved: sendResolved, after };
     (lists[`${type}_configs`] ??= []).push(settings);
   }
-  const pseudonym = words.names.of(isPerson === true ? 'person' : 'receiver', name);
-  return { name: pseudonym, ...lists, ...promisesOf(receiver, words) };
+  const pseudonym = context.names.of(isPerson === true ? 'person' : 'receiver', name);
+  return { name: pseudonym, ...lists, ...promisesOf(receiver, context) };
 }
 
-export function intervalOf({ name, parts }: TimeInterval, { names }: Words): object {
+export function intervalOf({ name, parts }: TimeInterval, { names }: Context): object {
   return { name: names.of('interval', name), time_intervals: parts.map(partOf) };
 }
 

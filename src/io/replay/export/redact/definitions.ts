@@ -9,8 +9,8 @@ import { stringify } from 'yaml';
 import type { Config } from '../../../../commands/config.ts';
 import {
   definitionKey,
-  type Define,
   type Definition,
+  type DefinitionChange,
   type DefinitionKind,
   type ListName,
   type Model,
@@ -28,31 +28,29 @@ import { definitionsIn, type Put } from '../../recording/definitions.ts';
 import { NotExported } from '../not-exported.ts';
 import { checkOf } from './checks.ts';
 import { heartbeatOf, intervalOf, receiverOf } from './config-file.ts';
-import type { ReadFile, Words } from './words.ts';
+import { matchers, pseudonym } from './fields.ts';
+import { each, emptyList, keep, redact, type Redactors } from './redactors.ts';
+import type { Context } from './context.ts';
 
-export interface DefinitionWords extends Words {
-  readonly readFile: ReadFile;
-}
-
-/** One that was refused stays refused, whatever the reason was. */
-export function defineIn(command: Define, tookEffect: boolean, words: DefinitionWords): Define {
-  if (!tookEffect) return { ...command, readWith: 0, changes: [] };
-  const changes = command.changes
+export function redactChanges(
+  changes: readonly DefinitionChange[],
+  context: Context,
+): readonly DefinitionChange[] {
+  return changes
     .filter(({ kind }) => kind !== 'monitors')
     .map(({ definition, expected, kind, name }) => ({
       kind,
-      name: nameIn(kind, name, words),
+      name: nameIn(kind, name, context),
       expected,
-      definition: definition && definitionWith(kind, definition, words),
+      definition: definition && definitionWith(kind, definition, context),
     }));
-  return { ...command, changes };
 }
 
 /** The table of a state, and its configuration, of which `file` is the file's part with pseudonyms. */
-export function definitionsWith(
+export function redactDefinitions(
   state: State,
   file: Config,
-  words: DefinitionWords,
+  context: Context,
 ): { readonly config: MergedConfig; readonly definitions: State['definitions'] } {
   const defined = state.config?.command.config.defined;
   if (defined === undefined) return { config: file, definitions: emptyTable() };
@@ -60,54 +58,55 @@ export function definitionsWith(
   const rows: (readonly [string, DefinitionRow])[] = [];
   for (const old of definitionsIn(state).filter(({ kind }) => kind !== 'monitors')) {
     const { kind } = old;
-    const name = nameIn(kind, old.name, words);
-    const definition = definitionWith(kind, old.definition, words);
+    const name = nameIn(kind, old.name, context);
+    const definition = definitionWith(kind, old.definition, context);
     const { at, version } = existing(state.definitions, definitionKey(kind, old.name));
     const { attachment, routes, text } = definition;
     const row = { kind, name, version, at, text, attachment, routes, uses: usesOf(definition) };
     puts.push({ kind, name, expected: null, definition });
     rows.push([definitionKey(kind, name), row]);
   }
+  const { at, index, nextRoute } = defined;
   const routes = defined.routes.map((own) => ({
     kind: own.kind,
-    name: nameIn(own.kind, own.name, words),
-    routes: own.routes?.map((route) => routeIn(route, words)) ?? null,
-    removed: own.removed.map((route) => routeIn(route, words)),
+    name: nameIn(own.kind, own.name, context),
+    routes: own.routes?.map((route) => redactRoute(route, context)) ?? null,
+    removed: own.removed.map((route) => redactRoute(route, context)),
   }));
   return {
     config: {
       ...withLists(file, changedLists(file, puts)),
-      defined: { ...defined, ofFile: countsOf(file), routes },
+      defined: { ofFile: countsOf(file), routes, nextRoute, index, at },
     },
     definitions: changedTable(emptyTable<DefinitionRow>(), rows),
   };
 }
 
-function nameIn(kind: DefinitionKind, name: string, { names }: Words): string {
+function nameIn(kind: DefinitionKind, name: string, { names }: Context): string {
   if (kind === 'checks' || kind === 'heartbeats') return names.value('alertname', name);
   return names.of(kind === 'receivers' ? 'receiver' : 'interval', name);
 }
 
-function definitionWith(kind: DefinitionKind, old: Definition, words: DefinitionWords): Definition {
-  const item = itemOf(old.model, words);
-  const routes = old.routes.map((route) => routeIn(route, words));
+function definitionWith(kind: DefinitionKind, old: Definition, context: Context): Definition {
+  const item = itemOf(old.model, context);
+  const routes = old.routes.map((route) => redactRoute(route, context));
   const written = routes.length === 0 ? item : { ...item, routes: routes.map(routeKeys) };
-  const model = modelOf(kind, item, old.model, words);
+  const model = modelOf(kind, item, old.model, context);
   return { text: JSON.stringify(written), attachment: '', model, routes };
 }
 
-function itemOf(model: Model, words: Words): object {
+function itemOf(model: Model, context: Context): object {
   const check = model.checks ?? model.expressionChecks;
-  if (check !== undefined) return checkOf(check, words);
-  if (model.heartbeats !== undefined) return heartbeatOf(model.heartbeats, words);
-  if (model.receivers !== undefined) return receiverOf(model.receivers, words);
-  return model.timeIntervals === undefined ? {} : intervalOf(model.timeIntervals, words);
+  if (check !== undefined) return checkOf(check, context);
+  if (model.heartbeats !== undefined) return heartbeatOf(model.heartbeats, context);
+  if (model.receivers !== undefined) return receiverOf(model.receivers, context);
+  return model.timeIntervals === undefined ? {} : intervalOf(model.timeIntervals, context);
 }
 
 /** Reads an item in the least file that can have it. */
-function modelOf(kind: DefinitionKind, item: object, old: Model, words: DefinitionWords): Model {
+function modelOf(kind: DefinitionKind, item: object, old: Model, context: Context): Model {
   const fallback = old.receivers?.fallback;
-  const other = fallback === undefined ? 'none' : words.names.of('receiver', fallback.receiver);
+  const other = fallback === undefined ? 'none' : context.names.of('receiver', fallback.receiver);
   const receiver = { name: other, webhook_configs: [{ url: 'http://redacted.invalid/' }] };
   const file = {
     route: { receiver: other },
@@ -115,28 +114,28 @@ function modelOf(kind: DefinitionKind, item: object, old: Model, words: Definiti
     receivers: kind === 'receivers' ? [item, receiver] : [receiver],
   };
   const [list] = Object.keys(old) as readonly ListName[];
-  const read = list && words.readFile(stringify(file, { lineWidth: 0 })).config[list]?.[0];
+  const read = list && context.readFile(stringify(file, { lineWidth: 0 })).config[list]?.[0];
   if (list !== undefined && read !== undefined) return { [list]: read };
   throw new NotExported(
     'a definition cannot be written without its names: export without --redact',
   );
 }
 
-function routeIn<Each extends WrittenRoute | DefinedRoute>(route: Each, words: Words): Each {
-  const { names, patterns } = words;
-  const { escalation, receiver } = route;
-  const children: readonly (WrittenRoute | DefinedRoute)[] = route.routes;
-  return {
-    ...route,
-    matchers: route.matchers.map((matcher) => patterns.matcher(matcher)),
-    muteIntervals: route.muteIntervals.map((name) => names.of('interval', name)),
-    activeIntervals: route.activeIntervals.map((name) => names.of('interval', name)),
-    // They are templates, and decide nothing.
-    labels: [],
-    routes: children.map((each) => routeIn(each, words)),
-    ...(receiver !== undefined && { receiver: names.of('receiver', receiver) }),
-    ...(escalation !== undefined && { escalation: names.of('escalation', escalation) }),
-  };
+const ROUTE: Redactors<WrittenRoute> & Redactors<DefinedRoute> = {
+  matchers,
+  muteIntervals: each(pseudonym('interval')),
+  activeIntervals: each(pseudonym('interval')),
+  // The labels of a route are templates, and no decision depends on them.
+  labels: emptyList,
+  routes: <Route extends WrittenRoute>(routes: readonly Route[], context: Context) =>
+    routes.map((route) => redactRoute(route, context)),
+  groupBy: keep,
+  receiver: pseudonym('receiver'),
+  escalation: pseudonym('escalation'),
+};
+
+function redactRoute<Route extends WrittenRoute>(route: Route, context: Context): Route {
+  return redact<WrittenRoute, Context>(route, ROUTE, context) as Route;
 }
 
 /** As a user writes it, so that a what-if over the export can edit the definition. */

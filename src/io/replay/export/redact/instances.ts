@@ -1,4 +1,4 @@
-/** The rows of expression checks with pseudonyms. The values of captures are in the rows of instances, and in their keys. */
+/** Redacts the values of captures, which the instances of expression checks have in their rows and in their keys. */
 
 import {
   checkWithId,
@@ -6,46 +6,23 @@ import {
 } from '../../../../projections/conditions/compiled-checks.ts';
 import { instanceKey } from '../../../../projections/conditions/instance-rows.ts';
 import type { State } from '../../../../projections/state.ts';
-import {
-  EMPTY_LIST,
-  itemsOf,
-  withItem,
-  type SortedList,
-} from '../../../../projections/store/sorted-list.ts';
 import { existing } from '../../../../projections/store/table.ts';
-import type { NamedInstance, Track } from '../../../../projections/tables/conditions.ts';
-import type { Words } from './words.ts';
+import type { NamedInstance } from '../../../../projections/tables/conditions.ts';
+import type { Pseudonyms } from './pseudonyms.ts';
 
-export interface InstanceNames {
-  readonly key: (key: string) => string;
-  readonly row: (row: NamedInstance) => NamedInstance;
-  readonly tracks: (tracks: readonly Track[]) => readonly Track[];
+/** Returns the redacted captures of a row of `state`. A capture becomes a label, so it is redacted as that label's value. */
+export function redactCaptures(
+  { captures, checkId, sharedInput }: NamedInstance,
+  state: State,
+  names: Pseudonyms,
+): readonly string[] {
+  const { formula } = checkWithId(expressionChecksOf(state), checkId);
+  const labels =
+    formula.inputs[sharedInput ?? -1]?.captures.map(({ name }) => name) ?? formula.captures;
+  return captures.map((value, i) => names.value(labels[i] ?? '', value));
 }
 
-export function instanceNames(state: State, { names }: Words): InstanceNames {
-  const capturesIn = ({ captures, checkId, sharedInput }: NamedInstance): readonly string[] => {
-    const { formula } = checkWithId(expressionChecksOf(state), checkId);
-    const labels =
-      formula.inputs[sharedInput ?? -1]?.captures.map(({ name }) => name) ?? formula.captures;
-    return captures.map((value, i) => names.value(labels[i] ?? '', value));
-  };
-  const key = (old: string): string => {
-    const row = existing(state.instances, old);
-    return instanceKey(row.checkId, capturesIn(row), row.sharedInput);
-  };
-  return {
-    key,
-    row: (row) => ({
-      ...row,
-      captures: capturesIn(row),
-      instances: Array.from(itemsOf(row.instances), key).reduce<SortedList<string>>(
-        withItem,
-        EMPTY_LIST,
-      ),
-    }),
-    tracks: (tracks) =>
-      tracks.map((track) =>
-        typeof track.instance === 'string' ? { ...track, instance: key(track.instance) } : track,
-      ),
-  };
+export function redactInstanceKey(key: string, state: State, names: Pseudonyms): string {
+  const row = existing(state.instances, key);
+  return instanceKey(row.checkId, redactCaptures(row, state, names), row.sharedInput);
 }

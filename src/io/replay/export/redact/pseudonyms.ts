@@ -8,13 +8,7 @@
 
 import { createHash } from 'node:crypto';
 import { fingerprint, labelPairs, labelsFrom, type Labels } from '../../../../commands/labels.ts';
-import {
-  marksOf,
-  senderOf,
-  withMark,
-  withSender,
-  type SenderTerms,
-} from '../../../../commands/senders.ts';
+import { marksOf, senderOf, withMark, withSender } from '../../../../commands/senders.ts';
 import { SHARD_DOWN, SHARD_DOWN_SEVERITY } from '../../../../projections/senders/senders.ts';
 import { FAILURES_SERIES } from '../../../../projections/tables/failures.ts';
 
@@ -79,10 +73,6 @@ export class Pseudonyms {
     const waitMs = Number(marksOf(url, 'wait').at(-1));
     const kept = Number.isFinite(waitMs) ? withMark(levels, 'wait', String(waitMs)) : levels;
     return withSender(kept, this.value('shard', sender));
-  }
-
-  senderTerms(terms: SenderTerms): SenderTerms {
-    return { ...terms, shards: terms.shards.map((name) => this.value('shard', name)) };
   }
 
   /** Names of labels stay. */

@@ -23,17 +23,16 @@ import { Fold, type Folded } from '../../recording/fold.ts';
 import { COMMANDS } from '../../recording/fold.ts';
 import { allChecks, isPlain, levelsOf } from '../../../../projections/conditions/check-of-alert.ts';
 import { NotExported } from '../not-exported.ts';
-import { redactedCommand } from './commands.ts';
+import { redactCommand } from './commands.ts';
 import { configFileOf, withOwnRoutesOf, withRedactedRules } from './config-file.ts';
-import type { DefinitionWords } from './definitions.ts';
 import { Patterns } from './patterns.ts';
 import { Pseudonyms } from './pseudonyms.ts';
 import { withoutForeignNames } from './shards.ts';
-import { groupNames, redactedState } from './state.ts';
-import type { ConfigCommand, ReadFile } from './words.ts';
+import { groupNames, redactState } from './state.ts';
+import type { ConfigCommand, Context, ReadFile } from './context.ts';
 
 export class Redaction {
-  readonly #words: DefinitionWords;
+  readonly #context: Context;
   readonly #configs = new Map<string, ConfigCommand>();
   /** By fingerprint. Their pseudonyms are given when it is known which texts stay. */
   readonly #alerts = new Map<string, Labels>();
@@ -45,13 +44,13 @@ export class Redaction {
 
   constructor(keptLabels: ReadonlySet<string>, readFile: ReadFile) {
     const names = new Pseudonyms(keptLabels);
-    this.#words = { names, patterns: new Patterns(names), readFile };
+    this.#context = { names, patterns: new Patterns(names), readFile };
   }
 
   /** The first pass: the state before the range, then each of its entries. */
   learnState(state: State): void {
-    const { patterns } = this.#words;
-    if (state.senders.size > 0) this.#words.names.learnSenders();
+    const { patterns } = this.#context;
+    if (state.senders.size > 0) this.#context.names.learnSenders();
     if (state.config !== null) this.#learnInputs(state.config.command.config);
     for (const [key, { labels }] of [...entries(state.alerts), ...entries(state.labelSets)]) {
       patterns.learnLabels(labels);
@@ -64,9 +63,9 @@ export class Redaction {
   }
 
   learn({ batch, transitions }: Folded): void {
-    const { patterns } = this.#words;
+    const { patterns } = this.#context;
     for (const command of batch.commands) {
-      if (command.kind === 'sender') this.#words.names.learnSenders();
+      if (command.kind === 'sender') this.#context.names.learnSenders();
       if (command.kind === 'config') this.#learnInputs(command.config);
       if (command.kind === 'define') {
         const models = command.changes.flatMap(({ definition }) => definition?.model ?? []);
@@ -104,10 +103,10 @@ export class Redaction {
 
   /** The second pass begins with the state, and gives it back with pseudonyms. */
   begin(state: State, index: number): State {
-    const { names, patterns } = this.#words;
+    const { names, patterns } = this.#context;
     for (const input of this.#inputs) patterns.learnCaptures(input);
     for (const [key, labels] of this.#alerts) names.learn(key, labels);
-    const redacted = redactedState(state, this.#words, (command) => this.#config(command));
+    const redacted = redactState(state, this.#context, (command) => this.#config(command));
     this.#before.resumeFrom(index, state);
     this.#after.resumeFrom(index, redacted);
     return redacted;
@@ -124,14 +123,14 @@ export class Redaction {
     const { at, commands } = decodeBatch(entry.data);
     const state = this.#before.state ?? INITIAL_STATE;
     const config = this.#after.state?.config?.command.config ?? null;
-    const groups = groupNames(state, config, this.#words);
+    const groups = groupNames(state, config, this.#context);
     const groupKey = (key: string): string =>
       this.#formerKey(get(state.groups, key)) ?? groups(key).key;
-    const redacted = (command: ConfigCommand): ConfigCommand => this.#config(command);
+    const redactConfig = (command: ConfigCommand): ConfigCommand => this.#config(command);
     const was = this.#before.entry(entry);
     const tookEffect = (command: Define): boolean => wasDefined(was?.after ?? state, command);
-    const words = { ...this.#words, redacted, groupKey, tookEffect };
-    const batch: Batch = { at, commands: commands.flatMap((each) => redactedCommand(each, words)) };
+    const context = { ...this.#context, redactConfig, groupKey, tookEffect };
+    const batch: Batch = { at, commands: commands.flatMap((each) => redactCommand(each, context)) };
     const made = { ...entry, data: encodeBatch(batch) };
     if (hasFreedByReload(commands, state, was?.after ?? state)) {
       throw new NotExported(
@@ -150,7 +149,7 @@ export class Redaction {
   #formerKey(group: Group | undefined): string | undefined {
     const { state } = this.#after;
     if (group?.formerIntervalMs === undefined || state === null) return undefined;
-    const { names } = this.#words;
+    const { names } = this.#context;
     const receiver = names.of('receiver', group.receiver);
     const departed = (group.departed ?? [])
       .map((key) => names.fingerprint(key))
@@ -170,10 +169,10 @@ export class Redaction {
   }
 
   #config(command: ConfigCommand): ConfigCommand {
-    const file = configFileOf(command.config, this.#words);
+    const file = configFileOf(command.config, this.#context);
     let read = this.#configs.get(file);
     if (read === undefined) {
-      read = this.#words.readFile(file);
+      read = this.#context.readFile(file);
       checkShape(command.config, read.config);
       this.#configs.set(file, read);
     }
@@ -181,7 +180,7 @@ export class Redaction {
     const config = withRedactedRules(
       withOwnRoutesOf(withoutForeignNames(read.config, command.config), command.config),
       command.config,
-      this.#words.names,
+      this.#context,
     );
     return { ...read, config, ...(command.limits === undefined ? {} : { limits: command.limits }) };
   }

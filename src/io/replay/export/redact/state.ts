@@ -1,12 +1,9 @@
 /**
- * The state before a range, with pseudonyms. Rows keep their places, their numbers and their times; whatever people or
- * programs wrote becomes a pseudonym or is left out.
+ * Redacts the state at the start of an exported range. Rows keep their ids, numbers and times. Every string that a person or
+ * a program wrote is replaced with a pseudonym or left out.
  */
 
 import type { Config } from '../../../../commands/config.ts';
-import type { Muted } from '../../../../commands/decisions.ts';
-import type { Actor } from '../../../../commands/actor.ts';
-import type { Pollers } from '../../../../commands/polls.ts';
 import { expressionCheckKey } from '../../../../projections/conditions/compiled-checks.ts';
 import { checkKey } from '../../../../projections/match/checks.ts';
 import { digestTimer, integrationOfTimer } from '../../../../projections/on-call/digest-windows.ts';
@@ -19,8 +16,13 @@ import {
   routingOf,
   type GroupIdentity,
 } from '../../../../projections/match/routing.ts';
-import { without } from '../../../../projections/readable-commands.ts';
-import type { Alert, Group, Notification, State } from '../../../../projections/state.ts';
+import type {
+  Alert,
+  AuditEvent,
+  Group,
+  Notification,
+  State,
+} from '../../../../projections/state.ts';
 import {
   changedTable,
   emptyTable,
@@ -29,233 +31,246 @@ import {
   type Table,
 } from '../../../../projections/store/table.ts';
 import { changedTimers, dueTimers, type Timers } from '../../../../projections/store/timers.ts';
-import type { Claim, Origin } from '../../../../projections/tables/alerts.ts';
-import type { HeartbeatRow, OpenRun } from '../../../../projections/tables/heartbeats.ts';
+import type { Origin } from '../../../../projections/tables/alerts.ts';
 import { allChecks, isPlain } from '../../../../projections/conditions/check-of-alert.ts';
-import { NotExported } from '../not-exported.ts';
-import { definitionsWith, type DefinitionWords } from './definitions.ts';
-import { instanceNames } from './instances.ts';
 import {
-  ackIn,
-  calendarLinkIn,
-  contextIn,
-  groupPartsIn,
-  verdictIn,
-  overrideIn,
-} from './on-call.ts';
-import { labelSetIn, ruleRowIn } from './rules.ts';
-import type { RedactedConfig, Words } from './words.ts';
+  EMPTY_LIST,
+  itemsOf,
+  withItem,
+  type SortedList,
+} from '../../../../projections/store/sorted-list.ts';
+import type { Track } from '../../../../projections/tables/conditions.ts';
+import { NotExported } from '../not-exported.ts';
+import { redactDefinitions } from './definitions.ts';
+import * as field from './fields.ts';
+import { fingerprint, fingerprints, generatorUrl, integration, labels } from './fields.ts';
+import { redactCaptures, redactInstanceKey } from './instances.ts';
+import {
+  each,
+  emptyList,
+  emptyString,
+  keep,
+  omit,
+  redact,
+  type Redactor,
+  type Redactors,
+} from './redactors.ts';
+import type { Context, RedactConfig } from './context.ts';
 
-/** The state with pseudonyms; `redacted` gives the configuration in its new form. */
-export function redactedState(
-  state: State,
-  words: DefinitionWords,
-  redacted: RedactedConfig,
-): State {
-  const { names } = words;
-  const { config, definitions } = configuredIn(state, words, redacted);
-  const groupOfKey = groupNames(state, config?.command.config ?? null, words);
-  const groupKey = (key: string): string => groupOfKey(key).key;
-  const integrations = <Row>(record: Readonly<Record<string, Row>>, row: (row: Row) => Row) =>
-    Object.fromEntries(
-      Object.entries(record).map(([key, each]) => [names.integration(key), row(each)]),
-    );
-  const prints = (all: readonly string[]): readonly string[] =>
-    all.map((each) => names.fingerprint(each));
-  const heartbeat = (name: string): string => names.value('alertname', name);
-  const sender = (name: string): string => names.value('shard', name);
-  const instances = instanceNames(state, words);
-  const group = (row: Group, key: string): Group => ({
-    ...row,
-    text: groupOfKey(key).text,
-    ...(row.formerText !== undefined && { formerText: names.of('group', row.formerText) }),
-    receiver: names.of('receiver', row.receiver),
-    labels: names.labels(row.labels),
-    alerts: prints(row.alerts),
-    told: integrations(row.told, ({ receipt: _receipt, ...told }) => ({
-      ...told,
-      firing: prints(told.firing),
-      resolved: prints(told.resolved),
-      ...(told.leftUntold && { leftUntold: prints(told.leftUntold) }),
-      ...(told.unresolved && { unresolved: prints(told.unresolved) }),
-      ...(told.unconfirmed && {
-        unconfirmed: { ...told.unconfirmed, alerts: prints(told.unconfirmed.alerts) },
-      }),
-    })),
-    ...(row.doubts === undefined
-      ? {}
-      : {
-          doubts: integrations(row.doubts, (doubt) => ({
-            ...doubt,
-            surely: prints(doubt.surely),
-            maybe: prints(doubt.maybe),
-          })),
-        }),
-    owed: integrations(row.owed, (id) => id),
-    leaving: prints(row.leaving),
-    ...groupPartsIn(row, names),
-    last:
-      row.last === null
-        ? null
-        : {
-            ...row.last,
-            muted: row.last.muted.map((muted) => mutedIn(muted, words)),
-            verdicts: row.last.verdicts.map((verdict) => verdictIn(verdict, names)),
-          },
-  });
-  const print = (key: string): string => names.fingerprint(key);
-  /** By the kind of a timer; null leaves it out. */
-  const timerIds: Readonly<Record<string, ((id: string) => string) | null>> = {
-    pending: same,
-    missing: same,
-    track: same,
-    silence: same,
-    notification: same,
-    instance: instances.key,
-    sender,
-    heartbeat,
-    alert: (key) => names.fingerprint(key),
-    rule: print,
-    ack: print,
-    overrides: (name) => names.of('schedule', name),
-    imported: null,
-  };
-  // Each table is named, so that a new one does not compile until it is redacted. These have numbers and random ids only.
-  const {
-    attemptTimers,
-    breaches,
-    checkEdits,
-    deferred,
-    generations,
-    readTimes,
-    undecided,
-    newestPoints,
-    reducers,
-    requests,
-    seen,
-    values,
-    withheld,
-  } = state;
+interface StateContext extends Context {
+  /** The original state. */
+  readonly state: State;
+  /** The redacted configuration. */
+  readonly config: Config | null;
+  readonly groups: GroupNames;
+}
+
+interface RowContext extends StateContext {
+  /** The original key of the row that is being redacted. */
+  readonly key: string;
+}
+
+type StringRedactor = Redactor<string, StateContext>;
+
+export function redactState(state: State, context: Context, redactConfig: RedactConfig): State {
+  const configured = redactConfigTables(state, context, redactConfig);
+  const config = configured.config?.command.config ?? null;
+  const groups = groupNames(state, config, context);
   return {
-    attemptTimers,
-    breaches,
-    checkEdits,
-    deferred,
-    generations,
-    undecided,
-    newestPoints,
-    readTimes,
-    reducers,
-    requests,
-    seen,
-    values,
-    withheld,
-    config,
-    definitions,
-    facts: {
-      ...without(state.facts, ['replaced']),
-      ...(state.facts.pollers === undefined
-        ? {}
-        : { pollers: pollersIn(state.facts.pollers, words) }),
-      checkIds: checkIds(state, config?.command.config ?? null, words),
-    },
-    series: mappedPages(state.series, (name) => names.series(name)),
-    tracks: mappedPages(state.tracks, instances.tracks),
-    instances: mapped(state.instances, instances.key, instances.row),
-    ruleGroups: mapped(state.ruleGroups, print, (row) => row),
-    alertingRules: mapped(state.alertingRules, print, (row) => ruleRowIn(row, names)),
-    labelSets: mapped(state.labelSets, print, (row) => labelSetIn(row, names)),
-    alerts: mapped(
-      state.alerts,
-      (key) => names.fingerprint(key),
-      (row) => alertIn(row, groupKey, words),
-    ),
-    acks: mapped(state.acks, print, (row) => ackIn(row, names)),
-    overrides: mapped(
-      state.overrides,
-      (name) => names.of('schedule', name),
-      ({ list }) => ({ list: list.map((each) => overrideIn(each, names)) }),
-    ),
-    calendarLinks: mapped(state.calendarLinks, same, (row) => calendarLinkIn(row, names)),
-    followed: mapped(state.followed, same, ({ acceptedAt }) => ({ acceptedAt })),
-    digests: mapped(
-      state.digests,
-      (key) => names.integration(key),
-      (row) => ({ ...row, groups: row.groups.map(groupKey) }),
-    ),
-    groups: mapped(state.groups, groupKey, group),
-    silences: mapped(state.silences, same, (row) => ({
-      ...row,
-      matchers: row.matchers.map((matcher) => words.patterns.matcher(matcher)),
-      createdBy: names.of('person', row.createdBy),
-      comment: '',
-      annotations: [],
-    })),
-    notifications: mapped(state.notifications, same, (row) =>
-      notificationIn(row, groupOfKey, words),
-    ),
-    failures: mapped(
-      state.failures,
-      (key) => names.integration(key),
-      (row) => ({ ...row, lastResult: '' }),
-    ),
-    heartbeats: mapped(state.heartbeats, heartbeat, (row) => redactedHeartbeat(row, names)),
-    senders: mapped(state.senders, sender, (row) => ({
-      ...row,
-      terms: names.senderTerms(row.terms),
-    })),
-    scheduleTimers: mappedTimers(state.scheduleTimers, heartbeat),
-    imported: emptyTable(),
-    polls: emptyTable(),
-    secrets: emptyTable(),
-    members: mapped(state.members, same, (row) => ({
-      ...row,
-      name: names.of('node', row.name),
-      peer: '',
-      http: '',
-      configHash: '',
-    })),
-    audit: mappedPages(state.audit, (row) => ({
-      ...row,
-      subject: names.of('subject', row.subject),
-      detail: '',
-      actor: actorIn(row.actor, words),
-      createdBy: row.createdBy === null ? null : names.of('person', row.createdBy),
-    })),
-    foldTimers: mappedTimers(state.foldTimers, (key) => {
-      const kind = key.slice(0, key.indexOf(':'));
-      const idIn = timerIds[kind];
-      if (idIn === undefined)
-        throw new NotExported(`timers of the kind ${kind} cannot be redacted: report this`);
-      return idIn === null ? null : `${kind}:${idIn(key.slice(kind.length + 1))}`;
-    }),
-    flushTimers: mappedTimers(state.flushTimers, (key) => {
-      const integration = integrationOfTimer(key);
-      if (integration !== null) return digestTimer(names.integration(integration));
-      return groupOfTimer(key) === key ? groupKey(key) : offTickTimer(groupKey(groupOfTimer(key)));
-    }),
+    ...redact<Tables, StateContext>(state, TABLES, { ...context, state, config, groups }),
+    ...configured,
   };
 }
 
-function configuredIn(
+function redactConfigTables(
   state: State,
-  words: DefinitionWords,
-  redacted: RedactedConfig,
+  context: Context,
+  redactConfig: RedactConfig,
 ): Pick<State, 'config' | 'definitions'> {
-  const { config: applied } = state;
-  if (applied === null) return { config: null, definitions: emptyTable() };
-  const file = redacted({ ...applied.command, config: fileConfigOf(applied.command.config) });
-  const { config, definitions } = definitionsWith(state, file.config, words);
-  return { config: { ...applied, command: { ...file, config } }, definitions };
+  if (state.config === null) return { config: null, definitions: emptyTable() };
+  const { at, command, index } = state.config;
+  const file = redactConfig({ ...command, config: fileConfigOf(command.config) });
+  const { config, definitions } = redactDefinitions(state, file.config, context);
+  return { config: { index, at, command: { ...file, config } }, definitions };
 }
 
-const same = (key: string): string => key;
+const groupKey: StringRedactor = (key, { groups }) => groups(key).key;
+const instanceKey: StringRedactor = (key, { names, state }) => redactInstanceKey(key, state, names);
+
+const ORIGIN: Redactors<Origin> = {
+  higher: each(field.valueOfLabel('severity')),
+  check: field.alertName,
+};
+
+const ALERT: Redactors<Alert, RowContext> = {
+  labels,
+  annotations: emptyList,
+  generatorUrl,
+  origin: ORIGIN,
+  groups: each(groupKey),
+  dip: { suspended: { ack: field.AUTHOR_AND_COMMENT } },
+  others: { origin: ORIGIN, annotations: emptyList, generatorUrl },
+  formerOrigins: ORIGIN,
+  replacedBy: fingerprints,
+  awaitedCheck: field.alertName,
+  replaces: fingerprints,
+  continuedIn: fingerprints,
+};
+
+const GROUP: Redactors<Group, RowContext> = {
+  text: (_, { groups, key }) => groups(key).text,
+  formerText: field.pseudonym('group'),
+  receiver: field.receiver,
+  labels,
+  alerts: fingerprints,
+  told: mapOf(integration, {
+    ...field.FIRING_AND_RESOLVED,
+    leftUntold: fingerprints,
+    unresolved: fingerprints,
+    unconfirmed: { notifications: keep, alerts: fingerprints },
+    notification: keep,
+    receipt: omit,
+  }),
+  doubts: mapOf(integration, { notification: keep, surely: fingerprints, maybe: fingerprints }),
+  owed: redactIntegrationKeys,
+  leaving: fingerprints,
+  escalation: { ...field.RUNNING_ESCALATION, alerts: fingerprints },
+  deadlines: redactIntegrationKeys,
+  pausedDeadlines: mapOf(integration, {}),
+  fallbacks: mapOf(integration, { standsFor: integration }),
+  held: mapOf(integration, {
+    alerts: fingerprints,
+    sent: { notification: keep, ...field.FIRING_AND_RESOLVED },
+  }),
+  departed: fingerprints,
+  last: { muted: field.MUTED, verdicts: field.VERDICT },
+};
+
+const NOTIFICATION: Redactors<Notification, RowContext> = {
+  group: groupKey,
+  groupText: (text, { groups }, { group, reason }) =>
+    reason === 'digest' ? text : groups(group).text,
+  groupLabels: labels,
+  receiver: field.receiver,
+  integration,
+  alerts: { fingerprint, labels, annotations: emptyList, generatorUrl: emptyString },
+  ...field.FIRING_AND_RESOLVED,
+  key: { notification: keep },
+  node: field.node,
+  onCall: {
+    escalation: field.escalation,
+    schedule: field.schedule,
+    person: field.person,
+    fallbackFor: integration,
+    acknowledged: (list, context) =>
+      list.map(([key, author]) => [fingerprint(key, context), field.person(author, context)]),
+  },
+  lastResult: emptyString,
+  attempts: { node: keep, result: keep },
+};
+
+type Tables = Omit<State, 'config' | 'definitions'>;
+
+/** A table without strings needs no entry here, and is copied. */
+const TABLES: Redactors<Tables, StateContext> = {
+  facts: { pollers: field.POLLERS, checkIds: redactCheckIds, defineRequests: keep, replaced: omit },
+  series: (pages, context) => mapPages(pages, (name) => field.series(name, context)),
+  tracks: (pages, context) =>
+    mapPages(pages, (tracks) => tracks.map((track) => redact(track, TRACK, context))),
+  instances: tableOf(instanceKey, {
+    captures: (_, { names, state }, row) => redactCaptures(row, state, names),
+    instances: sortedListOf(instanceKey),
+  }),
+  ruleGroups: tableOf(fingerprint, {}),
+  alertingRules: tableOf(fingerprint, {
+    replicas: { id: fingerprint },
+    edit: { changedLabels: keep, formerSets: sortedListOf(fingerprint) },
+    error: field.ruleError,
+    generatorUrl: emptyString,
+    sets: sortedListOf(fingerprint),
+  }),
+  labelSets: tableOf(fingerprint, {
+    labels,
+    alerts: { lackedBy: fingerprints, rule: fingerprint, annotations: emptyList, value: keep },
+  }),
+  alerts: tableOf(fingerprint, ALERT),
+  acks: tableOf(fingerprint, field.AUTHOR_AND_COMMENT),
+  overrides: tableOf(field.schedule, { list: field.OVERRIDE }),
+  calendarLinks: tableOf(keep, field.CALENDAR_LINK),
+  followed: tableOf(keep, { receipt: omit }),
+  digests: tableOf(integration, { groups: each(groupKey), owed: keep }),
+  groups: tableOf(groupKey, GROUP),
+  silences: tableOf(keep, field.SILENCE),
+  withheld: tableOf(keep, { latest: mapOf(keep, { labels: keep }) }),
+  notifications: tableOf(keep, NOTIFICATION),
+  failures: tableOf(integration, { lastResult: emptyString }),
+  heartbeats: tableOf(field.alertName, {
+    down: { output: emptyString, outputEnd: omit },
+    openRuns: { runId: field.runId },
+    recentPings: { runId: field.runId, output: emptyString },
+  }),
+  senders: tableOf(field.shard, { terms: field.SENDER_TERMS }),
+  scheduleTimers: timersOf(field.alertName),
+  imported: emptyTable,
+  polls: emptyTable,
+  secrets: emptyTable,
+  members: tableOf(keep, field.MEMBER),
+  requests: tableOf(keep, {}),
+  audit: (pages, context) => mapPages(pages, (event) => redact(event, AUDIT_EVENT, context)),
+  foldTimers: timersOf(redactFoldTimerKey),
+  flushTimers: timersOf(redactFlushTimerKey),
+  attemptTimers: timersOf(keep),
+};
+
+const TRACK: Redactors<Track, StateContext> = {
+  instance: (instance, context) =>
+    typeof instance === 'string' ? instanceKey(instance, context) : redact(instance, {}, context),
+};
+
+const AUDIT_EVENT: Redactors<AuditEvent> = {
+  subject: field.pseudonym('subject'),
+  detail: emptyString,
+  actor: field.ACTOR,
+  createdBy: field.person,
+};
+
+/** The key of a fold timer is `KIND:ID`. This table has the redactor for the id of each kind; null drops the timer. */
+const TIMER_IDS: Readonly<Record<string, StringRedactor | null>> = {
+  pending: keep,
+  missing: keep,
+  track: keep,
+  silence: keep,
+  notification: keep,
+  instance: instanceKey,
+  sender: field.shard,
+  heartbeat: field.alertName,
+  alert: fingerprint,
+  rule: fingerprint,
+  ack: fingerprint,
+  overrides: field.schedule,
+  imported: null,
+};
+
+function redactFoldTimerKey(key: string, context: StateContext): string | null {
+  const kind = key.slice(0, key.indexOf(':'));
+  const redactId = TIMER_IDS[kind];
+  if (redactId === undefined)
+    throw new NotExported(`timers of the kind ${kind} cannot be redacted: report this`);
+  return redactId === null ? null : `${kind}:${redactId(key.slice(kind.length + 1), context)}`;
+}
+
+function redactFlushTimerKey(key: string, context: StateContext): string {
+  const digest = integrationOfTimer(key);
+  if (digest !== null) return digestTimer(integration(digest, context));
+  const group = groupKey(groupOfTimer(key), context);
+  return groupOfTimer(key) === key ? group : offTickTimer(group);
+}
 
 /** What a group is called with the new names, by its old key. */
 export type GroupNames = (key: string) => Pick<GroupIdentity, 'key' | 'text'>;
 
 /** `config` is the new form of the configuration by which the groups were made. */
-export function groupNames(state: State, config: Config | null, { names }: Words): GroupNames {
+export function groupNames(state: State, config: Config | null, { names }: Context): GroupNames {
   return (key) => {
     const row = get(state.groups, key);
     if (row?.formerIntervalMs !== undefined) {
@@ -272,19 +287,16 @@ export function groupNames(state: State, config: Config | null, { names }: Words
   };
 }
 
-function checkIds(
-  state: State,
-  config: Config | null,
-  { names }: Words,
+/** Returns the ids of the checks under the keys that the redacted checks have. */
+function redactCheckIds(
+  ids: State['facts']['checkIds'],
+  { config, names, state }: StateContext,
 ): State['facts']['checkIds'] {
   const renamed = checkKeysOf(config);
   const old = checkKeysOf(state.config?.command.config ?? null);
   const keys = new Map(old.map((key, i) => [key, renamed[i] ?? '']));
   return Object.fromEntries(
-    Object.entries(state.facts.checkIds).map(([key, id]) => [
-      keys.get(key) ?? names.of('check', key),
-      id,
-    ]),
+    Object.entries(ids).map(([key, id]) => [keys.get(key) ?? names.of('check', key), id]),
   );
 }
 
@@ -293,125 +305,75 @@ function checkKeysOf(config: Config | null): readonly string[] {
   return checks.map((check) => (isPlain(check) ? checkKey(check) : expressionCheckKey(check)));
 }
 
-function originIn(origin: Origin, { names }: Words): Origin {
-  const higher = origin.higher?.map((severity) => names.value('severity', severity));
-  return { ...origin, check: names.value('alertname', origin.check), ...(higher && { higher }) };
-}
-
-function alertIn(row: Alert, groupKey: (key: string) => string, words: Words): Alert {
-  const { names } = words;
-  const { continuedIn, dip, formerOrigins, origin, others, replacedBy, replaces } = row;
-  const claimIn = (claim: Claim): Claim => ({
-    origin: originIn(claim.origin, words),
-    annotations: [],
-    generatorUrl: names.generatorUrl(claim.generatorUrl),
-  });
-  return {
-    ...row,
-    labels: names.labels(row.labels),
-    annotations: [],
-    generatorUrl: names.generatorUrl(row.generatorUrl),
-    origin: origin === null ? null : originIn(origin, words),
-    groups: row.groups.map(groupKey),
-    ...(dip?.suspended && {
-      dip: { ...dip, suspended: { ...dip.suspended, ack: ackIn(dip.suspended.ack, names) } },
-    }),
-    ...(others && { others: others.map(claimIn) }),
-    ...(formerOrigins && {
-      formerOrigins: formerOrigins.map((each) => each && originIn(each, words)),
-    }),
-    ...(replacedBy && { replacedBy: replacedBy.map((each) => names.fingerprint(each)) }),
-    ...(row.awaitedCheck !== undefined && {
-      awaitedCheck: names.value('alertname', row.awaitedCheck),
-    }),
-    ...(replaces && { replaces: replaces.map((each) => names.fingerprint(each)) }),
-    ...(continuedIn && { continuedIn: continuedIn.map((each) => names.fingerprint(each)) }),
+/** Returns the redactor for a table whose rows are stored by a string key. */
+function tableOf<Row>(
+  redactKey: StringRedactor,
+  redactors: NoInfer<Redactors<Row, RowContext>>,
+): Redactor<Table<Row>, StateContext> {
+  return (table, context) => {
+    const rows: (readonly [string, Row])[] = [];
+    // oxlint-disable-next-line walks/in-steps -- a tool has nothing else to do
+    for (const [key, row] of entries(table)) {
+      rows.push([redactKey(key, context), redact(row, redactors, { ...context, key })]);
+    }
+    return changedTable(emptyTable<Row>(), rows);
   };
 }
 
-function notificationIn(row: Notification, groupOfKey: GroupNames, { names }: Words): Notification {
-  return {
-    ...row,
-    group: groupOfKey(row.group).key,
-    groupText: row.reason === 'digest' ? row.groupText : groupOfKey(row.group).text,
-    groupLabels: names.labels(row.groupLabels),
-    receiver: names.of('receiver', row.receiver),
-    integration: names.integration(row.integration),
-    alerts: row.alerts.map((alert) => ({
-      ...alert,
-      fingerprint: names.fingerprint(alert.fingerprint),
-      labels: names.labels(alert.labels),
-      annotations: [],
-      generatorUrl: '',
-    })),
-    firing: row.firing.map((each) => names.fingerprint(each)),
-    resolved: row.resolved.map((each) => names.fingerprint(each)),
-    node: names.of('node', row.node),
-    ...(row.onCall && { onCall: contextIn(row.onCall, names) }),
-    lastResult: '',
-  };
+/** Returns the redactor for a map of objects inside a row. */
+function mapOf<Item>(
+  redactKey: Redactor<string>,
+  redactors: NoInfer<Redactors<Item>>,
+): Redactor<Readonly<Record<string, Item>>> {
+  return (map, context) =>
+    Object.fromEntries(
+      Object.entries(map).map(([key, item]) => [
+        redactKey(key, context),
+        redact(item, redactors, context),
+      ]),
+    );
 }
 
-export function mutedIn({ by, fingerprint }: Muted, { names }: Words): Muted {
-  return { fingerprint: names.fingerprint(fingerprint), by: by.map((cause) => names.cause(cause)) };
-}
-
-export function pollersIn({ learners, voters }: Pollers, { names }: Words): Pollers {
-  const pseudonym = (name: string): string => names.of('node', name);
-  return { voters: voters.map(pseudonym), learners: learners.map(pseudonym) };
-}
-
-export function actorIn(actor: Actor | null, { names }: Words): Actor | null {
-  return actor === null ? null : { kind: actor.kind, name: names.of('person', actor.name) };
-}
-
-function mapped<Row>(
-  table: Table<Row>,
-  keyIn: (key: string) => string,
-  rowIn: (row: Row, key: string) => Row,
-): Table<Row> {
-  const rows: (readonly [string, Row])[] = [];
-  // oxlint-disable-next-line walks/in-steps -- a tool has nothing else to do
-  for (const [key, row] of entries(table)) rows.push([keyIn(key), rowIn(row, key)]);
-  return changedTable(emptyTable<Row>(), rows);
-}
-
-/** Rows by number stay where they are. */
-function mappedPages<Row>(pages: Pages<Row>, rowIn: (row: Row) => Row): Pages<Row> {
-  const inside = <From, To>(record: Readonly<Record<number, From>>, map: (each: From) => To) =>
-    Object.fromEntries(Object.entries(record).map(([key, each]) => [key, map(each)])) as Record<
-      number,
-      To
-    >;
-  return inside(pages, (directory) =>
-    inside(directory, ({ keys, rows }) => ({ keys, rows: rows.map((row) => rowIn(row)) })),
+/** Redacts a map from integration keys to times or notification ids. The values are kept. */
+function redactIntegrationKeys<Value extends number | string>(
+  map: Readonly<Record<string, Value>>,
+  context: Context,
+): Record<string, Value> {
+  return Object.fromEntries(
+    Object.entries(map).map(([key, value]) => [integration(key, context), value]),
   );
 }
 
-function mappedTimers(timers: Timers, keyIn: (key: string) => string | null): Timers {
-  const changes = dueTimers(timers, Infinity, Infinity).flatMap(({ at, key }) => {
-    const name = keyIn(key);
-    return name === null ? [] : [{ key: name, at, set: true }];
-  });
-  return changedTimers({}, changes);
+/** Returns the redactor for a sorted list of keys. The redacted keys are sorted again. */
+function sortedListOf(redactKey: StringRedactor): Redactor<SortedList<string>, StateContext> {
+  return (list, context) =>
+    Array.from(itemsOf(list), (key) => redactKey(key, context)).reduce<SortedList<string>>(
+      withItem,
+      EMPTY_LIST,
+    );
 }
 
-/** Drops the output of the job, and replaces its run ids. */
-function redactedHeartbeat(row: HeartbeatRow, names: Words['names']): HeartbeatRow {
-  const { down, openRuns, recentPings } = row;
-  const renamed = <Run extends OpenRun>(run: Run): Run =>
-    run.runId === null ? run : { ...run, runId: names.runId(run.runId) };
-  return {
-    ...row,
-    down: down && {
-      since: down.since,
-      isDeferred: down.isDeferred,
-      reason: down.reason,
-      output: '',
-    },
-    ...(openRuns && { openRuns: openRuns.map(renamed) }),
-    ...(recentPings && {
-      recentPings: recentPings.map((each) => ({ ...renamed(each), output: '' })),
-    }),
+/** Returns the redactor for a table of timers. A timer is dropped if `redactKey` returns null. */
+function timersOf(
+  redactKey: (key: string, context: StateContext) => string | null,
+): Redactor<Timers, StateContext> {
+  return (timers, context) => {
+    const changes = dueTimers(timers, Infinity, Infinity).flatMap(({ at, key }) => {
+      const name = redactKey(key, context);
+      return name === null ? [] : [{ key: name, at, set: true }];
+    });
+    return changedTimers({}, changes);
   };
+}
+
+/** Maps the rows of a table that is stored by number. Each row keeps its number. */
+function mapPages<Row>(pages: Pages<Row>, mapRow: (row: Row) => Row): Pages<Row> {
+  const mapLevel = <Item>(
+    level: Readonly<Record<number, Item>>,
+    map: (item: Item) => Item,
+  ): Record<number, Item> =>
+    Object.fromEntries(Object.entries(level).map(([key, item]) => [key, map(item)]));
+  return mapLevel(pages, (directory) =>
+    mapLevel(directory, ({ keys, rows }) => ({ keys, rows: rows.map((row) => mapRow(row)) })),
+  );
 }
