@@ -1,51 +1,175 @@
-/** The subcommands of `tocsin`, for the program and for docs/cli.md. */
+/**
+ * The subcommands of `tocsin`, for the program and for docs/cli.md.
+ *
+ * Loading all commands takes half a second. This list therefore has everything that `tocsin --help` prints, and the
+ * code of a command is imported only when that command is called.
+ */
 
 import type { Command } from 'commander';
 import { withDataFlags, withListAliases } from './shared/aliases.ts';
 import type { Terminals } from './shared/command-io.ts';
 
-/**
- * In the order of the help. Each is loaded when it is called, because loading all of them takes
- * half a second. `exit` ends the process when a node has stopped.
- */
-export function commandList(
-  io: Terminals & { readonly finish: (code: number) => void },
-  exit: (code: number) => void,
-): Readonly<Record<string, () => Promise<Command>>> {
-  const loaders: Readonly<Record<string, () => Promise<Command>>> = {
-    init: async () => (await import('./run/init.ts')).initCommand(io),
-    demo: async () => (await import('./run/demo.ts')).demoCommand(io, io.finish),
-    start: async () => (await import('./run/start.ts')).startCommand(exit),
-    status: async () => (await import('./client/status.ts')).statusCommand(io),
-    members: async () => (await import('./client/members.ts')).membersCommand(io),
-    alert: async () => (await import('./client/alert.ts')).alertCommand(io),
-    silence: async () => (await import('./client/silence.ts')).silenceCommand(io),
-    oncall: async () => (await import('./client/oncall.ts')).oncallCommand(io),
-    definition: async () => (await import('./client/definition.ts')).definitionCommand(io),
-    check: async () => (await import('./check/check.ts')).checkCommand(io),
-    test: async () => (await import('./check/test.ts')).testCommand(io),
-    template: async () => (await import('./check/template.ts')).templateCommand(io),
-    config: async () => (await import('./history/config.ts')).configCommand(io),
-    explain: async () => (await import('./history/explain.ts')).explainCommand(io),
-    message: async () => (await import('./history/message.ts')).messageCommand(io),
-    noise: async () => (await import('./history/noise.ts')).noiseCommand(io),
-    replay: async () => (await import('./history/replay.ts')).replayCommand(io),
-    tune: async () => (await import('./what-if/tune.ts')).tuneCommand(io),
-    bisect: async () => (await import('./what-if/bisect.ts')).bisectCommand(io),
-    report: async () => (await import('./history/report.ts')).reportCommand(io),
-    export: async () => (await import('./history/export.ts')).exportCommand(io),
-    verify: async () => (await import('./history/verify.ts')).verifyCommand(io),
-    snapshot: async () => (await import('./snapshot/snapshot.ts')).snapshotCommand(io),
-    backup: async () => (await import('./client/backup.ts')).backupCommand(io),
-    restore: async () => (await import('./client/restore.ts')).restoreCommand(io),
-    import: async () => (await import('./client/import.ts')).importCommand(io),
-    chaos: async () => (await import('./chaos/chaos.ts')).chaosCommand(io),
-    alertmanager: async () => (await import('./run/alertmanager.ts')).alertmanagerCommand(exit),
-  };
+type Io = Terminals & { readonly finish: (code: number) => void };
+/** Ends the process when a node has stopped. */
+type Exit = (code: number) => void;
+
+interface ListedCommand {
+  readonly description: string;
+  /** What `tocsin --help` prints after the name. test/cli/help.test.ts checks it against the loaded command. */
+  readonly usage: string;
+  readonly load: (io: Io, exit: Exit) => Promise<Command>;
+}
+
+/** The commands by name, in the order of the help. */
+export const COMMANDS: Readonly<Record<string, ListedCommand>> = {
+  init: {
+    description: 'write a starter configuration',
+    usage: '[file]',
+    load: async (io) => (await import('./run/init.ts')).initCommand(io),
+  },
+  demo: {
+    description: 'run a node that monitors this machine and prints its notifications',
+    usage: '[flags...]',
+    load: async (io) => (await import('./run/demo.ts')).demoCommand(io, io.finish),
+  },
+  start: {
+    description: 'run a node',
+    usage: '[options]',
+    load: async (_, exit) => (await import('./run/start.ts')).startCommand(exit),
+  },
+  status: {
+    description: 'show the status of a running node and its cluster',
+    usage: '[options]',
+    load: async (io) => (await import('./client/status.ts')).statusCommand(io),
+  },
+  members: {
+    description: 'show and change the members of the cluster',
+    usage: '',
+    load: async (io) => (await import('./client/members.ts')).membersCommand(io),
+  },
+  alert: {
+    description: 'show, push and acknowledge alerts',
+    usage: '',
+    load: async (io) => (await import('./client/alert.ts')).alertCommand(io),
+  },
+  silence: {
+    description: 'list, add, update and expire silences',
+    usage: '',
+    load: async (io) => (await import('./client/silence.ts')).silenceCommand(io),
+  },
+  oncall: {
+    description: 'show who is on call, override schedules, and create links to their calendars',
+    usage: '',
+    load: async (io) => (await import('./client/oncall.ts')).oncallCommand(io),
+  },
+  definition: {
+    description: 'show and change checks, heartbeats, monitors, receivers and time intervals',
+    usage: '',
+    load: async (io) => (await import('./client/definition.ts')).definitionCommand(io),
+  },
+  check: {
+    description: 'check files before they are used',
+    usage: '',
+    load: async (io) => (await import('./check/check.ts')).checkCommand(io),
+  },
+  test: {
+    description: 'test a configuration: given inputs, and the expected notifications',
+    usage: '[options] <files...>',
+    load: async (io) => (await import('./check/test.ts')).testCommand(io),
+  },
+  template: {
+    description: 'test templates',
+    usage: '',
+    load: async (io) => (await import('./check/template.ts')).templateCommand(io),
+  },
+  config: {
+    description: 'show the configuration history from the recorded log',
+    usage: '',
+    load: async (io) => (await import('./history/config.ts')).configCommand(io),
+  },
+  explain: {
+    description: 'explain an alert: who was notified, when, and why others were not',
+    usage: '[options] <data-dir> <alert>',
+    load: async (io) => (await import('./history/explain.ts')).explainCommand(io),
+  },
+  message: {
+    description: 'show the text of a notification',
+    usage: '[options] <data-dir> <notification>',
+    load: async (io) => (await import('./history/message.ts')).messageCommand(io),
+  },
+  noise: {
+    description: 'count firings, flaps and notifications',
+    usage: '[options] <data-dir>',
+    load: async (io) => (await import('./history/noise.ts')).noiseCommand(io),
+  },
+  replay: {
+    description: 'show the timeline of the recorded log, and verify it against the snapshots',
+    usage: '[options] <data-dir>',
+    load: async (io) => (await import('./history/replay.ts')).replayCommand(io),
+  },
+  tune: {
+    description: 'show what a check would have done with other values',
+    usage: '[options] <data-dir>',
+    load: async (io) => (await import('./what-if/tune.ts')).tuneCommand(io),
+  },
+  bisect: {
+    description: 'find the edit of a configuration that decides who is notified',
+    usage: '[options] <data-dir> <a-file> <b-file>',
+    load: async (io) => (await import('./what-if/bisect.ts')).bisectCommand(io),
+  },
+  report: {
+    description: 'write an incident report as one document',
+    usage: '[options] <data-dir>',
+    load: async (io) => (await import('./history/report.ts')).reportCommand(io),
+  },
+  export: {
+    description: 'export a time range as a small data directory that every tool can read',
+    usage: '[options] <data-dir>',
+    load: async (io) => (await import('./history/export.ts')).exportCommand(io),
+  },
+  verify: {
+    description: 'verify that the data directories of several members contain the same history',
+    usage: '[options] <data-dir...>',
+    load: async (io) => (await import('./history/verify.ts')).verifyCommand(io),
+  },
+  snapshot: {
+    description: 'inspect the snapshots of a data directory',
+    usage: '',
+    load: async (io) => (await import('./snapshot/snapshot.ts')).snapshotCommand(io),
+  },
+  backup: {
+    description: 'write the state of a running node to one file',
+    usage: '[options] <file>',
+    load: async (io) => (await import('./client/backup.ts')).backupCommand(io),
+  },
+  restore: {
+    description: 'create a new cluster from a backup',
+    usage: '[options] <file> <data-dir>',
+    load: async (io) => (await import('./client/restore.ts')).restoreCommand(io),
+  },
+  import: {
+    description: 'import the state of another alerter',
+    usage: '',
+    load: async (io) => (await import('./client/import.ts')).importCommand(io),
+  },
+  chaos: {
+    description: 'put a local cluster under load, inject faults, and report the result',
+    usage: '[options]',
+    load: async (io) => (await import('./chaos/chaos.ts')).chaosCommand(io),
+  },
+  alertmanager: {
+    description: "run a node with Alertmanager's flags",
+    usage: '[options] [@file...]',
+    load: async (_, exit) => (await import('./run/alertmanager.ts')).alertmanagerCommand(exit),
+  },
+};
+
+/** Returns a function for each command name that loads the complete command. */
+export function commandList(io: Io, exit: Exit): Readonly<Record<string, () => Promise<Command>>> {
   return Object.fromEntries(
-    Object.entries(loaders).map(([name, load]) => [
+    Object.entries(COMMANDS).map(([name, { description, load }]) => [
       name,
-      async () => withDataFlags(withListAliases(await load())),
+      async () => withDataFlags(withListAliases((await load(io, exit)).description(description))),
     ]),
   );
 }

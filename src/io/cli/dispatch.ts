@@ -1,14 +1,14 @@
 /** The `tocsin` program: parses the command line and runs a subcommand. Results go to stdout, messages to stderr. */
 
 import { writeSync } from 'node:fs';
-import { Command, CommanderError } from 'commander';
+import { Command, CommanderError, Help } from 'commander';
 import { freezeStates } from '../../projections/transaction.ts';
 import { EXIT } from '../daemon/process/exit.ts';
 import { FULL_VERSION } from '../daemon/version.ts';
 import { PRIVATE_UMASK } from '../disk/private-files.ts';
 import { forgetEmptyVariables } from './shared/environment.ts';
 import { withAges } from './shared/ages.ts';
-import { commandList } from './command-list.ts';
+import { commandList, COMMANDS } from './command-list.ts';
 import { NODE_TOOLS } from './node-tools.ts';
 import { isGone, OutputFailed } from './shared/render-output.ts';
 import { nameUnknownFlagsFirst, withSubcommands } from './shared/subcommands.ts';
@@ -24,7 +24,7 @@ const finish = (code: number): void => {
 const io = { stdout: process.stdout, stderr: process.stderr, finish };
 
 const exit = (code: number): never => process.exit(code);
-const COMMANDS = commandList(io, exit);
+const LOADERS = commandList(io, exit);
 
 const NODE_HELP = `
 With --url URL instead of a data directory, a running node answers from its own log;
@@ -36,15 +36,16 @@ const TAKE_POINTS: ReadonlySet<string> = new Set(['config', 'snapshot']);
 const program = new Command('tocsin')
   .description('An event-sourced, fault-tolerant alerter.')
   .version(FULL_VERSION, '-V, --version')
+  .configureHelp({ subcommandTerm })
   .showSuggestionAfterError();
 
 const called = process.argv[2] ?? '';
-// The help, and the error about an unknown name, need all of them.
-const isOne = Object.hasOwn(COMMANDS, called) || called === '--version';
-const needed = isOne ? [called] : Object.keys(COMMANDS);
-for (const name of needed) {
-  const command = await COMMANDS[name]?.();
-  if (command === undefined) continue;
+// Only the command that the command line names is loaded, as in `tocsin start` or `tocsin help start`. The other
+// commands are empty placeholders, which suffice for the help and for suggestions after a typo.
+const named = process.argv.slice(2).find((arg) => Object.hasOwn(COMMANDS, arg));
+for (const [name, { description }] of Object.entries(COMMANDS)) {
+  const loaded = name === named ? await LOADERS[name]?.() : undefined;
+  const command = loaded ?? new Command(name).description(description);
   program.addCommand(command);
   if (NODE_TOOLS.has(name)) command.addHelpText('after', NODE_HELP);
 }
@@ -81,6 +82,13 @@ try {
   if (error instanceof OutputFailed) endUnwritten(error);
   if (!(error instanceof CommanderError)) throw error;
   process.exitCode = error.exitCode === 0 ? 0 : EXIT.usage;
+}
+
+/** Returns the name and the arguments of a command, as `tocsin --help` lists them. */
+function subcommandTerm(command: Command): string {
+  const usage = COMMANDS[command.name()]?.usage;
+  if (usage === undefined) return new Help().subcommandTerm(command);
+  return `${command.name()} ${usage}`.trimEnd();
 }
 
 /** Returns whether the command line has `--url`, which sends the command to a running node. */

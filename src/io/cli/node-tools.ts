@@ -10,6 +10,7 @@ import { PassThrough, Readable, Writable } from 'node:stream';
 import { CommanderError, type Command } from 'commander';
 import type { ToolLine } from '../api/history.ts';
 import { EXIT, type ExitCode } from '../daemon/process/exit.ts';
+import { COMMANDS } from './command-list.ts';
 import { withAges } from './shared/ages.ts';
 import { withListAliases } from './shared/aliases.ts';
 import type { CommandIo, Terminals } from './shared/command-io.ts';
@@ -127,7 +128,7 @@ export function runTool([name = '', ...args]: readonly string[], node: ToolNode)
     stdout: stream((out) => ({ out })),
     stderr: stream((err) => ({ err })),
   };
-  void exitOf(tool, tool.onData(args, directory), io).then((exit) => {
+  void exitOf(name, tool, tool.onData(args, directory), io).then((exit) => {
     lines.end(`${JSON.stringify({ exit } satisfies ToolLine)}\n`);
   });
   const body = Readable.toWeb(lines) as ReadableStream<Uint8Array>;
@@ -146,6 +147,7 @@ function isAllowed(arg: string, flags: readonly string[]): boolean {
 }
 
 async function exitOf(
+  name: string,
   { load }: Tool,
   args: readonly string[],
   terminals: Terminals,
@@ -157,6 +159,7 @@ async function exitOf(
   };
   try {
     const command = withListAliases(await load({ ...terminals, finish }));
+    command.description(COMMANDS[name]?.description ?? '');
     for (const each of withSubcommands(command)) {
       each.exitOverride().configureOutput({
         writeOut: (text) => void stdout.write(text),

@@ -44,7 +44,6 @@ const SEED_MAX = 2 ** 31 - 1;
 
 export function chaosCommand(io: CommandIo): Command {
   return new Command('chaos')
-    .description('put a local cluster under load, inject faults, and report the result')
     .addOption(
       env(new Option('--nodes <count>', 'members of the cluster'))
         .default(3)

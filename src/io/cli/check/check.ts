@@ -66,7 +66,6 @@ export function checkCommand(io: CommandIo): Command {
         ),
     );
   return new Command('check')
-    .description('check files before they are used')
     .addCommand(config)
     .addCommand(checkRoutesCommand(io))
     .addCommand(checkOwnerCommand(io))

@@ -60,7 +60,7 @@ export function templateCommand(io: CommandIo): Command {
       };
       io.finish(await renderTemplate(args, io));
     });
-  return new Command('template').description('test templates').addCommand(render);
+  return new Command('template').addCommand(render);
 }
 
 const HELP = `

@@ -29,7 +29,6 @@ interface Flags extends RangeFlags {
 
 export function testCommand(io: CommandIo): Command {
   const command: Command = new Command('test')
-    .description('test a configuration: given inputs, and the expected notifications')
     .argument('<files...>', 'test files')
     .addOption(
       new Option(

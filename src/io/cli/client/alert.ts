@@ -75,9 +75,7 @@ export function alertCommand(io: CommandIo): Command {
     .action(async (labels: LabelPairs, flags: AddFlags) =>
       io.finish(await addAlert(labels, flags, io)),
     );
-  const command = new Command('alert')
-    .description('show, push and acknowledge alerts')
-    .addHelpText('after', HELP);
+  const command = new Command('alert').addHelpText('after', HELP);
   for (const each of [list, add, ...ackCommands(io)]) {
     for (const option of nodeOptions()) each.addOption(option);
     command.addCommand(each);

@@ -34,7 +34,6 @@ interface Flags {
 export function backupCommand(io: CommandIo): Command {
   const [url, timeout, web] = nodeOptions();
   return new Command('backup')
-    .description('write the state of a running node to one file')
     .argument('<file>', 'output file, which must not exist; - for stdout')
     .addOption(url)
     .addOption(timeout)

@@ -32,9 +32,7 @@ interface ListFlags extends NodeFlags {
 }
 
 export function definitionCommand(io: CommandIo): Command {
-  const command = new Command('definition')
-    .description('show and change checks, heartbeats, monitors, receivers and time intervals')
-    .addHelpText('after', HELP);
+  const command = new Command('definition').addHelpText('after', HELP);
   sub('ls', 'list definitions with their owner, version and status')
     .addArgument(new Argument('[kind]', 'show only this kind').choices(DEFINITION_KINDS))
     .addOption(outputOption())

@@ -22,9 +22,7 @@ export function importCommand(io: CommandIo): Command {
       io.finish(await importAlertmanager(folder, flags, io)),
     );
   for (const option of nodeOptions()) alertmanager.addOption(option);
-  return new Command('import')
-    .description('import the state of another alerter')
-    .addCommand(alertmanager);
+  return new Command('import').addCommand(alertmanager);
 }
 
 const HELP = `

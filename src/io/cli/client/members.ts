@@ -28,9 +28,7 @@ interface Flags {
 const FINALIZE_PATH = '/tocsin/v1/finalize';
 
 export function membersCommand(io: CommandIo): Command {
-  const command = new Command('members')
-    .description('show and change the members of the cluster')
-    .addHelpText('after', HELP);
+  const command = new Command('members').addHelpText('after', HELP);
   sub('list', 'list the members')
     .addOption(
       new Option('-o, --output <format>', 'output format').choices(FORMATS).default('table'),

@@ -55,9 +55,7 @@ interface OverrideFlags extends NodeFlags {
 type Lines = NodeResponse<readonly string[]>;
 
 export function oncallCommand(io: CommandIo): Command {
-  const command = new Command('oncall')
-    .description('show who is on call, override schedules, and create links to their calendars')
-    .addHelpText('after', HELP);
+  const command = new Command('oncall').addHelpText('after', HELP);
   listing('who', 'show who is on call now, and until when')
     .argument('[schedule]', 'show only this schedule')
     .action((name: string | undefined, flags: ListFlags) => print(who(name, flags)));

@@ -17,7 +17,6 @@ import { Output } from '../shared/render-output.ts';
 
 export function restoreCommand(io: CommandIo): Command {
   return new Command('restore')
-    .description('create a new cluster from a backup')
     .argument('<file>', 'file written by tocsin backup; - for stdin')
     .argument('<data-dir>', 'the new data directory; it must be empty or missing')
     .addHelpText('after', HELP)

@@ -51,9 +51,7 @@ interface AddFlags extends TimeFlags {
 }
 
 export function silenceCommand(io: CommandIo): Command {
-  const command = new Command('silence')
-    .description('list, add, update and expire silences')
-    .addHelpText('after', HELP);
+  const command = new Command('silence').addHelpText('after', HELP);
   sub('ls', 'list active and pending silences')
     .alias('query')
     .argument('[matchers...]', 'show only silences with these matchers', collectMatchers)

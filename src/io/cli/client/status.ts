@@ -39,9 +39,7 @@ interface Flags {
 }
 
 export function statusCommand(io: CommandIo): Command {
-  const command = new Command('status').description(
-    'show the status of a running node and its cluster',
-  );
+  const command = new Command('status');
   for (const option of nodeOptions()) command.addOption(option);
   return command
     .addOption(

@@ -52,9 +52,7 @@ interface Flags {
 }
 
 export function configCommand(io: CommandIo): Command {
-  const command = new Command('config')
-    .description('show the configuration history from the recorded log')
-    .addHelpText('after', HELP);
+  const command = new Command('config').addHelpText('after', HELP);
   command
     .command('log')
     .alias('ls')

@@ -40,7 +40,6 @@ interface Flags extends RangeFlags {
 
 export function explainCommand(io: CommandIo): Command {
   const command: Command = new Command('explain')
-    .description('explain an alert: who was notified, when, and why others were not')
     .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
     .argument(
       '<alert>',

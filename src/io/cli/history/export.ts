@@ -35,7 +35,6 @@ interface Flags extends RangeFlags {
 
 export function exportCommand(io: CommandIo): Command {
   const command: Command = new Command('export')
-    .description('export a time range as a small data directory that every tool can read')
     .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
     .addOption(
       new Option('--out <folder>', 'output directory; must be missing or empty')

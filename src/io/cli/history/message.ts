@@ -30,7 +30,6 @@ interface Flags {
 
 export function messageCommand(io: CommandIo): Command {
   return new Command('message')
-    .description('show the text of a notification')
     .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
     .argument(
       '<notification>',

@@ -28,7 +28,6 @@ interface Flags extends RangeFlags {
 
 export function noiseCommand(io: CommandIo): Command {
   const command: Command = new Command('noise')
-    .description('count firings, flaps and notifications')
     .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
     .addOption(
       new Option(

@@ -75,7 +75,6 @@ interface Flags extends RangeFlags, WhatIfFlags {
 
 export function replayCommand(io: CommandIo): Command {
   const command: Command = new Command('replay')
-    .description('show the timeline of the recorded log, and verify it against the snapshots')
     .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
     .addOption(
       new Option(

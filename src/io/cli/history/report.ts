@@ -46,7 +46,6 @@ interface Flags extends RangeFlags {
 
 export function reportCommand(io: CommandIo): Command {
   const command: Command = new Command('report')
-    .description('write an incident report as one document')
     .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
     .addOption(
       new Option(

@@ -31,7 +31,6 @@ import {
 
 export function verifyCommand(io: CommandIo): Command {
   return new Command('verify')
-    .description('verify that the data directories of several members contain the same history')
     .argument(
       '<data-dir...>',
       'data directories of nodes; opened read-only, even while the nodes run',

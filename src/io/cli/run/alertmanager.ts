@@ -56,7 +56,6 @@ const FLAG_NAMES: FlagNames = {
 /** Builds the subcommand. `finish` is called with the exit code when the node has stopped. */
 export function alertmanagerCommand(finish: (code: ExitCode) => void): Command {
   const command = new Command('alertmanager')
-    .description("run a node with Alertmanager's flags")
     .argument('[@file...]', 'files with more flags, one per line')
     .addHelpText('after', HELP);
   addAlertmanagerFlags(command);

@@ -41,7 +41,6 @@ interface LogLine {
 
 export function demoCommand(io: Terminals, finish: (code: number) => void): Command {
   return new Command('demo')
-    .description('run a node that monitors this machine and prints its notifications')
     .argument('[flags...]', 'flags of tocsin start, such as --http 127.0.0.1:9193')
     .allowUnknownOption()
     .addHelpText('after', `\nData goes to ${DATA} in the current directory. Ctrl-C stops it.`)

@@ -10,7 +10,6 @@ import { shellQuoted } from '../../lib/text/text.ts';
 
 export function initCommand(io: CommandIo): Command {
   return new Command('init')
-    .description('write a starter configuration')
     .argument('[file]', 'the file to create', notEmpty, 'tocsin.yml')
     .action(async (file: string) => io.finish(await init(file, io)));
 }

@@ -56,7 +56,6 @@ interface Flags extends CommonFlags {
 /** Builds the subcommand. `finish` is called with the exit code when the node has stopped. */
 export function startCommand(finish: (code: ExitCode) => void): Command {
   const command = new Command('start')
-    .description('run a node')
     .addOption(
       env(new Option('--config <file>', 'configuration file (an Alertmanager file is accepted)')),
     )

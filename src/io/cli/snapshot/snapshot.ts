@@ -62,9 +62,7 @@ export function snapshotCommand({ finish, lastIndex, stderr, stdout }: CommandIo
     );
   return [ls, show, diff, verify].reduce(
     (parent, each) => parent.addCommand(each),
-    new Command('snapshot')
-      .description('inspect the snapshots of a data directory')
-      .addHelpText('after', HELP),
+    new Command('snapshot').addHelpText('after', HELP),
   );
 }
 

@@ -55,7 +55,6 @@ interface Flags extends RangeFlags {
 
 export function bisectCommand(io: CommandIo): Command {
   const command: Command = new Command('bisect')
-    .description('find the edit of a configuration that decides who is notified')
     .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
     .argument('<a-file>', 'a configuration')
     .argument('<b-file>', 'another one')

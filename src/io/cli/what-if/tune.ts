@@ -129,7 +129,6 @@ interface Flags extends RangeFlags {
 
 export function tuneCommand(io: CommandIo): Command {
   const command: Command = new Command('tune')
-    .description('show what a check would have done with other values')
     .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
     .requiredOption(
       '--check <name>',
