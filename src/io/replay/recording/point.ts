@@ -1,9 +1,9 @@
 /**
- * A point of a recorded log as users write it: an index, a time, seconds since 1970, an age, or the
- * entry of a configuration or a silence.
+ * Parses a point in a recorded log as users write it: an index, a time, seconds since 1970, an age, or the entry of a
+ * configuration or a silence.
  *
- * Promise: pure. A text has one meaning, or is refused with what to write instead: a time that the clocks of
- * its zone skipped or showed twice, a time of today that is still to come, a day that does not exist.
+ * Input that is ambiguous or impossible is rejected with a hint. Examples are a local time that a clock change skipped
+ * or repeated, a time of today that is still in the future, and a day that does not exist.
  */
 
 import { parseDuration } from '../../lib/time/durations.ts';
@@ -11,31 +11,31 @@ import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { offsetText, timeText } from '../../lib/time/time-text.ts';
 import { instantsOf, offsetAt } from '../../lib/time/zone.ts';
 
-/** A point that means something in any log. */
+/** A log index or a time. Unlike a `WrittenPoint`, it needs no look-up in the log. */
 export type Point =
   | { readonly kind: 'index'; readonly index: number }
   /** Epoch milliseconds. */
   | { readonly kind: 'time'; readonly at: number };
 
-/** A point as it was written: only the log knows where the last two are (`pointIn`). */
+/** A point as the user wrote it. `pointIn` looks up the kinds `config` and `silence` in the log. */
 export type WrittenPoint =
   | Point
-  /** The configuration of this number, from 1, as `tocsin config log` counts them. */
+  /** The entry of the configuration with this number. Numbers start at 1, as in `tocsin config log`. */
   | { readonly kind: 'config'; readonly number: number }
-  /** The entry that made a silence; the beginning of its id is enough. */
+  /** The entry that created a silence. A prefix of the silence's id is enough. */
   | { readonly kind: 'silence'; readonly id: string };
 
-/** A part of the log; both ends belong to it. */
+/** A part of the log, inclusive at both ends. A null end is open. */
 export interface Range {
   readonly from: Point | null;
   readonly to: Point | null;
 }
 
-/** How times without a zone are read. */
+/** The context for parsing relative times and times without a zone. */
 export interface Clock {
-  /** Epoch milliseconds: what `-2h` counts back from, and whose day is today. */
+  /** The current time in epoch milliseconds. `-2h` counts back from it, and it determines which day is today. */
   readonly now: number;
-  /** An IANA name; null for the default, UTC, which a note then states ({@link assumptionOf}). */
+  /** An IANA time zone. Null means UTC, and {@link assumptionOf} then tells the user that UTC was assumed. */
   readonly zone: string | null;
 }
 
@@ -43,7 +43,7 @@ export const POINT_HINT =
   'write an index such as 1200, a time such as 2026-01-05T03:00:00Z or 03:00, @1767582000 for seconds since ' +
   '1970, -2h, now, config:3 or silence:ID';
 
-/** Reads a point; {@link WrittenPoint} marks points that must be looked up in the log. */
+/** Parses a point without reading the log. */
 export function parsePoint(text: string, clock: Clock): Parsed<WrittenPoint> {
   const [, index] = /^#?(\d{1,15})$/.exec(text) ?? [];
   if (index !== undefined) {
@@ -86,7 +86,7 @@ function configuration(name: string): Parsed<WrittenPoint> {
 
 const EPOCH = /^@(\d{1,15}(?:\.\d{1,3})?)(ms)?$/;
 
-/** The end of the year 9999: what lies behind it was meant in milliseconds. */
+/** The end of the year 9999. A larger number was probably meant as milliseconds. */
 const EPOCH_SECONDS_MAX = 253_402_300_799;
 
 /** Reads `@1767582000` and `@1767582000123ms`. */
@@ -99,7 +99,7 @@ function epoch(text: string): Parsed<Point> {
   return bad(`"${text}" is after the year 9999`, hint);
 }
 
-/** A day, a time of a day, or both, and perhaps the zone. */
+/** Matches a date, a time of day, or both. A time of day may be followed by a zone offset. */
 const TIME =
   /^(?:(?<day>\d{4}-\d\d-\d\d)(?:[Tt ]|$))?(?:(?<clock>\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?)(?<zone>[Zz]|[+-]\d\d:\d\d)?)?$/;
 
@@ -124,13 +124,13 @@ function time(text: string, clock: Clock): Parsed<Point> {
   return good({ kind: 'time', at: at.value });
 }
 
-/** The day that it is now, by the clock that a text speaks of. */
+/** Returns today's date at the offset that the user wrote, or else in the clock's zone. */
 function dayIn({ now, zone }: Clock, written: string | undefined): string {
   const offset = written === undefined ? offsetAt(now, zone ?? 'UTC') : offsetOf(written);
   return timeText(now + offset).slice(0, 10);
 }
 
-/** Milliseconds ahead of UTC of `Z`, or of `+01:00`. */
+/** Converts an offset such as `Z` or `+01:00` to milliseconds ahead of UTC. */
 function offsetOf(zone: string): number {
   const [, sign, hours = '0', minutes = '0'] = /^([+-])(\d\d):(\d\d)$/.exec(zone) ?? [];
   return (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * 60_000;
@@ -150,8 +150,8 @@ function instantIn(local: number, text: string, zone: string): Parsed<number> {
 }
 
 /**
- * A sentence for people where a text says less than it is taken for: a time without a zone, or a bare day.
- * Null where nothing was assumed.
+ * Returns a sentence that tells the user how a time without a zone, or a date without a time, was interpreted. Returns
+ * null if nothing had to be assumed.
  */
 export function assumptionOf(text: string, point: WrittenPoint, { zone }: Clock): string | null {
   if (point.kind !== 'time') return null;
@@ -163,7 +163,10 @@ export function assumptionOf(text: string, point: WrittenPoint, { zone }: Clock)
   return `${text} is read as ${timeText(point.at)}${hint}`;
 }
 
-/** Whether a range ends before it begins, as far as the points alone show. */
+/**
+ * Returns whether a range ends before it begins. Returns false if one end is an index and the other a time, because
+ * comparing these needs the log.
+ */
 export function isReversed({ from, to }: Range): boolean {
   if (from === null || to === null) return false;
   if (from.kind === 'index') return to.kind === 'index' && from.index > to.index;

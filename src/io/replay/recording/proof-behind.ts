@@ -1,6 +1,6 @@
 /**
- * Proves a state that was folded from a snapshot by the next one: the fold from there must result
- * in the root that was recorded.
+ * Verifies a folded state against the next snapshot: folding on from that state must give the root hash that the
+ * snapshot recorded.
  */
 
 import type { State } from '../../../projections/state.ts';
@@ -9,18 +9,20 @@ import { Fold } from './fold.ts';
 import type { Recording } from './recording.ts';
 
 /**
- * `open`: no snapshot behind it can prove it, as there is none, it is too far, or entries before it are missing.
- * Its `snapshot` is the index of the next one, or null.
+ * The result is `open` if the state cannot be verified: there is no later snapshot, it is too far away, or entries
+ * before it are missing. `snapshot` is the index of the next snapshot, or null if there is none.
  */
 export interface ProofBehind {
   readonly result: 'same' | 'differs' | 'open';
   readonly snapshot: number | null;
 }
 
-/** Entries that are folded for a proof; more take several seconds, and `tocsin replay` proves them. */
+/**
+ * The most entries that are folded for this check. More would take several seconds; `tocsin replay` can verify them.
+ */
 const ENTRIES_MAX = 200_000;
 
-/** `state` is that after the entry at `index`. */
+/** Verifies `state`, which is the state after the entry at `index`. */
 export async function provedBehind(
   recording: Recording,
   { index, state }: { readonly index: number; readonly state: State },

@@ -1,9 +1,9 @@
 /**
- * The proof that a replay is correct: at the index of every snapshot that it passes, the
- * root of the folded state must be the root that was recorded, and the hash of the log's chain too.
+ * Proves that a replay is correct. At the index of every snapshot that the replay passes, the root hash of the folded
+ * state and the hash chain of the log must equal the recorded hashes.
  *
- * Promise: the first difference is narrowed down to the entries between two snapshots, to the rows
- * that differ, and to the first of those entries that writes one of them here.
+ * The first difference is narrowed down: to the entries between two snapshots, to the rows that differ, and to the
+ * first of these entries that writes such a row in the replay.
  */
 
 import { isSameData } from '../../../log/codec.ts';
@@ -21,25 +21,25 @@ export interface Difference {
   readonly what: 'root' | 'chain';
   readonly recorded: string;
   readonly replayed: string;
-  /** The version of the fold that took the snapshot. */
+  /** The reducer version with which the snapshot was taken. */
   readonly reducerVersion: number;
-  /** Only of the first root that differs: those behind it follow from it. */
+  /** Set only for the first root hash that differs, because later differences follow from it. */
   readonly origin: Origin | null;
 }
 
-/** Where a difference came from, as well as that can be known. */
+/** Where a difference came from, as far as that can be determined. */
 export interface Origin {
-  /** The last index at which the roots were the same; 0 is the beginning. */
+  /** The last index at which the root hashes were equal; 0 is the start of the log. */
   readonly provenUpTo: number;
-  /** The first entry after that which writes one of the rows here; 0 when none does. */
+  /** The first entry after `provenUpTo` that writes a differing row in the replay; 0 if no entry does. */
   readonly firstWriter: number;
   /** Up to {@link ROWS_SHOWN} rows. */
   readonly rows: readonly RowDifference[];
-  /** All rows that differ in the pages that were looked at. */
+  /** The number of differing rows in the pages that were examined. */
   readonly rowCount: number;
 }
 
-/** One row as it was recorded and as it was replayed; null where there is none. */
+/** A row as it was recorded and as it was replayed. A side on which the row does not exist is null. */
 export interface RowDifference {
   readonly table: string;
   readonly key: string;
@@ -47,19 +47,19 @@ export interface RowDifference {
   readonly replayed: unknown;
 }
 
-/** Enough to see a pattern; a whole table is for `tocsin snapshot show`. */
+/** The most rows shown, enough to see a pattern. `tocsin snapshot show` prints whole tables. */
 const ROWS_SHOWN = 10;
 
-/** Pages in which rows are looked for: a fault that spreads would differ in all of them. */
+/** The most pages that are searched for differing rows. A fault that spreads would change every page. */
 const PAGES_READ = 10;
 
-/** A state that is known to be what was recorded, and the index after which it was. */
+/** A state that is known to equal the recorded state, and the index of its last entry. */
 interface Proven {
   readonly index: number;
   readonly state: State;
 }
 
-/** What the replay came to at the index of a snapshot. */
+/** The result of the replay at the index of a snapshot. */
 interface Replayed {
   readonly state: State | null;
   readonly proven: Proven | null;
@@ -67,7 +67,7 @@ interface Replayed {
 }
 
 export class Proof {
-  /** Snapshots whose root was compared, and how many were the same. */
+  /** The number of snapshots whose root hash was compared; `matched` counts the equal ones. */
   compared = 0;
   matched = 0;
   readonly differences: Difference[] = [];
@@ -87,20 +87,23 @@ export class Proof {
     return this.#recording.manifests[this.#next]?.index ?? Infinity;
   }
 
-  /** A state was taken up from a snapshot: it proves nothing, but what follows may be compared. */
+  /** Continues from the state of a snapshot. Loading it proves nothing, but later states can be compared again. */
   resumeFrom(index: number, state: State): void {
     this.#proven = { index, state };
   }
 
-  /** The state is not known from here on. */
+  /** Marks the state as unknown from here on. */
   invalidate(): void {
     this.#proven = null;
   }
 
-  /** Compares at `index`; `state` is null where it is not known. */
+  /**
+   * Compares the replay with the snapshots at `index`. `state` is null if it is unknown; then only the chain is
+   * compared.
+   */
   async check(index: number, state: State | null, chain: Uint8Array): Promise<void> {
     while (this.nextIndex < index) this.#next++;
-    // Members that disagree each have a snapshot at this index.
+    // There may be several snapshots at this index, if the members disagree.
     const proven = this.#proven;
     for (; this.nextIndex === index; this.#next++) {
       const manifest = this.#recording.manifests[this.#next];
@@ -160,7 +163,7 @@ export class Proof {
       if (recorded.get(path) !== this.#hashes.get(page)) paths.push(path);
       recorded.delete(path);
     }
-    // What is left was recorded, and is not in the replayed state.
+    // The paths left in `recorded` are pages that the replayed state does not have.
     return new Set([...paths, ...recorded.keys()].slice(0, PAGES_READ));
   }
 
@@ -179,7 +182,10 @@ export class Proof {
     return rows;
   }
 
-  /** Folds from the last proven state once more, and looks when one of the rows changes. */
+  /**
+   * Folds again from the last proven state, and returns the index of the first entry that changes a differing row, or
+   * 0.
+   */
   async #firstWriter(
     to: number,
     { index, state }: Proven,
@@ -202,7 +208,7 @@ export class Proof {
   }
 }
 
-/** The rows in some pages of a state, by table and key. */
+/** Returns the rows in the given pages of a state, keyed by table and row key. */
 function rowsAt(state: State, paths: ReadonlySet<string>): ReadonlyMap<string, unknown> {
   const rows = new Map<string, unknown>();
   for (const path of paths) {
@@ -217,7 +223,7 @@ function samePages(a: State, b: State, paths: ReadonlySet<string>): boolean {
   return true;
 }
 
-/** The page at a path of `snapshot-pages.ts`, such as `alerts/3/17`, `foldTimers/29` or `facts`. */
+/** Returns the page at a path as `snapshot-pages.ts` writes it, such as `alerts/3/17`, `foldTimers/29` or `facts`. */
 function pageAt(state: State, path: string): object | undefined {
   const [name = '', ...steps] = path.split('/');
   const part = (state as unknown as Tree)[name] as Tree | undefined;
@@ -231,7 +237,7 @@ function addRows(rows: Map<string, unknown>, path: string, page: object): void {
   for (const { table, key, row } of rowsOfPage(path, page)) rows.set(`${table} ${key}`, row);
 }
 
-/** Of a row with secrets only the fact that it differs is shown. */
+/** Returns a differing row for display. The content of a table that may hold secrets is hidden. */
 function shown(id: string, recorded: unknown, replayed: unknown): RowDifference {
   const [table = '', ...key] = id.split(' ');
   const hidden = (row: unknown): unknown =>

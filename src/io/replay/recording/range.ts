@@ -1,7 +1,7 @@
 /**
- * Whether a log can hold a range at all: what only the log itself shows of two points.
+ * Checks a range or a point against the entries that a log actually has.
  *
- * Promise: reads as little of the log as it can, and nothing for a range of times.
+ * It reads as little of the log as possible, and nothing to check a range between two times.
  */
 
 import { decodeBatch } from '../../../log/codec.ts';
@@ -11,7 +11,10 @@ import { COMMANDS } from './fold.ts';
 import type { Point, Range } from './point.ts';
 import type { Recording } from './recording.ts';
 
-/** The range without an end that lies beyond the log, or what is wrong with it. */
+/**
+ * Returns the range, with an open end if `to` is an index beyond the log. Returns an error if `from` is beyond the log,
+ * or if the range is reversed.
+ */
 export async function clamped(recording: Recording, range: Range): Promise<Parsed<Range>> {
   const { from, to } = range;
   if (from?.kind !== 'index' && to?.kind !== 'index') return good(range);
@@ -24,7 +27,7 @@ export async function clamped(recording: Recording, range: Range): Promise<Parse
   return problem === null ? good(range) : bad(problem);
 }
 
-/** Why a point is not in the log, as a sentence with a hint; null where it may be. */
+/** Returns an error message with a hint if the point is an index beyond the log, or else null. */
 export async function pointProblem(recording: Recording, point: Point): Promise<string | null> {
   if (point.kind === 'time') return null;
   const end = await endOf(recording);
@@ -46,7 +49,7 @@ async function orderProblem(recording: Recording, { from, to }: Range): Promise<
 export interface End {
   readonly index: number;
   readonly term: number;
-  /** 0 where the last segment has no time. */
+  /** The time of the entry; 0 if the last segment has no entry with commands. */
   readonly at: number;
 }
 
@@ -66,7 +69,10 @@ function reversed(index: number, at: number, other: Point, flag: '--from' | '--t
     : `${entry} is before --from ${time}: the range would end before it begins`;
 }
 
-/** The last entry with a time up to a point; null where the log begins after it, or holds none. */
+/**
+ * Returns the last entry with commands at or before a point. Returns null if the log is empty or begins after the
+ * point.
+ */
 export async function entryUpTo(recording: Recording, point: Point): Promise<End | null> {
   const { segments } = recording;
   const starts = await startOf(recording, point);
@@ -80,14 +86,14 @@ export async function entryUpTo(recording: Recording, point: Point): Promise<End
     if (point.kind === 'time' && at > point.at) break;
     found = { index, term, at };
   }
-  // The segment may begin with entries that have no time.
+  // The segment may begin with Raft entries that have no time. Then search the previous segment.
   const earlier = segments.findLast((first) => first < starts);
   return found === null && earlier !== undefined
     ? entryUpTo(recording, { kind: 'index', index: starts - 1 })
     : found;
 }
 
-/** The first entry of the segment that holds a point. */
+/** Returns the first index of the segment that contains a point. */
 async function startOf(recording: Recording, point: Point): Promise<number> {
   const { segments } = recording;
   const first = segments[0] ?? 1;
@@ -102,7 +108,7 @@ async function startOf(recording: Recording, point: Point): Promise<number> {
   return segments[low] ?? first;
 }
 
-/** The earliest state that a recording can give; null where it has none. */
+/** Returns the index and time of the earliest state that a recording can give, or null if it can give none. */
 export async function earliestKnown(
   recording: Recording,
 ): Promise<Pick<End, 'at' | 'index'> | null> {
@@ -112,7 +118,7 @@ export async function earliestKnown(
   return at === null ? null : { index: first, at };
 }
 
-/** The last entry of the log. */
+/** Returns the last entry of the log. */
 export async function endOf(recording: Recording): Promise<End> {
   const from = recording.segments.at(-1) ?? 1;
   let end: End = { index: from - 1, term: 0, at: 0 };
@@ -124,7 +130,7 @@ export async function endOf(recording: Recording): Promise<End> {
   return end;
 }
 
-/** The time of the first entry at or behind `index` that has one; null where it cannot be known. */
+/** Returns the time of the first entry with commands at or after `index`, or null if the log does not show it. */
 async function timeFrom(recording: Recording, index: number): Promise<number | null> {
   if (index < (recording.segments[0] ?? 1)) return null;
   for await (const item of recording.read({ from: index })) {
@@ -135,7 +141,10 @@ async function timeFrom(recording: Recording, index: number): Promise<number | n
   return null;
 }
 
-/** The time of the last entry up to `index` that has one, as far as its own segment shows. */
+/**
+ * Returns the time of the last entry with commands at or before `index`. Searches only the segment of that index, and
+ * returns null if it finds none.
+ */
 async function timeUpTo(recording: Recording, index: number): Promise<number | null> {
   const { segments } = recording;
   const to = Math.max(index, segments[0] ?? 1);

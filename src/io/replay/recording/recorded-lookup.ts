@@ -1,8 +1,9 @@
 /**
- * What the record itself says about the ids in a part whose state is not known: the decisions and pushes of that part,
- * and the snapshot that ends it.
+ * Resolves fingerprints and notification ids in a part of the log whose state is unknown. It uses the decisions and
+ * pushes recorded in that part, and the snapshot that ends the part.
  *
- * Promise: nothing is guessed. A fingerprint has the same labels at all times, and a notification the same decision.
+ * This involves no guessing, because a fingerprint always has the same labels, and a notification always has the same
+ * decision.
  */
 
 import { fingerprint, labelsFrom, type Labels } from '../../../commands/labels.ts';
@@ -17,7 +18,7 @@ type Subject = Pick<
   'integration' | 'group' | 'firing' | 'resolved'
 >;
 
-/** Alerts, and notifications, that are remembered; the oldest give way. */
+/** The most alerts, and the most notifications, that are remembered. Beyond this the oldest are dropped. */
 const ROWS_MAX = 100_000;
 
 export class RecordedLookup {
@@ -25,7 +26,7 @@ export class RecordedLookup {
   readonly #decided = new Map<string, Subject>();
   readonly #ahead: State | null;
 
-  /** `ahead` is the state of the snapshot that ends the part. */
+  /** `ahead` is the state in the snapshot that ends the unknown part, or null if there is none. */
   constructor(ahead: State | null) {
     this.#ahead = ahead;
   }
@@ -35,7 +36,7 @@ export class RecordedLookup {
     return kept?.labels ?? this.#pushed.get(key);
   }
 
-  /** The events of an entry, in which attempts and outcomes name what their decision was about. */
+  /** Returns the events of an entry, with the integration, group and alerts filled in for attempts and outcomes. */
   completed({ batch }: Folded, events: readonly TimelineEvent[]): readonly TimelineEvent[] {
     for (const command of batch.commands) {
       if (command.kind !== 'alerts') continue;
@@ -61,12 +62,15 @@ function remember<Row>(rows: Map<string, Row>, key: string, row: Row): void {
   if (rows.size > ROWS_MAX) rows.delete(rows.keys().next().value ?? key);
 }
 
-/** The labels at the end of a group's key as text, for a group that is gone or was never known. */
+/**
+ * Extracts the labels, as a string, from the end of a group's key. It is needed for a group that the state does not
+ * have.
+ */
 export function labelsTextInKey(key: string): string {
   return /:(\{(?:[^"{}]|"(?:[^"\\]|\\.)*")*\})$/s.exec(key)?.[1] ?? key.replace(/^\d+ /, '');
 }
 
-/** The same as labels, which all alerts of the group have. */
+/** Like {@link labelsTextInKey}, but parses the labels. All alerts of the group have these labels. */
 export function labelsInKey(key: string): Labels {
   const parsed = parseMatchers(labelsTextInKey(key), false);
   return parsed.ok ? labelsFrom(parsed.value.map(({ name, value }) => [name, value])) : [];

@@ -1,8 +1,8 @@
 /**
- * A data directory opened for reading: its log and its snapshots, in place.
+ * Opens the log and the snapshots of a data directory for reading, without copying them.
  *
- * Promise: nothing in the directory is written, locked or kept from a running daemon. For
- * unreadable data there is a message with the location and the fix.
+ * Nothing in the directory is written or locked, so a running daemon is not disturbed. Unreadable data produces a
+ * message that gives the location and the fix.
  */
 
 import { stat } from 'node:fs/promises';
@@ -34,59 +34,70 @@ import { lastOf, readJoined } from './joined-log.ts';
 import { directoriesIn } from './directories.ts';
 import { clustersProblem, joinSnapshots } from './joined-snapshots.ts';
 
-/** What is kept of a manifest; its chunks are read again when they are needed. */
+/** The part of a manifest that is kept in memory. The list of chunks is read again when it is needed. */
 export type ManifestHead = Omit<Manifest, 'chunks' | 'config'>;
 
 export interface Recording {
-  /** The folder of the log, for messages; of several, that of the log that is the most up to date. */
+  /** The log's folder, for messages. With several directories, this is the folder of the most up-to-date log. */
   readonly logFolder: string;
-  /** The entries of a range, and what is damaged between them. */
+  /** Yields the entries of a range, and any damage between them. */
   read(range: LogRange): AsyncGenerator<LogItem, void, undefined>;
-  /** The entries of one segment, many times faster; null where only {@link read} can give them. */
+  /**
+   * Loads the entries of one segment, many times faster than {@link read}. Returns null if only `read` can supply them.
+   */
   load(range: Required<LogRange>): Promise<SegmentEntries | null>;
-  /** The newest commit index that the log has recorded; entries behind it may be committed, too. */
+  /** Returns the newest commit index that the log has recorded. Later entries may also be committed. */
   commitIndex(): Promise<number>;
   /**
-   * Data that was missing in one directory and taken from another, as sentences; the list grows
-   * while entries are read.
+   * Sentences about data that was missing in one directory and taken from another. The set grows while entries are
+   * read.
    */
   readonly healed: ReadonlySet<string>;
-  /** The id of the cluster that owns the log now; null when no segment has it. */
+  /** The id of the cluster that owns the log now; null if no segment header could be read. */
   readonly clusterId: string | null;
-  /** The first index that each segment can hold, ascending; at least one. */
+  /** The first index of each segment, in ascending order. There is at least one segment. */
   readonly segments: readonly number[];
-  /** Snapshots whose manifest can be read, the oldest first. */
+  /** The snapshots whose manifest can be read, oldest first. */
   readonly manifests: readonly ManifestHead[];
-  /** Null when there are none, or they cannot be read. */
+  /** The snapshot store; null if it is missing or cannot be read. */
   readonly snapshots: ReadOnlySnapshots | null;
-  /** What is damaged in the snapshot store. */
+  /** Descriptions of the damage in the snapshot store. */
   readonly problems: readonly string[];
-  /** The first entry of an export, which begins there on purpose; null for the directory of a node. */
+  /**
+   * The first index of an export, whose earlier entries were left out on purpose. Null for the data directory of a
+   * node.
+   */
   readonly exportedFrom: number | null;
-  /** Who led at the first entry of an export; null where it does not say. */
+  /** The leader at the first entry of an export; null if the export does not name it. */
   readonly exportedLeader: string | null;
-  /** How the directory is read. */
+  /** Remarks for the user on how the directory is read, for example that it has no snapshots. */
   readonly remarks: readonly string[];
-  /** What changes the meaning of all that a tool says: that the record is an export, and redacted. */
+  /**
+   * Notes that affect the meaning of a tool's whole output: that the directory is an export, and whether it is
+   * redacted.
+   */
   readonly notes: readonly string[];
   close(): Promise<void>;
 }
 
-/** `refused`: the directory cannot be read, or records nothing. `corrupt`: its format is newer. */
+/**
+ * `refused` means that the directory cannot be read or has no log. `corrupt` means that its format is newer than this
+ * build.
+ */
 type OpenFault = 'refused' | 'corrupt';
 
 export type OpenedRecording =
   | { readonly ok: true; readonly recording: Recording }
   | { readonly ok: false; readonly code: OpenFault; readonly message: string };
 
-/** One of the stores of a recording, with what joining them takes. */
+/** One data directory of a recording, with the access to its log that joining needs. */
 type Part = Recording & { readonly log: ReadModules };
 
 type OpenedPart =
   | { readonly ok: true; readonly part: Part }
   | { readonly ok: false; readonly code: OpenFault; readonly message: string };
 
-/** Opens a data directory, or those of several members, separated by commas, as one recording. */
+/** Opens a data directory as a recording. `given` may list the directories of several members, separated by commas. */
 export async function openRecording(given: string): Promise<OpenedRecording> {
   const parts: Part[] = [];
   for (const directory of directoriesIn(given)) {
@@ -104,7 +115,10 @@ export async function openRecording(given: string): Promise<OpenedRecording> {
   return opened.ok ? { ok: true, recording: withFixedEnd(opened.recording) } : opened;
 }
 
-/** The log of a running node grows. Once a read has reached its end, all later reads end there. */
+/**
+ * Makes all reads end at the same entry, although the log of a running node grows. The first read that reaches the end
+ * of the log fixes that entry.
+ */
 function withFixedEnd(recording: Recording): Recording {
   let end = Infinity;
   return {
@@ -122,8 +136,8 @@ function withFixedEnd(recording: Recording): Recording {
 }
 
 /**
- * The same record up to an entry. What a log has behind the commit index of its node may never have happened, and
- * the next leader may overwrite it.
+ * Returns the recording cut off after the entry `last`. Entries after a node's commit index may never take effect,
+ * because the next leader may overwrite them.
  */
 export function limitedTo(recording: Recording, last: number): Recording {
   const { manifests, remarks, segments } = recording;
@@ -150,7 +164,7 @@ async function joined(parts: readonly Part[]): Promise<OpenedRecording> {
   for (const part of parts) ends.set(part, await lastOf(part.log, part.segments));
   const endOf = (part: Part): Pick<LogEntry, 'index' | 'term'> =>
     ends.get(part) ?? { index: 0, term: 0 };
-  // What a log has beyond the most up-to-date one was never committed.
+  // Sort the most up-to-date log first. Entries that other logs have beyond its end were never committed.
   const sorted = parts.toSorted((one, other) => {
     const [a, b] = [endOf(one), endOf(other)];
     return b.term - a.term || b.index - a.index;
@@ -193,7 +207,10 @@ async function joined(parts: readonly Part[]): Promise<OpenedRecording> {
   return { ok: true, recording };
 }
 
-/** Members take snapshots at the same indexes: one of each that is equal is enough. */
+/**
+ * Merges the manifests of all directories. Members take snapshots at the same indexes, so equal manifests are listed
+ * once.
+ */
 function joinedManifests(parts: readonly Part[]): readonly ManifestHead[] {
   const found = new Map<string, ManifestHead>();
   for (const manifest of parts.flatMap(({ manifests }) => manifests)) {
@@ -239,8 +256,8 @@ async function openPart(directory: string): Promise<OpenedPart> {
 }
 
 /**
- * The state of a snapshot, every page proved by its hash; or a sentence about what is wrong. Where `tables` are named,
- * all others are empty.
+ * Loads the state of a snapshot, and verifies the hash of every page. Returns an error message if that fails. If
+ * `tables` is given, all other tables are left empty.
  */
 export async function recordedState(
   { snapshots }: Recording,
@@ -291,7 +308,7 @@ async function segmentsIn(log: ReadModules, directory: string): Promise<FoundSeg
     const file = segmentFileName(name);
     const header = await withFile(log.disk, file, (each) => each.read(0, HEADER_BYTES));
     const decoded = header === undefined ? undefined : decodeHeader(header, log.digest);
-    // A damaged header is for readLog to report, with what stands behind it.
+    // Skip a damaged header here. `readLog` reports it, together with what follows it.
     if (decoded?.ok === true) ({ clusterId } = decoded.header);
     if (decoded === undefined || decoded.ok || decoded.code === 'corrupt') continue;
     const message = `${log.disk.directory}/${file} was ${decoded.what}: use a newer tocsin`;

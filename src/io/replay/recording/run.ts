@@ -1,10 +1,9 @@
 /**
- * One replay: reads the log from a good beginning to the end of the range, folds it, proves it, and
- * returns the timeline events.
+ * Runs one replay: reads the log from a suitable start to the end of the range, folds it, verifies it against
+ * snapshots, and yields the events of the timeline.
  *
- * Promise: damage does not end a replay. It is an event of the timeline, and the state after it
- * comes from the next snapshot or is unknown; the recorded entries are shown in either case.
- * Whatever of the range is not known is named.
+ * Damage does not stop a replay. It becomes an event of the timeline, and the state is unknown until the next snapshot;
+ * the recorded entries are still shown. Every unknown part of the range is reported.
  */
 
 import type { Labels } from '../../../commands/labels.ts';
@@ -24,79 +23,82 @@ import type { AlertFilter } from '../timeline/alert-filter.ts';
 import { Timeline } from '../timeline/timeline.ts';
 import { touches, type Unknown } from './unknown.ts';
 
-/** A consumer that gets every state and entry of the replay, also those before its range. */
+/** A consumer that receives every state and entry of the replay, including the entries before the range. */
 export interface Follower {
-  /** A state that was taken from a snapshot, after the entry at `index`. */
+  /** Called with a state that was loaded from a snapshot. It is the state after the entry at `index`. */
   readonly begin: (from: {
     readonly index: number;
     readonly at: number;
     readonly state: State;
   }) => void;
-  /** Its states are null where they are not known. */
+  /** Called with each entry that has commands. The entry's `before` and `after` are null if the state is unknown. */
   readonly entry: (folded: Folded) => void;
 }
 
 export interface ReplayOptions {
   readonly range: Range;
   readonly follower?: Follower;
-  /**
-   * Called with the state before the first known entry of the range, and before the first one after each part
-   * that is not known.
-   */
+  /** Called with the state before the first known entry of the range, and again after each unknown part. */
   readonly onStart?: (state: State, entry: { readonly index: number; readonly at: number }) => void;
-  /** False when the events of entries are not needed; in a storm they cost more than the fold. */
+  /**
+   * Set this to false if the events of entries are not needed. During a storm of alerts, they cost more than the fold.
+   */
   readonly hasEvents?: boolean;
-  /** So many milliseconds around a range of times are given, too; what is unknown there is not named. */
+  /** Widens a range of times by this much on both sides. Unknown parts that lie only in the margin are not reported. */
   readonly marginMs?: number;
-  /** Null shows the whole timeline. */
+  /** Selects the alerts whose events are shown. Null shows the whole timeline. */
   readonly alertFilter: AlertFilter | null;
-  /** Called now and then with the index that has been reached. */
+  /** Called at intervals with the index that has been reached. */
   readonly onProgress: (index: number) => void;
 }
 
-/** How often progress is shown: often enough for the eye, too seldom to cost anything. */
+/** The number of entries between two calls of `onProgress`. */
 const PROGRESS_ENTRIES = 64;
 
 export class Replay {
   readonly proof: Proof;
-  /** What is damaged or of a newer format, in the log or in the snapshots. */
+  /** Descriptions of the parts of the log or the snapshots that are damaged or have a newer format. */
   readonly damages: string[];
-  /** Intact entries that this build cannot read. */
+  /** Descriptions of intact entries that this build cannot fold. */
   readonly unreadable: string[] = [];
-  /** The end of the log as it was found: being written just now, or cut off by a crash. */
+  /**
+   * Describes an incomplete write at the end of the log, which is in progress or was cut off by a crash. Null if there
+   * is none.
+   */
   tail: string | null = null;
-  /** Indexes of the snapshots from which the state was taken: at the beginning, or behind a hole. */
+  /** The indexes of the snapshots from which a state was loaded, at the start or after missing entries. */
   readonly resumedAt: number[] = [];
-  /** Entries that lie in the range. */
+  /** The number of entries in the range. */
   entriesInRange = 0;
-  /** Recorded where the state is unknown, so that it is open whether they concern the alert. */
+  /** The number of events in unknown parts that may or may not concern the selected alerts. */
   possiblyMatching = 0;
   readonly #unknown: Unknown[] = [];
   readonly #recording: Recording;
   readonly #options: ReplayOptions;
-  /** The range with its margin: what is read and given. */
+  /** The range including its margin. This is the part of the log whose events are yielded. */
   readonly #range: Range;
   readonly #fold = new Fold();
   readonly #timeline = new Timeline();
   readonly #hashes = new PageHashes();
-  /** The snapshot to take up when its index is reached, after entries were missing. */
+  /** After missing entries, the snapshot to continue from once its index is reached. */
   #ahead: Ahead | null = null;
-  /** Null while the state is known. */
+  /** Resolves ids while the state is unknown. Null while the state is known. */
   #lookup: RecordedLookup | null = null;
   /** The state before the last entry. */
   #before: State | null = null;
-  /** Whether `onStart` has got the state that is being folded. */
+  /** Whether `onStart` has been called since the state last became known. */
   #hasStarted = false;
   #chain: Uint8Array | null = null;
   /** The time of the snapshot with which the replay began. */
   #resumedAt: number | null = null;
-  /** Where reading stopped because something is damaged; null once an entry has followed. */
+  /** The index at which reading met damage. Null again once a later entry has been read. */
   #damagedAt: number | null = null;
 
   constructor(recording: Recording, options: ReplayOptions) {
     this.#recording = recording;
     const { exportedFrom } = recording;
-    // All of an export is what lies in it, and not what lies before it.
+    // An export has nothing before its first entry, so by default the range starts there, and no missing part is
+    // reported.
     const from = exportedFrom === null ? null : ({ kind: 'index', index: exportedFrom } as const);
     const range = { ...options.range, from: options.range.from ?? from };
     this.#options = { ...options, range };
@@ -109,48 +111,51 @@ export class Replay {
     return this.#fold.tally;
   }
 
-  /** The first index that the log can hold. */
+  /** The first index of the log's first segment. */
   get logFrom(): number {
     return this.#recording.segments[0] ?? 1;
   }
 
-  /** What one of several directories lacked and another one had, as sentences. */
+  /** Sentences about data that one of several directories lacked and another supplied. */
   get healed(): ReadonlySet<string> {
     return this.#recording.healed;
   }
 
-  /** The time of the first thing known; 0 where there is nothing. */
+  /** The time of the starting snapshot, or else of the first entry; 0 if nothing was read. */
   get beganAt(): number {
     return this.#resumedAt ?? this.tally.firstAt;
   }
 
-  /** The time from which the state is known: later than {@link beganAt} where the log begins before its first snapshot. */
+  /**
+   * The time from which the state is known. It is later than {@link beganAt} if a compacted log begins before its first
+   * snapshot.
+   */
   get knownAt(): number {
     const cut = this.#unknown.find(({ cause, from }) => cause === 'before the log' && from > 0);
     return Math.max(this.beganAt, cut?.toAt ?? 0);
   }
 
-  /** The time of the last entry that was reached; 0 where there is nothing. */
+  /** The time of the last entry that was reached; 0 if nothing was read. */
   get endedAt(): number {
     return Math.max(this.tally.lastAt, this.#resumedAt ?? 0);
   }
 
-  /** What of the range is not known. */
+  /** The unknown parts that overlap the range. */
   get unknown(): readonly Unknown[] {
     return this.#unknown.filter((each) => touches(this.#options.range, each));
   }
 
-  /** What is not known of all that was read, the margin of the range included. */
+  /** All unknown parts that were found, including parts in the margin of the range. */
   get unknownOfAll(): readonly Unknown[] {
     return this.#unknown;
   }
 
-  /** The state after the last entry; null where it is not known. */
+  /** The state after the last entry; null if it is unknown. */
   get state(): State | null {
     return this.#fold.state;
   }
 
-  /** The labels of an alert that an event of the last entry names, also of one that the entry removed. */
+  /** Returns the labels of an alert that an event of the last entry mentions, even if that entry removed the alert. */
   labelsOf(fingerprint: string): Labels | undefined {
     for (const state of [this.state, this.#before]) {
       const alert = state === null ? undefined : get(state.alerts, fingerprint);
@@ -159,28 +164,28 @@ export class Replay {
     return this.#lookup?.labelsOf(fingerprint);
   }
 
-  /** The id of a series after the last entry, or -1. */
+  /** Returns the id of a series after the last entry, or -1. */
   seriesId(name: string): number {
     return this.#fold.seriesId(name);
   }
 
-  /** Hex SHA-256 of the state after the last entry; null where the state is not known. */
+  /** The SHA-256 root hash of the state after the last entry, in hex; null if the state is unknown. */
   get root(): string | null {
     const { state } = this.#fold;
     return state === null ? null : rootOf(state, this.#hashes);
   }
 
-  /** The hash of the log's chain at the last entry, in hex; null before the first. */
+  /** The log's hash chain at the last entry, in hex; null before the first entry. */
   get chain(): string | null {
     return this.#chain === null ? null : Buffer.from(this.#chain).toString('hex');
   }
 
-  /** Which alerts are shown; null for all. */
+  /** The filter for the alerts that are shown; null if all are shown. */
   get alertFilter(): AlertFilter | null {
     return this.#options.alertFilter;
   }
 
-  /** The timeline events of the range, in order; to be read once. */
+  /** Yields the timeline events of the range, in order. Call it only once. */
   async *events(): AsyncGenerator<TimelineEvent, void, undefined> {
     yield* this.#wanted(await this.#begin());
     const { to } = this.#range;
@@ -200,8 +205,8 @@ export class Replay {
   }
 
   /**
-   * Begins with the newest snapshot before the range, or with the first entry. Without a beginning
-   * of its range a replay proves all there is, so it begins as early as it can.
+   * Starts from the newest snapshot before the range, or else from the first entry. If the range has an open start, the
+   * replay starts as early as possible, so that it verifies the whole log.
    */
   async #begin(): Promise<readonly TimelineEvent[]> {
     const { from } = this.#range;
@@ -220,14 +225,17 @@ export class Replay {
     return this.logFrom > 1 ? this.#missing(this.logFrom, 'before the log') : NONE;
   }
 
-  /** Called where nothing more can be read: what should be there behind that, and is not. */
+  /**
+   * Called when the log ends before the range does. Returns a gap event if later entries should exist, or if the whole
+   * range lies after the log.
+   */
   #end(): readonly TimelineEvent[] {
     const { from } = this.#options.range;
     const { to } = this.#range;
     const last = this.#fold.nextIndex - 1;
     const behind = { from: last + 1, fromAt: this.endedAt };
     if (to?.kind === 'index') {
-      // It stopped before the end of the range, which lies within the log: that is a hole.
+      // The log has the last index of the range, but reading stopped before it. So entries are missing.
       const hole = { to: null, toAt: 0, missingFrom: last + 1, missingTo: to.index };
       return this.#invalidates({ ...behind, cause: 'entries missing', ...hole });
     }
@@ -246,7 +254,7 @@ export class Replay {
     return this.#invalidates({ ...behind, cause: 'after the log', ...nothing });
   }
 
-  /** A range that ends before the first entry of the cluster: nothing is recorded of it. */
+  /** Returns a gap event if the range ends before the first entry of the cluster. */
   #beforeAll(): readonly TimelineEvent[] {
     const { to } = this.#options.range;
     const { firstAt } = this.tally;
@@ -292,9 +300,9 @@ export class Replay {
 
   #isWanted(event: TimelineEvent): boolean {
     const { alertFilter } = this.#options;
-    // The filter needs all events from the beginning, whatever is printed.
+    // The filter learns from every event, so it must also see the events outside the range.
     const isIncluded = alertFilter === null || alertFilter.includes(event);
-    // A gap of the state is no point: it was asked whether it touches the range.
+    // An unknown part is an interval, not a point. `#markUnknown` has already checked that it overlaps the range.
     const isGap = event.what === 'gap' && event.cause !== 'nobody listened';
     if (!isGap && !isInRange(this.#range, event.index, event.at)) return false;
     if (isIncluded || event.effectUnknown !== true) return isIncluded;
@@ -354,17 +362,17 @@ export class Replay {
     }
     follower?.entry(folded);
     if (!hasEvents) return NONE;
-    // Also before the range: an attempt in it may be of an earlier decision.
+    // Do this before the range too, because an attempt inside the range may belong to an earlier decision.
     if (this.#lookup !== null) return this.#lookup.completed(folded, this.#timeline.events(folded));
     if (!this.#isBefore(folded)) return this.#timeline.events(folded);
     this.#timeline.pass(folded);
     return NONE;
   }
 
-  /** Whether the events of an entry are not shown, because the range begins after it. */
+  /** Returns whether an entry's events can be skipped, because the range begins after the entry. */
   #isBefore({ batch, index }: Folded): boolean {
     const { from } = this.#range;
-    // The filter needs all events from the beginning.
+    // An alert filter needs all events from the start, so nothing is skipped if there is a filter.
     return this.#options.alertFilter === null && from !== null && isAfter(from, index, batch.at);
   }
 
@@ -380,7 +388,7 @@ export class Replay {
     ];
   }
 
-  /** The entries before `index` are not there: the state is unknown until a snapshot is reached. */
+  /** Handles missing entries before `index`. The state is unknown until the next snapshot. */
   async #missing(
     index: number,
     cause: 'before the log' | 'entries missing',
@@ -394,20 +402,20 @@ export class Replay {
     return [...gap, ...taken];
   }
 
-  /** The state is not known any more, and the next entry is the one behind `index`. */
+  /** Marks the state as unknown. The next entry expected is the one after `index`. */
   #invalidate(index: number): void {
     this.#fold.invalidate(index);
     this.#timeline.invalidate();
     this.proof.invalidate();
   }
 
-  /** A stretch that begins at an entry, and ends at the snapshot ahead. */
+  /** Returns the bounds of an unknown part that begins at the index `from` and ends at the next snapshot. */
   #until(from: number): Pick<Unknown, 'from' | 'fromAt' | 'to' | 'toAt'> {
     const to = this.#ahead?.manifest ?? null;
     return { from, fromAt: this.endedAt, to: to?.index ?? null, toAt: to?.at ?? 0 };
   }
 
-  /** Finds the first snapshot from which the fold can go on: one at `index` or later. */
+  /** Finds the first readable snapshot at or after `index`, from which the fold can continue. */
   async #lookAhead(index: number): Promise<void> {
     this.#ahead = null;
     for (const manifest of this.#recording.manifests) {

@@ -1,4 +1,4 @@
-/** The state as it was after an entry: the nearest snapshot before it, and the fold from there. */
+/** Computes the state after a given entry, by loading the nearest earlier snapshot and folding from there. */
 
 import { INITIAL_STATE } from '../../../projections/initial.ts';
 import type { State } from '../../../projections/state.ts';
@@ -13,18 +13,18 @@ import { timeText } from '../../lib/time/time-text.ts';
 
 export interface StateAt {
   readonly state: State;
-  /** Hex SHA-256 of the state. */
+  /** The SHA-256 root hash of the state, in hex. */
   readonly root: string;
   readonly index: number;
   readonly term: number;
   readonly at: number;
-  /** The replay that folded it: where it began, and what was damaged. */
+  /** The replay that computed the state. It says where it began and what was damaged. */
   readonly replay: Replay;
 }
 
 /**
- * Null where the state is not known: entries are missing or damaged, and no snapshot stands for them. What is damaged
- * is added to `damages` then; otherwise the replay has it.
+ * Returns the state at a point. Returns null if entries are missing or damaged and no snapshot replaces them. In that
+ * case the damage is added to `damages`; otherwise the result's `replay` lists it.
  */
 export async function stateAt(
   recording: Recording,
@@ -48,12 +48,15 @@ export async function stateAt(
   return { state, root, index: tally.lastIndex, term: entry.term, at: tally.lastAt, replay };
 }
 
-/** The state at a time between the snapshot with which a log begins, as an export does, and the first entry of that log. */
+/**
+ * Returns the state at a time after the snapshot that precedes a log, but before the log's first entry. An export
+ * begins with such a snapshot.
+ */
 async function snapshotAt(recording: Recording, time: number): Promise<StateAt | null> {
   const manifest = manifestBeforeLog(recording);
   if (manifest === undefined || manifest.at > time) return null;
   const { at, index, term } = manifest;
-  // A missing or damaged entry may lie before `time`.
+  // If the start of the log is missing or damaged, a lost entry may lie before `time`.
   if (!(await beginsIntact(recording, index + 1))) return null;
   const range = {
     from: { kind: 'index', index: index + 1 },
@@ -69,7 +72,7 @@ function manifestBeforeLog({ manifests, segments }: Recording): ManifestHead | u
   return manifests.find(({ index }) => index + 1 === segments[0]);
 }
 
-/** Whether the log is whole from the index `first` to the first entry that has a time. */
+/** Returns whether the log is intact from the index `first` to the first entry with commands. */
 async function beginsIntact(recording: Recording, first: number): Promise<boolean> {
   let next = first;
   for await (const item of recording.read({ from: first })) {
@@ -79,7 +82,10 @@ async function beginsIntact(recording: Recording, first: number): Promise<boolea
   return false;
 }
 
-/** The snapshot directly before a log that begins late, as an export has it, where `from` lies between both. */
+/**
+ * Returns the snapshot directly before the log's first entry, as an export has it. Returns null unless the time `from`
+ * lies between that snapshot and that entry.
+ */
 export async function stateBeforeLog(
   recording: Recording,
   from: number,
@@ -91,7 +97,7 @@ export async function stateBeforeLog(
   return typeof state === 'string' ? null : { state, index: manifest.index, at: manifest.at };
 }
 
-/** Why {@link stateAt} gives none, as the end of a sentence. */
+/** Explains why {@link stateAt} returned null, as a clause that can end a sentence. */
 export async function whyUnknown(recording: Recording, point: Point): Promise<string> {
   const first = await earliestKnown(recording);
   if (first === null) return 'entries are missing, and no later snapshot restores the state';

@@ -1,43 +1,49 @@
 /**
- * The unknown parts of a replay: parts of the log for which the state cannot be computed.
+ * Describes the unknown parts of a replay: parts of the log for which the state cannot be computed.
  *
- * Promise: pure. Each part is as long as possible, so everything outside of it is known.
+ * In case of doubt a part is made longer, so that everything outside of it is certainly known.
  */
 
 import type { Point, Range } from './point.ts';
 
 /** Why the state is not known. */
 export type UnknownCause =
-  /** The log begins later: it was cut by its retention, or its node joined later. */
+  /** The log begins later, because retention removed older entries or because the node joined later. */
   | 'before the log'
-  /** Entries in the midst of the log, or at its end, are not there or cannot be read. */
+  /** Entries in the middle or at the end of the log are missing or cannot be read. */
   | 'entries missing'
   /** An intact entry is of a kind that this build does not know. */
   | 'entry unreadable'
-  /** The range begins where the log has ended. */
+  /** The range begins after the end of the log. */
   | 'after the log';
 
-/** Entries whose effects are not known, both ends included. */
+/** A run of entries whose effects are unknown, inclusive at both ends. */
 export interface Unknown {
   readonly cause: UnknownCause;
   readonly from: number;
-  /** What is later than this may belong to it; 0 where not even that is known. */
+  /** The part may begin at any time from this time on. It is 0 if no lower bound is known. */
   readonly fromAt: number;
-  /** The entry behind which a snapshot gives the state; null when none does. */
+  /** The index of the snapshot that ends the part; null if no snapshot ends it. */
   readonly to: number | null;
-  /** The time of that entry; 0 when there is none. */
+  /** The time of that snapshot; 0 if there is none. */
   readonly toAt: number;
-  /** The entries that are not there; both 0 when all are, `missingTo` null when it is unknown. */
+  /**
+   * The entries that are missing. Both bounds are 0 if none is missing. `missingTo` is null if the last missing index
+   * is unknown.
+   */
   readonly missingFrom: number;
   readonly missingTo: number | null;
 }
 
-/** Whether a range holds anything that is not known. */
+/** Returns whether a range overlaps an unknown part. */
 export function touches({ from, to }: Range, unknown: Unknown): boolean {
   return !beginsBehind(from, unknown) && !endsBefore(to, unknown);
 }
 
-/** An entry of the same millisecond as the last unknown one may be that one. */
+/**
+ * Returns whether the range begins after the unknown part. An equal time counts as overlap, because entries can share a
+ * millisecond.
+ */
 function beginsBehind(from: Point | null, unknown: Unknown): boolean {
   if (from === null || unknown.to === null) return false;
   return from.kind === 'index' ? from.index > unknown.to : from.at > unknown.toAt;

@@ -1,8 +1,8 @@
 /**
- * Finds ranges and points as users write them in one log: every tool, report and HTTP endpoint with
- * `--from`, `--to` or a point uses this module.
+ * Resolves the ranges and points that users write against one log. Every tool, report and HTTP endpoint with `--from`,
+ * `--to` or a point uses this file.
  *
- * Promise: a returned range is valid in this log; every other one is refused with the fix.
+ * A returned range is valid in this log. Any other range is rejected with a hint on how to fix it.
  */
 
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
@@ -21,19 +21,19 @@ import {
 import { clamped, entryUpTo, pointProblem } from './range.ts';
 import type { Recording } from './recording.ts';
 
-/** The range as written; an absent end is that of the log. */
+/** The range as the user wrote it. An absent end means the start or the end of the log. */
 export interface RangeTexts {
   readonly from?: string | undefined;
   readonly to?: string | undefined;
-  /** Instead of both: the middle. */
+  /** The middle of the range, as an alternative to `from` and `to`. */
   readonly around?: string | undefined;
-  /** With `around`: how far to both sides, in milliseconds; default {@link WITHIN_MS}. */
+  /** How far the range extends on each side of `around`, in milliseconds. The default is {@link WITHIN_MS}. */
   readonly withinMs?: number | undefined;
 }
 
 export const WITHIN_MS = 5 * 60_000;
 
-/** A range whose texts can be read; {@link rangeIn} finds it in a log. */
+/** A range that has been parsed. {@link rangeIn} resolves it against a log. */
 export interface WrittenRange {
   readonly from: WrittenPoint | null;
   readonly to: WrittenPoint | null;
@@ -42,11 +42,11 @@ export interface WrittenRange {
 
 export interface ReadRange {
   readonly range: WrittenRange;
-  /** How incomplete texts were interpreted: sentences for users. */
+  /** Sentences that tell the user how incomplete times were interpreted. */
   readonly remarks: readonly string[];
 }
 
-/** Reads texts without a log, so that errors are known before a file is opened. */
+/** Parses a range without a log, so that errors are reported before any file is opened. */
 export function parseRange(texts: RangeTexts, clock: Clock): Parsed<ReadRange> {
   const { around, withinMs } = texts;
   if (around !== undefined && (texts.from ?? texts.to) !== undefined) {
@@ -59,7 +59,7 @@ export function parseRange(texts: RangeTexts, clock: Clock): Parsed<ReadRange> {
   const points = new Map<string, WrittenPoint>();
   for (const name of ['from', 'to', 'around'] as const) {
     const text = texts[name];
-    // No entry has the index 0, so a range from there begins with the log.
+    // No entry has the index 0, so `--from 0` means the start of the log.
     if (text === undefined || (name === 'from' && /^0+$/.test(text))) continue;
     const parsed = parsePoint(text, clock);
     if (!parsed.ok) return bad(`--${name}: ${parsed.message}`, parsed.hint);
@@ -83,7 +83,10 @@ function plain(point: WrittenPoint | null): Point | null {
   return point?.kind === 'index' || point?.kind === 'time' ? point : null;
 }
 
-/** The range in this log, at most up to its end. A refused range is an error of the caller: no part of it is read. */
+/**
+ * Resolves a range against this log, and cuts it off at the end of the log. An error means that the user's range is
+ * invalid, and nothing of it should be read.
+ */
 export async function rangeIn(recording: Recording, written: WrittenRange): Promise<Parsed<Range>> {
   const { around } = written;
   if (around !== undefined) {
@@ -105,14 +108,16 @@ export async function rangeIn(recording: Recording, written: WrittenRange): Prom
   return clamped(recording, range);
 }
 
-/** A note where {@link rangeIn} has cut the end of a range, which may have been meant as a time. */
+/**
+ * Returns a note if {@link rangeIn} has cut off the end of a range. The user may have meant the number as a Unix time.
+ */
 export function clampNotes({ to }: WrittenRange, found: Range): readonly string[] {
   if (to?.kind !== 'index' || found.to !== null) return [];
   const hint = `a time in seconds since 1970 is written @${to.index}`;
   return [`note: --to ${to.index} is beyond the log, so the range ends with the log (${hint})`];
 }
 
-/** The point in this log. */
+/** Resolves a point against this log. */
 export async function pointIn(recording: Recording, written: WrittenPoint): Promise<Parsed<Point>> {
   const found = await placeOf(recording, written);
   if (!found.ok) return found;
@@ -120,7 +125,7 @@ export async function pointIn(recording: Recording, written: WrittenPoint): Prom
   return problem === null ? found : bad(problem);
 }
 
-/** Epoch milliseconds of a point of this log. */
+/** Returns the time of a point in this log, as epoch milliseconds. */
 async function timeIn(recording: Recording, written: WrittenPoint): Promise<Parsed<number>> {
   const point = await pointIn(recording, written);
   if (!point.ok) return point;
@@ -153,14 +158,14 @@ async function configurationNumber(recording: Recording, wanted: number): Promis
   return bad(`there is no config:${wanted}: the log ${there}`, 'tocsin config log lists them');
 }
 
-/** The entry that made the silence. Two silences with such an id are no answer. */
+/** Finds the entry that created the silence whose id begins with `id`. It is an error if several silences match. */
 async function silenceWith(recording: Recording, id: string): Promise<Parsed<Point>> {
   const found = new Map<string, number>();
   const written = Buffer.from(id);
   for await (const item of recording.read({})) {
     if (item.kind !== 'entry' || item.entry.type !== COMMANDS) continue;
     const { data, index } = item.entry;
-    // Decoding costs much more than looking for the id in the bytes, where texts are as they are.
+    // Search the raw bytes first, which is much cheaper than decoding. Strings are stored unchanged in an entry.
     if (!Buffer.from(data.buffer, data.byteOffset, data.byteLength).includes(written)) continue;
     for (const command of decodeBatch(data).commands) {
       if (command.kind !== 'silence') continue;

@@ -1,19 +1,19 @@
 /**
- * Short names for alerts: the `alertname`, with those labels only in which alerts of that name differ; of a
- * single one the value is enough.
+ * Gives alerts short names: the `alertname`, followed by only the labels that differ between alerts of that name. If
+ * just one label differs, only its value is shown.
  */
 
 import { labelPairs, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
 import { countedWithCommas } from '../../lib/text/counted.ts';
 
-/** Alerts of one name are named one by one up to here, and counted beyond. */
+/** Up to this many alerts of one name are listed individually. More are shown as a count. */
 const NAMED_MAX = 2;
 const NAMES_MAX = 4;
 const NAME_CHARACTERS = 100;
 
 export class AlertNames {
   readonly #labels: ReadonlyMap<string, Labels>;
-  /** The labels that differ among the alerts of a name. */
+  /** For each alert name, the labels that differ between the alerts of that name. */
   readonly #varying = new Map<string, ReadonlySet<string>>();
 
   constructor(labels: ReadonlyMap<string, Labels>) {
@@ -45,7 +45,10 @@ export class AlertNames {
       : `${text.slice(0, NAME_CHARACTERS).toWellFormed()}…`;
   }
 
-  /** `InstanceDown ×12, HighCpu web-07`. `omitted` is the number of alerts that the list leaves out. */
+  /**
+   * Lists alerts briefly: `InstanceDown ×12, HighCpu web-07`. `omitted` is the number of further alerts that are not in
+   * `fingerprints`.
+   */
   all(fingerprints: readonly string[], omitted = 0): string {
     if (omitted > 0) {
       const total = countedWithCommas(fingerprints.length + omitted, 'alert');
@@ -68,7 +71,7 @@ export class AlertNames {
   }
 }
 
-/** A label that another alert does not have, or has otherwise, gets null. */
+/** Sets each label in `values` to null if only one of `values` and `labels` has it, or if its values differ. */
 function noteDifferences(values: Map<string, string | null>, labels: Labels): void {
   const own = new Map(labelPairs(labels));
   for (const [label, value] of own) if (values.get(label) !== value) values.set(label, null);

@@ -1,4 +1,4 @@
-/** When each alert was pending and firing in the range, as spans of time. */
+/** Collects the intervals in which each alert was pending or firing during the range. */
 
 import { fingerprint, type Labels } from '../../../commands/labels.ts';
 import type { State } from '../../../projections/state.ts';
@@ -12,26 +12,29 @@ type AlertEvent = Extract<
   { readonly what: 'breach' | 'recovered' | 'firing' | 'resolved' }
 >;
 
-/** Epoch milliseconds; `to` is Infinity when it continued after the range. */
+/** An interval in epoch milliseconds. `to` is Infinity if the interval continues after the range. */
 export interface Span {
   readonly from: number;
   to: number;
 }
 
 export interface FiringSpan extends Span {
-  /** The alerts that it continues after an edit; absent for a new firing. */
+  /** The alerts that this firing continues after an edit; absent for a new firing. */
   readonly replaces?: readonly string[];
-  /** Its successors, if it ended by an edit and not by a recovery. */
+  /** The alert's successors, if an edit and not a recovery ended this firing. */
   replacedBy?: readonly string[];
 }
 
 export interface ReportedAlert {
   readonly fingerprint: string;
   readonly labels: Labels;
-  /** Breaches that had not lasted for `for` yet, or whose alerts were deferred. */
+  /**
+   * The intervals in which the alert was in breach but not firing: `for` had not elapsed yet, or the alert was
+   * deferred.
+   */
   readonly pending: readonly Span[];
   readonly firing: readonly FiringSpan[];
-  /** Whether it fired when the range began. */
+  /** Whether the alert was already firing when the range began. */
   readonly isCarried: boolean;
 }
 
@@ -40,24 +43,27 @@ interface Open extends ReportedAlert {
   readonly firing: FiringSpan[];
 }
 
-/** More are counted only. */
+/** The most alerts in a report. Events of further alerts are only counted. */
 const ALERTS_MAX = 50_000;
 
 export class ReportedAlerts {
   readonly #alerts = new Map<string, Open>();
-  /** Events of alerts beyond the limit of this report. */
+  /** The number of events of alerts beyond `ALERTS_MAX`. */
   more = 0;
 
   get all(): readonly ReportedAlert[] {
     return [...this.#alerts.values()];
   }
 
-  /** The labels of every alert that was seen, by fingerprint. */
+  /** Returns the labels of an alert that was seen, by its fingerprint. */
   labelsOf(key: string): Labels | undefined {
     return this.#alerts.get(key)?.labels;
   }
 
-  /** Those that fire or are pending when the range begins, or when its state is known again. */
+  /**
+   * Adds the alerts that are firing or pending in `state`. Called at the start of the range and after each unknown
+   * part.
+   */
   begin(state: State, at: number): void {
     for (const [key, alert] of entries(state.alerts)) {
       if (isFiring(alert, at)) carry(this.#alertOf(key, alert.labels, true)?.firing, at);

@@ -1,25 +1,26 @@
 /**
- * All attempts to notify one receiver: how many had each result and when, and the outages.
+ * Collects all attempts to notify one receiver: how many had each result and when, and the receiver's outages.
  *
- * Promise: the counts and the ends of outages are exact, however many attempts there were. Only times get coarser.
+ * The counts and the ends of outages are exact, however many attempts there were. Only the times of individual attempts
+ * get coarser.
  */
 
 import type { FinalOutcome } from '../../../commands/delivery.ts';
 
-/** Events from the first to the last, in epoch milliseconds. */
+/** `count` events between the times `from` and `to`, in epoch milliseconds. */
 export interface Burst {
   readonly from: number;
   to: number;
   count: number;
 }
 
-/** Bursts of one list. Beyond this, neighbours are merged. */
+/** The most bursts in one list. Beyond this, neighbouring bursts are merged. */
 const BURSTS_MAX = 2_000;
 
-/** Spans of time in their order. When there are too many, spans that begin close together become one. */
+/** A list of bursts in time order. When there are too many, bursts that begin close together are merged. */
 class Bursts {
   all: Burst[] = [];
-  /** Bursts that begin in the same slot of this width are one. */
+  /** Time is divided into slots of this width. Bursts that begin in the same slot are merged. */
   #slotMs = 1;
 
   get count(): number {
@@ -50,18 +51,18 @@ class Bursts {
 
 export class ReceiverAttempts {
   readonly delivered = new Bursts();
-  /** The receiver was not reached, or has refused. */
+  /** The attempts that did not reach the receiver, or that the receiver rejected. */
   readonly failed = new Bursts();
   readonly unanswered = new Bursts();
   readonly #endedOutages = new Bursts();
   #outage: Burst | null = null;
 
-  /** Attempts that did not deliver. */
+  /** The number of attempts that failed or got no answer. */
   get failures(): number {
     return this.failed.count + this.unanswered.count;
   }
 
-  /** From the first attempt that failed to the last one before a delivery. */
+  /** The receiver's outages. Each lasts from the first failed attempt to the last failed attempt before a delivery. */
   get outages(): readonly Burst[] {
     const all = [...this.#endedOutages.all, ...(this.#outage === null ? [] : [this.#outage])];
     return all.filter(({ from, to }) => to > from);

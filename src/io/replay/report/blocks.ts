@@ -1,16 +1,14 @@
-/**
- * The parts of a report, for every format: sections of tables, sentences and differences of texts.
- */
+/** The building blocks of a report that all formats share: sections with tables, sentences and diffs. */
 
 import type { LaneGroup } from './lanes.ts';
 import type { Tick } from './times.ts';
 
 export type Tone = 'good' | 'bad' | 'warn' | 'soft';
 
-/** Shares of a whole, such as the stages on the way of a notification. */
+/** The parts of a whole, such as the stages of a notification's latency. */
 export interface Shares {
   readonly title: string;
-  /** Each a fraction of the longest of the column. */
+  /** Each `fraction` is relative to the largest total in the table's column. */
   readonly parts: readonly { readonly name: string; readonly fraction: number }[];
 }
 
@@ -22,7 +20,7 @@ export interface Table {
   readonly kind: 'table';
   readonly columns: readonly string[];
   readonly rows: readonly (readonly Cell[])[];
-  /** What is left out; empty where nothing is. */
+  /** A sentence about the rows that are left out; empty if none are. */
   readonly more: string;
 }
 
@@ -30,7 +28,7 @@ export type Block =
   | Table
   | { readonly kind: 'text'; readonly text: string; readonly tone?: Tone }
   | { readonly kind: 'code'; readonly text: string }
-  /** A text of people, with their lines. */
+  /** Text written by a user. Its line breaks are kept. */
   | { readonly kind: 'notes'; readonly text: string }
   /** Collapsed at first, if the format supports it. */
   | { readonly kind: 'details'; readonly title: string; readonly blocks: readonly Block[] }
@@ -49,10 +47,10 @@ export interface Figure {
   readonly tone: Tone;
 }
 
-/** A report as it is read. */
+/** The content of a report, ready to be printed in any format. */
 export interface Sheet {
   readonly title: string;
-  /** When, how long, and of which cluster. */
+  /** The start, the end and the length of the range. */
   readonly subtitle: string;
   readonly figures: readonly Figure[];
   readonly ticks: readonly Tick[];

@@ -1,4 +1,4 @@
-/** The alerts of checks that were deferred in the range (docs/adr/0041), and what became of each. */
+/** Collects the alerts of checks that were deferred during the range (docs/adr/0041), and what became of each. */
 
 import { fingerprint, labelsText, type Labels } from '../../../commands/labels.ts';
 import { limitReached } from '../../../projections/alerts/deferrals.ts';
@@ -13,19 +13,19 @@ export interface Deferral extends Span {
   readonly fingerprint: string;
   readonly labels: Labels;
   readonly limit: AlertLimit;
-  /** Whether it was deferred already when the range began, or after a part that is not known. */
+  /** Whether the alert was already deferred when the range began, or when an unknown part ended. */
   readonly isCarried: boolean;
   ending: 'waiting' | 'fired' | 'recovered' | 'check changed' | 'not known';
 }
 
-/** More are counted only. */
+/** The most deferrals in a report. Further deferrals are only counted. */
 const DEFERRALS_MAX = 50_000;
 
 export class Deferrals {
   readonly all: Deferral[] = [];
-  /** Deferrals beyond the limit of this report. */
+  /** The number of deferrals beyond `DEFERRALS_MAX`. */
   more = 0;
-  /** Those that have not ended, by their labels. */
+  /** The deferrals that have not ended, keyed by the alert's labels. */
   readonly #open = new Map<string, Deferral>();
   /** The state after the last entry, and its time. */
   #state: State | null = null;
@@ -33,7 +33,7 @@ export class Deferrals {
 
   /** Called with each entry of the range. */
   entry({ after, batch: { at }, before, transitions }: Folded): void {
-    // The first entry, or one that does not continue the state of the last.
+    // Start afresh at the first entry, and at any entry that does not continue the previous entry's state.
     if (before?.facts !== this.#state?.facts) this.#begin(before, at);
     this.#state = after;
     this.#at = at;
@@ -51,7 +51,7 @@ export class Deferrals {
       }
     }
     if (this.#open.size === 0 || !isReload) return;
-    // A reload drops the breaches of a changed check without a fact.
+    // A reload drops the breaches of a changed check without a transition, so compare with the state.
     const kept = new Set(deferredIn(after).map((labels) => labelsText(labels)));
     for (const key of this.#open.keys()) if (!kept.has(key)) this.#end(key, 'check changed');
   }

@@ -1,8 +1,8 @@
 /**
- * What happened in a range of the log, collected in one pass over its time line: all that a report shows.
+ * Collects everything that a report shows about a range of the log, in one pass over the timeline.
  *
- * Promise: depends on the entries of the range and the state before them alone, so the stores of all members
- * give the same; every list has a limit.
+ * The result depends only on the entries of the range and the state before them, so every member's store gives the same
+ * result. Every list has a limit.
  */
 
 import type { ApplyConfig, TimeInterval } from '../../../commands/config.ts';
@@ -26,7 +26,7 @@ export interface ReportedSilence extends Span {
   readonly matchers: readonly string[];
   readonly createdBy: string;
   readonly comment: string;
-  /** How it ended in the range; empty where it did not. */
+  /** How the silence ended; empty if it did not end in the range. */
   ending: string;
 }
 
@@ -34,7 +34,7 @@ export interface ReportedLeader extends Span {
   readonly node: string;
 }
 
-/** Readings that a member got and that are not in the log. */
+/** Readings that a member received but that never reached the log. */
 export interface LostReadings extends Span {
   readonly node: string;
   readonly count: number;
@@ -45,11 +45,11 @@ export interface AppliedConfiguration {
   readonly at: number;
   readonly by: string;
   readonly command: Omit<ApplyConfig, 'kind' | 'actor'>;
-  /** The one that it replaced; null for the first. */
+  /** The configuration that this configuration replaced; null for the first configuration. */
   readonly before: Omit<ApplyConfig, 'kind' | 'actor'> | null;
 }
 
-/** Further ones are counted only. */
+/** The limits of the lists in a report. Further items are only counted. */
 const CONFIGURATIONS_MAX = 50;
 const DEFINITIONS_MAX = 1_000;
 const SILENCES_MAX = 1_000;
@@ -63,39 +63,39 @@ export class Facts {
   readonly onCall = new OnCallRows();
   readonly deferrals = new Deferrals();
   readonly silences = new Map<string, ReportedSilence>();
-  /** Silences beyond the limit; each edit of such a silence counts again. */
+  /** The number of silences beyond the limit. Each edit of such a silence counts again. */
   moreSilences = 0;
   readonly configurations: AppliedConfiguration[] = [];
-  /** Configurations beyond the limit. */
+  /** The number of configurations beyond the limit. */
   moreConfigurations = 0;
   readonly definitions: EventOf<'definition'>[] = [];
-  /** Changes of definitions beyond the limit. */
+  /** The number of changes of definitions beyond the limit. */
   moreDefinitions = 0;
   readonly leaders: ReportedLeader[] = [];
-  /** Changes of the leader beyond the limit. */
+  /** The number of leader changes beyond the limit. */
   moreLeaders = 0;
   readonly leaderless: Span[] = [];
-  /** All times without a leader, also those beyond the limit. */
+  /** The total duration and the number of periods without a leader, including periods beyond the limit. */
   readonly withoutLeader = { ms: 0, times: 0 };
-  /** Gaps, in which no node listened. */
+  /** The gaps: periods in which no node listened. */
   readonly gaps: Span[] = [];
   readonly lost: LostReadings[] = [];
-  /** Lost readings beyond the limit of that list. */
+  /** The number of lost readings that did not fit into `lost`. */
   moreLost = 0;
-  /** Damage, and parts that are not known. */
+  /** The events about damage and about unknown parts of the log. */
   readonly problems: TimelineEvent[] = [];
-  /** The time of the first entry; 0 before it. */
+  /** The time of the range's first entry; 0 until that entry is read. */
   beganAt = 0;
   endedAt = 0;
   firstIndex = 0;
   lastIndex = 0;
   /** The configuration of the first known state of the range, if it was applied before the range. */
   inForce: AppliedConfig | null = null;
-  /** Whether the range begins in the time of a leader that began before it. */
+  /** Whether the first leader took office before the range, so that no event of the range names it. */
   lacksFirstLeader = false;
-  /** The configuration that was in force when the range began, then each that was applied. */
+  /** The configuration in force at the last entry that was read. */
   #command: AppliedConfiguration['command'] | null = null;
-  /** The time intervals, from each change on. */
+  /** The configured time intervals, with the time from which each version of the list applied. */
   readonly #intervals: { readonly at: number; readonly all: readonly TimeInterval[] }[] = [];
 
   /** Called with each entry of the range, before its events. */
@@ -201,7 +201,10 @@ export class Facts {
     }
   }
 
-  /** Takes what is in force in the state before the entry of `at`: the first of the range, or after an unknown part. */
+  /**
+   * Records what is in force in `before`, the state before the entry at time `at`. Called at the start of the range and
+   * after each unknown part.
+   */
   begin(before: State, at: number): void {
     if (this.#command === null) this.inForce = before.config;
     this.#command = before.config?.command ?? null;
@@ -230,7 +233,9 @@ export class Facts {
     }
   }
 
-  /** Adds who led when the range began, after all events; null where the log does not show it. */
+  /**
+   * Adds the node that was leader when the range began; null if the log does not show it. Call this after all events.
+   */
   ledFirst(node: string | null): void {
     if (node === null) return;
     const [next] = this.leaders;
@@ -272,7 +277,7 @@ export class Facts {
     });
   }
 
-  /** When the time intervals that mute routes held, by name; `localTimeIn` knows the time zones. */
+  /** Returns when each configured time interval was active, by name. `localTimeIn` converts to local time in a zone. */
   intervals(localTimeIn: LocalTimeIn): ReadonlyMap<string, readonly Span[]> {
     const spans = new Map<string, Span[]>();
     const inForce = this.#intervals;
@@ -300,5 +305,5 @@ export class Facts {
 }
 
 const MINUTE_MS = 60_000;
-/** Minutes, or longer steps of a longer range, at which intervals are looked at. */
+/** The most points in time at which a time interval is tested. They are a minute apart, or further in a long range. */
 const STEPS_MAX = 2_000;

@@ -1,6 +1,6 @@
 /**
- * The lanes of a report as inline SVG, one picture for each lane, which is as wide as its column: positions are
- * fractions, so that the same file fits a telephone and a sheet of paper.
+ * Draws the lanes of a report as inline SVG, one image for each lane. Positions are percentages of the column's width,
+ * so that the same file fits a phone and a sheet of paper.
  */
 
 import { html as markup, type Markup } from '../../template/markup.ts';
@@ -8,7 +8,7 @@ import type { Bar, Lane, LaneGroup, Mark, MarkTone } from './lanes.ts';
 import type { Tick } from './times.ts';
 import { percent } from './percent.ts';
 
-/** Pixels. */
+/** The height of a lane, in pixels. */
 const HEIGHT = 26;
 const PADDING = 4;
 
@@ -41,14 +41,14 @@ function laneMarkup({ bars, marks, name, note }: Lane, grid: readonly Markup[]):
 function barMarkup({ from, height, label, title, to, tone }: Bar): Markup {
   const full = HEIGHT - 2 * PADDING;
   const own = Math.round(full * height);
-  // What lasted for a moment must be seen, too.
+  // Give even a very short bar a visible width.
   const width = percent(Math.max(to - from, 0.0015));
   const rect = markup`<rect class="${tone}" x="${percent(from)}" y="${HEIGHT - PADDING - own}" width="${width}" height="${own}"><title>${title}</title></rect>`;
   if (label === '') return rect;
   return markup`${rect}<text class="label" x="${percent(from)}" dx="6" y="17">${label}</text>`;
 }
 
-/** Each kind has a shape of its own, for those who do not see colours, and for paper. */
+/** Draws a mark. Each kind has its own shape, so that it can be told apart without colour. */
 function markMarkup({ at, title, tone }: Mark): Markup {
   const x = percent(at);
   const y = HEIGHT / 2;

@@ -1,8 +1,8 @@
 /**
- * A report as one HTML file that needs nothing else: no script, no other host, no font.
+ * Prints a report as one self-contained HTML file, without scripts, fonts or requests to other hosts.
  *
- * Promise: every label is shown as text, in its own direction; the policy of the page forbids all
- * scripts and requests.
+ * Every label is escaped and shown in its own writing direction. The page's content security policy forbids all scripts
+ * and requests.
  */
 
 import { createHash } from 'node:crypto';
@@ -22,7 +22,8 @@ export function htmlOf({
   title,
 }: Sheet): string {
   const policy = `default-src 'none'; style-src 'sha256-${createHash('sha256').update(STYLE).digest('base64')}'`;
-  // Named otherwise than the tag that the formatter knows: white space would be a third of the file.
+  // The tag is called `markup` because the formatter would indent an `html` template, and white space would be a third
+  // of the file.
   const head = markup`<meta charset="utf-8"><meta http-equiv="Content-Security-Policy" content="${policy}"><meta name="viewport" content="width=device-width, initial-scale=1"><meta name="color-scheme" content="light dark"><meta name="referrer" content="no-referrer"><title>${title}</title><style>${new Markup(STYLE)}</style>`;
   const lines = [
     markup`<!doctype html>`,
@@ -79,7 +80,7 @@ function cellMarkup(cell: Cell, column: string): Markup {
   return markup`<td class="${tone}" data-name="${column}">${inner}</td>`;
 }
 
-/** A bar whose parts are as long as the stages were. */
+/** Draws a bar with one part for each stage, in proportion to the stage's duration. */
 function sharesMarkup({ parts, title }: Shares, text: string): Markup {
   let from = 0;
   const bars = parts.map(({ fraction, name }) => {

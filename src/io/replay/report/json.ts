@@ -1,4 +1,7 @@
-/** A report as one JSON document of the schema `tocsin.report/1`. It has all rows, or says which it leaves out. */
+/**
+ * Prints a report as one JSON document with the schema `tocsin.report/1`. The document has all rows, or says which rows
+ * it leaves out.
+ */
 
 import { actorText } from '../../../commands/actor.ts';
 import { labelsObject } from '../../../projections/views.ts';
@@ -48,7 +51,7 @@ export function jsonOf(report: Report): string {
   return `${JSON.stringify(document, timesAsText, 2)}\n`;
 }
 
-/** Times are RFC 3339; null stands for one that the range does not show. */
+/** A JSON replacer that writes times as RFC 3339. A time that the range does not show becomes null. */
 function timesAsText(this: unknown, key: string, value: unknown): unknown {
   const isTime =
     key === 'at' || key === 'from' || key === 'to' || key === 'until' || key.endsWith('At');

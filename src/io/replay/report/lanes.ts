@@ -1,9 +1,9 @@
 /**
- * The time line of a report as lanes: bars and marks at fractions of the range, the same for every format that
- * draws.
+ * Lays out the timeline of a report as lanes of bars and marks. Positions are fractions of the range, so any format can
+ * draw them.
  *
- * Promise: no more than {@link STEPS} marks or bars of a kind in a lane, however much happened. Those that would cover one
- * another are one, with their number.
+ * A lane has at most {@link POSITIONS} marks or bars of each kind, however much happened. Items that would overlap are
+ * merged and counted.
  */
 
 import { labelValue } from '../../../commands/labels.ts';
@@ -28,14 +28,14 @@ export type BarTone =
 export type MarkTone = 'delivered' | 'failed' | 'uncertain' | 'config';
 
 export interface Bar {
-  /** Fractions of the range, from 0 to 1. */
+  /** The start and the end of the bar, as fractions of the range from 0 to 1. */
   readonly from: number;
   readonly to: number;
   readonly tone: BarTone;
-  /** Fraction of the height of the lane. */
+  /** The bar's height, as a fraction of the lane's height. */
   readonly height: number;
   readonly title: string;
-  /** Text inside the bar; empty where there is none, or the bar is too short. */
+  /** The text inside the bar; empty if there is none, or if the bar is too short for it. */
   readonly label: string;
 }
 
@@ -56,16 +56,16 @@ export interface Lane {
 export interface LaneGroup {
   readonly title: string;
   readonly lanes: readonly Lane[];
-  /** Lanes that are left out. */
+  /** The number of lanes that are left out. */
   readonly more: number;
 }
 
-/** Marks of one kind in a lane: at a width of 1,000 pixels they touch one another. */
+/** The number of distinct positions in a lane. At a width of 1,000 pixels, marks at neighbouring positions touch. */
 const STEPS = 110;
 const LANES_MAX = { silences: 8, intervals: 6, receivers: 16, alerts: 14 } as const;
-/** What was held back is a line below what was sent. */
+/** The relative height of the bar for withheld notifications, a thin line below the marks of sent notifications. */
 const HELD_HEIGHT = 0.2;
-/** A text does not fit into a shorter bar. */
+/** The shortest bar that gets a label, as a fraction of the range. */
 const LABEL_MIN = 0.09;
 
 export interface LaneOptions {
@@ -111,7 +111,7 @@ export function lanesOf(facts: Facts, { localTimeIn, times }: LaneOptions): read
   );
 }
 
-/** Times as fractions of the range. */
+/** Converts times to fractions of the range. */
 class Scale {
   readonly #from: number;
   readonly #ms: number;
@@ -131,14 +131,14 @@ class Scale {
     return to > this.#from && from < this.#from + this.#ms;
   }
 
-  /** `what` is the title, with the times behind it. */
+  /** Returns the bar for a span. Its tooltip is `what`, followed by the times. */
   bar(span: Span, tone: BarTone, what: string, label: string, height = 1): Bar {
     const [from, to] = [this.at(span.from), this.at(span.to)];
     const title = `${what}: ${this.#times.span(span.from, span.to)}`;
     return { from, to, tone, height, title, label: to - from < LABEL_MIN ? '' : label };
   }
 
-  /** A bar for each span. If there are too many, spans that begin at one position share a bar. */
+  /** Returns a bar for each span. If there are too many spans, spans that begin at the same position share a bar. */
   bars<Item extends Span>(spans: readonly Item[], barOf: (span: Item) => Bar): readonly Bar[] {
     if (spans.length <= STEPS) return spans.map((span) => barOf(span));
     const positions = new Map<number, { readonly first: Item; to: number; more: number }>();
@@ -156,7 +156,7 @@ class Scale {
     });
   }
 
-  /** Marks of one tone, those of one position together. */
+  /** Returns marks of one tone. Bursts at the same position share a mark. */
   marks(bursts: readonly Burst[], tone: MarkTone, what: string): readonly Mark[] {
     const positions = new Map<number, { from: number; to: number; count: number }>();
     for (const { count, from, to } of bursts) {
@@ -219,7 +219,7 @@ function clusterLanes(
   return lanes;
 }
 
-/** One lane for each integration that was notified, or was to be. */
+/** Returns one lane for each integration that was notified, or for which a notification was attempted or withheld. */
 function receiverLanes({ notifications, withheld }: Facts, scale: Scale): Lane[] {
   const held = grouped(withheld.all);
   const names = new Set([
@@ -267,7 +267,9 @@ function grouped<Row extends { readonly receiver: string }>(
   return groups;
 }
 
-/** One lane for each name of alerts, the busiest first: the height is how many fire. */
+/**
+ * Returns one lane for each alert name, with the most firings first. The height of a bar shows how many alerts fire.
+ */
 function alertLanes(alerts: readonly ReportedAlert[], scale: Scale): Lane[] {
   const names = new Map<string, ReportedAlert[]>();
   for (const alert of alerts) {
@@ -303,7 +305,7 @@ function alertLanes(alerts: readonly ReportedAlert[], scale: Scale): Lane[] {
     }));
 }
 
-/** How many spans hold at each step of the range, as bars whose height says it. */
+/** Returns bars whose height shows how many of the spans are active at each position of the range. */
 function heights(
   spans: readonly Span[],
   scale: Scale,
@@ -328,7 +330,7 @@ function heights(
     while (to < HEIGHT_STEPS && counts[to] === count) to++;
     if (count > 0) {
       const position = { from: from / HEIGHT_STEPS, to: to / HEIGHT_STEPS };
-      // A single alert among hundreds must still be seen.
+      // Start at a quarter of the height, so that a single alert stays visible beside hundreds.
       const height = 0.25 + 0.75 * (count / most);
       bars.push({ ...position, tone, height, title: `${count} ${what}`, label: '' });
     }
@@ -337,7 +339,10 @@ function heights(
   return bars;
 }
 
-/** Finer than marks: the edge of a bar says when something began. */
+/**
+ * The number of positions for the bars of alerts. It is higher than for marks, because the edge of a bar shows when
+ * something began.
+ */
 const HEIGHT_STEPS = 240;
 
 function overlap(spans: readonly Span[]): boolean {

@@ -1,4 +1,4 @@
-/** How long the first notification of an alert took, and where the time went. */
+/** The report's section on how long the first notification of each alert took, and where the time went. */
 
 import type { Latency, Stories } from '../../api/stories.ts';
 import { countedWithCommas } from '../../lib/text/counted.ts';
@@ -37,7 +37,7 @@ function rowsOf(stories: Stories['stories']): readonly Row[] {
   );
 }
 
-/** The longest delay of a first notification; 0 without any. */
+/** Returns the longest delay of a first notification, or 0 if there was none. */
 export function longestMs(stories: Stories['stories']): number {
   return rowsOf(stories).reduce((max, { totalMs }) => Math.max(max, totalMs), 0);
 }
@@ -48,7 +48,7 @@ export function latencySection({ names, report, times }: SectionContext): readon
   if (longest === undefined) return [];
   const together = new Map<string, { readonly row: Row; readonly alerts: string[] }>();
   for (const row of all) {
-    // Alerts of one group take the same way.
+    // Alerts of one group have the same latency, so they share a row.
     const key = JSON.stringify([row.at, row.receiver, row.latency]);
     const same = together.get(key);
     if (same === undefined) together.set(key, { row, alerts: [row.fingerprint] });

@@ -1,4 +1,4 @@
-/** A report as Markdown, for tickets and wikis: the tables of the HTML, without its pictures. */
+/** Prints a report as Markdown, for tickets and wikis. It has the same tables as the HTML, but no pictures. */
 
 import type { Block, Cell, Sheet } from './blocks.ts';
 
@@ -30,7 +30,7 @@ function linesOf(block: Block): readonly string[] {
     case 'text':
       return [escaped(block.text)];
     case 'notes':
-      // Two blanks at the end keep the lines apart; a list stays one.
+      // Two trailing spaces make a line break in Markdown. A list in the notes remains a list.
       return block.text.split('\n').map((line) => `> ${escaped(line)}  `.trimStart());
     case 'code':
       return fenced('', block.text.split('\n'));
@@ -54,12 +54,12 @@ function cellText(cell: Cell): string {
   return escaped(typeof cell === 'string' ? cell : cell.text);
 }
 
-/** Nothing in a label becomes a heading, a link, a cell or HTML. */
+/** Escapes a string, so that nothing in a label becomes a heading, a link, a table cell or HTML. */
 function escaped(text: string): string {
   return text.replace(/[\\`*_[\]<>|#~&!]/g, '\\$&').replace(/\s+/g, ' ');
 }
 
-/** A fence that is longer than any in the text. */
+/** Wraps lines in a code fence that is longer than any fence inside them. */
 function fenced(language: string, lines: readonly string[]): readonly string[] {
   const longest = lines.reduce(
     (max, line) => Math.max(max, /`{3,}/.exec(line)?.[0].length ?? 0),

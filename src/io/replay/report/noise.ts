@@ -1,4 +1,4 @@
-/** The noisiest alerts: those that fired repeatedly, and those with unnecessary notifications. */
+/** The report's section on the noisiest alerts: alerts that fired repeatedly, or that caused needless notifications. */
 
 import { countedWithCommas } from '../../lib/text/counted.ts';
 import type { Section } from './blocks.ts';
@@ -37,7 +37,7 @@ export function noiseSection({ report: { noise } }: SectionContext): readonly Se
   ];
 }
 
-/** The change of the check that would have kept it quiet. */
+/** Suggests the `for` duration with which the check would not have flapped. */
 function quietText(quietForMs: number | null): string {
   return quietForMs === null ? '' : `; not with a for of ${shortSpanText(quietForMs)}`;
 }

@@ -1,9 +1,8 @@
 /**
- * Notifications as their receivers count them: one for each message, from its first decision until
- * it was delivered, or until its last attempt.
+ * Collects notifications as their receivers count them: one for each message, from its first decision until its
+ * delivery or its last attempt.
  *
- * Promise: while a receiver is down there is a new decision about its group at each tick; these are
- * one waiting message, and not many.
+ * While a receiver is down, its group makes a new decision at every tick. These decisions count as one waiting message.
  */
 
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
@@ -17,17 +16,17 @@ import { ReceiverAttempts } from './attempts.ts';
 
 type EventOf<What extends TimelineEvent['what']> = Extract<TimelineEvent, { readonly what: What }>;
 
-/** Its fields are those of the JSON document. */
+/** A message in the report. These fields appear unchanged in the JSON document. */
 export interface ReportedNotification extends Delivery {
-  /** The name of the receiver where it has one integration only. */
+  /** The receiver's name if it has only one integration, or else the integration key. */
   readonly receiver: string;
-  /** The first ones, and always the last. */
+  /** The attempts. If the report's limit is reached, the list has only the first attempts and the last attempt. */
   readonly attempts: ReportedAttempt[];
-  /** Attempts that the list leaves out; absent without any. */
+  /** The number of attempts that `attempts` leaves out; absent if none. */
   moreAttempts?: number;
-  /** Alerts that `firing` and `resolved` leave out; absent without any. */
+  /** The number of alerts that `firing` and `resolved` leave out; absent if none. */
   moreAlerts?: number | undefined;
-  /** Why it was given up, or what the receiver answered last. */
+  /** Why the message was given up, or else the receiver's last answer. */
   detail: string;
 }
 
@@ -37,15 +36,18 @@ export interface ReportedAttempt {
   readonly detail: string;
 }
 
-/** More are counted only. */
+/** The most messages in a report. Further messages are only counted. */
 const NOTIFICATIONS_MAX = 20_000;
 /**
- * Fingerprints in all lists together: two groups with all alerts of a storm would take gigabytes. Lists behind that
- * have their beginning only.
+ * The most fingerprints in all messages together. Without it, two groups with all the alerts of a storm would take
+ * gigabytes. Beyond the limit, each list keeps only its first `NAMED_BEYOND` fingerprints.
  */
 const NAMED_MAX = 5_000_000;
 const NAMED_BEYOND = 100;
-/** Attempts in all lists together: a receiver may be down for days. Beyond this, each list gets only its last one. */
+/**
+ * The most attempts in all messages together, because a receiver may be down for days. Beyond the limit, a new attempt
+ * replaces the last attempt in its list.
+ */
 const ATTEMPTS_MAX = 200_000;
 
 export function attemptCount({ attempts, moreAttempts = 0 }: ReportedNotification): number {
@@ -54,14 +56,14 @@ export function attemptCount({ attempts, moreAttempts = 0 }: ReportedNotificatio
 
 export class Notifications {
   readonly #deliveries = new Deliveries<ReportedNotification>(NOTIFICATIONS_MAX);
-  /** By the `receiver` of notifications, also of those beyond the limit. */
+  /** The attempts for each `receiver`, including the attempts of messages beyond the limit. */
   readonly byReceiver = new Map<string, ReceiverAttempts>();
-  /** Attempts that no list has. */
+  /** The number of attempts that are in no message's list. */
   moreAttempts = 0;
   #named = 0;
   #attempts = 0;
 
-  /** All messages of the range by their result, also those beyond the limit. */
+  /** The numbers of delivered and undelivered messages in the range, including messages beyond the limit. */
   get totals(): { readonly delivered: number; readonly undelivered: number } {
     const delivered = [...this.byReceiver.values()].reduce(
       (sum, each) => sum + each.delivered.count,
@@ -74,12 +76,15 @@ export class Notifications {
     return this.#deliveries.all;
   }
 
-  /** Notifications beyond the limit of this report. */
+  /** The number of messages beyond `NOTIFICATIONS_MAX`. */
   get more(): number {
     return this.#deliveries.more;
   }
 
-  /** Takes those that are under way in the state before the range: they may wait through all of it. */
+  /**
+   * Adds the notifications that are undelivered in the state before the range. They may wait through the whole range
+   * without any event.
+   */
   begin(state: State): void {
     const open = [...entries(state.notifications)]
       .filter(([, { status }]) => status === 'owed' || status === 'trying')
@@ -95,7 +100,7 @@ export class Notifications {
     if (event.notification === null) return;
     // A notification whose attempt began before the decision was committed stays as it is.
     if (this.#deliveries.waiting(event.notification) !== undefined) return;
-    // The decision that it replaces is reported after it, and names it.
+    // If this decision replaces an earlier notification, a `replaced` event follows, and `givenUp` merges the two.
     this.#add(event.notification, { ...event, decidedAt: event.at }, state);
   }
 
@@ -130,7 +135,7 @@ export class Notifications {
       message.detail = GIVEN_UP[cause];
       return;
     }
-    // One message that goes on with other content.
+    // The new notification continues the same message, with new content.
     const { decidedAt, detail, firing, index, moreAlerts, resolved } = newer;
     const { reason } = message.reason.startsWith('first') || isRepeat(newer) ? message : newer;
     Object.assign(message, { firing, resolved, moreAlerts, reason });
@@ -163,7 +168,10 @@ export class Notifications {
     return this.#named <= NAMED_MAX ? fingerprints : fingerprints.slice(0, NAMED_BEYOND);
   }
 
-  /** One that was decided where the state is not known is known by its attempts. */
+  /**
+   * Returns the message of an event. If it was decided in an unknown part of the log, the message is created from this
+   * event.
+   */
   #messageOf(
     event: EventOf<'accepted' | 'outcome' | 'replaced'>,
     state: State | null,

@@ -1,9 +1,9 @@
-/** What a report leaves out of every format, because one of its lists has reached its limit. */
+/** Says what a report leaves out in every format, because one of its lists has reached its limit. */
 
 import { countedWithCommas } from '../../lib/text/counted.ts';
 import type { Report } from './report.ts';
 
-/** One sentence for each list that is cut. */
+/** Returns one sentence for each list that was cut. */
 export function omissionsOf({ facts, moreStories, moreWithout }: Report): readonly string[] {
   const { alerts, deferrals, notifications, onCall, withheld } = facts;
   const omitted: readonly (readonly [count: number, noun: string, which: string])[] = [

@@ -1,25 +1,25 @@
-/** The acknowledgements and the steps of escalations in a range, in their order. */
+/** Collects the acknowledgements and escalation steps of a range, in order. */
 
 import type { Notification } from '../../../projections/state.ts';
 import { onCallText, type OnCallEvent } from '../story/escalation-trail.ts';
 
-/** Its fields are those of the JSON document. */
+/** A row of the report's on-call table. These fields appear unchanged in the JSON document. */
 export interface OnCallRow {
   readonly at: number;
   readonly index: number;
   readonly what: OnCallEvent['what'];
-  /** The author, or the people and receivers that a step has tried. */
+  /** The author of an acknowledgement, or the people and receivers that a step tried to reach. */
   readonly people: readonly string[];
-  /** The people and receivers that a confirmed delivery of a step has reached; absent without any. */
+  /** The people and receivers to whom a notification of the step was delivered; absent if there are none. */
   reached?: readonly string[];
-  /** Fingerprints. */
+  /** The fingerprints of the alerts. */
   readonly alerts: string[];
-  /** Alerts that the list leaves out; absent without any. */
+  /** The number of alerts that `alerts` leaves out; absent if none. */
   moreAlerts?: number;
   readonly text: string;
 }
 
-/** More are counted only. */
+/** The most rows in a report. Further events are only counted. */
 const ROWS_MAX = 10_000;
 const ALERTS_MAX = 100;
 
@@ -30,7 +30,7 @@ function stepKey(
   return `${group} ${round} ${step}`;
 }
 
-/** The text of a row. For a step it adds who was reached, and who was only tried. */
+/** Returns the text of a row. For a step, it adds who was reached and who was only tried. */
 export function onCallRowText({ people, reached = [], text, what }: OnCallRow): string {
   if (what !== 'step') return text;
   const tried = people.filter((name) => !reached.includes(name));
@@ -44,7 +44,7 @@ export function onCallRowText({ people, reached = [], text, what }: OnCallRow): 
 export class OnCallRows {
   readonly all: OnCallRow[] = [];
   more = 0;
-  /** The newest row of each step, by {@link stepKey}. It has no more entries than `all`. */
+  /** The newest row of each step, keyed by {@link stepKey}. It is never larger than `all`. */
   readonly #steps = new Map<string, OnCallRow>();
 
   /** Called when a notification was delivered. */
@@ -63,7 +63,7 @@ export class OnCallRows {
       return;
     const text = onCallText(event);
     const last = this.all.at(-1);
-    // One request acknowledges many alerts.
+    // One request may acknowledge many alerts. They share a row.
     if ('fingerprint' in event && last?.index === index && last.text === text) {
       if (last.alerts.length < ALERTS_MAX) last.alerts.push(event.fingerprint);
       else last.moreAlerts = (last.moreAlerts ?? 0) + 1;

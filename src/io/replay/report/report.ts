@@ -1,8 +1,8 @@
 /**
- * A report of an incident: one pass over a range of the log, and what it proves.
+ * Builds the report of an incident in one pass over a range of the log, with the hashes that prove it.
  *
- * Promise: depends on the entries of the range and the state before them alone. The directories of all members
- * give the same report, to the byte.
+ * The report depends only on the entries of the range and the state before them. The data directories of all members
+ * give the same report, byte for byte.
  */
 
 import { createTwoFilesPatch } from 'diff';
@@ -26,16 +26,18 @@ import { changesBeyondLimit, withoutEach, type Without } from './without.ts';
 export interface ReportOptions {
   readonly range: Range;
   readonly title: string;
-  /** What people wrote about the incident; null without a text. */
+  /** The user's notes about the incident, or null. */
   readonly notes: string | null;
-  /** An IANA name; null is UTC. */
+  /** The IANA time zone in which times are shown; null means UTC. */
   readonly zone: string | null;
   /** The version of this build. */
   readonly build: string;
   readonly localTimeIn: LocalTimeIn;
-  /** The text of a configuration without its secrets. */
+  /** Returns the text of a configuration with its secrets removed. */
   readonly redact: (source: string) => string;
-  /** Integration types that this build can send, for what-ifs; null leaves them out. */
+  /**
+   * The integration types that this build can send, which what-ifs need. Null means that the report has no what-ifs.
+   */
   readonly senders: ReadonlySet<string> | null;
   readonly onProgress: (index: number) => void;
 }
@@ -45,9 +47,9 @@ export interface ConfigurationChange {
   readonly at: number;
   readonly by: string;
   readonly origin: string;
-  /** Sentences about what is different; empty for the first configuration of a log. */
+  /** Sentences about what changed; empty for the first configuration of a log. */
   readonly changes: readonly string[];
-  /** The difference of the texts, without secrets. */
+  /** A unified diff of the two files, without secrets. */
   readonly diff: readonly string[];
 }
 
@@ -58,24 +60,27 @@ export interface Report extends Pick<
   readonly clusterId: string;
   readonly facts: Facts;
   readonly stories: Stories['stories'];
-  /** Alerts beyond the limit of stories. */
+  /** The number of alerts that have no history because `STORIES_MAX` was reached. */
   readonly moreStories: number;
-  /** By `alertname`, the noisiest first. */
+  /** The noise of each `alertname`, noisiest first. */
   readonly noise: readonly NoiseRow[];
-  /** Null when it was not requested. */
+  /** The what-ifs; null if they were not requested. */
   readonly without: readonly Without[] | null;
-  /** Changes beyond the limit of what-ifs. */
+  /** The number of changes that have no what-if because the limit was reached. */
   readonly moreWithout: number;
   readonly configurations: readonly ConfigurationChange[];
-  /** Entries with commands, and readings in them. */
+  /** The number of entries with commands in the range, and the number of readings in them. */
   readonly entries: number;
   readonly readings: number;
-  /** Hex hashes after the last entry; empty where there is none, or the state is not known. */
+  /**
+   * The hash chain and the root hash after the last entry, in hex. Empty if there is no entry; `root` is also empty if
+   * the state is unknown.
+   */
   readonly chain: string;
   readonly root: string;
 }
 
-/** `run` is the replay that was read: what was damaged or not known. */
+/** Builds a report. Also returns the replay, which says which parts of the log were damaged or unknown. */
 export async function reportOf(
   recording: Recording,
   options: ReportOptions,
@@ -86,7 +91,7 @@ export async function reportOf(
   const collector = new StoryCollector(every);
   const noise = new Noise(['alertname'], zone);
   let last: { readonly state: State | null; readonly chain: string } = { state: null, chain: '' };
-  /** Who led before the range, if the replay has passed the beginning of that. */
+  /** The leader before the range, if the replay saw it take office. */
   let leader = null as string | null;
   let [entries, readings] = [0, 0];
   const run: Replay = new Replay(recording, {
@@ -146,7 +151,7 @@ export async function reportOf(
   return { report, run };
 }
 
-/** Two files of 4 MB without a common line would take minutes. */
+/** The time limit for one diff. Two files of 4 MB without a common line would take minutes. */
 const DIFF_MS_MAX = 2_000;
 const DIFF_LINES_MAX = 200;
 
@@ -159,7 +164,7 @@ function changeOf(
   const [old, now] = [redact(before.source), redact(command.source)];
   const options = { context: 2, timeout: DIFF_MS_MAX };
   const patch = createTwoFilesPatch('', '', old, now, '', '', options);
-  // Its first lines name files.
+  // Skip the first lines of the patch, which only name the files.
   const all = patch?.trimEnd().split('\n') ?? ['@@ the files have too little in common'];
   const first = all.findIndex((line) => line.startsWith('@@'));
   const lines = first < 0 ? [] : all.slice(first);

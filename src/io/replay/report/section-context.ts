@@ -1,4 +1,4 @@
-/** What every section of a report needs. */
+/** The input that every section of a report needs. */
 
 import type { AlertNames } from './alert-names.ts';
 import type { Report } from './report.ts';

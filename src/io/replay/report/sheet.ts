@@ -1,4 +1,4 @@
-/** The content of a report: the results in tables and sentences, the most important first. */
+/** Arranges the results of a report as tables and sentences, the most important first. */
 
 import { causeFrom } from '../../../commands/causes.ts';
 import { countedWithCommas } from '../../lib/text/counted.ts';
@@ -19,7 +19,7 @@ import type { Report } from './report.ts';
 import { ReportTimes, shortSpanText, ticksOf } from './times.ts';
 import { onCallRowText } from './on-call.ts';
 
-/** Rows of one table: what is more is counted, and in the JSON. */
+/** The most rows in one table. Further rows are counted, and appear only in the JSON. */
 const ROWS_MAX = 250;
 
 export function sheetOf(report: Report): Sheet {
@@ -170,7 +170,10 @@ function notifiedSection({ names, report, times }: SectionContext): Section {
   };
 }
 
-/** `more` rows are in the JSON document; `unlisted` ones are beyond its limits too. */
+/**
+ * Returns a table. `more` counts the rows that only the JSON has, and `unlisted` counts the rows that the JSON lacks
+ * too.
+ */
 function table(
   columns: readonly string[],
   rows: readonly (readonly Cell[])[],
@@ -214,7 +217,7 @@ const ENDINGS: Readonly<Record<Deferral['ending'], string>> = {
   'not known': 'what became of it is not known',
 };
 
-/** One row for all with the same reason and end, because a storm defers thousands. */
+/** Returns one row for all deferrals with the same limit and ending, because a storm defers thousands of alerts. */
 function deferredRows(deferrals: readonly Deferral[], names: AlertNames) {
   const byReason = new Map<string, Deferral[]>();
   for (const row of deferrals) {
@@ -304,7 +307,7 @@ function notified({ lines }: Report['stories'][number]): number {
   return lines.filter(({ what }) => what === 'notified').length;
 }
 
-/** The alerts with the most events, one by one. */
+/** Returns the section with the history of each alert. The alerts with the most notifications come first. */
 function storySection({ names, report, times }: SectionContext): readonly Section[] {
   const fired = report.stories.filter(({ firings, lines }) => firings > 0 && lines.length > 0);
   const stories = fired
@@ -421,7 +424,9 @@ function inForceBlocks({ facts: { inForce }, zone }: Report): readonly Block[] {
   ];
 }
 
-/** What each silence and each reload did, by what would have been without it. */
+/**
+ * Returns the section that shows the effect of each silence and reload, by comparing with a replay that leaves it out.
+ */
 function withoutSection({ report, times }: SectionContext): readonly Section[] {
   const { without } = report;
   if (without === null || without.length === 0) return [];

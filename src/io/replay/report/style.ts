@@ -1,4 +1,7 @@
-/** The style of a report: system fonts, light and dark, from 320 pixels to a sheet of paper. */
+/**
+ * The CSS of a report. It uses system fonts, has a light and a dark theme, and fits anything from 320 pixels to a sheet
+ * of paper.
+ */
 
 export const STYLE = `
 :root {

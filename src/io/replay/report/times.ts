@@ -1,10 +1,13 @@
-/** Times and spans of a report, in UTC or as the clocks of a zone show them: with a day only where it needs one. */
+/**
+ * Formats the times and durations of a report, in UTC or in a time zone. The date is shown only if the range covers
+ * several days.
+ */
 
 import { durationText } from '../../lib/time/durations.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
 
 export class ReportTimes {
-  /** An IANA name; null is UTC. */
+  /** The IANA time zone in which times are shown; null means UTC. */
   readonly zone: string | null;
   readonly #needsDay: boolean;
 
@@ -13,19 +16,19 @@ export class ReportTimes {
     this.#needsDay = dayOf(from, zone) !== dayOf(to, zone);
   }
 
-  /** `12:03:10`, or `2026-01-05 12:03:10` in a range of several days. */
+  /** Returns `12:03:10`, or `2026-01-05 12:03:10` if the range covers several days. */
   time(at: number): string {
     const text = timeTextIn(at, this.zone);
     return this.#needsDay ? `${text.slice(0, 10)} ${text.slice(11, 19)}` : text.slice(11, 19);
   }
 
-  /** The time with its day and zone. */
+  /** Returns the time with its date and zone. */
   full(at: number): string {
     const text = timeTextIn(at, this.zone);
     return `${text.slice(0, 10)} ${text.slice(11, 19)} ${this.zone ?? 'UTC'}`;
   }
 
-  /** From the first to the last; Infinity is a time that the range does not show. */
+  /** Formats an interval. `to` is Infinity if the interval does not end within the range. */
   span(from: number, to: number): string {
     if (to === Infinity) return `from ${this.time(from)} on`;
     return from === to ? this.time(from) : `${this.time(from)} – ${this.time(to)}`;
@@ -36,26 +39,26 @@ function dayOf(at: number, zone: string | null): string {
   return timeTextIn(at, zone).slice(0, 10);
 }
 
-/** What is over ten seconds is shown in whole ones. */
+/** Formats a duration. From ten seconds on, it is rounded to whole seconds. */
 export function shortSpanText(ms: number): string {
   if (ms < 1_000) return `${Math.round(ms)}ms`;
   if (ms < 10_000) return `${(ms / 1_000).toFixed(1)}s`;
   return durationText(Math.round(ms / 1_000) * 1_000);
 }
 
-/** Steps of time between the lines of an axis. */
+/** The possible distances between the ticks of the time axis, in seconds. */
 const TICKS_S = [
   1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1_800, 3_600, 7_200, 10_800, 21_600, 43_200, 86_400,
 ];
 const TICKS_MAX = 9;
 
 export interface Tick {
-  /** Fraction of the range. */
+  /** The position of the tick, as a fraction of the range. */
   readonly at: number;
   readonly text: string;
 }
 
-/** Round times in a range, few enough for their texts. */
+/** Returns ticks at round times in a range, few enough that their labels fit. */
 export function ticksOf(from: number, to: number, times: ReportTimes): readonly Tick[] {
   const spanMs = Math.max(1, to - from);
   const days = Math.ceil(spanMs / 86_400_000 / TICKS_MAX);

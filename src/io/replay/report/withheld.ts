@@ -1,6 +1,6 @@
 /**
- * What was not sent, and why: each cause once for each integration and group, from the first tick at which it
- * held to the last.
+ * Collects the notifications that were withheld, and why. There is one row for each cause, integration and group, from
+ * the first tick at which the cause applied to the last.
  */
 
 import { routeOfGroup } from '../../../projections/match/routing.ts';
@@ -15,33 +15,36 @@ type Decision = Extract<TimelineEvent, { readonly what: 'notify' | 'withhold' }>
 export interface Withheld {
   readonly integration: string;
   readonly receiver: string;
-  /** As it is recorded: `silence:ID`, or the reason of the decision. */
+  /** The cause as it was recorded: `silence:ID`, for example, or the reason of the decision. */
   readonly cause: string;
-  /** In words, with names for ids. */
+  /** The cause in words, with names in place of ids. */
   readonly why: string;
   readonly alerts: readonly string[];
   readonly index: number;
-  /** Epoch milliseconds of the first decision, and of the last. */
+  /** The times of the first and the last decision, as epoch milliseconds. */
   readonly from: number;
   readonly until: number;
-  /** Decisions at which it held. */
+  /** The number of decisions at which the cause applied. */
   readonly times: number;
-  /** Those of them that would have notified of these alerts: one was new, or `repeat_interval` had passed. */
+  /**
+   * The number of these decisions that would otherwise have notified, because an alert was new or `repeat_interval` had
+   * passed.
+   */
   readonly notifications: number;
 }
 
 type Open = { -readonly [K in keyof Withheld]: Withheld[K] } & {
   readonly named: Set<string>;
-  /** The alerts of the last decision, and the time of the last notification that it stands for. */
+  /** The alerts of the last decision, and the time of the last notification that would have been sent. */
   last: { readonly alerts: ReadonlySet<string>; readonly at: number } | null;
 };
 
-/** More are counted only. */
+/** The most rows in a report. Further decisions are only counted. */
 const WITHHELD_MAX = 10_000;
 
 export class WithheldNotifications {
   readonly #rows = new Map<string, Open>();
-  /** Rows beyond the limit of this report. */
+  /** The number of decisions that got no row because `WITHHELD_MAX` was reached. */
   more = 0;
 
   get all(): readonly Withheld[] {
@@ -71,7 +74,7 @@ export class WithheldNotifications {
     state: State | null,
   ): void {
     const { at, group, index, integration } = event;
-    // One alert may inhibit as many others as there are, each by itself.
+    // Rows are keyed by cause and not by muted alert, because one alert may inhibit any number of others.
     const key = JSON.stringify([integration, group, cause]);
     const known = this.#rows.get(key);
     if (known !== undefined) {
@@ -96,7 +99,7 @@ export class WithheldNotifications {
   }
 }
 
-/** Counts a decision at which the integration would have been notified of the muted alerts. */
+/** Counts the decision in `notifications` if it would have notified the integration of the muted alerts. */
 function count(
   row: Open,
   { alerts, event }: { readonly event: Decision; readonly alerts: readonly string[] },
