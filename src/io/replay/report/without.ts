@@ -1,9 +1,9 @@
 /**
- * The notifications that would have been sent without each silence and each reload of a range: one
- * what-if for each.
+ * Runs one what-if for each silence and each reload in a range, to show which notifications would have been sent
+ * without it.
  *
- * Promise: only changes that were made in the range are evaluated. Before them both sides are the
- * same, so the answer does not depend on where a store begins.
+ * Only changes made inside the range are evaluated. Both sides are equal before such a change, so the answer does not
+ * depend on where a store begins.
  */
 
 import { fileCommandOf } from '../../../projections/definitions/lists.ts';
@@ -25,23 +25,29 @@ export interface WithoutOptions {
 
 export interface Without {
   readonly kind: 'silence' | 'config';
-  /** The id of the silence, or the index of the configuration. */
+  /** The id of the silence, or the log index of the configuration. */
   readonly target: string;
   readonly at: number;
-  /** Notifications that were delivered, and that would have been. */
+  /**
+   * `was` counts the notifications that were delivered, and `would` counts those that would have been delivered without
+   * the change.
+   */
   readonly was: number;
   readonly would: number;
-  /** Notifications that only one side has, and those at another time. */
+  /**
+   * The numbers of notifications that only the record has, that only the what-if has, and that come at a different
+   * time.
+   */
   readonly onlyWas: number;
   readonly onlyWould: number;
   readonly moved: number;
-  /** Why there is no answer; null where there is one. */
+  /** Why the what-if gave no answer; null if it gave one. */
   readonly problem: string | null;
 }
 
-/** Each costs two folds of the range. */
+/** The most what-ifs in a report. Each what-if folds the range twice. */
 const QUERIES_MAX = 12;
-/** Notifications that are closer together count as simultaneous. */
+/** Notifications that are no further apart than this count as simultaneous. */
 const TOLERANCE_MS = 1_000;
 
 export async function withoutEach(
@@ -56,7 +62,7 @@ export async function withoutEach(
   return answers;
 }
 
-/** Changes beyond the limit, which get no what-if. */
+/** Returns the number of changes that get no what-if because of `QUERIES_MAX`. */
 export function changesBeyondLimit(facts: Facts): number {
   return Math.max(0, queriesIn(facts).length - QUERIES_MAX);
 }
@@ -75,7 +81,7 @@ function queriesIn({ beganAt, configurations, silences }: Facts): readonly Query
     });
   }
   for (const { at, before, index } of configurations) {
-    // Without its first configuration a cluster sends no notifications.
+    // Skip the first configuration: without it, the cluster would send no notifications at all.
     if (before === null) continue;
     const wanted = {
       kind: 'without config',

@@ -1,8 +1,8 @@
 /**
- * One store, read from its first entry to its last: where it begins and ends, what is damaged, and its hash
- * chain at enough positions to compare it with another store.
+ * Reads one store from its first entry to its last. The result says where the store begins and ends and what is
+ * damaged, and has enough chain hashes to compare it with another store.
  *
- * Promise: memory grows with one hash for each {@link MARK_ENTRIES} entries, and not with the log.
+ * It keeps only one hash for every {@link MARK_ENTRIES} entries, and one for each snapshot.
  */
 
 import { decodeBatch } from '../../../log/codec.ts';
@@ -12,21 +12,24 @@ import { nodeDigest } from '../../disk/digest.ts';
 import { COMMANDS } from '../recording/fold.ts';
 import type { Recording } from '../recording/recording.ts';
 
-/** Between two marks an entry is looked for by reading: a few milliseconds. */
+/**
+ * The distance between two recorded chain hashes (marks). Reading the entries between two marks takes a few
+ * milliseconds.
+ */
 export const MARK_ENTRIES = 4_096;
 
 export interface Survey {
-  /** 0 where the log holds no entry. */
+  /** The first index in the log; 0 if the log has no entry. */
   readonly firstIndex: number;
   readonly lastIndex: number;
   readonly lastTerm: number;
-  /** Time of the last entry that has one; 0 for none. */
+  /** The time of the last entry with commands; 0 if there is none. */
   readonly lastAt: number;
-  /** Hex chain hashes, by index: at every multiple of {@link MARK_ENTRIES} and at every snapshot. */
+  /** The chain hashes in hex, by index: at every multiple of {@link MARK_ENTRIES} and at every snapshot. */
   readonly marks: ReadonlyMap<number, string>;
-  /** Entries that are not there, between the first and the last. */
+  /** The runs of entries that are missing between the first and the last entry. */
   readonly missing: readonly (readonly [from: number, to: number])[];
-  /** Sentences with the position. */
+  /** A sentence for each piece of damage, with its location. */
   readonly damages: readonly string[];
   /** The newest index that the store knows to be committed. */
   readonly commitIndex: number;

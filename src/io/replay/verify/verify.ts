@@ -1,16 +1,16 @@
 /**
- * Whether several stores hold one record: the same entries at the same indexes, and the same state wherever
- * more than one of them has a snapshot.
+ * Checks whether several stores hold the same history: the same entries at the same indexes, and the same state
+ * wherever several of them have a snapshot.
  *
- * Promise: two stores with equal chain hashes at an index have equal entries up to there. A member that was cut
- * off may end in entries that no majority had; those are named, and are no difference.
+ * Two stores with equal chain hashes at an index have equal entries up to that index. The log of a member that was cut
+ * off may end in entries that no majority had. Such entries are reported, but do not count as a difference.
  */
 
 import type { ManifestHead, Recording } from '../recording/recording.ts';
 import { hexOf, surveyOf, type Survey } from './survey.ts';
 
 export interface NamedRecording {
-  /** As the person wrote it. */
+  /** The directory as the user wrote it. */
   readonly directory: string;
   readonly recording: Recording;
 }
@@ -18,15 +18,15 @@ export interface NamedRecording {
 export interface StoreReport extends Omit<Survey, 'marks'> {
   readonly directory: string;
   readonly snapshots: number;
-  /** Its chain at the last common index; null where it does not hold that entry. */
+  /** The store's chain hash at the last index that all stores share; null if the store does not have that entry. */
   readonly chain: string | null;
-  /** The first entry that is not that of the record; null where all are. */
+  /** The first index at which this store differs from the most up-to-date store; null if it does not differ. */
   readonly partsAt: number | null;
-  /** Whether the entries from `partsAt` on were never committed, so nothing differs. */
+  /** Whether the entries from `partsAt` on were never committed. If so, they do not count as a difference. */
   readonly isUncommitted: boolean;
 }
 
-/** The roots at an index at which at least one store has a snapshot. */
+/** The root hashes at an index at which at least one store has a snapshot. */
 export interface SnapshotReport {
   readonly index: number;
   readonly at: number;
@@ -36,7 +36,7 @@ export interface SnapshotReport {
 export interface Verification {
   readonly clusterIds: readonly string[];
   readonly stores: readonly StoreReport[];
-  /** The entries that all stores have; null where there is none. */
+  /** The range of entries that all stores share; null if they share none. */
   readonly common: { readonly from: number; readonly to: number; readonly chain: string } | null;
   readonly snapshots: readonly SnapshotReport[];
 }
@@ -83,7 +83,7 @@ interface Surveyed extends NamedRecording {
   readonly survey: Survey;
 }
 
-/** The log with the greater last term, and the longer one of those, has all that was committed. */
+/** Compares two logs by last term, then by last index. The greater log has all committed entries. */
 function newest(a: Survey, b: Survey): number {
   return a.lastTerm - b.lastTerm || a.lastIndex - b.lastIndex;
 }
@@ -93,7 +93,9 @@ function isUncommitted({ recording, survey }: Surveyed, partsAt: number): boolea
   return survey.commitIndex < partsAt && !hasSnapshot;
 }
 
-/** The first index at which two stores have different entries; null where all that both have are equal. */
+/**
+ * Returns the first index at which two stores have different entries, or null if all entries that both have are equal.
+ */
 async function partingOf(a: Surveyed, b: Surveyed): Promise<number | null> {
   const from = Math.max(a.survey.firstIndex, b.survey.firstIndex);
   const to = Math.min(a.survey.lastIndex, b.survey.lastIndex);
@@ -109,7 +111,10 @@ async function partingOf(a: Surveyed, b: Surveyed): Promise<number | null> {
   return firstDifference(a, b, { from: same + 1, to });
 }
 
-/** Reads both between two marks. What one of them lacks is damage, and no difference. */
+/**
+ * Reads both stores between two marks, and returns the first index at which they differ. An entry that one store lacks
+ * counts as damage, not as a difference.
+ */
 async function firstDifference(
   a: Surveyed,
   b: Surveyed,
@@ -143,7 +148,7 @@ function snapshotsOf(stores: readonly Surveyed[]): readonly SnapshotReport[] {
     for (const head of recording.manifests) {
       const known = at.get(head.index) ?? { head, roots: new Map<string, string[]>() };
       at.set(head.index, known);
-      // Another version of the fold has another root of the same state.
+      // Include the reducer version in the key, because the same state has a different root hash under another version.
       const root = `${head.reducerVersion} ${head.root}`;
       known.roots.set(root, [...(known.roots.get(root) ?? []), directory]);
     }
@@ -160,7 +165,7 @@ function snapshotsOf(stores: readonly Surveyed[]): readonly SnapshotReport[] {
     }));
 }
 
-/** Snapshots at which stores have different states. */
+/** Returns the snapshots at whose index the stores have different states. */
 export function differingRoots({ snapshots }: Verification): readonly SnapshotReport[] {
   return snapshots.filter(({ roots }) => roots.length > 1);
 }

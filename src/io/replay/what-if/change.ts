@@ -1,27 +1,30 @@
-/** What the second fold has differently: commands in place of recorded ones, and commands that only it has. */
+/**
+ * Describes how the second fold (B) differs from the record (A): commands that replace recorded commands, and commands
+ * that only B has.
+ */
 
 import type { Command } from '../../../commands/command.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Transition } from '../../../projections/transitions.ts';
 
-/** Where a command is recorded. */
+/** The index and time of an entry in the recorded log. */
 export interface LogPosition {
   readonly index: number;
   readonly at: number;
 }
 
-/** Commands that only the second fold has, as one entry. */
+/** An entry that only the second fold has. */
 export interface Addition {
-  /** Epoch milliseconds: before the first recorded entry of this time or later. */
+  /** The entry's time in epoch milliseconds. It is folded before any recorded entry of this time or later. */
   readonly at: number;
   readonly commands: readonly Command[];
-  /** Whether groups go on with the ticks of the recorded state, though a configuration is applied. */
+  /** Whether groups keep the ticks of the recorded state, although this entry applies a configuration. */
   readonly keepsTicks: boolean;
-  /** Whether it only brings the first state in line with the change, so that it is no difference by itself. */
+  /** Whether the entry only adapts the starting state to the change. Such an entry is not reported as a difference. */
   readonly isSetup?: boolean;
 }
 
-/** The recorded states around an entry, and that of the second fold before it. */
+/** The recorded states before and after an entry, and the state of the second fold (`b`) before it. */
 export interface Sides {
   readonly before: State;
   readonly after: State;
@@ -29,11 +32,13 @@ export interface Sides {
 }
 
 export interface Change {
-  /** In the order of their times. */
+  /** The entries that only the second fold has, in time order. */
   readonly additions: readonly Addition[];
-  /** The replacement of a recorded command: itself, another one, or null for none. */
+  /**
+   * Returns what the second fold gets for a recorded command: the same command, another command, or null for nothing.
+   */
   readonly instead: (command: Command, position: LogPosition, sides: Sides) => Command | null;
-  /** Called with what an entry did in each fold; throws where the second could not apply the change. */
+  /** Called with the transitions of an entry in both folds. Throws if the second fold could not apply the change. */
   readonly verify?: (b: readonly Transition[], a: readonly Transition[], at: number) => void;
 }
 

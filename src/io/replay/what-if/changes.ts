@@ -1,8 +1,8 @@
 /**
- * The requested changes, as the differences of the second fold.
+ * Turns the changes that the user requests into a `Change` for the second fold (B).
  *
- * Promise: pure. What was requested about a silence that is left out is left out with it. A configuration that holds
- * from the beginning is no reload; one that holds from a point on is.
+ * If a silence is left out, so are the later commands that edit or expire it. A configuration that applies from the
+ * beginning does not act as a reload; a configuration that applies from a given time does.
  */
 
 import type { Command } from '../../../commands/command.ts';
@@ -18,25 +18,30 @@ import { timeText } from '../../lib/time/time-text.ts';
 import type { Addition, Change, LogPosition } from './change.ts';
 import { defineInB, defineOf, editedDefinitions, type DefinitionEdit } from './definitions.ts';
 
-/** The kinds of `change` in the JSON document. */
+/** A change that the user requests. `kind` appears as the kind of `change` in the JSON document. */
 export type Wanted =
-  /** A configuration in place of all recorded ones, or of those from `from` on (epoch milliseconds). */
+  /**
+   * Use this configuration in place of all recorded configurations, or only from the time `from` on (epoch
+   * milliseconds).
+   */
   | {
       readonly kind: 'config';
       readonly command: ApplyConfig;
       readonly from: number | null;
       readonly text: string;
     }
-  /** Every configuration is changed, and every definition of the API; throws {@link ChangeRefused}. */
+  /**
+   * Apply an edit to every configuration and to every definition of the API. The edit may throw {@link ChangeRefused}.
+   */
   | {
       readonly kind: 'edit';
       readonly edit: (command: ApplyConfig) => ApplyConfig;
       readonly editDefinition?: DefinitionEdit;
       readonly text: string;
     }
-  /** The configuration that was applied at `index` is left out; `before` is the one that it replaced. */
+  /** Leave out the configuration that was applied at `index`. `before` is the configuration that it replaced. */
   | { readonly kind: 'without config'; readonly index: number; readonly before: ApplyConfig | null }
-  /** The silence of this id, or the one whose id begins so. */
+  /** Leave out the silence whose id is, or begins with, `id`. */
   | { readonly kind: 'without silence'; readonly id: string }
   | {
       readonly kind: 'with silence';
@@ -45,7 +50,7 @@ export type Wanted =
       readonly to: number;
     };
 
-/** A change that makes no configuration. The message says what is wrong and how to write it. */
+/** Thrown when a requested change cannot be applied. The message says what is wrong and how to fix it. */
 export class ChangeRefused extends Error {
   override readonly name = 'ChangeRefused';
 }
@@ -69,7 +74,7 @@ export function textOfWanted(wanted: Wanted): string {
   }
 }
 
-/** What the second fold has differently when it begins with this state. */
+/** Returns the change for a second fold that starts from the state in `begins`. */
 export function changeOf(
   wanted: readonly Wanted[],
   begins: LogPosition & { readonly state: State },
@@ -113,21 +118,21 @@ function requireApplied(b: readonly Transition[], a: readonly Transition[], at: 
 
 class Configurations {
   readonly #wanted: readonly Wanted[];
-  /** Whether B has applied a configuration that replaces all recorded ones. */
+  /** Whether B has already applied the configuration that replaces all recorded configurations. */
   #hasFile = false;
 
   constructor(wanted: readonly Wanted[]) {
     this.#wanted = wanted;
   }
 
-  /** In place of the configuration that is in force when B begins. */
+  /** Returns the entry that changes the configuration in force when B begins, if a change is needed. */
   atBeginning({ at, state }: LogPosition & { readonly state: State }): readonly Addition[] {
     if (state.config === null) return [];
     const { index } = state.config;
     const recorded = fileCommandOf(state.config);
     const own = this.instead(recorded, { at, index }) ?? this.#before(index) ?? recorded;
     const changes = editedDefinitions(state, own, definitionEdits(this.#wanted));
-    // A definition that is left out does not stand in the way of the file.
+    // Delete the definitions that are left out before applying the file, so that they cannot conflict with it.
     const [gone, kept] = [true, false].map((isGone) =>
       changes.filter(({ definition }) => (definition === null) === isGone),
     );
@@ -139,7 +144,7 @@ class Configurations {
     return commands.length === 0 ? [] : [{ at, commands, keepsTicks: true, isSetup: true }];
   }
 
-  /** Configurations that hold from a point on. */
+  /** Returns an entry for each requested configuration that applies from a given time. */
   later(beganAt: number): readonly Addition[] {
     return this.#wanted.flatMap((each): Addition[] => {
       if (each.kind !== 'config' || each.from === null) return [];
@@ -179,7 +184,7 @@ class Configurations {
   }
 }
 
-/** A configuration with all requested edits; throws {@link ChangeRefused}. */
+/** Returns a configuration with all requested edits applied. Throws {@link ChangeRefused} if an edit is invalid. */
 export function edited(command: ApplyConfig, wanted: readonly Wanted[]): ApplyConfig {
   return wanted.reduce(
     (before, each) => (each.kind === 'edit' ? each.edit(before) : before),
@@ -188,7 +193,9 @@ export function edited(command: ApplyConfig, wanted: readonly Wanted[]): ApplyCo
 }
 
 class Silences {
-  /** Beginnings of the ids that are left out, and whole ids of what replaced them. */
+  /**
+   * The id prefixes of the silences to leave out. `#replacements` has the full ids of the silences that replaced them.
+   */
   readonly #leftOut: readonly string[];
   readonly #replacements = new Set<string>();
   readonly #wanted: readonly Wanted[];
@@ -198,7 +205,7 @@ class Silences {
     this.#leftOut = wanted.flatMap((each) => (each.kind === 'without silence' ? [each.id] : []));
   }
 
-  /** Silences that stand when B begins are ended there. */
+  /** Returns the entry that expires the silences to leave out that are already in force when B begins. */
   atBeginning({ at, state }: LogPosition & { readonly state: State }): readonly Addition[] {
     if (this.#leftOut.length === 0) return [];
     const ids: string[] = [];

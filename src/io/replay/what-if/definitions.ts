@@ -1,8 +1,8 @@
 /**
- * The definitions of the API in the second fold, where its configuration is another one.
+ * Applies the definitions of the API in the second fold (B), when B has a different configuration.
  *
- * Promise: B has every change that took effect in the record, with the requested edits, unless B's file owns the name.
- * What B cannot apply ends the what-if, because a result without it would mislead.
+ * B gets every change that took effect in the record, with the requested edits, unless B's file defines the same name.
+ * If B cannot apply a change, the what-if fails, because a result without that change would mislead.
  */
 
 import type { Command } from '../../../commands/command.ts';
@@ -22,10 +22,13 @@ import type { Sides } from './change.ts';
 
 type Applied = AppliedConfig['command'];
 
-/** Gives the same change where it does not apply, and one without a definition to leave it out. `applied` is B's. */
+/**
+ * Edits one definition. Returns `put` itself if the edit does not concern it, or a change without a definition to leave
+ * it out. `applied` is B's configuration.
+ */
 export type DefinitionEdit = (put: Put, applied: Applied) => DefinitionChange;
 
-/** The changes that edits make to the definitions of a state, when `file` is applied beside them. */
+/** Returns the changes that `edits` make to the definitions in a state, given that `file` is the configuration file. */
 export function editedDefinitions(
   state: WithDefinitions,
   file: ApplyConfig,
@@ -43,14 +46,17 @@ export function defineOf(changes: readonly DefinitionChange[]): Command {
   return { kind: 'define', request: 'what-if', readWith: null, changes };
 }
 
-/** Versions and the index of the configuration differ in B, so the record alone says whether it took effect. */
+/**
+ * Returns B's version of a recorded `define` command, or null if it had no effect in the record. The command's
+ * preconditions are removed, because versions and the index of the configuration differ in B.
+ */
 export function defineInB(
   recorded: Define,
   { after, b, before }: Sides,
   edits: readonly DefinitionEdit[],
 ): Define | null {
   if (!wasDefined(after, recorded)) return null;
-  // Without a configuration the fold refuses it, and says so.
+  // Without a configuration, the fold rejects the command and reports why.
   if (b.config === null) return recorded;
   const { command: applied } = b.config;
   const changes = recorded.changes.flatMap((change) => {
@@ -59,7 +65,7 @@ export function defineInB(
     if (own.definition !== null) return [{ ...own, expected: null }];
     const has = ({ definitions }: State): boolean =>
       get(definitions, definitionKey(own.kind, own.name)) !== undefined;
-    // What the record deletes and did not have before was created in this entry.
+    // If the record deletes a definition that it did not have before, this same entry must have created it.
     const exists = has(b) || (change.definition === null && !has(before));
     return exists ? [{ ...own, expected: null }] : [];
   });

@@ -1,4 +1,4 @@
-/** The result of a what-if as its JSON document, with times and texts for users and programs. */
+/** Converts the result of a what-if to its JSON document. A is the record, and B is the fold with the change. */
 
 import type { WhatIfDocument } from '../../api/what-if.ts';
 import { alertsOnlyIn } from '../messages/message.ts';
@@ -13,11 +13,11 @@ import { peopleOf } from './results/people.ts';
 import type { OutcomeModel } from './receivers.ts';
 import type { WhatIf } from './what-if.ts';
 
-/** What only the caller knows. */
+/** The facts about a what-if that only its caller knows. */
 export interface About {
   readonly build: string;
   readonly node: string;
-  /** Null unless it was given. */
+  /** The time zone that the user gave, or null. */
   readonly tz: string | null;
   readonly directory: string;
   readonly clusterId: string | null;
@@ -28,7 +28,7 @@ export interface About {
   readonly outages: readonly Outage[];
   readonly modelled: number;
   readonly assumed: number;
-  /** Sentences. */
+  /** Sentences about what is unknown. */
   readonly unknown: readonly string[];
 }
 
@@ -137,7 +137,10 @@ function differenceOf(run: WhatIf, difference: MessageDifference): WhatIfDocumen
   };
 }
 
-/** Names of the alerts that a message says fire, or are resolved: those whose labels it carries. */
+/**
+ * Returns the names of a message's firing or resolved alerts. Only alerts whose labels the message carries are
+ * included.
+ */
 export function namesIn({ alerts }: WhatIfMessage, what: 'firing' | 'resolved'): string[] {
   const isWanted = what === 'resolved';
   return alerts.filter(({ resolved }) => resolved === isWanted).map(({ labels }) => nameOf(labels));
@@ -145,7 +148,10 @@ export function namesIn({ alerts }: WhatIfMessage, what: 'firing' | 'resolved'):
 
 type Side = NonNullable<WhatIfDocument['pages'][number]['a']>;
 
-/** With all labels, because alerts of one name differ in the others. */
+/**
+ * Returns the alerts that are in `message` and not in `other`. They are named with all labels, because alerts may share
+ * a name.
+ */
 function onlyIn(message: WhatIfMessage, other: WhatIfMessage): NonNullable<Side['only']> {
   const labels = new Map(message.alerts.map((alert) => [alert.fingerprint, alert.labels]));
   const name = (fingerprint: string): string => {
@@ -183,8 +189,8 @@ function sideOf(run: WhatIf, message: WhatIfMessage, other: WhatIfMessage | null
 type Latency = NonNullable<Side['latency']>;
 
 /**
- * The delay of a notification about a firing alert: from the breach of the alert that came last, until the notification
- * was delivered.
+ * Returns the delay of a notification about a new firing alert, from the breach of its newest alert until the delivery.
+ * Returns null for other notifications.
  */
 function latencyOf(run: WhatIf, message: WhatIfMessage): Latency | null {
   const { decidedAt, endedAt, episodes, reason, triedAt } = message;

@@ -1,9 +1,10 @@
 /**
- * How the receivers of B answer: as they did in the record, always, or with an outage.
+ * Models how the receivers of the second fold (B) answer: as they did in the record, always with success, or with an
+ * outage.
  *
- * While an integration fails in the record, a try of B's own fails as the last recorded one did.
- * Between the last failure and the next delivery the time of its recovery is unknown; {@link
- * RecordedReceivers.failingUntil} is the earliest possible time.
+ * While an integration fails in the record, an attempt that only B makes fails like the last recorded attempt. The
+ * integration recovered at an unknown time between its last failure and its next delivery; {@link
+ * RecordedReceivers.failingUntil} gives the earliest possible time.
  */
 
 import type { Notification, State } from '../../../projections/state.ts';
@@ -20,18 +21,18 @@ import type { ReceiversOfB } from './second-fold/second-fold.ts';
 
 export type OutcomeModel = 'recorded' | 'ideal' | 'down';
 
-/** What was recorded of one integration so far. */
+/** What the record has shown about one integration so far. */
 interface Known {
-  /** The answer to the last try, where that was not delivered. */
+  /** The outcome of the last attempt, or null if that attempt delivered. */
   failure: ModelledOutcome | null;
-  /** When the last try failed, in epoch milliseconds; 0 for never. */
+  /** When an attempt last failed, in epoch milliseconds; 0 if none has. */
   failedAt: number;
-  /** How long the last deliveries took, in milliseconds. */
+  /** A ring buffer of how long the latest deliveries took, in milliseconds. `next` is the next slot to write. */
   readonly tookMs: number[];
   next: number;
 }
 
-/** Deliveries of an integration from which the usual time is taken. */
+/** The number of an integration's latest deliveries from which the median duration is taken. */
 const DELIVERIES_KEPT = 101;
 /** The assumed duration of an attempt, for an integration that was never tried. */
 const ASSUMED_MS = 100;
@@ -39,27 +40,27 @@ const ASSUMED_MS = 100;
 export class RecordedReceivers implements ReceiversOfB {
   readonly #known = new Map<string, Known>();
   readonly #outages: readonly Outage[];
-  /** Tries that a model answered. */
+  /** The number of attempts that this model has answered. */
   modelled = 0;
-  /** Those of them that had no recorded try to go by, by integration. */
+  /** For each integration, the number of modelled attempts made before any recorded attempt was known. */
   readonly #assumed = new Map<string, number>();
 
   constructor(outages: readonly Outage[] = []) {
     this.#outages = outages;
   }
 
-  /** Whether they answer differently from the record. */
+  /** Whether the receivers answer differently from the record. */
   get isChanged(): boolean {
     return this.#outages.length > 0;
   }
 
-  /** Modelled tries of integrations of which no try is known, earlier or later. */
+  /** The number of modelled attempts at integrations for which the record has no attempt at all. */
   get assumed(): number {
     const untried = [...this.#assumed].filter(([integration]) => !this.#known.has(integration));
     return untried.reduce((sum, [, tries]) => sum + tries, 0);
   }
 
-  /** Takes what a state says about the tries before it. */
+  /** Learns from a state how earlier attempts ended. */
   begin({ failures, groups, notifications }: State): void {
     for (const [, { told }] of entries(groups)) for (const key of Object.keys(told)) this.#of(key);
     const rows = Array.from(entries(notifications), ([, row]) => row);
@@ -73,7 +74,7 @@ export class RecordedReceivers implements ReceiversOfB {
         failed(known, row.lastAt, { status: 0, detail: row.lastResult, tookMs });
       }
     }
-    // The notifications of an integration that fails may be gone.
+    // Also read the table of failures, because the notifications of a failing integration may have been removed.
     for (const [key, { count, isDown, lastAt, lastResult: detail }] of entries(failures)) {
       const known = this.#of(key);
       if (count === 0 || !isDown || known.failure !== null) continue;
@@ -81,7 +82,7 @@ export class RecordedReceivers implements ReceiversOfB {
     }
   }
 
-  /** Records the outcomes of recorded attempts. */
+  /** Learns from the outcomes of recorded attempts. */
   take(at: number, transitions: readonly Transition[]): void {
     for (const fact of transitions) {
       if (fact.kind !== 'notification') continue;
@@ -92,12 +93,12 @@ export class RecordedReceivers implements ReceiversOfB {
       if (result === 'accepted') accepted(known, tookMs);
       else if (fact.wasAccepted === true) followed(known, fact.row);
       else if (result === 'delivered') delivered(known, tookMs);
-      // A refusal concerns one message, and not the others.
+      // A rejection concerns only that message, so it does not mark the integration as failing.
       else if (result !== 'rejected') failed(known, at, { status, detail, tookMs });
     }
   }
 
-  /** Until when it is known that an integration failed; 0 for never. */
+  /** Returns the latest time at which an integration is known to fail; 0 if it never does. */
   failingUntil(integration: string): number {
     const ends = this.#outages
       .filter(({ receiver }) => receiver === integration || integration.startsWith(`${receiver}/`))
@@ -148,14 +149,17 @@ function unconfirmed(tookMs: number): ModelledOutcome {
   return { result: 'accepted', status: 0, detail: '', tookMs };
 }
 
-/** Until the end of an accepted message is known, the end of the message before it is the model. */
+/**
+ * Handles a message that a service has accepted. Until its final result is known, B's attempts end like the previous
+ * message, or stay unconfirmed if that gives no model.
+ */
 function accepted(known: Known, tookMs: number): void {
   const hasModel =
     known.failure === null ? known.tookMs.length > 0 : known.failure.result !== 'retry';
   if (!hasModel) known.failure = unconfirmed(tookMs);
 }
 
-/** The own tries of B end as the last followed message did. */
+/** Handles the final result of an accepted message. From now on, B's own attempts end the same way. */
 function followed(known: Known, { attempts, lastResult, status }: Notification): void {
   const tookMs = attempts?.at(-1)?.tookMs ?? ASSUMED_MS;
   if (status === 'delivered') delivered(known, tookMs);
@@ -168,7 +172,7 @@ function failed(known: Known, at: number, answer: Omit<ModelledOutcome, 'result'
   known.failedAt = at;
 }
 
-/** Receivers that accept everything at once, as those of a shadow. */
+/** Receivers that accept everything at once, as they do in a shadow cluster. */
 export class IdealReceivers extends RecordedReceivers {
   override get isChanged(): boolean {
     return true;

@@ -1,16 +1,19 @@
-/** Changes of Prometheus rules in a what-if. They are made in the model, because the log has no text of rule files. */
+/**
+ * Edits Prometheus rules for a what-if. It edits the parsed rules, because the log does not have the text of rule
+ * files.
+ */
 
 import type { Config } from '../../../commands/config.ts';
 import type { AlertingRule } from '../../../commands/rule-groups.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { parseDuration } from '../../lib/time/durations.ts';
 
-/** Gives null where the configuration has no such rule. */
+/** Returns the edited configuration, or null if the configuration has no such rule. */
 type RuleEdit = (config: Config) => Config | null;
 
 const FIELDS = { for: 'forMs', keep_firing_for: 'keepFiringMs' } as const;
 
-/** Reads `rules.HighErrors.for=5m`, which changes every rule with that name. */
+/** Parses a setting such as `rules.HighErrors.for=5m`, which changes every rule of that name. */
 export function ruleSettingOf(text: string): Parsed<RuleEdit> {
   const [, name, key = '', value = ''] = /^rules\.([^=]+)\.(\w+)=(.*)$/.exec(text) ?? [];
   const hint = 'write rules.NAME.for=5m or rules.NAME.keep_firing_for=5m';

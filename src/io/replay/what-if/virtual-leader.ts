@@ -1,11 +1,11 @@
 /**
- * A leader in virtual time: appends to a fold what the leader of a cluster would append between two entries.
+ * A leader in virtual time. Between two entries of its caller, it appends what the leader of a real cluster would append.
  *
- * It asks `nextCommands`, as a real node does, and follows the order of `src/io/node`: deadlines, then decisions
- * and attempts, then what became of the attempts. A model says how receivers answer; nothing is sent.
+ * Like a real node it calls `nextCommands`, and it keeps the order of `src/io/node`: deadlines, then decisions and
+ * attempts, then the outcomes of attempts. A model says how receivers answer, and nothing is sent.
  *
- * Promise: the same log, the same calls and the same model give the same entries. An entry that the caller
- * appends at some time comes before what falls due at that time. It uses no clock and no files.
+ * The same log, calls and model always give the same entries. An entry that the caller appends at a given time comes
+ * before anything that falls due at that time. This file uses no clock and no files.
  *
  *     const leader = new VirtualLeader({ node, senders }, { log, localTimeIn, outcomes: delivering() });
  *     leader.start(log.at);
@@ -37,34 +37,42 @@ import { openAttempts } from '../../../projections/views.ts';
 import { nextCronTime } from '../../lib/time/cron.ts';
 import type { ModelledTry, Outcomes } from './outcome-models.ts';
 
-/** The log that the leader appends to, with the fold over it. */
+/** The log that the leader appends to, together with its folded state. */
 export interface VirtualLog {
   readonly state: State;
   /** Appends one entry with this time, in epoch milliseconds, and folds it before it returns. */
   readonly append: (at: number, commands: readonly Command[]) => void;
 }
 
-/** The tables of the state that say when a leader has something to do. */
+/** The tables of timers that say when a leader has something to do. */
 const DUE_TABLES = ['foldTimers', 'flushTimers', 'attemptTimers', 'scheduleTimers'] as const;
 
 /**
- * A deadline of the fold, the tick of a group (its key), a heartbeat without its time of cron, or a notification that waits for an attempt (its id) or,
- * as `openAttempt`, for the outcome of one.
+ * Something that is due, by its `table`:
+ * - `foldTimers`: a deadline of the fold.
+ * - `flushTimers`: the tick of a group; `key` is the group's key.
+ * - `scheduleTimers`: a heartbeat whose next cron time must be recorded.
+ * - `attemptTimers`: a notification that waits for an attempt; `key` is its id.
+ * - `openAttempt`: a notification that waits for the outcome of an attempt.
  */
 export interface Due extends Timer {
   readonly table: (typeof DUE_TABLES)[number] | 'openAttempt';
 }
 
 export interface VirtualLeaderOptions {
-  /** The name of the node, which the attempts carry. */
+  /** The name of the node, which is recorded in its attempts. */
   readonly node: string;
-  /** Integration types that can be sent; the others are withheld, as by a build without them. */
+  /**
+   * The integration types that can be sent. Notifications of other types are withheld, as in a build that lacks them.
+   */
   readonly senders: ReadonlySet<string>;
-  /** How many attempts may be under way; those of a node without `--send-concurrency` when left out. */
+  /**
+   * How many attempts may be in progress at once. The default is the same as for a node without `--send-concurrency`.
+   */
   readonly limits?: SendLimits;
-  /** How long an entry takes from its time until the leader acts on it, in milliseconds; 0 when left out. */
+  /** The milliseconds from an entry's time until the leader acts on it. The default is 0. */
   readonly commitMs?: number;
-  /** Most entries that one call appends; more throw {@link EntryLimitReached}. */
+  /** The most entries that one call appends. Reaching this limit throws {@link EntryLimitReached}. */
   readonly entriesMax?: number;
 }
 
@@ -73,20 +81,23 @@ export interface VirtualLeaderModules {
   readonly localTimeIn: LocalTimeIn;
   readonly outcomes: Outcomes;
   /**
-   * Whether the leader leaves something that is due to the caller, who appends it as it was recorded. Asked
-   * again whenever it may act; never true when left out.
+   * Returns whether the leader should leave a due action to the caller, who will append the recorded entry for it. It
+   * is called again whenever the leader could act. By default nothing is left to the caller.
    */
   readonly leaves?: (due: Due) => boolean;
 }
 
 const ENTRIES_MAX = 1_000_000;
-/** So many entries at one instant mean that something is due that nothing settles. */
+/** This many entries at one instant mean an endless loop: something stays due whatever the leader appends. */
 const ENTRIES_PER_INSTANT_MAX = 10_000;
-/** Outcomes wait so long for others while further attempts are under way, as in `io/node/delivery/outcome-batch.ts`. */
+/**
+ * While other attempts are in progress, an outcome waits this long to be batched with theirs, as in
+ * `io/node/delivery/outcome-batch.ts`.
+ */
 const OUTCOME_WAIT_MS = 20;
 const OUTCOMES_MAX = 128;
 
-/** The leader had more to append than it may; `at` is the time that it has reached. */
+/** Thrown when the leader reaches a limit on entries. `at` is the time that it had reached. */
 export class EntryLimitReached extends Error {
   readonly at: number;
 
@@ -100,7 +111,7 @@ export class EntryLimitReached extends Error {
 interface Under {
   readonly outcome: Outcome;
   readonly integration: string;
-  /** When its entry is committed, and the sending begins. */
+  /** When the attempt's entry is committed and the sending begins. */
   readonly beginsAt: number;
   readonly endsAt: number;
 }
@@ -112,14 +123,14 @@ export class VirtualLeader {
   #isLeading = false;
   #holdUntil = 0;
   #now = 0;
-  /** The state at which nothing was left to append, and when the leader saw that. */
+  /** The last state in which the leader found nothing to append; `#settledAt` is when it looked. */
   #settled: State | null = null;
   #settledAt = 0;
-  /** When the leader acts on the first entry that it has not seen yet. */
+  /** When the leader will act on the oldest entry that it has not seen yet. */
   #actsAt = -Infinity;
-  /** The attempts that it waits for, in the order in which they end. */
+  /** The attempts in progress, in the order in which they will end. */
   #underWay: readonly Under[] = [];
-  /** Outcomes that are not appended yet, and when the first of them came. */
+  /** The outcomes that have not been appended yet; `#endedSince` is when the first of them arrived. */
   #ended: readonly Outcome[] = [];
   #endedSince = Infinity;
 
@@ -129,8 +140,8 @@ export class VirtualLeader {
   }
 
   /**
-   * Begins to lead at this time; no group is decided for `startDelayMs`. Attempts that an earlier leader has left
-   * behind end as `unknown`.
+   * Starts to lead at the time `at`. No group is decided for `startDelayMs`. Attempts that an earlier leader left open
+   * get the outcome `unknown`.
    */
   start(at: number, startDelayMs = 0): void {
     const { log } = this.#modules;
@@ -149,7 +160,7 @@ export class VirtualLeader {
     if (orphans.length > 0) this.#append(at, orphans);
   }
 
-  /** Leads no more, as if its process had died: what became of its attempts is not known. */
+  /** Stops leading, as if the process had died. The outcomes of its open attempts are lost. */
   stop(): void {
     this.#isLeading = false;
     this.#underWay = [];
@@ -157,14 +168,14 @@ export class VirtualLeader {
     this.#endedSince = Infinity;
   }
 
-  /** What the caller was left may be the leader's from now on: it looks at all that is due once more. */
+  /** Makes the leader check everything that is due again. Call it when `leaves` may have changed its answer. */
   wake(): void {
     this.#settled = null;
   }
 
   /**
-   * Appends all that falls due before `until` (epoch milliseconds). Call it before each entry of your own, with its
-   * time. Throws {@link EntryLimitReached}.
+   * Appends everything that falls due before `until` (epoch milliseconds). Call it before you append an entry of your
+   * own, with that entry's time. Throws {@link EntryLimitReached}.
    */
   advanceTo(until: number): void {
     const { entriesMax = ENTRIES_MAX } = this.#options;
@@ -182,17 +193,20 @@ export class VirtualLeader {
     this.#now = Math.max(this.#now, until);
   }
 
-  /** Notices what the caller has appended since the last call, which was for the time of that entry. */
+  /** Notices the entries that the caller has appended since the last call. Their time is the `until` of that call. */
   #noteEntries(): void {
     if (this.#modules.log.state === this.#settled) return;
-    // A node acts when an entry is applied, although later ones are under way. A leader that waited for those too
-    // would never act in a busy log.
+    // Do not postpone an action that is already scheduled. A real node acts when an entry is applied, even while later
+    // entries are in flight; otherwise it would never act in a busy log.
     if (this.#settled === null && this.#actsAt >= this.#now) return;
     this.#settled = null;
     this.#actsAt = Math.max(this.#actsAt, this.#now + (this.#options.commitMs ?? 0));
   }
 
-  /** When the leader has something to do next; `until` or later when not before that. */
+  /**
+   * Returns when the leader next has something to do. If that is not before `until`, it may return any time from
+   * `until` on.
+   */
   #nextAt(until: number): number {
     if (!this.#isLeading) return Infinity;
     const endsAt = this.#underWay[0]?.endsAt ?? Infinity;
@@ -204,11 +218,11 @@ export class VirtualLeader {
       holdUntil: this.#holdUntil,
       queue: this.#queue,
     });
-    // What was due when the leader looked last is done.
+    // Everything that was due at `#settledAt` has been done, so never wake at that time again.
     return Math.min(others, Math.max(wakeAt, this.#settledAt + 1, this.#now));
   }
 
-  /** Does what a leader does at this instant; answers whether that was an entry. */
+  /** Does what a leader would do at this instant. Returns whether it appended an entry. */
   #act(at: number, until: number): boolean {
     this.#endAttempts(at);
     const outcomes = this.#outcomesToReport(at);
@@ -222,7 +236,7 @@ export class VirtualLeader {
     return true;
   }
 
-  /** As many entries as a leader would make of it. */
+  /** Appends commands, split into as many entries as a real leader would use. */
   #append(at: number, commands: readonly Command[]): void {
     const { log } = this.#modules;
     this.#settled = null;
@@ -238,7 +252,10 @@ export class VirtualLeader {
     this.#underWay = [...this.#underWay, ...begun].sort((a, b) => a.endsAt - b.endsAt);
   }
 
-  /** The attempt, unless the fold did not take it: a decision of the same entry may have replaced its notification. */
+  /**
+   * Returns the attempt with its modelled outcome. Returns nothing if the fold ignored the attempt, because a decision
+   * in the same entry replaced its notification.
+   */
   #begin({ notification: id, try: tries }: Attempt): readonly Under[] {
     const { log, outcomes } = this.#modules;
     const notification = get(log.state.notifications, id);
@@ -257,7 +274,10 @@ export class VirtualLeader {
     this.#endedSince = Math.min(this.#endedSince, at);
   }
 
-  /** As a node: at once when no other attempt is under way, and otherwise after a short wait. */
+  /**
+   * Returns the outcomes to append now. Like a node, it reports them at once if no other attempt is in progress, and
+   * otherwise after a short wait.
+   */
   #outcomesToReport(at: number): readonly Outcome[] {
     const isAlone = !this.#underWay.some(({ beginsAt }) => beginsAt < at);
     const isWaiting = !isAlone && this.#ended.length < OUTCOMES_MAX;
@@ -279,13 +299,14 @@ export class VirtualLeader {
       underWay: this.#underWay.map(({ integration }) => integration),
       queue: this.#queue,
       ...(limits === undefined ? {} : { limits }),
-      // Signs of life tell a restart when somebody listened. Here the caller knows it.
+      // Setting this to `at` suppresses signs of life. A restarted node needs them to learn when the cluster last
+      // listened, but here the caller knows that.
       appliedAt: at,
       holdUntil: this.#holdUntil,
     };
   }
 
-  /** The state without what is due before `until` and is left to the caller. */
+  /** Returns the state without the timers that are due before `until` and are left to the caller. */
   #own(until: number): State {
     const { leaves, log } = this.#modules;
     if (leaves === undefined) return log.state;

@@ -1,4 +1,7 @@
-/** How long before its range a what-if begins, so that what waits for its time there has begun in both sides. */
+/**
+ * Computes the warm-up: how long before its range a what-if starts. Waits that end inside the range, such as `for`,
+ * must have begun in both folds.
+ */
 
 import type { Config, Route } from '../../../commands/config.ts';
 import {
@@ -17,15 +20,17 @@ import { definitionEdits, edited, type Wanted } from './changes.ts';
 import { editedDefinitions } from './definitions.ts';
 
 const WARM_UP_MS_MAX = 4 * 3_600_000;
-/** Enough for the longest window, and a day of `for` or `cooldown` after it. */
+/**
+ * The longest extra warm-up for expression checks: enough for the longest window, plus a day of `for` or `cooldown`.
+ */
 const EXPRESSION_WARM_UP_MS_MAX = 52 * 3_600_000;
-/** Where the configuration is not known: a usual `for` and a group that waits. */
+/** The warm-up if the configuration is unknown. It covers a typical `for` plus the wait of a group. */
 const WARM_UP_MS = 30 * 60_000;
 
 /**
- * The longest `for`, `missing` and `repeat_interval` of the configurations of both sides, in milliseconds; at most four
- * hours, and 0 for a range that begins with the log. An expression check that B has otherwise begins with empty windows,
- * and gets the time to fill them beyond that limit.
+ * Returns the warm-up in milliseconds: the longest `for`, `missing` or `repeat_interval` in the configurations of both
+ * sides, at most four hours. It is 0 if the range starts with the log. A changed expression check starts with empty
+ * windows, so the time to fill them is added, even beyond four hours.
  */
 export async function warmUpOf(
   recording: Recording,
@@ -59,7 +64,7 @@ export async function warmUpOf(
   return waitMs + Math.min(EXPRESSION_WARM_UP_MS_MAX, memoryMs);
 }
 
-/** The edited file of a state, with the items of those definitions that are edited. */
+/** Returns the configuration file of a state with the requested edits, plus the definitions that these edits change. */
 function editedConfig(state: State, wanted: readonly Wanted[]): readonly Config[] {
   if (state.config === null) return [];
   const file = edited(fileCommandOf(state.config), wanted);
@@ -67,12 +72,18 @@ function editedConfig(state: State, wanted: readonly Wanted[]): readonly Config[
   return [withLists(file.config, changedLists(file.config, changes))];
 }
 
-/** A configuration out of a snapshot has its keys in another order. */
+/**
+ * Returns a canonical string for a check. Plain JSON would not do, because a configuration from a snapshot has its keys
+ * in another order.
+ */
 function textOf(check: ExpressionCheck): string {
   return JSON.stringify(expressionCheckSchema.encode(check, 'check'));
 }
 
-/** For how long a reading can have an effect on the alerts of a check. Counted readings are taken to be fresh. */
+/**
+ * Returns how long a reading can affect the alerts of a check. For `among`, it assumes that readings arrive before they
+ * go stale.
+ */
 function memoryOf(check: ExpressionCheck): number {
   const { among, cooldownMs, forMs, keepFiringMs, staleAfterMs, value, when } = check;
   const spans = [value, when].map((text) => (text === null ? 0 : spanOf(parseExpression(text))));

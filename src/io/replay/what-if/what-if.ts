@@ -1,10 +1,9 @@
 /**
- * A what-if over a recording: folds the log once as it was (A) and once with a change (B), and
- * compares the notifications.
+ * Runs a what-if over a recording: folds the log once as it was (A) and once with a change (B), and compares the
+ * notifications.
  *
- * Promise: as far as B has no change its states must be the recorded ones, and nothing may be decided otherwise: each
- * run proves it at every snapshot that it passes there. {@link WhatIf.fault} names what breaks that proof, and then
- * no result may be shown.
+ * Without the change, B must reproduce the recorded states and decisions exactly. Each run checks this against the
+ * snapshots that it passes. If the check fails, {@link WhatIf.fault} says why, and no result may be shown.
  */
 
 import type { Batch } from '../../../commands/command.ts';
@@ -39,16 +38,16 @@ import { SecondFold, type FirstDifference, type OwnEntry } from './second-fold/s
 
 export interface WhatIfOptions {
   readonly wanted: readonly Wanted[];
-  /** Epoch milliseconds; Infinity to both sides for the whole log. */
+  /** The range in epoch milliseconds. Use -Infinity and Infinity for the whole log. */
   readonly from: number;
   readonly to: number;
-  /** B begins so long before the range, in milliseconds: earlier alerts are not compared. */
+  /** B starts this many milliseconds before the range. Messages from that time are not compared. */
   readonly warmUpMs: number;
-  /** Messages that are no further apart come at the same time. */
+  /** Messages that are no further apart than this count as simultaneous. */
   readonly toleranceMs: number;
   /** Integration types that B can send. */
   readonly senders: ReadonlySet<string>;
-  /** Only notifications to this receiver, and about these alerts, are compared. */
+  /** If `receiver` or `alertFilter` is set, only the notifications that they select are compared. */
   readonly receiver?: string | undefined;
   readonly alertFilter?: AlertFilter | undefined;
   readonly onProgress: (index: number) => void;
@@ -57,30 +56,35 @@ export interface WhatIfOptions {
 export interface WhatIfModules {
   readonly localTimeIn: LocalTimeIn;
   readonly receivers: RecordedReceivers;
-  /** Called with the state with which B begins, and again after a part that is not known. */
+  /** Called with the state from which B starts, and again after each unknown part of the log. */
   readonly onBegin?: ((state: State) => void) | undefined;
-  /** Called with what each entry of B did, and its state after that. */
+  /** Called with the transitions of each entry in B, and B's state after the entry. */
   readonly onFacts?: ((at: number, facts: readonly Transition[], after: State) => void) | undefined;
 }
 
 export interface NullProof {
-  /** Snapshots before the change at which B's root was compared with the recorded one. */
+  /**
+   * The number of snapshots against which B, without the change, was checked; `matched` counts the equal root hashes.
+   */
   compared: number;
   matched: number;
 }
 
-/** Requests of users within this time after a notification may be a reaction to it. */
+/** A user's request within this time after a notification may be a reaction to that notification. */
 const REACTION_MS = 5 * 60_000;
-/** Requests of users whose times are kept. */
+/** The most user requests whose times are kept. */
 const REQUESTS_MAX = 100_000;
 
-/** Entries that are folded once more, without a change, until a snapshot proves that this reproduces them. */
+/**
+ * The most entries that the extra fold without the change processes while it waits for a snapshot to be checked
+ * against.
+ */
 const PROOF_ENTRIES_MAX = 200_000;
 
-/** Deliveries that began in the range end a little behind it. */
+/** The fold continues this long after the range, because deliveries that began in the range may end after it. */
 const AFTER_MS = 5 * 60_000;
 
-/** One side: its messages, and when its alerts fired. */
+/** One side of the comparison: its messages, its episodes of alerts, and its deferrals. */
 class Side {
   readonly episodes = new Episodes();
   readonly messages: Messages;
@@ -108,11 +112,11 @@ export class WhatIf {
   readonly proof: NullProof = { compared: 0, matched: 0 };
   /** Why the proof failed; null while it holds. */
   fault: string | null = null;
-  /** Where B first has or decides something else; null where it never does. */
+  /** Where B first differs from the record; null if it never does. */
   firstDifference: FirstDifference | null = null;
-  /** Decisions and tries of A that hold for B. */
+  /** The number of recorded notifications that B also has. */
   kept = 0;
-  /** The names of Prometheus rules whose results in B are not in the record. */
+  /** The names of the Prometheus rules in B whose results are not in the record. */
   readonly unrecordedRules = new Set<string>();
   readonly #recording: Recording;
   readonly #options: WhatIfOptions;
@@ -121,17 +125,20 @@ export class WhatIf {
   readonly #a: Side;
   readonly #b: Side;
   #second: SecondFold | null = null;
-  /** B without its change, where that holds from the beginning: up to the first snapshot. */
+  /**
+   * An extra copy of B without the change, for a change that applies before any snapshot. It runs until the first
+   * snapshot, where it is checked.
+   */
   #unchanged: SecondFold | null = null;
   #unchangedEntries = 0;
-  /** The next snapshot to compare with, as its position in the list. */
+  /** The position in `manifests` of the next snapshot to compare with. */
   #next = 0;
   #isChanged = false;
   #last: LogPosition = { index: 0, at: 0 };
-  /** The times of users' requests, and the times without a leader; in order. */
+  /** The times of users' requests, in order. `#leaderless` has the periods without a leader, in order. */
   readonly #requestedAt: number[] = [];
   readonly #leaderless: Span[] = [];
-  /** Notifications that only B's own entries owe, until they are explained. */
+  /** The notifications that B has created since `#explainB` last ran. */
   #owedByB: Owed[] = [];
 
   constructor(recording: Recording, options: WhatIfOptions, modules: WhatIfModules) {
@@ -163,17 +170,17 @@ export class WhatIf {
     return { a: this.#a.messages.all, b: this.#b.messages.all };
   }
 
-  /** The state of B after the last entry; null where it is not known. */
+  /** The state of B after the last entry; null if it is unknown. */
   get stateOfB(): State | null {
     return this.#second?.state ?? null;
   }
 
-  /** Its hash. */
+  /** The root hash of {@link stateOfB}. */
   get rootOfB(): string | null {
     return this.#second === null ? null : rootOf(this.#second.state, this.#hashes);
   }
 
-  /** How many messages of the range are about alerts that fired already when B began. */
+  /** The number of messages in the range about alerts that were already firing when B started. */
   get carried(): number {
     const { from, to } = this.#options;
     const isWithin = ({ decidedAt }: WhatIfMessage): boolean =>
@@ -181,32 +188,35 @@ export class WhatIf {
     return this.#a.messages.all.filter((each) => isWithin(each) && isCarried(each)).length;
   }
 
-  /** The alerts that B defers and the record did not, by limit. */
+  /** The number of alerts that B defers and the record did not, for each limit. */
   get deferred(): readonly DeferredInB[] {
     return this.#b.deferrals.beyond(this.#a.deferrals);
   }
 
-  /** Whether B, after the last entry, waits for `for` or for a group before it decides this message. */
+  /**
+   * Returns whether, after the last entry, B is still waiting for `for` or for a group's tick before it decides this
+   * message.
+   */
   waitsFor(query: WhyNotQuery): boolean {
     const second = this.#second;
     return second !== null && waitsUntil(firstBlocker(second, query).blocker) !== undefined;
   }
 
-  /** How many requests of users came shortly after these times. */
+  /** Returns how many user requests came shortly after any of these times. */
   reactionsTo(times: readonly number[]): number {
     return this.#requestedAt.filter((at) => {
       return times.some((time) => time <= at && at <= time + REACTION_MS);
     }).length;
   }
 
-  /** How long there was no leader in a range, in milliseconds. */
+  /** Returns how many milliseconds between `from` and `to` had no leader. */
   leaderlessMs(from: number, to: number): number {
     return this.#leaderless.reduce((sum, span) => {
       return sum + Math.max(0, Math.min(to, span.to) - Math.max(from, span.from));
     }, 0);
   }
 
-  /** Folds both sides to the end of the range, and compares them. To be called once. */
+  /** Folds both sides to the end of the range, and compares them. Call it only once. */
   async run(): Promise<Differences> {
     for await (const _ of this.replay.events()) if (this.fault !== null) break;
     this.#prove(Infinity);
@@ -321,7 +331,7 @@ export class WhatIf {
     this.#owedByB.push(...this.#b.take(entry));
   }
 
-  /** Finds out why A does not have the messages that only B has. */
+  /** For each new message that only B has, finds out why A does not have it. */
   #explainB(): void {
     const { replay } = this;
     const { state } = replay;
@@ -348,7 +358,7 @@ export class WhatIf {
       `(${new Date(at).toISOString()})${about}: ${why}`;
   }
 
-  /** Compares B without its change with the snapshots before `index`. */
+  /** Checks B without the change against the snapshots before `index`. */
   #prove(index: number): void {
     const { manifests } = this.#recording;
     for (let next = manifests[this.#next]; next !== undefined; next = manifests[this.#next]) {
@@ -357,7 +367,7 @@ export class WhatIf {
       const unchanged = this.#isChanged ? this.#unchanged : this.#second;
       if (next.index < this.#last.index || unchanged === null) continue;
       if (this.replay.resumedAt.includes(next.index)) continue;
-      // Behind the end of the range nothing was folded.
+      // Nothing was folded after the end of the range, so later snapshots cannot be compared.
       if (index === Infinity && next.index > this.replay.tally.lastIndex) return;
       this.proof.compared++;
       const root = rootOf(unchanged.state, this.#hashes, next.reducerVersion);

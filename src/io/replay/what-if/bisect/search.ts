@@ -1,4 +1,4 @@
-/** The search of `tocsin bisect`: which edits of a configuration decide whether a notification is sent. */
+/** The search of `tocsin bisect`: finds the edits of a configuration that decide whether a notification is sent. */
 
 import { integrationKey, type ApplyConfig } from '../../../../commands/config.ts';
 import type { Matcher } from '../../../../commands/matchers.ts';
@@ -9,9 +9,9 @@ import type { WhatIfMessage } from '../results/messages.ts';
 import type { WhatIf } from '../what-if.ts';
 import { smallestWithEffect, type Probe } from './smallest.ts';
 
-/** The notification that is searched for. */
+/** Describes the notification to search for. */
 export interface Expected {
-  /** The name of a receiver; empty for any. */
+  /** The name of the receiver; empty means any receiver. */
   readonly to: string;
   readonly matchers: readonly Matcher[];
 }
@@ -26,28 +26,28 @@ interface Query {
 export interface Search<Edit> extends Query {
   readonly a: ApplyConfig;
   readonly b: ApplyConfig;
-  /** All of them together turn `a` into `b`. */
+  /** The edits that together turn configuration `a` into `b`. */
   readonly edits: readonly Edit[];
-  /** `a` with some of the edits; null if they cannot be combined. */
+  /** Returns `a` with only the given edits applied, or null if these edits cannot be combined. */
   readonly withEdits: (edits: readonly Edit[]) => ApplyConfig | null;
   /** Runs a what-if over the range. */
   readonly whatIf: (config: ApplyConfig) => Promise<WhatIf>;
 }
 
 export interface SearchResult<Edit> {
-  /** Whether each configuration leads to the notification. */
+  /** Whether the notification is sent under configuration `a`, and under `b`. */
   readonly inA: boolean;
   readonly inB: boolean;
-  /** Whether one that does not may still send it after the end of the log. */
+  /** Whether a configuration that has not sent the notification might still send it after the end of the log. */
   readonly isOpen: boolean;
-  /** The smallest set that makes the difference; empty if there is no difference. */
+  /** The smallest set of edits that makes the difference; empty if there is no difference. */
   readonly edits: readonly Edit[];
   readonly whatIfs: number;
 }
 
-/** Each probe is a what-if, which reads the range once. */
+/** The most probes in one search. Each probe is a what-if, which reads the whole range. */
 const PROBES_MAX = 200;
-/** Alerts for which a wait is looked up; each look-up may read a whole group. */
+/** The most alerts that are checked for a notification that is still to come. Each check may read a whole group. */
 const WAITING_ALERTS_MAX = 100;
 
 export async function findCausingEdits<Edit>(search: Search<Edit>): Promise<SearchResult<Edit>> {
@@ -72,7 +72,10 @@ function verdictOf(a: WhatIf, b: WhatIf, query: Query) {
   return { inA: isNotified(a, query), inB: isNotified(b, query), isOpen };
 }
 
-/** The expected alerts of these messages that began by the end of the range, and have not ended. */
+/**
+ * Returns the matching alerts that these messages reported as firing by the end of the range, and that have not
+ * resolved.
+ */
 function stillFiring(
   messages: readonly WhatIfMessage[],
   { end, expected }: Query,

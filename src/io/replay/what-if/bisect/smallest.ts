@@ -1,9 +1,9 @@
 /**
- * Delta debugging (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", 2002): the smallest part
- * of a list of changes that still has an effect.
+ * Finds a minimal subset of changes that still has an effect, by delta debugging (Zeller and Hildebrandt, "Simplifying
+ * and Isolating Failure-Inducing Input", 2002).
  */
 
-/** `unresolved`: these changes cannot be combined, so the effect is unknown. */
+/** The result of trying some changes. `unresolved` means that they cannot be combined, so their effect is unknown. */
 export type Probe = 'effect' | 'none' | 'unresolved';
 
 export interface Smallest<Change> {
@@ -12,8 +12,9 @@ export interface Smallest<Change> {
 }
 
 /**
- * All `changes` together have the effect, none of them has not. Removing any single one of the
- * returned changes loses it, unless `probesMax` was reached before.
+ * Returns a minimal subset of `changes` that has the effect: removing any one of its changes loses the effect. The
+ * subset may be larger if `probesMax` is reached first. The caller guarantees that all changes together have the
+ * effect, and that the empty set does not.
  */
 export async function smallestWithEffect<Change>(
   changes: readonly Change[],
@@ -42,7 +43,10 @@ export async function smallestWithEffect<Change>(
   return { changes: found, probes };
 }
 
-/** One of so many parts, or all but one of them, that has the effect alone. */
+/**
+ * Splits `changes` into `parts` parts. Returns a single part that has the effect, or else the rest after removing one
+ * part, or else null.
+ */
 async function smallerOf<Change>(
   changes: readonly Change[],
   parts: number,

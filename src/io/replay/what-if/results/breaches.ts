@@ -1,4 +1,4 @@
-/** The breaches whose alerts have not fired, in one fold: when each began, and when it was deferred. */
+/** Tracks the breaches of one fold whose alerts have not fired: when each began, and when it was deferred. */
 
 import { labelsText } from '../../../../commands/labels.ts';
 import { gapsSince } from '../../../../projections/time/gaps.ts';
@@ -8,19 +8,19 @@ import { pendingChangeOf } from '../../checks/pending-changes.ts';
 import { waitingAlerts } from '../../../../projections/sources/registry.ts';
 
 export interface Waited {
-  /** Epoch milliseconds. */
+  /** When the breach began, in epoch milliseconds. */
   readonly since: number;
-  /** Time without a leader since then, which does not count towards `for`. */
+  /** The time without a leader since the breach began. It does not count towards `for`. */
   pausedMs: number;
-  /** Null while it waits for `for`. */
+  /** When the alert was deferred; null while it is pending. */
   deferredAt: number | null;
 }
 
 export class Breaches {
-  /** By the labels of their alerts, because checks may share a name. */
+  /** The breaches, keyed by the labels of their alerts, because checks may share a name. */
   readonly #waiting = new Map<string, Waited>();
 
-  /** Takes those of the state with which the fold begins. */
+  /** Records the breaches in the state from which the fold starts. */
   begin(state: State): void {
     this.#waiting.clear();
     for (const { deferredAt, labels, since } of waitingAlerts(state)) {
@@ -29,7 +29,9 @@ export class Breaches {
     }
   }
 
-  /** Returns the breach whose wait this fact ends: it has recovered, or its alert fires. */
+  /**
+   * Records a transition. If it ends a breach, because the series recovered or the alert fired, returns that breach.
+   */
   take(at: number, fact: Transition): Waited | undefined {
     if (fact.kind === 'firing' && fact.check !== null) return this.#end(labelsText(fact.labels));
     if (fact.kind === 'leader') {

@@ -1,4 +1,4 @@
-/** How often the checks of one name fired in a range of one fold, and how often their breaches ended before that. */
+/** Counts, for the checks of one name in one fold, how often they fired and how often a breach ended without firing. */
 
 import type { State } from '../../../../projections/state.ts';
 import type { Transition } from '../../../../projections/transitions.ts';
@@ -7,11 +7,11 @@ import { Breaches } from './breaches.ts';
 
 export class CheckCounts {
   firings = 0;
-  /** Breaches that ended before they had lasted for `for`. */
+  /** The number of breaches that ended before `for` had elapsed. */
   notFired = 0;
-  /** The longest of them, in milliseconds. */
+  /** The duration of the longest of these breaches, in milliseconds. */
   longestMs = 0;
-  /** Breaches that had lasted, and ended while their alerts were deferred. */
+  /** The number of breaches that lasted for `for`, but ended while their alerts were deferred. */
   endedDeferred = 0;
   readonly #check: string;
   readonly #from: number;
@@ -27,7 +27,9 @@ export class CheckCounts {
     this.#breaches.begin(state);
   }
 
-  /** Needs the facts before the range too: a breach that ends in it may have begun there. */
+  /**
+   * Pass the transitions before the range too, because a breach that ends inside the range may have begun before it.
+   */
   take(at: number, facts: readonly Transition[]): void {
     for (const fact of facts) {
       const waited = this.#breaches.take(at, fact);

@@ -1,8 +1,9 @@
 /**
- * The alerts that one fold of a what-if defers (docs/adr/0041), and those that only B does.
+ * Counts the alerts that one fold of a what-if defers (docs/adr/0041), and finds the alerts that only the second fold
+ * (B) defers.
  *
- * B has the recorded `room` commands. A leader grants capacity in parts, as alerts use it, so the record of a quiet time
- * has less of it than B would have got.
+ * B gets only the recorded `room` commands. A leader grants capacity bit by bit as alerts use it, so the record of a
+ * quiet time has less capacity than a real leader would have given B.
  */
 
 import { labelsText } from '../../../../commands/labels.ts';
@@ -15,15 +16,15 @@ export interface DeferredInB {
   readonly alerts: number;
 }
 
-/** Further alerts are compared by their number alone. */
+/** The most alerts that are tracked individually. Further alerts are compared only by their number. */
 const ALERTS_MAX = 1_000_000;
 
 export class Deferrals {
-  /** By their labels, because checks may share a name. */
+  /** The deferred alerts, keyed by their labels, because checks may share a name. */
   readonly #alerts = new Map<string, { limit: AlertLimit; times: number }>();
   readonly #range: { readonly from: number; readonly to: number };
 
-  /** Epoch milliseconds. */
+  /** `range` is in epoch milliseconds. */
   constructor(range: { readonly from: number; readonly to: number }) {
     this.#range = range;
   }
@@ -33,7 +34,7 @@ export class Deferrals {
     for (const fact of facts) {
       const change = pendingChangeOf(fact);
       if (change?.kind === 'alertDeferred') this.#add(labelsText(change.labels), change.limit);
-      // One that ends during the warm-up is no part of the range.
+      // A deferral that ends during the warm-up, before the range, does not count.
       if (at >= this.#range.from || this.#alerts.size === 0) continue;
       if (change?.kind === 'alertCleared') this.#alerts.delete(labelsText(change.labels));
       if (fact.kind === 'firing' && fact.check !== null) {
@@ -42,7 +43,7 @@ export class Deferrals {
     }
   }
 
-  /** How many more this fold has deferred than another one, by limit. */
+  /** Returns how many more alerts this fold has deferred than `other`, for each limit. */
   beyond(other: Deferrals): readonly DeferredInB[] {
     const counts = { max_alerts: 0, memory: 0 };
     for (const [key, { limit, times }] of this.#alerts) {
@@ -59,7 +60,7 @@ export class Deferrals {
   }
 }
 
-/** Whether the result depends on capacity that a real leader might have granted. */
+/** Returns whether the result depends on capacity that a real leader might have granted. */
 export function lacksMemory({ limit }: DeferredInB): boolean {
   return limit === 'memory';
 }
@@ -68,7 +69,7 @@ export function deferredText({ alerts, limit }: DeferredInB): string {
   return `only B defers ${counted(alerts, 'alert')} (${limit})`;
 }
 
-/** The same with what it means for the result. */
+/** Like {@link deferredText}, and adds what the deferrals mean for the result. */
 export function deferredSentence(deferred: DeferredInB): string {
   const meaning = lacksMemory(deferred)
     ? 'B has only the recorded capacity, and a real leader may have granted more, so B may have too few notifications, or late ones'

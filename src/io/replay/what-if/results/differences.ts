@@ -1,11 +1,10 @@
 /**
- * The messages of both sides in pairs: those that both have, those of one side only, and those at
- * another time.
+ * Pairs the messages of the record (A) and the second fold (B), and finds the messages that only one side has or that
+ * come at a different time.
  *
- * Promise: pure. Two messages are the same when one integration gets the same content about the
- * same alerts, while these fire in both; repeats are paired with repeats. Then messages with other
- * content about the same alerts are paired, so that a message with one more alert is not two
- * differences.
+ * Two messages are the same if one integration gets the same content while the alerts fire on both sides. Repeats are
+ * paired only with repeats. A second pass pairs messages that merely share an alert, so that a message with one more
+ * alert counts as one difference and not two.
  */
 
 import { contentKey, overlaps, type Span } from '../../messages/message.ts';
@@ -27,34 +26,34 @@ export type DifferenceKind =
   | 'only B'
   | 'earlier B'
   | 'later B'
-  /** At the same time, about other alerts. */
+  /** Both sides send a message at the same time, but its alerts differ. */
   | 'other alerts'
-  /** Both have decided it, and one side's receiver never took it. */
+  /** Both sides decided to send the message, but on the named side the receiver never accepted it. */
   | 'never sent A'
   | 'never sent B';
 
 export interface Because {
   readonly stage: (typeof STAGES)[Blocker['kind']]['whatIf'];
-  /** What each side has there; null where it says the message. */
+  /** What blocks the message on each side; null for a side on which nothing blocks it. */
   readonly a: string | null;
   readonly b: string | null;
 }
 
 export interface MessageDifference {
   readonly what: DifferenceKind;
-  /** When the first of both came, in epoch milliseconds. */
+  /** The time of the earlier of the two messages, in epoch milliseconds. */
   readonly at: number;
   readonly a: WhatIfMessage | null;
   readonly b: WhatIfMessage | null;
-  /** By how much B's came later; negative for earlier; null where one has none. */
+  /** How much later B's message came; negative if it came earlier. Null if only one side sent the message. */
   readonly deltaMs: number | null;
   readonly because: readonly Because[];
 }
 
 export interface ReceiverCounts {
-  /** The key of its integration. */
+  /** The key of the integration. */
   readonly name: string;
-  /** Messages that were delivered. */
+  /** The number of messages that were delivered in A; `b` is the same for B. */
   a: number;
   b: number;
   onlyA: number;
@@ -65,36 +64,42 @@ export interface ReceiverCounts {
 
 export interface Differences {
   readonly receivers: readonly ReceiverCounts[];
-  /** The messages that paged a person. */
+  /** The messages that notified a person of a firing alert. */
   readonly paged: Sides<readonly WhatIfMessage[]>;
   readonly same: number;
-  /** Messages near the end of the log of which one side has not decided yet. */
+  /** The number of messages near the end of the log that one side may still send. */
   readonly undecided: number;
-  /** Those of them for which the other side waits longer than the tolerance: they come later there, or never. */
+  /**
+   * The undecided messages for which the other side waits longer than the tolerance. That side sends them later, or
+   * never.
+   */
   readonly overdue: readonly MessageDifference[];
-  /** Whether one of these is about an alert without any notification in B so far. */
+  /** Whether an overdue message is about an alert of which B has notified nobody so far. */
   readonly mayLose: boolean;
-  /** In the order of time. */
+  /** The differences in time order. */
   readonly differences: readonly MessageDifference[];
-  /** Messages of A about alerts without any notification in B. */
+  /** The messages of A about alerts of which B notifies nobody. */
   readonly lost: readonly WhatIfMessage[];
 }
 
 export interface DifferenceScope {
-  /** The time of the last entry: what one side has not said by then it may say later. */
+  /** The time of the last entry. A message that one side has not sent by then may still follow. */
   readonly endsAt: number;
   readonly range: Span;
-  /** What is no further apart came at the same time. */
+  /** Messages that are no further apart than this count as simultaneous. */
   readonly toleranceMs: number;
-  /** Only the messages to this receiver or integration count. */
+  /** If set, only the messages to this receiver or integration count. */
   readonly receiver?: string | undefined;
-  /** Only the messages about these alerts count; by fingerprint. */
+  /** If set, only the messages about these alerts count. The keys are fingerprints. */
   readonly alerts?: ReadonlyMap<string, unknown> | undefined;
 }
 
 type MessagePair = Pair<WhatIfMessage>;
 
-/** Of a message about thousands of alerts some are enough to find its counterpart. */
+/**
+ * The most alerts of a message that are used to find its counterpart. A few are enough, even if the message has
+ * thousands.
+ */
 const ALERTS_PAIRED = 64;
 
 /** Pairs messages with the same content first, and then those that have an alert in common. */
@@ -167,11 +172,11 @@ function isSelected(message: WhatIfMessage, { alerts, receiver }: DifferenceScop
   );
 }
 
-/** Whether the log ends before one side has said what the other one has. */
+/** Returns whether the missing message may still follow after the end of the log. */
 function mayFollow({ a, b }: MessagePair, endsAt: number): boolean {
   if (a !== null && b !== null) return isUnderWay(a) || isUnderWay(b);
   const { because, firingEpisodes } = a ?? b;
-  // A wait leads to no notification of alerts that have ended meanwhile.
+  // Waiting leads to no notification if all the alerts have resolved in the meantime.
   const haveEnded = firingEpisodes.length > 0 && firingEpisodes.every(({ to }) => to <= endsAt);
   return !haveEnded && (waitsUntil(because?.blocker) ?? 0) >= endsAt;
 }
@@ -181,7 +186,10 @@ function isOverdue({ a, at, b }: MessageDifference, toleranceMs: number): boolea
   return (waitsUntil((a ?? b)?.because?.blocker) ?? 0) - at > toleranceMs;
 }
 
-/** One that failed until the end was not delivered; the result of the others is unknown. */
+/**
+ * Returns whether a message's result is still open. A message that has failed and is still waiting counts as not
+ * delivered.
+ */
 function isUnderWay({ result, failedAt }: WhatIfMessage): boolean {
   return result === 'waiting' && failedAt.length === 0;
 }
@@ -198,8 +206,8 @@ function messagesIn({ a, b }: MessagePair): readonly WhatIfMessage[] {
 }
 
 /**
- * A pair belongs to the range when the earlier of both does: the other may lie behind its border. So does one that was
- * decided before the range, and first delivered in it.
+ * Returns whether a pair belongs to the range. It does if its earlier message is in the range, even if the other is
+ * outside. It also does if it was decided before the range and first delivered inside it.
  */
 function isIn(pair: MessagePair, { from, to }: Span): boolean {
   const delivered = messagesIn(pair).flatMap((each) =>
@@ -213,12 +221,12 @@ function timeOf(pair: MessagePair): number {
   return Math.min(...messagesIn(pair).map(gotAt));
 }
 
-/** When the receiver got it, or the first time at which it was due. */
+/** Returns when a message was delivered, or else when it was first decided. */
 function gotAt({ decidedAt, result, endedAt }: WhatIfMessage): number {
   return result === 'delivered' ? endedAt : decidedAt;
 }
 
-/** Whether a message was delivered, or was accepted by a service that has not reported its end. */
+/** Returns whether a message was delivered, or was accepted by a service that has not reported the final result. */
 function wasSent(message: WhatIfMessage | null): boolean {
   return message?.result === 'delivered' || message?.result === 'unconfirmed';
 }
@@ -226,7 +234,7 @@ function wasSent(message: WhatIfMessage | null): boolean {
 function differenceOf(pair: MessagePair, toleranceMs: number): MessageDifference | null {
   const { a, b } = pair;
   const [isInA, isInB] = [wasSent(a), wasSent(b)];
-  // Messages that are sent on neither side are not a difference, for any number of decisions.
+  // A message that neither side sent is not a difference, however often it was decided.
   if (!isInA && !isInB) return null;
   const at = timeOf(pair);
   if (a === null) return { what: 'only B', at, a, b, deltaMs: null, because: becauseOf(a, b) };
@@ -253,7 +261,7 @@ const FAILURES = {
   unconfirmed: 'accepted and not confirmed',
 } as const;
 
-/** Why a message was not delivered; null where it was. */
+/** Returns why a message was not delivered, or null if it was. */
 function failureOf({ result, tries }: WhatIfMessage): string | null {
   if (result === 'delivered') return null;
   return `${FAILURES[result]}, after ${counted(tries, 'attempt')}`;
@@ -264,19 +272,19 @@ function becauseOf(a: WhatIfMessage | null, b: WhatIfMessage | null): readonly B
     if (message === null || message.because === null) return [];
     const { blocker, labels } = message.because;
     const text = blockerText(blocker, { alert: nameOf(labels) });
-    // What blocks the message of one side is in the state of the other one.
+    // A message's blocker was found in the state of the other side, so show it for that side.
     const sides = message === a ? { a: null, b: text } : { a: text, b: null };
     return [{ stage: STAGES[blocker.kind].whatIf, ...sides }];
   });
 }
 
-/** Messages of A about a firing of an alert that has no notification in B. */
+/** Returns the messages of A about an episode of an alert of which B notifies nobody. */
 function lostOf(
   differences: readonly MessageDifference[],
   b: readonly WhatIfMessage[],
   { alerts }: DifferenceScope,
 ): readonly WhatIfMessage[] {
-  // A message with a counterpart counts too: the counterpart may lack one of its alerts.
+  // Also check messages that have a counterpart, because the counterpart may lack one of the alerts.
   const delivered = differences.flatMap(({ a }) => (a?.result === 'delivered' ? [a] : []));
   if (delivered.length === 0) return [];
   const notified = notifiedEpisodes(b);
@@ -291,7 +299,7 @@ function lostOf(
   );
 }
 
-/** The episodes of which a receiver was notified, by fingerprint and in the order of time. */
+/** Returns the episodes of which some receiver was notified, by fingerprint and in time order. */
 function notifiedEpisodes(
   messages: readonly WhatIfMessage[],
 ): ReadonlyMap<string, readonly Episode[]> {

@@ -1,4 +1,4 @@
-/** When alerts fired, from one beginning to one end each, in one fold. */
+/** Tracks the episodes of alerts in one fold. An episode lasts from an alert's firing to its resolution. */
 
 import { fingerprint as fingerprintOf } from '../../../../commands/labels.ts';
 import { labelsOfLevel } from '../../../../projections/conditions/compiled-checks.ts';
@@ -11,23 +11,26 @@ import type { Transition } from '../../../../projections/transitions.ts';
 import type { Span } from '../../messages/message.ts';
 import { Breaches } from './breaches.ts';
 
-/** One alert from its firing to its end; `to` is Infinity while it fires. */
+/** One episode of an alert. `to` is Infinity while the alert fires. */
 export interface Episode extends Span {
-  /** When its breach began, or it was pushed. */
+  /** When the alert's breach began, or when the alert was pushed. */
   readonly breachedAt: number;
-  /** How long it was deferred before it fired. */
+  /** How long the alert was deferred before it fired. */
   readonly deferredMs: number;
   to: number;
-  /** It fired already in the state with which the fold began, so a change had no effect on its beginning. */
+  /** Whether the alert was already firing when the fold began. If so, the change could not affect how it began. */
   readonly isCarried: boolean;
 }
 
 export class Episodes {
   readonly #latest = new Map<string, Episode>();
   readonly #breaches = new Breaches();
-  /** The state with which the fold begins: alerts that fired already. */
+  /** The state from which the fold starts. It has the alerts that were already firing. */
   #first: State | null = null;
-  /** By fingerprint: since when the alerts of expression checks and rules that fire in that state are in breach. */
+  /**
+   * When the breach began, for each alert of an expression check or Prometheus rule that fires in the starting state.
+   * The keys are fingerprints.
+   */
   readonly #carriedSince = new Map<string, number>();
 
   begin(state: State): void {
@@ -66,7 +69,7 @@ export class Episodes {
     }
   }
 
-  /** The latest episode of an alert. */
+  /** Returns the latest episode of an alert, and creates it from the starting state if necessary. */
   of(fingerprint: string, at: number): Episode {
     const known = this.#latest.get(fingerprint);
     if (known !== undefined) return known;
@@ -79,7 +82,7 @@ export class Episodes {
     return episode;
   }
 
-  /** The breach that made an alert of the first state fire. */
+  /** Returns the breach that made a plain check's alert fire, for an alert in the starting state. */
   #breachOf(alert: Alert | undefined): Breach | undefined {
     const [state, origin] = [this.#first, alert?.origin ?? null];
     if (state === null || origin === null || origin.kind !== undefined) return undefined;

@@ -1,8 +1,8 @@
 /**
- * The messages of one fold as receivers get them: a notification with a new decision at every tick
- * until its receiver accepts it is one message, and so is one that is never accepted.
+ * Collects the messages of one fold as receivers count them. A notification is decided again at every tick until its
+ * receiver accepts it; all these decisions are one message, even if it is never accepted.
  *
- * Promise: pure. It reads what the fold reports, and keeps what may still have to be compared.
+ * The input is the transitions of the fold.
  */
 
 import { labelsText, labelValue, type Labels } from '../../../../commands/labels.ts';
@@ -15,44 +15,47 @@ import type { Episode, Episodes } from './episodes.ts';
 
 export interface WhatIfMessage extends Delivery {
   readonly receiver: string;
-  /** Why it was decided first. */
+  /** The reason of the message's first decision. */
   readonly reason: Notification['reason'];
-  /** Its step, fallback or digest, as it was first decided. */
+  /** The escalation step, fallback or digest of the message's first decision. */
   readonly onCall?: Notification['onCall'];
-  /** The key of the group as receivers know it. */
+  /** The key of the group, as receivers see it. */
   readonly group: string;
-  /** Its alerts, as it was last decided. */
+  /** The alerts in the message's latest decision. */
   firing: readonly string[];
   resolved: readonly string[];
   alerts: readonly NotifiedAlert[];
   /** The episode of each alert of `firing`, in the same order. */
   firingEpisodes: readonly Episode[];
-  /** The episodes of its first alerts: a message can only be paired with one about the same episodes. */
+  /** The episodes of the first few alerts. A message is paired only with a message whose episodes overlap these. */
   readonly episodes: readonly Episode[];
-  /** When the first try began; 0 before it. */
+  /** When the first attempt began; 0 until then. */
   triedAt: number;
   tries: number;
-  /** When tries failed, the last {@link TRIES_KEPT} of them. */
+  /** The times of the last {@link TRIES_KEPT} failed attempts. */
   readonly failedAt: number[];
-  /** Since when its receiver may have taken it: 0 where that is known. */
+  /**
+   * The earliest time at which the receiver might have accepted the message, if the model cannot tell exactly;
+   * otherwise 0.
+   */
   deliveredFrom: number;
-  /** Whether a model answered any of its tries. */
+  /** Whether a model, and not the record, answered any of the attempts. */
   isModelled: boolean;
-  /** Why the other side had no such message at that time; null if it had, or was not queried. */
+  /** Why the other side had no such message at that time. Null if it had one, or if that was not checked. */
   because: BlockedAlert | null;
 }
 
-/** Whether one of its alerts began before both folds did. */
+/** Returns whether one of the message's alerts was already firing when the what-if began. */
 export function isCarried({ episodes }: WhatIfMessage): boolean {
   return episodes.some((episode) => episode.isCarried);
 }
 
-/** Whether it goes to the receiver or integration of this name. */
+/** Returns whether the message goes to the receiver or integration called `name`. */
 export function isTo({ integration, receiver }: WhatIfMessage, name: string): boolean {
   return name === receiver || name === integration;
 }
 
-/** `HighCpu servers.web-07.cpu`: the short name of an alert. */
+/** Returns the short name of an alert, such as `HighCpu servers.web-07.cpu`. */
 export function nameOf(labels: Labels): string {
   const alertname = labelValue(labels, 'alertname');
   const series = labelValue(labels, 'series');
@@ -60,25 +63,28 @@ export function nameOf(labels: Labels): string {
   return series === '' ? alertname : `${alertname} ${series}`;
 }
 
-/** More of them say nothing more of when a receiver was back. */
+/** The most failure times kept for a message. Older failures say nothing more about when the receiver recovered. */
 const TRIES_KEPT = 1_000;
-/** Alerts whose episodes are looked at: a message of a storm has thousands that began together. */
+/**
+ * The most alerts of a message whose episodes are kept. A message in a storm has thousands of alerts that began
+ * together.
+ */
 const EPISODES_MAX = 32;
-/** Messages of one side that are compared at once. */
+/** The most messages on one side. Beyond this, the what-if fails with `TooManyMessages`. */
 const MESSAGES_MAX = 1_000_000;
 
-/** A notification, and the message that it stands for. */
+/** The id of a notification, and the message that it belongs to. */
 export interface Owed {
   readonly id: string;
   readonly message: WhatIfMessage;
 }
 
-/** What one entry did, and whether what happened to its tries was recorded. */
+/** The effects of one entry on one side of a what-if. */
 export interface EntryOfSide {
   readonly index: number;
   readonly at: number;
   readonly transitions: readonly Transition[];
-  /** Whether a model answered the tries that it ends. */
+  /** Whether the outcomes in this entry come from a model and not from the record. */
   readonly isModelled: boolean;
 }
 
@@ -96,23 +102,23 @@ export class TooManyMessages extends Error {
 export class Messages {
   readonly #deliveries = new Deliveries<WhatIfMessage>(MESSAGES_MAX);
   readonly #episodes: Episodes;
-  /** Refused by their receiver; the next decision says the same again. By group and integration. */
+  /** The messages that a receiver rejected, by integration and group. The next decision continues such a message. */
   readonly #refused = new Map<string, WhatIfMessage>();
 
   readonly #failedLast: (integration: string) => number;
 
-  /** `failedLast` gives the time of the last failure of an integration that was recorded; 0 for none. */
+  /** `failedLast` returns the time of an integration's last recorded failure, or 0 if it has none. */
   constructor(episodes: Episodes, failedLast: (integration: string) => number) {
     this.#episodes = episodes;
     this.#failedLast = failedLast;
   }
 
-  /** In the order of their first decisions. */
+  /** The messages, in the order of their first decisions. */
   get all(): readonly WhatIfMessage[] {
     return this.#deliveries.all;
   }
 
-  /** Takes over what is under way in the state with which the range begins. */
+  /** Adds the notifications that are undelivered in the starting state. */
   begin(state: State): void {
     // oxlint-disable-next-line walks/in-steps -- once, by a tool
     for (const [id, row] of entries(state.notifications)) {
@@ -121,7 +127,7 @@ export class Messages {
     }
   }
 
-  /** Processes the effects of an entry; returns its new notifications. */
+  /** Processes the transitions of an entry, and returns the notifications that the entry created. */
   take({ at, index, isModelled, transitions }: EntryOfSide): readonly Owed[] {
     const owed: Owed[] = [];
     for (const fact of transitions) {
@@ -141,7 +147,8 @@ export class Messages {
         message.isModelled ||= isModelled;
         this.#deliveries.accepted(id, at);
       } else if (outcome !== undefined && wasAccepted === true) {
-        // The time of a receipt depends on when it was polled, so both sides are compared by the time of the acceptance.
+        // Keep the time of the acceptance. The time of the receipt depends on when it was polled, so it is useless for
+        // comparing the sides.
         this.#deliveries.answered(id, outcome.result, message.endedAt);
       } else if (outcome !== undefined) {
         message.isModelled ||= isModelled;
@@ -155,7 +162,7 @@ export class Messages {
 
   #decided(id: string, row: Notification, index: number): WhatIfMessage {
     const name = `${row.integration} ${row.groupText}`;
-    // A later step is a message of its own.
+    // A later escalation step is a new message, and does not continue a rejected one.
     const refused = row.reason === 'escalation step' ? undefined : this.#refused.get(name);
     const before = this.#deliveries.waiting(id) ?? refused;
     this.#refused.delete(name);
@@ -192,7 +199,8 @@ export class Messages {
 
   #givenUp(id: string, message: WhatIfMessage, replacedBy: string | null, at: number): void {
     this.#deliveries.givenUp(id, at);
-    // The newer notification is the same message, and is reported after this one unless a try was under way.
+    // The newer notification continues the same message. Its transition follows this one, unless an attempt was in
+    // progress.
     if (replacedBy !== null && this.#deliveries.waiting(replacedBy) === undefined) {
       this.#deliveries.resume(replacedBy, message);
     }
@@ -205,7 +213,8 @@ export class Messages {
     } else if (message.result === 'refused') {
       this.#refused.set(`${integration} ${groupText}`, message);
     } else if (message.isModelled) {
-      // After the last recorded failure the time of the receiver's recovery is unknown.
+      // The receiver recovered at an unknown time after its last recorded failure, so any later attempt might have
+      // succeeded.
       const failedLast = this.#failedLast(integration);
       message.deliveredFrom = message.failedAt.find((failed) => failed > failedLast) ?? 0;
     }

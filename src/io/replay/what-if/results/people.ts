@@ -1,4 +1,4 @@
-/** Who was paged on each side of a what-if, and how often at night. */
+/** Counts how often each person was notified on each side of a what-if, and how often at night. */
 
 import type { Config } from '../../../../commands/config.ts';
 import { compareStrings } from '../../../../projections/store/compare-strings.ts';
@@ -10,7 +10,7 @@ type PersonCounts = NonNullable<WhatIfDocument['people']>[number];
 
 export type Sides<Value> = Readonly<Record<'a' | 'b', Value>>;
 
-/** Whether a person got a message about a firing alert. */
+/** Returns whether the message notified a person of a firing alert. */
 export function isPage(message: WhatIfMessage | null): message is WhatIfMessage {
   return (
     message?.result === 'delivered' &&
@@ -19,7 +19,10 @@ export function isPage(message: WhatIfMessage | null): message is WhatIfMessage 
   );
 }
 
-/** One decision is one page, however many integrations it has. Without `zone`, nights are those of the schedules. */
+/**
+ * Returns the counts for each person. A decision counts once, however many integrations delivered it. If `zone` is
+ * null, nights follow the zone of the person's schedule.
+ */
 export function peopleOf(
   pages: Sides<readonly WhatIfMessage[]>,
   configs: Sides<Config | undefined>,

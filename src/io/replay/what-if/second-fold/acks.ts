@@ -1,11 +1,17 @@
-/** A recorded acknowledgement in the second fold, where its alerts may have begun to fire at another time. */
+/**
+ * Adapts a recorded acknowledgement for the second fold (B), in which its alerts may have begun to fire at a different
+ * time.
+ */
 
 import type { Acknowledge } from '../../../../commands/acks.ts';
 import { isOccurrenceBefore } from '../../../../projections/on-call/acks.ts';
 import type { State } from '../../../../projections/state.ts';
 import { get } from '../../../../projections/store/table.ts';
 
-/** What its author took in the record is taken in B too, if it fires there. `after` is the recorded state after it. */
+/**
+ * Returns the acknowledgement for B. An alert that the author acknowledged in the record is also acknowledged in B if
+ * it fires there, even if it began later. `after` is the recorded state after the command.
+ */
 export function ackInB(
   command: Acknowledge,
   { after, b }: { readonly after: State; readonly b: State },

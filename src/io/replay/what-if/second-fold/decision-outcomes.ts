@@ -1,10 +1,11 @@
 /**
- * What becomes of recorded decisions in the second fold: kept, replaced or dropped.
+ * Determines whether each recorded decision is kept, replaced or dropped in the second fold (B).
  *
- * B is asked for the decision that is due at the position of the recorded one, and so is A where B decides otherwise. Where
- * they agree the recorded one is kept, even where a reading overtook it: that happened to both.
+ * At the position of a recorded decision, B computes its own decision. If the two differ, the decision is also computed
+ * again from the recorded state (A). If A and B agree, the recorded decision is kept: it was only overtaken by a
+ * reading before it was committed, and that happens on both sides.
  *
- * Promise: pure. While the states are equal every decision is kept as it was recorded.
+ * As long as the states of A and B are equal, every decision is kept as it was recorded.
  */
 
 import type { EscalationChange, Flush, Verdict } from '../../../../commands/decisions.ts';
@@ -20,7 +21,7 @@ import { finished } from '../../../../projections/store/steps.ts';
 import { get } from '../../../../projections/store/table.ts';
 import { sameGroupIn } from './same-group.ts';
 
-/** Ticks of one group that are no further apart, in milliseconds, are one tick. */
+/** Ticks of one group that are at most this many milliseconds apart count as the same tick. */
 const SAME_TICK_MS = 250;
 
 function isSameTick(one: number, other: number): boolean {
@@ -28,9 +29,12 @@ function isSameTick(one: number, other: number): boolean {
 }
 
 export interface DecisionOutcome {
-  /** `without effect`: its tick was used up before, in the record. */
+  /**
+   * `without effect` means that the decision had no effect in the record either, because its tick had already been
+   * used.
+   */
   readonly what: 'kept' | 'replaced' | 'dropped' | 'without effect';
-  /** The command of the second fold; null when it has none. */
+  /** The command for the second fold; null if it gets none. */
   readonly flush: Flush | null;
 }
 
@@ -39,7 +43,7 @@ export type Options = Omit<DecideOptions, 'groupsMax'>;
 const WITHOUT_EFFECT: DecisionOutcome = { what: 'without effect', flush: null };
 const GONE: DecisionOutcome = { what: 'dropped', flush: null };
 
-/** The outcomes of the decisions of one entry, which was appended at `at`. */
+/** Returns the outcome of each decision in one entry, which was appended at the time `at`. */
 export function decisionOutcomesOf(
   flushes: readonly Flush[],
   at: number,
@@ -62,8 +66,9 @@ export function decisionOutcomesOf(
     else if (saysTheSame(flush, own)) outcomes.set(flush, kept(flush, own, a));
     else others.push(flush);
   }
-  // Most decisions are as recorded; of the others some were overtaken before they were committed, in both.
-  // All are decided again, because the decisions of one entry count together towards the limit of a digest.
+  // B disagrees with the decisions in `others`, but some of them were merely overtaken before they were committed.
+  // Decide again in A to find out. Decide all groups of the entry, because its decisions count together towards the
+  // limit of a digest.
   const inA = decisionsOf(a, at, others.length === 0 ? [] : [...keys.keys()].map(timerOf), options);
   for (const flush of others) {
     const [decided, own] = [inA.get(timerOf(flush)), inB.get(keys.get(flush) ?? '')];
@@ -74,10 +79,10 @@ export function decisionOutcomesOf(
   return outcomes;
 }
 
-/** The recorded decision, with what the second fold calls its group, its tick and the escalation that it is based on. */
+/** Returns the recorded decision, rewritten with the second fold's group key, tick and escalation index. */
 function kept(flush: Flush, own: Flush, a: State): DecisionOutcome {
   const { escalation } = flush;
-  // One that was overtaken in the record is overtaken here, too.
+  // If the decision's escalation was already outdated in the record, keep it outdated in the second fold too.
   const isCurrent = escalation?.basedOn === (get(a.groups, flush.group)?.escalation?.index ?? 0);
   const basedOn = isCurrent ? (own.escalation?.basedOn ?? escalation.basedOn) : escalation?.basedOn;
   if (own.group === flush.group && own.tick === flush.tick && basedOn === escalation?.basedOn)
@@ -86,19 +91,22 @@ function kept(flush: Flush, own: Flush, a: State): DecisionOutcome {
   return { what: 'kept', flush: { ...flush, group: own.group, tick: own.tick, ...rebased } };
 }
 
-/** The key in `flushTimers` of the timer that a decision uses up. */
+/** Returns the key in `flushTimers` of the timer that a decision consumes. */
 function timerOf({ group, isOffTick }: Flush): string {
   return isOffTick === true ? offTickTimer(group) : group;
 }
 
-/** 0 if the state has no such timer. */
+/** Returns when a timer is due, or 0 if the state has no such timer. */
 function dueAt(state: State, timer: string): number {
   const key = groupOfTimer(timer);
   const group = get(state.groups, key);
   return key === timer ? (group?.nextFlush ?? 0) : offTickAt(group);
 }
 
-/** The timer of `other` that is this one of `own`, and is due at the same time; null where there is none. */
+/**
+ * Returns the timer in `other` that corresponds to `timer` in `own` and is due at the same time, or null if there is
+ * none.
+ */
 export function sameTimerIn(other: State, own: State, timer: string): string | null {
   const integration = integrationOfTimer(timer);
   if (integration !== null) {
@@ -123,7 +131,7 @@ function decisionsOf(
   return new Map(decisions.map((decision) => [timerOf(decision), decision]));
 }
 
-/** Whether two decisions notify and withhold the same, for the same integrations and reasons. */
+/** Returns whether two decisions notify and withhold the same alerts, for the same integrations and reasons. */
 function saysTheSame(a: Flush, b: Flush): boolean {
   return (
     sameSet(a.firing, b.firing) &&
@@ -149,7 +157,10 @@ function isSameVerdict(a: Verdict, b: Verdict | undefined): boolean {
   );
 }
 
-/** Its times count from when it was decided, which is a little before its entry. */
+/**
+ * Compares times with a tolerance, because an escalation's times count from the moment of the decision, which is
+ * slightly before its entry.
+ */
 function isSameEscalation(
   a: EscalationChange | undefined,
   b: EscalationChange | undefined,
@@ -182,7 +193,10 @@ function mutedText({ fingerprint, by }: Flush['muted'][number]): string {
   return `${fingerprint} ${by.join(' ')}`;
 }
 
-/** Alerts are listed by when they began, which may differ by some milliseconds. */
+/**
+ * Compares without regard to order. Alerts are listed by when they began, which may differ by a few milliseconds
+ * between the folds.
+ */
 function sameSet(a: readonly string[], b: readonly string[]): boolean {
   if (a.length !== b.length) return false;
   if (a.every((each, i) => each === b[i])) return true;

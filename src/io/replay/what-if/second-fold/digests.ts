@@ -1,4 +1,7 @@
-/** What becomes of a recorded digest in the second fold. While the states are equal it is kept as it was recorded. */
+/**
+ * Determines whether a recorded digest is kept, replaced or dropped in the second fold. As long as the states of both
+ * folds are equal, it is kept as it was recorded.
+ */
 
 import type { Digest } from '../../../../commands/decisions.ts';
 import { decideDigests } from '../../../../projections/on-call/digest-decisions.ts';
@@ -11,7 +14,7 @@ import { contentKey } from '../../messages/message.ts';
 import { sameTimerIn, type DecisionOutcome, type Options } from './decision-outcomes.ts';
 
 export interface DigestOutcome extends Pick<DecisionOutcome, 'what'> {
-  /** The command of the second fold; null when it has none. */
+  /** The command for the second fold; null if it gets none. */
   readonly digest: Digest | null;
 }
 
@@ -41,7 +44,7 @@ function textOf({ groups }: Digest, text: (part: Digest['groups'][number]) => st
   return JSON.stringify(groups.map(text));
 }
 
-/** The digest of one integration as it would be at `at`, whether its window has ended or not. */
+/** Returns the digest that an integration would get at the time `at`, whether or not its window has ended. */
 function decidedIn(
   state: State,
   integration: string,

@@ -1,8 +1,10 @@
 /**
- * Recorded evaluations of Prometheus rules for the second fold. They are differences to the state of A, and B may have
- * other label sets, such as after an expiry or a reload that only one side has.
+ * Adapts the recorded evaluations of Prometheus rules for the second fold (B). An evaluation is recorded as a
+ * difference from the recorded state (A). B may have other label sets, for example after an expiry or a reload that
+ * only one side has.
  *
- * Promise: after it, a rule has the same result in both folds. It is the recorded command where that already holds.
+ * After the adapted command, a rule has the same result in both folds. If the recorded command already achieves that,
+ * it is used unchanged.
  */
 
 import type { Config } from '../../../../commands/config.ts';
@@ -14,7 +16,7 @@ import { groupStatus, presentSets, ruleStatus } from '../../../../projections/pr
 import type { State } from '../../../../projections/state.ts';
 
 interface Sides {
-  /** The states of A before and after the entry, and that of B before it. */
+  /** `a` and `after` are the states of A before and after the entry. `b` is the state of B before it. */
   readonly a: State;
   readonly after: State;
   readonly b: State;
@@ -53,7 +55,10 @@ function resultInB(result: RuleResult, { after, b }: Sides): RuleResult {
   };
 }
 
-/** The names of the rules of B for which the record of A has no results, or those of another query. */
+/**
+ * Yields the names of B's rules that the record cannot answer, because A has no such rule or ran a different query for
+ * it.
+ */
 export function* unrecordedRules(a: Config, b: Config): Generator<string> {
   const recorded = indexRules(a).rules;
   for (const [id, placed] of indexRules(b).rules) {
@@ -62,7 +67,7 @@ export function* unrecordedRules(a: Config, b: Config): Generator<string> {
   }
 }
 
-/** All that decides the results of a rule besides its id, as a text. */
+/** Returns a string of all settings, apart from the id, that determine a rule's results. */
 function queryOf({ externalLabels, group, rule }: PlacedRule): string {
   const { allowsPartial, intervalMs, limit, params, queryOffsetMs } = group;
   return JSON.stringify([

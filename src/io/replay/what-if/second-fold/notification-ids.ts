@@ -1,6 +1,6 @@
 /**
- * Notifications of the recorded fold that the second fold owes as well, so that their outcomes are
- * valid for both.
+ * Pairs each recorded notification with the same notification in the second fold, so that a recorded outcome can be
+ * applied to both.
  */
 
 import type { Flush } from '../../../../commands/decisions.ts';
@@ -12,7 +12,7 @@ export class NotificationIds {
   readonly #toB = new Map<string, string>();
   readonly #toA = new Map<string, string>();
 
-  /** Begins with a state that both folds have: each notification under way is its own pair. */
+  /** Starts from a state that both folds share. Each unfinished notification has the same id in both. */
   begin(state: State): void {
     this.#toB.clear();
     this.#toA.clear();
@@ -30,7 +30,10 @@ export class NotificationIds {
     return this.#toA.get(own);
   }
 
-  /** Pairs what recorded decisions owe with what those of the second fold owe to the same integrations. */
+  /**
+   * Pairs the notifications of recorded decisions with the notifications that the second fold's decisions created for
+   * the same integrations.
+   */
   pairDecisions(
     pairs: Iterable<readonly [recorded: Flush, own: Flush]>,
     transitions: { readonly a: readonly Transition[]; readonly b: readonly Transition[] },
@@ -45,7 +48,7 @@ export class NotificationIds {
     }
   }
 
-  /** Pairs the digests that these integrations are owed after an entry. */
+  /** Pairs the digest notifications that are due to these integrations after an entry. */
   pairDigests(
     integrations: readonly string[],
     { a, b }: { readonly a: State; readonly b: State },
@@ -56,7 +59,7 @@ export class NotificationIds {
     }
   }
 
-  /** From here on the second fold handles a notification independently. */
+  /** Removes a pair. From now on, the second fold handles its notification independently of the record. */
   separate(recorded: string): void {
     const own = this.#toB.get(recorded);
     if (own !== undefined) this.#toA.delete(own);
@@ -69,7 +72,7 @@ export class NotificationIds {
   }
 }
 
-/** The notifications that decisions owe, by decision and integration. */
+/** Returns the ids of the notifications that decisions created, by decision and integration. */
 function owedBy(
   transitions: readonly Transition[],
 ): ReadonlyMap<Flush, ReadonlyMap<string, string>> {

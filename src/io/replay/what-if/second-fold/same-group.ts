@@ -1,8 +1,9 @@
 /**
- * Groups of one fold in the other. The key of a group begins with the position of its route, so one route that is put
- * in front would make every group another one; receivers know it by its text.
+ * Finds the group in one fold that corresponds to a group in the other fold.
  *
- * Promise: groups that are one group for a receiver are equal, under every configuration.
+ * The keys cannot be compared directly: a key begins with the position of the group's route, so inserting one route
+ * would change every later key. Two groups correspond if a receiver would see them as the same group, whatever the
+ * configurations are.
  */
 
 import type { Config } from '../../../../commands/config.ts';
@@ -21,7 +22,7 @@ export interface KeyedGroup {
   readonly group: Group;
 }
 
-/** The group of `other` that receivers see as this one of `own`; null where there is none. */
+/** Returns the group in `other` that corresponds to the given group in `own`, or null if there is none. */
 export function sameGroupIn(
   other: State,
   own: State,
@@ -47,7 +48,7 @@ type Positions = ReadonlyMap<number, number>;
 
 const known = new WeakMap<Config, WeakMap<Config, Positions>>();
 
-/** For each route of `own` the position of the same one in `other`, or -1. */
+/** Maps the position of each route in `own` to the position of the same route in `other`, or to -1. */
 function positionsIn(other: Config, own: Config): Positions {
   const ofOwn = known.get(own) ?? new WeakMap<Config, Positions>();
   known.set(own, ofOwn);
@@ -58,7 +59,7 @@ function positionsIn(other: Config, own: Config): Positions {
   return positions;
 }
 
-/** Routes with equal matchers and receivers are the same ones in their order. */
+/** Pairs routes that have equal matchers and receivers. If several routes are equal, they are paired in order. */
 function matched(other: Routing, own: Routing): Positions {
   const positions = new Map<string, number[]>();
   for (const { index, key, route } of allRoutes(other)) {

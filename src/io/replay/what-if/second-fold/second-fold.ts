@@ -1,10 +1,10 @@
 /**
- * The second fold of a what-if: B, in addition to the recorded one, A. Observations and requests
- * enter both. What was decided and delivered enters B as long as B decides the same at that position;
- * where it does not, a leader in virtual time decides, and a model answers for the receivers.
+ * The second fold of a what-if (B), which runs beside the fold of the record (A). Both folds get all observations and
+ * user requests. B gets the recorded decisions and deliveries as long as it would decide the same at that position.
+ * Otherwise a leader in virtual time decides for B, and a model answers for the receivers.
  *
- * Promise: without a change every recorded entry has the same effect in B, nothing is added, and the states are
- * equal. It uses no files and no clock.
+ * Without a change, every recorded entry has the same effect in B, no entry is added, and the states stay equal. This
+ * file uses no files and no clock.
  */
 
 import type { Batch, Command } from '../../../../commands/command.ts';
@@ -31,22 +31,22 @@ import { SeriesNames } from './series-names.ts';
 import { withTicksOf } from './ticks.ts';
 
 export interface SecondFoldOptions {
-  /** Integration types that can be sent. */
+  /** The integration types that can be sent. */
   readonly senders: ReadonlySet<string>;
   readonly change: Change;
 }
 
 /** How the receivers of B answer. */
 export interface ReceiversOfB {
-  /** Whether what became of a recorded notification holds for B as well; `at` is the time of a try. */
+  /** Returns whether the recorded outcome of a notification also applies to B. `at` is the time of the attempt. */
   readonly keeps: (notification: Notification, at: number) => boolean;
-  /** What becomes of a try that only B makes. */
+  /** The model that answers the attempts that only B makes. */
   readonly outcomes: Outcomes;
 }
 
 /** An entry that took effect in B. */
 export interface OwnEntry {
-  /** That of the recorded entry; for one that only B has, a fraction above the one before it. */
+  /** The index of the recorded entry. An entry that only B has gets the previous index plus a fraction. */
   readonly index: number;
   readonly at: number;
   readonly before: State;
@@ -61,34 +61,37 @@ export interface SecondFoldModules {
   readonly receivers: ReceiversOfB;
   /** Called with every entry of B, after it took effect. */
   readonly onEntry: (entry: OwnEntry) => void;
-  /** Called whenever B has something in place of what was recorded, or besides, because it was asked for. */
+  /** Called whenever the requested change replaces a recorded command or adds a command. */
   readonly onChange: () => void;
-  /** Called where B decides, or does, something else than was recorded. */
+  /** Called whenever B decides or does something other than what was recorded. */
   readonly onDifference: (difference: FirstDifference) => void;
 }
 
 export interface FirstDifference extends LogPosition {
-  /** The key of the group, as receivers know it; empty where it is about none. */
+  /** The key of the group, as receivers see it; empty if the difference concerns no group. */
   readonly group: string;
   readonly why: string;
 }
 
 interface RecordedEntry {
   readonly index: number;
-  /** The state of A after it. */
+  /** The state of A after the entry. */
   readonly after: State;
   readonly outcomes: ReadonlyMap<Flush, DecisionOutcome>;
-  /** Collects the integrations whose digests stand in both folds. */
+  /** Collects the integrations whose recorded digests are kept in B. */
   readonly keptDigests: string[];
 }
 
-/** Entries that only B has, between two recorded ones, are counted in parts of an index. */
+/** The entries that only B has between two recorded entries are numbered in fractions of 1 / `INDEX_PARTS`. */
 const INDEX_PARTS = 2 ** 20;
-/** A tick of A that is older than this, in milliseconds, shows that the leader decides nothing for a while. */
+/**
+ * If a tick in A is overdue by more than this many milliseconds, the recorded leader was holding back its decisions. B
+ * then waits too.
+ */
 const HELD_MS = 1_000;
 /**
- * How long an entry takes to be committed, in milliseconds. No receiver has a notification at the very tick of its
- * group, so a repeat is due a tick later where `repeat_interval` is a multiple of `group_interval`.
+ * The modelled time to commit an entry, in milliseconds. It must not be 0: no real receiver is notified at the exact
+ * tick of its group. That is why a repeat comes one tick later if `repeat_interval` is a multiple of `group_interval`.
  */
 const COMMIT_MS = 2;
 const NODE = 'what-if';
@@ -106,10 +109,10 @@ export class SecondFold {
   #index: number;
   #at: number;
   #ownEntries = 0;
-  /** Attempts of B's own leader that have no outcome yet. */
+  /** The number of attempts by B's own leader that have no outcome yet. */
   #underWay = 0;
 
-  /** Begins with a state that both folds have, after the entry at `index`. */
+  /** Starts from a state that both folds share: the state after the entry at `index`. */
   constructor(
     { at, index, state }: LogPosition & { readonly state: State },
     options: SecondFoldOptions,
@@ -131,27 +134,27 @@ export class SecondFold {
     return this.#projection.state;
   }
 
-  /** The id of a series in B, or -1. */
+  /** Returns the id of a series in B, or -1. */
   seriesId(name: string): number {
     return this.#projection.seriesId(name);
   }
 
-  /** Whether what becomes of a recorded notification holds for B, too. */
+  /** Returns whether a recorded notification has a counterpart in B, so that its outcome applies to B too. */
   hasRecorded(recorded: string): boolean {
     return this.#ids.inB(recorded) !== undefined;
   }
 
-  /** The same for a notification of B. */
+  /** Returns whether a notification of B has a counterpart in the record. */
   hasOwn(id: string): boolean {
     return this.#ids.inA(id) !== undefined;
   }
 
-  /** Takes the next recorded entry. Throws where its state is not known. */
+  /** Folds the next recorded entry into B. Throws if the recorded state is unknown at that entry. */
   entry({ after, batch, before, index, transitions }: Folded): void {
     if (before === null || after === null) throw new Error(`the state at ${index} is not known`);
     this.#a = before;
     const [first] = batch.commands;
-    // No leader acts while the record has none.
+    // B's leader must not act during a time in which the record has no leader.
     const actsUntil = first?.kind === 'lead' ? Math.min(first.previousAt, batch.at) : batch.at;
     this.#add(batch.at, actsUntil);
     this.#advance(actsUntil);
@@ -164,7 +167,7 @@ export class SecondFold {
       this.#options.change.verify?.(own, transitions, batch.at);
       this.#ids.pairDecisions(keptPairs(outcomes), { a: transitions, b: own });
       this.#ids.pairDigests(keptDigests, { a: after, b: this.state });
-      // An entry may end with attempts for its own decisions, whose ids in B are known only now.
+      // An entry may end with attempts for its own decisions. Their notification ids in B are known only now.
       const attempts = this.#firstAttempts(batch, after, index);
       if (attempts.length === 0) return own;
       return own.concat(this.#projection.applyAttempts(index, batch.at, attempts));
@@ -179,7 +182,7 @@ export class SecondFold {
     }
   }
 
-  /** Lets B's leader act up to a time behind the last recorded entry. */
+  /** Lets B's leader act until `until`, a time after the last recorded entry. */
   finish(until: number): void {
     this.#add(until, until);
     this.#advance(until);
@@ -200,7 +203,7 @@ export class SecondFold {
     );
   }
 
-  /** Appends what only B has and whose time has come. */
+  /** Appends the entries of the requested change that are due by the time `at`. */
   #add(at: number, actsUntil: number): void {
     for (;;) {
       const [next, ...rest] = this.#additions;
@@ -225,7 +228,7 @@ export class SecondFold {
     if (!isIdle) this.#leader.advanceTo(until);
   }
 
-  /** An entry that only B has. */
+  /** Appends an entry that only B has. */
   #append(given: number, commands: readonly Command[], isSetup = false): void {
     const at = Math.max(given, this.#at);
     const index = this.#index + ++this.#ownEntries / INDEX_PARTS;
@@ -243,7 +246,7 @@ export class SecondFold {
     });
   }
 
-  /** Makes one entry of all that `apply` folds. */
+  /** Runs `apply`, and reports everything that it folds as one entry. */
   #fold({ at, index }: LogPosition, isRecorded: boolean, apply: () => readonly Transition[]): void {
     const before = this.state;
     const transitions = apply();
@@ -274,7 +277,7 @@ export class SecondFold {
     return outcomes;
   }
 
-  /** The commands of an entry as B has them; the same list where all are the same. */
+  /** Returns B's version of an entry's commands. Returns the same array if no command changes. */
   #translated({ at, commands }: Batch, entry: RecordedEntry): readonly Command[] {
     const { after, index } = entry;
     const translated: Command[] = [];
@@ -309,7 +312,7 @@ export class SecondFold {
         return ackInB(command, { after, b: this.state });
       case 'attempt':
       case 'outcome':
-        // The second leader that says so has no effect in either fold.
+        // Drop a command that has no effect in the record, such as a duplicate from a second leader.
         return isNext(command, get(this.#a.notifications, command.notification))
           ? this.#tryOf(command, position)
           : null;
@@ -338,7 +341,7 @@ export class SecondFold {
     return digest;
   }
 
-  /** The attempts that took effect in the entry of their decisions, as B has them. */
+  /** Returns B's version of the attempts that began in the same entry as their decisions. */
   #firstAttempts({ at, commands }: Batch, after: State, index: number): readonly Attempt[] {
     return commands.flatMap((command) => {
       if (command.kind !== 'attempt') return [];
@@ -348,7 +351,10 @@ export class SecondFold {
     });
   }
 
-  /** A recorded try, or what became of it, where B has the notification at the same try. */
+  /**
+   * Returns B's version of a recorded attempt or outcome. Returns null unless B has the same notification at the same
+   * attempt.
+   */
   #tryOf<Try extends Attempt | Outcome>(command: Try, position: LogPosition): Try | null {
     const { notification: recorded } = command;
     const id = this.#ids.inB(recorded);
@@ -363,17 +369,18 @@ export class SecondFold {
     return id === recorded ? command : { ...command, notification: id };
   }
 
-  /** From here on B's own leader sees to a notification. */
+  /** Detaches a notification from the record. From now on, B's own leader handles it. */
   #separate(recorded: string): void {
     this.#ids.separate(recorded);
     this.#leader.wake();
   }
 
-  /** Whether the record has the entry for a due action, so that B waits for it. */
+  /** Returns whether the record will supply the entry for a due action. If so, B's leader waits for that entry. */
   #isRecorded({ at, key, table }: Due): boolean {
     switch (table) {
       case 'foldTimers':
-        // The leader woke for a deadline of A: that entry is the time for those of B, too.
+        // If a deadline is due in A, the recorded leader appends an entry for it, and that entry fires B's deadlines
+        // too.
         return nextTimer(this.#a.foldTimers) <= at;
       case 'flushTimers':
         return this.#isRecordedTick(key, at);
@@ -421,7 +428,10 @@ export class SecondFold {
 
 const NO_OUTCOMES: ReadonlyMap<Flush, DecisionOutcome> = new Map();
 
-/** Whether a notification is where a try begins, or ends. */
+/**
+ * Returns whether the command is the next one that the notification's row expects: the next attempt, or the outcome of
+ * the current attempt.
+ */
 function isNext(command: Attempt | Outcome, row: Notification | undefined): boolean {
   if (row === undefined) return false;
   return command.kind === 'attempt'
@@ -434,7 +444,8 @@ function isFinal({ status }: Notification): boolean {
 }
 
 /**
- * Decisions that stand in both folds. One that was replaced owes what it tells on its own.
+ * Yields the recorded decisions that are kept, each with its version in B. A replaced decision creates notifications of
+ * its own, which are not paired.
  */
 function* keptPairs(
   outcomes: ReadonlyMap<Flush, DecisionOutcome>,

@@ -1,9 +1,9 @@
 /**
- * Series by their names: the ids in a recorded command mean names of the recorded log, and the same names may
- * have other ids in the second fold.
+ * Translates the series ids in recorded commands to the ids of the second fold. The same series name may have a
+ * different id in each fold.
  *
- * Promise: a reading concerns the same name in both folds. One whose id was freed before it took effect
- * concerns none in either.
+ * A reading applies to the same series name in both folds. If its id was freed before the reading was folded, it
+ * applies to no series in either fold.
  */
 
 import { timesAt, type Observe } from '../../../../commands/observe.ts';
@@ -13,20 +13,23 @@ import type { Projection } from '../../../../projections/projection.ts';
 import { seriesGenerationOf } from '../../../../projections/series/series-ids.ts';
 import type { State } from '../../../../projections/state.ts';
 
-/** The recorded state before the command, and the fold that is to have it. */
+/** `a` is the recorded state before the command, and `b` is the second fold. */
 interface Sides {
   readonly a: State;
   readonly b: Projection;
 }
 
 export class SeriesNames {
-  /** By recorded id: the id in the second fold and one; 0 where it is not known yet. */
+  /** For each recorded id, 1 plus the id in the second fold; 0 if it has not been looked up yet. */
   #ids = new Int32Array(1_024);
-  /** The generations of both folds for which the ids hold: a forgotten series gives its id to another name. */
+  /**
+   * The generations of both folds for which `#ids` is valid. A new generation clears it, because the id of a forgotten
+   * series is reused.
+   */
   #ofA = 0;
   #ofB = 0;
 
-  /** The readings with the ids of the second fold; the same command where they are the same. */
+  /** Returns the readings with the ids of the second fold. Returns the same command if no id changes. */
   observe(command: Observe, sides: Sides): Observe {
     const { a, b } = sides;
     const { generation = 0, ids } = command;
@@ -42,7 +45,7 @@ export class SeriesNames {
     return command;
   }
 
-  /** The same for series that are forgotten. */
+  /** Returns the command that forgets the same series in the second fold. */
   forget(command: ForgetSeries, sides: Sides): ForgetSeries {
     const ids = command.ids.map((id) => this.#idOf(id, sides)).filter((id) => id >= 0);
     const isSame = ids.length === command.ids.length && ids.every((id, i) => id === command.ids[i]);
@@ -59,7 +62,8 @@ export class SeriesNames {
     for (const [i, id] of command.ids.entries()) {
       let own = id;
       if (id >= 0) {
-        // As `isFreedSince` of the reducer, which asks its transaction.
+        // Skip a reading whose id was freed since it was proposed. This repeats the reducer's `isFreedSince`, which
+        // needs a transaction.
         if ((rowAt(a.generations, id) ?? 0) > (command.generation ?? 0)) continue;
         own = this.#idOf(id, sides);
         if (own < 0) {
@@ -83,7 +87,7 @@ export class SeriesNames {
     };
   }
 
-  /** The id in the second fold, or -1. */
+  /** Returns the second fold's id for a recorded id, or -1 if the second fold has no such series. */
   #idOf(id: number, { a, b }: Sides): number {
     const known = this.#ids[id] ?? 0;
     if (known > 0) return known - 1;

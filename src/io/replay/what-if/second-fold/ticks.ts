@@ -1,8 +1,8 @@
 /**
- * The ticks of groups after another configuration was put in the place of the recorded one.
+ * Restores the ticks of groups after the second fold (B) has replaced the recorded configuration.
  *
- * A reload starts all ticks anew. Where B has another configuration from the beginning there was no reload, so the
- * groups of both sides go on with the same ticks, as far as their routes allow.
+ * A reload restarts all ticks. But if B has a different configuration from the beginning, no reload really happened. So
+ * B's groups keep the recorded ticks, as far as their routes allow.
  */
 
 import { configOf, routeOfGroup } from '../../../../projections/match/routing.ts';
@@ -11,7 +11,7 @@ import { changedTable, entries } from '../../../../projections/store/table.ts';
 import { changedTimers, type TimerChange } from '../../../../projections/store/timers.ts';
 import { sameGroupIn } from './same-group.ts';
 
-/** The state `b` at `at`, with the ticks that its groups have in `a`. */
+/** Returns the state `b` at the time `at`, with the ticks that its groups have in `a`. */
 export function withTicksOf(a: State, b: State, at: number): State {
   if (a.config === null || b.config === null || configOf(a) === configOf(b)) return b;
   const groups: (readonly [key: string, row: Group])[] = [];
