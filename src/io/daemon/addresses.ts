@@ -1,10 +1,10 @@
-/** The addresses that this node has bound, and those under which others reach it. */
+/** Holds the addresses that this node has bound, and derives the addresses at which other machines reach it. */
 
 import { hostname } from 'node:os';
 import { addressText, parseAddress, reachableAt } from '../net/addresses.ts';
 
 export class NodeAddresses {
-  /** As HOST:PORT; each is empty until it is bound, and `pickle` is absent. */
+  /** The bound addresses as HOST:PORT. Until a port is bound its address is empty, and `pickle` is absent. */
   readonly bound: { http: string; peer: string; carbon: string; pickle?: string } = {
     http: '',
     peer: '',
@@ -18,7 +18,10 @@ export class NodeAddresses {
     this.#advertise = advertise;
   }
 
-  /** An address of all interfaces cannot be used from other machines, so it gets a host name. */
+  /**
+   * Returns the addresses to give to other machines. They cannot use a wildcard address such as 0.0.0.0, so it is
+   * replaced by the host name.
+   */
   advertised(): { readonly http: string; readonly peer: string } {
     return { http: this.#reachable(this.bound.http), peer: this.#reachable(this.bound.peer) };
   }

@@ -23,7 +23,7 @@ export interface CarbonModules {
   readonly config: Pick<ConfigFile, 'isSettledIn' | 'metricPrefix'>;
 }
 
-/** Returns the addresses that are bound. Rejects with a StartupError when one is taken. */
+/** Returns the bound addresses. Rejects with a StartupError if an address is already in use. */
 export async function bindCarbon(
   options: Pick<
     DaemonOptions,
@@ -39,12 +39,15 @@ export async function bindCarbon(
     { ...carbon, lateAfterMs, connectionsMax, waitingBytesMax },
     {
       ...modules,
-      // Otherwise readings would be folded before the checks that are to evaluate them.
+      // Wait until the node has applied its configuration file. Otherwise readings would be folded before the checks
+      // that should evaluate them exist.
       canEvaluate: () =>
         node.ready() && config.isSettledIn(node.view().state, node.status().nodeId),
-      // Until then the state may have an earlier `shard`; the fold refuses what passes here.
+      // Until the node is ready, its state may have an outdated `shard` setting, so nothing is filtered here. The fold
+      // still refuses the series of other shards.
       shard: () => (node.ready() ? shardOf(node.view().state) : undefined),
-      // Input that cannot be held any longer is read before the node has applied its file.
+      // Fall back to the prefix in the file: input that cannot be buffered any longer is parsed before the node has
+      // applied that file.
       metricPrefix: () =>
         node.view().state.config?.command.config.hostedGraphite?.prefix ??
         (node.ready() ? undefined : config.metricPrefix),

@@ -33,12 +33,14 @@ import { exposure, type WebAccess } from './config/web-access.ts';
 import { realClock, realRandom } from './process/system-ports.ts';
 import { writeBackupKey } from './data/backup-key.ts';
 
-/** The build puts it next to the compiled program; the path is the same from the sources. */
+/**
+ * The folder of the built web interface. The relative path is the same from the compiled program and from the sources.
+ */
 const WEB_FOLDER = path.join(import.meta.dirname, '../../../dist/ui');
 
 export interface HttpPortModules {
   readonly node: NodeHandle;
-  /** Users, tokens and TLS of `--web-config`; null without it. */
+  /** The users, tokens and TLS settings from `--web-config`, or null without that flag. */
   readonly web: WebAccess | null;
   readonly logger: Logger;
   readonly metrics: Metrics;
@@ -49,13 +51,13 @@ export interface HttpPortModules {
   readonly reload: (actor: Actor) => Promise<Reloaded>;
   readonly failedReloads: () => readonly FailedReload[];
   readonly notifiers: Notifiers['byType'];
-  /** What notifications link to where the configuration names nothing. */
+  /** Returns the base URL for links in notifications, used if the configuration sets none. */
   readonly externalUrl: () => string;
   /** Called with the address of `--http` as soon as it is bound. */
   readonly onAddress: (address: string) => void;
 }
 
-/** Binds every address of `--http`. Rejects with a StartupError when one is taken. */
+/** Binds every address of `--http`. Rejects with a StartupError if an address is already in use. */
 export async function bindHttp(options: DaemonOptions, modules: HttpPortModules): Promise<void> {
   const { cleanups, onAddress, web } = modules;
   const backupKey = await writeBackupKey(options.dataDirectory);
@@ -186,7 +188,7 @@ function historyOf(
   });
 }
 
-/** The host name of this machine in links, without the port. */
+/** Returns the host names by which clients may address this node, in lower case and without a port. */
 function hostNames({ advertise, allowedHosts }: DaemonOptions): readonly string[] {
   const names = [hostname(), ...(advertise === null ? [] : [advertise]), ...allowedHosts];
   return names.map((name) => name.toLowerCase());

@@ -1,13 +1,12 @@
 /**
- * Connects the members over TCP: implements the port `Transport` with real sockets.
+ * Connects the members over TCP. It implements the port `Transport` with real sockets, and does not interpret frames.
  *
- * Each node dials every other one twice, once for each channel, writes only to connections that it
- * dialled, and reads only from connections that others dialled: so heartbeats never wait behind a
- * snapshot, and two members cannot disagree about which of two connections is valid.
+ * Each node dials every other node twice, once for each channel, so heartbeats never wait behind a snapshot. A node
+ * writes only to connections that it dialled, and reads only from connections that it accepted, so two members cannot
+ * disagree about which connection is valid.
  *
- * Promise: frames may be lost and reordered over a reconnection, but a received frame is complete
- * and comes from the process that sent the hello. Received bytes never cause an exception. Every
- * wait, queue and table is bounded. The transport does not interpret frames.
+ * Frames may be lost or reordered across a reconnection. But a received frame is complete, and comes from the process
+ * that sent the hello. Received bytes never cause an exception. Every wait, queue and table is bounded.
  */
 
 import { setMaxListeners } from 'node:events';
@@ -51,22 +50,22 @@ export interface TransportOptions {
   readonly host: string;
   /** 0 chooses a free port. */
   readonly port: number;
-  /** The host at which others reach this node; null for the one on which it listens. */
+  /** The host at which other nodes reach this node. If null, `host` is used. */
   readonly advertise: string | null;
-  /** Null for a node without a cluster: it can ask to join one. */
+  /** Null for a node that has no cluster yet. Such a node can ask to join a cluster. */
   readonly clusterId: string | null;
   readonly nodeId: string;
   readonly name: string;
   /** Increases with each start of the node. */
   readonly incarnation: number;
   readonly tls: TlsOptions | null;
-  /** The secrets of the cluster, the one to prefer first; null without one. */
+  /** The cluster's secrets, the preferred secret first. Null if the cluster has no secret. */
   readonly secrets?: readonly string[] | null;
-  /** With secrets: whether members without one are accepted, too. */
+  /** Whether members without a secret are accepted although `secrets` is set. */
   readonly acceptsPlain?: boolean;
-  /** Which kinds of frames the receiver reads; 1 when left out. */
+  /** Which kinds of frames this node can read. Defaults to 1. */
   readonly framesLevel?: number;
-  /** The most bytes of a frame: more than any member sends. */
+  /** The size limit of a frame. It must exceed every frame that a member sends. */
   readonly frameBytesMax?: number;
 }
 
@@ -77,63 +76,62 @@ export interface TransportModules {
 }
 
 export interface ChannelStats extends Readonly<Traffic> {
-  /** Whether it is connected. */
   readonly connected: boolean;
 }
 
 export interface PeerStats extends Readonly<Record<Channel, ChannelStats>> {
   readonly nodeId: string;
-  /** Whether the peer has a connection to this node. */
+  /** Whether the peer has an inbound connection to this node. */
   readonly heard: boolean;
 }
 
 export interface TransportStats {
   readonly peers: readonly PeerStats[];
-  /** Connections to this node that were refused. */
+  /** The number of inbound connections that were refused. */
   readonly refusals: number;
-  /** Dropped frames: for nodes without a known address, or above the size limit. */
+  /** The number of frames dropped because their node has no known address, or because they exceed the size limit. */
   readonly framesUndeliverable: number;
 }
 
 export interface TcpTransport extends Transport {
-  /** HOST:PORT at which it actually listens. */
+  /** The HOST:PORT on which the transport actually listens. */
   readonly address: string;
   /** Sets the cluster of this node. Call it once, and only for a node without a cluster. */
   enterCluster(clusterId: string): void;
   /** Asks the member at `address` to admit `applicant` to its cluster. Never rejects. */
   askToJoin(address: string, applicant: JoinRequest): Promise<JoinAnswer>;
   /**
-   * Asks the node at `address` for its vote on which node creates the cluster; null without an
-   * answer. Never rejects.
+   * Asks the node at `address` for its vote on which node creates the cluster. Returns null if it does not answer.
+   * Never rejects.
    */
   askToBootstrap(address: string, request: BootstrapRequest): Promise<BootstrapVote | null>;
   /** Asks the node at `address` about itself. Never rejects. */
   survey(address: string, asker: JoinRequest): Promise<SurveyResult>;
-  /** Sets who answers surveys and requests for votes. */
+  /** Sets the object that answers surveys and bootstrap votes. */
   answerWith(respondent: Respondent): void;
-  /** Replaces the secrets; connections that use other secrets are opened again. */
+  /** Replaces the secrets. Connections that use a removed secret are reopened. */
   changeSecrets(secrets: readonly string[]): void;
   stats(): TransportStats;
   close(): Promise<void>;
 }
 
-/** The largest batch of entries, with its envelope. */
+/** Large enough for the largest batch of entries and its envelope. */
 const FRAME_BYTES_MAX = 17 * 1024 * 1024;
 
 const PULSE_MS = 1_000;
 
-/** The level from which a member understands that it is `outdated`. */
+/** The lowest frames level at which a member understands the refusal code `outdated`. */
 const OUTDATED_LEVEL = 2;
 
 /**
- * Resolves once it listens. Rejects with a message for users when it cannot listen, or the TLS
+ * Creates a transport, and resolves once it listens. Rejects with a message for users if it cannot listen or the TLS
  * files are invalid.
  */
 export async function createTransport(
   options: TransportOptions,
   modules: TransportModules,
 ): Promise<TcpTransport> {
-  // Otherwise a name that is too long for a hello would fail only at the first connection.
+  // Encode a hello now, so that a name that is too long fails at startup and not at the first connection.
   encodeAnswer({ kind: 'welcome', nodeId: options.nodeId, name: options.name });
   const tls = options.tls === null ? null : createTlsSide(options.tls, options);
   const transport = new Tcp(options, modules, tls);
@@ -165,7 +163,7 @@ class Tcp implements TcpTransport {
     this.#options = options;
     this.#modules = modules;
     this.#tls = tls;
-    // Each open dial listens, and a survey dials all addresses at once.
+    // Each open dial adds a listener to this signal, and a survey dials all addresses at once.
     setMaxListeners(0, this.#stopping.signal);
     const { secrets = null, acceptsPlain = false } = options;
     this.#trust = { keyring: secrets === null ? null : new Keyring(secrets), acceptsPlain };
@@ -313,7 +311,7 @@ class Tcp implements TcpTransport {
     this.#cancelPulse = this.#modules.clock.after(PULSE_MS, () => this.#pulse());
   }
 
-  /** Dials the listed members, once this node has its identity and a receiver for frames. */
+  /** Dials the listed members, once this node has a cluster id and a receiver for frames. */
   #connect(): void {
     if (this.#receiver === null || this.#clusterId === null) return;
     if (this.#stopping.signal.aborted) return;
@@ -324,7 +322,10 @@ class Tcp implements TcpTransport {
     }
   }
 
-  /** A connected node that is not listed has sent its address in its hello. */
+  /**
+   * Returns the outgoing connection to a node, or undefined if its address is unknown. An unlisted node that has
+   * connected to this node is dialled at the address in its hello.
+   */
   #wayTo(nodeId: string): OutgoingPeer | undefined {
     const entry = this.#outgoing.get(nodeId);
     if (entry !== undefined || this.#clusterId === null) return entry;
@@ -436,7 +437,7 @@ class Tcp implements TcpTransport {
     );
   }
 
-  /** A member that was removed while it was connected is informed when it connects again. */
+  /** Disconnects members that were removed from the cluster. They learn the reason when they reconnect. */
   #removeRefused(): void {
     const receiver = this.#receiver;
     if (receiver === null) return;
@@ -460,7 +461,10 @@ class Tcp implements TcpTransport {
     this.#traffic.delete(nodeId);
   }
 
-  /** While it is connected to this node, it can still get answers. */
+  /**
+   * Closes the outgoing connection to a node that is no longer listed. While the node stays connected to this node, it
+   * can still get answers.
+   */
   #leave(nodeId: string): void {
     this.#disconnect(nodeId);
     this.#tidy(nodeId);

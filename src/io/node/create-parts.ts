@@ -1,6 +1,6 @@
 /**
- * Creates the parts of a node, folder by folder. A folder gets earlier parts as arguments, and calls
- * later ones through `context.parts()`.
+ * Creates the parts of a node, folder by folder. Each folder gets the parts created before it as arguments, and reaches
+ * later parts through `context.parts()`.
  */
 
 import { THIS_BUILD } from '../../projections/reducers.ts';

@@ -1,9 +1,12 @@
 /**
- * Handles the effects of consensus, and the order in which applied entries reach the parts of the node.
+ * Performs the effects that the Raft core emits, and passes applied entries to the parts of the node in the right
+ * order.
  *
- * Promise: proposals are answered only after their entry is folded here; listeners and decisions come
- * after the whole group; a snapshot is installed only when its state is here. Entries are folded in turns:
- * however much one of them changes, heartbeats and votes do not wait for it.
+ * Guarantees:
+ * - A proposal is answered only after its entry is folded on this node.
+ * - Listeners and decisions run after a whole group of committed entries is folded.
+ * - A snapshot is installed only once its state has been received.
+ * - Entries are folded in turns of the event loop, so even a large entry does not delay Raft heartbeats and votes.
  */
 
 import type { LogPoint } from '../../log/entry.ts';
@@ -46,17 +49,17 @@ export interface EffectHandlerModules {
   readonly membership: Membership;
   readonly rollbackCheck: RollbackCheck;
   readonly seriesExpiry: SeriesExpiry;
-  /** The leader has sent the entries that this node had lost. */
+  /** Called when the leader has resent the entries that this node lost. */
   readonly onHealed: () => void;
   readonly onFailure: (error: Error) => void;
 }
 
 export class EffectHandler {
   readonly #modules: EffectHandlerModules;
-  /** Groups of entries that are not folded yet; consensus bounds how many bytes they hold. */
+  /** Groups of committed entries that wait to be folded. The Raft core limits their total size. */
   #waiting: (readonly Entry[])[] = [];
   readonly #turns: Turns;
-  /** The snapshot whose state is being read; entries wait for it. */
+  /** The snapshot whose state is being read from disk, or null. No entry is folded until it is installed. */
   #reading: Manifest | null = null;
 
   constructor(modules: EffectHandlerModules) {
@@ -107,12 +110,12 @@ export class EffectHandler {
         void catchUp.offer(effect.to, effect.snapshot.index);
         return;
       case 'installSnapshot':
-        // It contains the entries that wait to be folded.
+        // The snapshot already covers the entries that wait to be folded.
         this.#waiting = [];
         this.#beginInstall(effect.snapshot.index);
         return;
       case 'cancelSnapshot':
-        // The other member requests the chunks, so nothing has to be cancelled here.
+        // The receiving member pulls the chunks, so this node has nothing to cancel.
         return;
     }
   }
@@ -168,12 +171,12 @@ export class EffectHandler {
     this.#turns.cancel();
     machine.release();
     state().then((read) => {
-      // A newer snapshot may have come meanwhile.
+      // Skip the installation if a newer snapshot has arrived meanwhile.
       if (this.#reading === manifest) raft.during(() => install(read));
     }, onFailure);
   }
 
-  /** Replaces the state by that of the leader. */
+  /** Replaces the state with the leader's snapshot, then folds the entries that waited for it. */
   *#install(manifest: Manifest, state: State): Steps<void> {
     yield* this.#replaceState(manifest, state);
     yield* this.#applyWaiting();
@@ -194,7 +197,7 @@ export class EffectHandler {
     this.#afterApply();
   }
 
-  /** The position after which the log restarts, with the snapshot that was received at `index`. */
+  /** Returns the position after which the log restarts when the snapshot received for `index` is installed. */
   pointOf(index: number): LogPoint {
     const received = this.#modules.catchUp.received(index);
     if (received === null)

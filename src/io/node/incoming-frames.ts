@@ -1,8 +1,8 @@
 /**
- * Passes each received frame to the part of the node that handles it.
+ * Passes each frame from a peer to the part of the node that handles it.
  *
- * Promise: a frame of a non-member reaches only consensus; an entry is decoded before it can be in
- * the log, so that every entry of the log can be folded. No received frame can cause an exception.
+ * A frame from a non-member reaches only the Raft core. An entry is decoded before it is appended, so every entry in
+ * the log can be folded. No received frame can cause an exception.
  */
 
 import { MalformedCommand } from '../../commands/schema.ts';
@@ -40,7 +40,7 @@ export interface IncomingFramesModules {
   readonly health: MemberHealth;
   readonly upgrade: Upgrade;
   readonly rollbackCheck: RollbackCheck;
-  /** Whether a node belongs to the cluster, or leads it, as this node sees it. */
+  /** Whether this node knows `node` as a member or as the leader of the cluster. */
   readonly isKnown: (node: NodeId) => boolean;
 }
 
@@ -51,15 +51,14 @@ export class IncomingFrames {
     this.#modules = modules;
   }
 
-  /** Returns why the frame was refused, or null. */
+  /** Handles one frame. Returns why the frame was refused, or null if it was accepted. */
   onFrame(from: NodeId, data: Uint8Array, incarnation: number): FrameProblem | null {
     const { catchUp, fitness, leadership, logTime, membership, peers, proposer } = this.#modules;
     const frame = peers.receive(from, data, incarnation);
     if (!('kind' in frame)) return frame;
     this.#modules.departures.heard(from, incarnation);
     if (frame.kind === 'raft') return this.#onMessages(from, incarnation, frame.messages);
-    // A member that is not yet in this node's configuration can send only messages of consensus and
-    // answers.
+    // A member that is not yet in this node's Raft configuration may send only Raft messages and `recalled` answers.
     if (!this.#modules.isKnown(from) && frame.kind !== 'recalled')
       return peers.refuse(`${frame.kind} of ${from}, which is not a member`, false);
     if (this.#modules.rollbackCheck.onFrame(from, incarnation, frame)) return null;
@@ -101,9 +100,11 @@ export class IncomingFrames {
       const problem = this.#problemOf(message);
       if (problem !== null) return peers.refuse(problem, true);
       if (message.type === 'snapshot' && !this.#hasContent(message.snapshot)) continue;
-      // A member that wins an election while it stops sends heartbeats, and never takes input.
+      // Count a leader as listening only once it has appended a command in its term. A member that wins an election
+      // while shutting down sends heartbeats, but never accepts input.
       const hasBegun = machine.commandTerm === leadership.term;
-      // For a short time, a node that has given up leadership still counts as the leader.
+      // Check the message type too, because a node that has stepped down is still regarded as the leader for a short
+      // time.
       if (hasBegun && from === leadership.leader && isOfLeader(message)) logTime.gaps.noteLeader();
       const refused = raft.deliver(message);
       if (refused !== null) return peers.refuse(refused.problem, refused.kind === 'absurd');
@@ -113,8 +114,8 @@ export class IncomingFrames {
   }
 
   /**
-   * The entries of a leader are decoded before they are appended, because they cannot be removed
-   * from the log later.
+   * Returns why an entry in `message` cannot be folded, or null if all can. The check comes before the append, because
+   * a bad entry could not be removed from the log later.
    */
   #problemOf(message: Message): string | null {
     if (message.type !== 'append') return null;
@@ -132,7 +133,10 @@ export class IncomingFrames {
     return null;
   }
 
-  /** Whether a snapshot could be installed: after a restart the leader has to offer it again. */
+  /**
+   * Whether this node has the content of a snapshot, or does not need it. After a restart it has forgotten a received
+   * snapshot, and the leader must offer it again.
+   */
   #hasContent({ index, term }: SnapshotPosition): boolean {
     const { catchUp, raft } = this.#modules;
     return index <= raft.status().commitIndex || catchUp.received(index)?.manifest.term === term;

@@ -1,9 +1,11 @@
 /**
- * The leadership of this node, and what starts and stops with it.
+ * Tracks whether this node leads, and starts and stops the work that only a leader does.
  *
- * Promise: a leader decides and proposes only after its first entry of the term is folded here; a
- * node that stops leading decides nothing more. Leadership is confirmed by a quorum for less time than
- * another member needs to be elected. Each confirmation and each transfer is answered once.
+ * Guarantees:
+ * - A leader decides and proposes only after it has folded the first entry of its term.
+ * - A node that stops leading makes no further decisions.
+ * - A quorum's confirmation of leadership expires before another member can be elected.
+ * - Each request for a confirmation or for a transfer is answered once.
  */
 
 import type { Command } from '../../commands/command.ts';
@@ -32,20 +34,20 @@ import type { StateMachine } from './consensus/state-machine.ts';
 import { Turns } from '../lib/turns.ts';
 
 /**
- * How long the confirmation by a quorum lets this node send. A member that confirmed it does not
- * vote for another node for `ELECTION_TICKS`; half of them are left for a write that is slow.
+ * How long a quorum's confirmation allows this node to send notifications. A member that has confirmed does not vote
+ * for another node for `ELECTION_TICKS`. Half of that time is kept as a margin for a slow write to the socket.
  */
 const CONFIRMATION_TICKS = ELECTION_TICKS / 2;
 /**
- * A confirmation that was requested less than this time ago is shared, because with many
- * notifications hundreds are requested at once.
+ * Callers share a confirmation that was requested less than this many ticks ago. With many notifications, hundreds of
+ * confirmations are requested at once.
  */
 const SHARED_TICKS = CONFIRMATION_TICKS / 10;
 
 export interface LeadershipOptions {
-  /** Length of one tick of consensus. */
+  /** The length of one Raft tick. */
   readonly tickMs: number;
-  /** For how long flushes are held after this node began to lead. */
+  /** How long flushes are delayed after this node becomes leader. */
   readonly startDelayMs: number;
 }
 
@@ -63,15 +65,15 @@ export interface LeadershipModules {
   readonly proposer: Proposer;
   readonly sender: Sender;
   readonly decider: Decider;
-  /** Whether this node neither stops nor has failed. */
+  /** False once this node is stopping or has failed. */
   readonly isRunning: () => boolean;
   readonly onFailure: (error: Error) => void;
 }
 
-/** A request to the quorum, and the callers that share its answer. */
+/** A request to the quorum to confirm leadership. Several callers may share its answer. */
 interface AskedConfirmation {
   readonly term: number;
-  /** Milliseconds since it was asked. */
+  /** Returns the milliseconds since the request was made. */
   readonly ageMs: () => number;
   readonly confirmed: Promise<Confirmation>;
 }
@@ -80,15 +82,15 @@ export class Leadership {
   readonly #options: LeadershipOptions;
   readonly #modules: LeadershipModules;
   readonly #reads = new Map<number, (confirmed: boolean) => void>();
-  /** The last request. */
+  /** The latest request for a confirmation. */
   #confirmation: AskedConfirmation | null = null;
   readonly #transfers = new Map<number, (moved: boolean) => void>();
   #role: Role = 'follower';
   #term = 0;
   #leader: NodeId | null = null;
-  /** The term in which this node prepares to lead, or leads. */
+  /** The latest term in which this node began to prepare for leading. */
   #preparedTerm = 0;
-  /** The term in which this node has appended `lead`; proposals wait for it. */
+  /** The latest term in which this node appended the `lead` command. Proposals wait until this is the current term. */
   #leadingTerm = 0;
   readonly #turns: Turns;
   readonly #servingStarted: Promise<void>;
@@ -115,22 +117,24 @@ export class Leadership {
     return this.#leader;
   }
 
-  /** Resolves when this node first leads and has folded all that was committed before. */
+  /** Resolves when this node first leads and has folded everything committed before its term. */
   whenLeading(): Promise<void> {
     return this.#servingStarted;
   }
 
-  /** Consensus has made this node the leader. */
+  /** Whether Raft has elected this node leader. */
   isLeader(): boolean {
     return this.#role === 'leader';
   }
 
-  /** It has also folded the first entry of its term: only then it proposes what others wait for. */
+  /**
+   * Whether this node is leader and has also folded the first entry of its term. Only then does it append proposals.
+   */
   isLeading(): boolean {
     return this.#role === 'leader' && this.#leadingTerm === this.#term;
   }
 
-  /** Whether this node may act for the cluster. */
+  /** Whether this node may act for the cluster: it is leading, and is not stopping and has not failed. */
   isServing(): boolean {
     return this.#modules.isRunning() && this.isLeading();
   }
@@ -164,13 +168,16 @@ export class Leadership {
     proposer.flushSoon();
   }
 
-  /** A learner that became a voter has another role, and no election has changed it. */
+  /**
+   * Updates the role after a membership change. A learner that is promoted to voter changes its role without an
+   * election.
+   */
   configChanged(): void {
     const { nodeId, raft } = this.#modules;
     if (this.#role !== 'leader') this.#role = roleIn(raft.status(), nodeId);
   }
 
-  /** An entry of this term was folded. */
+  /** Called after an entry of `term` was folded. */
   entryApplied(term: number): void {
     if (this.#role === 'leader' && term === this.#term) this.#startServing();
   }
@@ -184,7 +191,7 @@ export class Leadership {
     this.#transfers.delete(ref);
   }
 
-  /** Answers whether the input with this ref came from here. */
+  /** Handles a rejected Raft input. Returns false if `ref` belongs to no confirmation or transfer of this class. */
   rejected(ref: number): boolean {
     if (this.#reads.has(ref)) {
       this.#resolveRead(ref, false);
@@ -198,7 +205,7 @@ export class Leadership {
   // -------------------------------------------------------------------------------------------
   // Requests to consensus
 
-  /** Asks a quorum whether this node leads; calls within a short time share the answer. */
+  /** Asks a quorum whether this node leads. Calls within a short time share one answer. */
   confirm(): Promise<Confirmation> {
     const last = this.#confirmation;
     if (last?.term === this.#term && last.ageMs() < SHARED_TICKS * this.#options.tickMs) {
@@ -211,8 +218,9 @@ export class Leadership {
   }
 
   /**
-   * Proposes what the decider has found. Its commit is a confirmation, too: a quorum has accepted an append of this term that was sent
-   * after this call, as it accepts the heartbeat of a ReadIndex (thesis 6.4).
+   * Proposes the decider's commands, and counts their commit as a confirmation of leadership. The commit proves that a
+   * quorum accepted an append of this term that was sent after this call. That is as good as the heartbeat of a
+   * ReadIndex (thesis 6.4).
    */
   async proposeConfirming(
     commands: readonly Command[],
@@ -231,7 +239,7 @@ export class Leadership {
     const { raft } = this.#modules;
     return new Promise((resolve) => {
       const ref = raft.newRef();
-      // A follower also gets an answer, from its leader.
+      // A follower's ReadIndex succeeds too, through its leader. That is why `#isFresh` also checks the role.
       this.#reads.set(ref, (isConfirmed) => {
         if (!isConfirmed) this.#confirmation = null;
         resolve({ isFresh: () => isConfirmed && this.#isFresh(term, ageMs) });
@@ -240,19 +248,19 @@ export class Leadership {
     });
   }
 
-  /** Whether the answer of a quorum in `term` still lets this node send. */
+  /** Whether a confirmation obtained in `term` still allows this node to send. */
   #isFresh(term: number, ageMs: () => number): boolean {
     return (
       this.#role === 'leader' &&
       this.#term === term &&
-      // In a transfer the successor does not wait for its election timeout, so a confirmation
-      // no longer protects this node.
+      // During a transfer the successor does not wait for its election timeout, so it may lead before the confirmation
+      // expires.
       this.#modules.raft.status().transferTarget === null &&
       ageMs() < CONFIRMATION_TICKS * this.#options.tickMs
     );
   }
 
-  /** Transfers leadership, to any member if null. Resolves to whether it was transferred. */
+  /** Transfers leadership to `to`, or to any member if `to` is null. Resolves to whether the transfer succeeded. */
   transfer(to: NodeId | null): Promise<boolean> {
     const { raft } = this.#modules;
     return new Promise((resolve) => {
@@ -268,9 +276,9 @@ export class Leadership {
   }
 
   /**
-   * Returns a function that gives the milliseconds since now, by the clock that advanced more,
-   * because the monotonic clock may stop while the machine is suspended. A step of the wall clock
-   * can make the result too long once, never too short.
+   * Returns a function that gives the milliseconds elapsed since this call. It uses whichever of the two clocks
+   * advanced more, because the monotonic clock may stop while the machine is suspended. A jump of the wall clock can
+   * make one result too long, but never too short.
    */
   #stopwatch(): () => number {
     const { clock } = this.#modules;
@@ -286,7 +294,7 @@ export class Leadership {
     this.#modules.proposer.loseLeadership();
   }
 
-  /** The first entry of this node's term is applied: from here on it decides. */
+  /** Starts to lead, once per term. Called when an entry of this node's own term has been applied. */
   #startServing(): void {
     if (this.#preparedTerm === this.#term) return;
     this.#preparedTerm = this.#term;
@@ -295,7 +303,8 @@ export class Leadership {
   }
 
   /**
-   * Finds the open attempts of earlier leaders, which may take several turns, and starts to serve.
+   * Finds the attempts that earlier leaders left open, which may take several turns, and then proposes the `lead`
+   * entry.
    */
   *#lead(term: number): Steps<void> {
     const orphans = yield* this.#modules.sender.orphans();
@@ -305,10 +314,13 @@ export class Leadership {
     this.#proposeLeaderStart(orphans, announced);
   }
 
-  /** A leader acts only after this entry: it is proposed again until it is accepted. */
+  /**
+   * Proposes the `lead` entry. A leader makes no decisions before this entry, so it is proposed again until it is
+   * accepted.
+   */
   #proposeLeaderStart(all: readonly Outcome[], announced: readonly Command[]): void {
     const { logTime, machine, proposer, sender } = this.#modules;
-    // More attempts may be open than one entry holds.
+    // There may be more open attempts than fit into one entry. The rest are reported after the commit.
     const orphans = all.slice(0, ENTRY_COMMANDS);
     const term = this.#term;
     const rules = this.#foundingRules();
@@ -325,7 +337,8 @@ export class Leadership {
   }
 
   /**
-   * A log without any command belongs to a new cluster, which has no members with older reducers.
+   * Returns the command that starts a new cluster at the newest reducer version, or nothing for an existing cluster. A
+   * log without any command belongs to a new cluster, which has no older members.
    */
   #foundingRules(): readonly SetReducers[] {
     const { build, machine } = this.#modules;

@@ -1,11 +1,14 @@
 /**
- * The node: connects consensus, log and projections, and is the interface for the adapters.
+ * The node connects Raft, the log and the projections, and is the interface that the adapters use. A command goes
+ * through these stages: propose → persist and replicate → commit → fold → decide.
  *
- * propose → persist and replicate → committed → fold → decide. Promise: a proposal is answered only
- * after its entry is durable on a majority and folded here; nothing is folded that is not committed;
- * nothing is decided by a node that does not lead. Boundary: it knows ports and the pure folders
- * only, so the simulator runs this same file on a virtual clock, disk and network. This file has
- * the start, the ticks and the stop of a node; create-parts.ts creates its parts.
+ * Guarantees:
+ * - A proposal is answered only after its entry is durable on a majority and folded on this node.
+ * - Only committed entries are folded.
+ * - Only the leader makes decisions.
+ *
+ * The node depends only on ports and the pure folders, so the simulator runs this same code with a virtual clock, disk
+ * and network. This file starts, ticks and stops the node. create-parts.ts creates its parts.
  */
 
 import type { Actor } from '../../commands/actor.ts';
@@ -36,15 +39,18 @@ import { ELECTION_TICKS, HEARTBEAT_TICKS } from './consensus/raft-driver.ts';
 import type { StartPoint } from './storage/restore.ts';
 import { Ticker } from './ticker.ts';
 
-/** How long a stop waits for notifications that are being sent, and for the disk. */
+/** How long a shutdown waits for notifications that are being sent, and for pending writes. */
 const DRAIN_MS = 3_000;
 
 /**
- * How often the parts without urgent work are called. A process that sleeps between two ticks finds
- * little of its code in the CPU cache, so calling a part costs more than its work.
+ * Parts without urgent work are called once in this many ticks. After the process has slept, little of its code is in
+ * the CPU cache, so calling a part costs more than the part's work.
  */
 const DUTY_TICKS = 5;
-/** Ticks that an idle single node processes together; shorter than a gap that the log records. */
+/**
+ * How many ticks an idle single node processes in one wakeup. This must be shorter than the shortest gap that the log
+ * records.
+ */
 const TICKS_ALONE = 5;
 
 export class Node implements NodeHandle, PeerReceiver {
@@ -96,25 +102,25 @@ export class Node implements NodeHandle, PeerReceiver {
     transport.attach(this);
   }
 
-  /** Starts ticking. Returns at once: no leader is waited for. */
+  /** Starts ticking. Returns at once, without waiting for a leader. */
   start(): void {
     this.#parts.membership.refreshPeers();
     this.#parts.housekeeping.start();
-    // Until the others have reported their knowledge of this node's log, it does not become a
-    // candidate.
+    // Do not become a candidate until the other members have reported what they know of this node's log. See
+    // rollback-check.ts.
     if (this.#parts.cluster.isCluster()) this.#parts.raft.step({ type: 'stalled' });
     this.#ticker.start();
   }
 
-  /** Resolves when this node first leads and has folded all that was committed before. */
+  /** Resolves when this node first leads and has folded everything committed before its term. */
   whenLeading(): Promise<void> {
     return this.#parts.leadership.whenLeading();
   }
 
   /**
-   * Stops: waits briefly for notifications in progress, transfers leadership, hands its vote back if
-   * the others need that, accepts no more input, takes a last snapshot. The log and the snapshot store stay open for the caller that
-   * opened them. Safe to call twice.
+   * Stops the node. It waits briefly for notifications in progress, transfers leadership, gives up its vote if the
+   * other members need that, stops accepting input, and takes a last snapshot. The caller that opened the log and the
+   * snapshot store must close them. Safe to call twice.
    */
   stop(): Promise<void> {
     return (this.#stopped ??= this.#stop());
@@ -124,8 +130,7 @@ export class Node implements NodeHandle, PeerReceiver {
     if (this.#phase === 'failed') return;
     this.#parts.departures.announce();
     this.#parts.decider.stop();
-    // An attempt that is being appended is still sent, because otherwise its outcome would be
-    // unknown.
+    // Wait for attempts that are still being appended, and send them. Otherwise their outcome would be unknown.
     await this.#settled();
     await this.#parts.sender.drain(DRAIN_MS);
     await this.#parts.departures.leave();
@@ -138,7 +143,7 @@ export class Node implements NodeHandle, PeerReceiver {
       this.#parts.proposer.fail(new Error('this node has stopped'));
       await this.#parts.housekeeping.stop();
     }
-    // The log is closed next: nothing after this may write, not even a won election.
+    // The log is closed next, so nothing may write to it from here on, even if this node wins an election.
     if (!this.#hasFailed()) this.#phase = 'stopped';
     await this.#parts.raft.persisted();
   }
@@ -225,7 +230,6 @@ export class Node implements NodeHandle, PeerReceiver {
     };
   }
 
-  /** The status of consensus. */
   raftStatus(): RaftStatus {
     return this.#parts.raft.status();
   }
@@ -250,7 +254,8 @@ export class Node implements NodeHandle, PeerReceiver {
     const offsetMs = this.#parts.logTime.clock.accept();
     this.#modules.logger.warn('clock accepted by an operator', { offsetMs });
     const detail = `${this.#options.name}: ${offsetMs} ms ahead of log time`;
-    // It takes effect at once, because a node without a reachable leader needs it too.
+    // The new clock applies without waiting for the audit record, because a node that cannot reach a leader must be
+    // able to accept a clock too.
     this.record({ action: 'acceptClock', subject: this.#id, detail, actor });
     return offsetMs;
   }
@@ -263,7 +268,7 @@ export class Node implements NodeHandle, PeerReceiver {
     return this.#parts.upgrade.finalize(actor);
   }
 
-  /** Notes the address of a member, as a join request or another source gives it. */
+  /** Records a member's address, as learned from a join request or another source. */
   hint(node: NodeId, address: string): void {
     this.#parts.membership.hint(node, address);
   }
@@ -273,7 +278,8 @@ export class Node implements NodeHandle, PeerReceiver {
 
   onFrame(from: NodeId, data: Uint8Array, incarnation: number): FrameProblem | null {
     if (this.#phase === 'failed') return null;
-    // First, so that a whole election timeout follows a heartbeat.
+    // Process the due ticks before the frame. Otherwise they would shorten the election timeout that a heartbeat
+    // restarts.
     this.#ticker.awake();
     return this.#parts.incoming.onFrame(from, data, incarnation);
   }
@@ -320,7 +326,7 @@ export class Node implements NodeHandle, PeerReceiver {
     }
   }
 
-  /** Resolves when everything that was proposed is applied or refused, or after a while. */
+  /** Resolves when every proposal is applied or refused, or after {@link DRAIN_MS}. */
   async #settled(): Promise<void> {
     const { clock } = this.#modules;
     const until = clock.monotonicMs() + DRAIN_MS;
@@ -337,7 +343,7 @@ export class Node implements NodeHandle, PeerReceiver {
     this.#tickedAtMs = nowMs;
     this.#ticks++;
     this.#parts.logTime.tick(this.#parts.leadership.isLeading(), this.#ticks);
-    // Another member may now lead, and messages that this node would send as leader are stale.
+    // After a long stall another member may lead, so the messages that this node would send as leader are stale.
     if (wasStalled && this.#parts.leadership.isLeader()) {
       this.#parts.raft.step({ type: 'stalled' });
       this.#parts.raft.step({ type: 'recovered' });
@@ -368,8 +374,8 @@ export class Node implements NodeHandle, PeerReceiver {
   }
 
   /**
-   * How many ticks may be processed at once from now on: more than one while nothing waits for the
-   * next one.
+   * Returns how many ticks the next wakeup may process together. That is more than one only if nothing waits for the
+   * next tick.
    */
   #ticksTogether(): number {
     const { cluster, fitness, machine, proposer, raft, rollbackCheck, seriesExpiry } = this.#parts;
@@ -378,12 +384,12 @@ export class Node implements NodeHandle, PeerReceiver {
     const { electionElapsed, leader, role, transferTarget } = raft.status();
     if (leader === null || transferTarget !== null) return 1;
     if (role === 'leader') {
-      // Single ticks while a breach is pending: if the process is stopped, `for` is extended by the
-      // gap, whose length is known to one tick.
+      // Tick singly while a breach is pending. If the process is suspended, `for` is extended by the gap, and the
+      // length of the gap is only as precise as the time between wakeups.
       if (hasPending(machine.state.breaches)) return 1;
       return cluster.isCluster() ? HEARTBEAT_TICKS : TICKS_ALONE;
     }
-    // One more than the leader processes at once, so that its next heartbeat comes first.
+    // A follower sleeps one tick longer than the leader, so that the leader's next heartbeat wakes it first.
     return electionElapsed <= HEARTBEAT_TICKS ? HEARTBEAT_TICKS + 1 : 1;
   }
 
@@ -404,7 +410,7 @@ export class Node implements NodeHandle, PeerReceiver {
     this.#modules.onFailure(error);
   }
 
-  /** A function, because the phase can change during an await. */
+  /** This is a method because the phase can change during an `await`, which the type checker's narrowing ignores. */
   #hasFailed(): boolean {
     return this.#phase === 'failed';
   }

@@ -1,4 +1,4 @@
-/** What a node is made of: its settings, and the ports that it uses. */
+/** Declares the settings of a node and the ports that it uses. */
 
 import type { ApplyConfig } from '../../commands/config.ts';
 import type { Log } from '../../log/log.ts';
@@ -18,42 +18,50 @@ import type { HousekeepingOptions } from './storage/housekeeping.ts';
 
 /** The configuration file of this process. */
 export interface NodeConfiguration {
-  /** Hex hash of the configuration that the file has for a cluster in this state. */
+  /** Returns the hex hash of the file's configuration, as a cluster in `state` would apply it. */
   readonly hash: (state: State) => string;
   /**
-   * The command that applies it; null when the state has just this one. `announced` is the hash that the
-   * log has of this node's file.
+   * Returns the command that applies the file, or null if there is nothing to apply. `announced` is the hash that the
+   * log holds for this node's file.
    */
   readonly commandFor: (state: State, announced: string | null) => ApplyConfig | null;
-  /** Why a command of this file would break a definition of the API, as far as only its reader can tell; or null. */
+  /**
+   * Returns why `command` would break a definition of the API, or null if it would not. This covers the checks that
+   * only the node that read the file can make.
+   */
   readonly refusalOf?: (command: ApplyConfig, state: State) => Steps<string | null>;
-  /** Called when that command is refused, so that the applied configuration stays. */
+  /** Called when the file's command is refused. The applied configuration stays in force. */
   readonly onRefused?: (message: string) => void;
-  /** Called again and again while the log has the hash of the file, which it never has of a refused one. */
+  /** Called repeatedly while the log holds the hash of the file. The log never holds the hash of a refused file. */
   readonly onAnnounced?: (state: State) => void;
 }
 
 export interface NodeOptions extends HousekeepingOptions, UpgradeOptions {
   readonly name: string;
-  /** Rises with every start of this node. */
+  /** The number of this start of the node. It increases with every start. */
   readonly incarnation: number;
   /** The version of the program, for display. */
   readonly version: string;
-  /** The simulator runs several builds; all others use this one. */
+  /**
+   * The reducer versions that this node supports. Only the simulator sets it, to mix builds. Defaults to the current
+   * build.
+   */
   readonly build?: Build;
-  /** The address of this node; a function, because a port of 0 is known only once it is bound. */
+  /**
+   * Returns the addresses of this node. This is a function because a port given as 0 is known only once it is bound.
+   */
   readonly addresses: () => { readonly http: string; readonly peer: string };
-  /** The link to this cluster in notifications if the configuration has no external URL. */
+  /** Returns the base URL for links in notifications, used if the configuration has no external URL. */
   readonly externalUrl: () => string;
-  /** Length of one tick of consensus. */
+  /** The length of one Raft tick. */
   readonly tickMs: number;
-  /** Holds all flushes after this node became leader, as Alertmanager's `--dispatch.start-delay`. */
+  /** How long flushes are delayed after this node becomes leader, like Alertmanager's `--dispatch.start-delay`. */
   readonly startDelayMs: number;
-  /** How many notifications are sent to one integration at once; {@link SENDS_PER_INTEGRATION} when left out. */
+  /** The most notifications sent to one integration at once. Defaults to {@link SENDS_PER_INTEGRATION}. */
   readonly sendConcurrency?: number;
-  /** Notifications under way to all integrations together, at most. */
+  /** The most notifications sent at once to all integrations together. */
   readonly sendsMax?: number;
-  /** Lowers the limit of each queue of input and of entries to this many bytes. */
+  /** Lowers the limit of each queue of inputs or entries to this many bytes. */
   readonly queueBytesMax?: number;
   readonly configuration: NodeConfiguration;
 }
@@ -69,8 +77,8 @@ export interface NodeModules {
   readonly localTimeIn: LocalTimeIn;
   readonly observer: NodeObserver;
   readonly vitals: Vitals;
-  /** The last survey of the list of peers; null or left out without a list. */
+  /** Returns the result of the latest survey of the peer list. Null or absent if the node has no peer list. */
   readonly peerList?: () => PeerListView | null;
-  /** Called once when the node cannot continue; the process must end. */
+  /** Called once when the node cannot continue. The process must then exit. */
   readonly onFailure: (error: Error) => void;
 }

@@ -1,4 +1,4 @@
-/** The parts of a node, and what each folder needs to create its own (create-parts.ts). */
+/** Lists the parts of a node, and the context that the create-parts.ts of each folder uses to create them. */
 
 import type { Command } from '../../commands/command.ts';
 import type { Build } from '../../projections/reducers.ts';
@@ -47,16 +47,16 @@ import type { LatestSnapshot } from './storage/latest-snapshot.ts';
 import type { StartPoint } from './storage/restore.ts';
 import type { LogTimeKeeper } from './time/log-time.ts';
 
-/** The phase of the node, as its parts need it. */
+/** Tells the parts whether the node is running, stopping or has failed. */
 export interface NodeLifecycle extends Pick<LeadershipView, 'refusal' | 'tick'> {
-  /** Whether the node neither stops nor has failed. */
+  /** False once the node is stopping or has failed. */
   readonly isRunning: () => boolean;
-  /** Whether the node has stopped or failed: consensus is not stepped any more. */
+  /** Whether the node has stopped or failed. The Raft core then gets no more inputs. */
   readonly isHalted: () => boolean;
   readonly fail: (error: Error) => void;
 }
 
-/** In the order of their creation. */
+/** The parts of a node, in the order in which they are created. */
 export interface NodeParts {
   readonly machine: StateMachine;
   readonly raft: RaftDriver;
@@ -112,12 +112,12 @@ export interface PartsContext {
   readonly lifecycle: NodeLifecycle;
   readonly build: Build;
   readonly onFailure: (error: Error) => void;
-  /** Reaches parts that are created later. No constructor may call it, or the functions below. */
+  /** Gives access to parts that are created later. Constructors must not call this or the functions below. */
   readonly parts: () => NodeParts;
   readonly state: () => State;
   readonly step: (input: Input) => void;
   readonly proposeOwn: (commands: readonly Command[]) => Promise<Proposed>;
   readonly sendControl: (to: NodeId, frame: Frame) => void;
-  /** Whether a node belongs to the cluster or leads it. */
+  /** Whether `node` is a member or the leader of the cluster. */
   readonly isKnown: (node: NodeId) => boolean;
 }

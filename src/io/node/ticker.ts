@@ -1,13 +1,13 @@
 /**
- * Calls the ticks of a node, the unit of time of consensus.
+ * Drives the ticks of a node. A tick is Raft's unit of time.
  *
- * A process that has slept finds little of its code and data in the CPU caches, so the cost of an
- * idle node depends on its number of wakeups. While nothing waits for the next tick, several are
- * processed at once: when a leader sends heartbeats, and when a follower receives them.
+ * After a process has slept, little of its code and data is in the CPU caches, so the cost of an idle node depends on
+ * how often it wakes up. While nothing waits for the next tick, several ticks are processed in one wakeup: on a leader
+ * when it sends heartbeats, and on a follower when it receives them.
  *
- * Promise: the number of ticks corresponds to the elapsed time. Ticks that were missed in a stall
- * are not repeated. Members that ticked with the heartbeats of one leader tick at different times
- * when it is gone; otherwise they would become candidates at the same time, and none would win.
+ * The number of ticks matches the elapsed time, except that ticks missed in a stall are not made up. Followers that
+ * ticked in step with their leader's heartbeats spread out randomly when the leader is gone. Otherwise they would
+ * become candidates at the same time, and none would win.
  */
 
 import type { Clock, Random } from '../ports/system.ts';
@@ -15,16 +15,13 @@ import type { Clock, Random } from '../ports/system.ts';
 export interface TickerModules {
   readonly clock: Clock;
   readonly random: Random;
-  /** The event loop was late by so many milliseconds. */
+  /** Processes one tick. `lateMs` is how late the event loop ran it. */
   readonly tick: (lateMs: number) => void;
-  /** How many ticks may be taken together from here on. */
+  /** Returns how many ticks the next wakeup may process together. */
   readonly ticksTogether: () => number;
 }
 
-/**
- * The part of a tick by which a wakeup may be early, because members do not tick at exactly the
- * same time.
- */
+/** The fraction of a tick by which a wakeup may be early, because members do not tick at exactly the same time. */
 const TOLERANCE = 0.2;
 
 export class Ticker {
@@ -41,7 +38,7 @@ export class Ticker {
     this.#modules = modules;
   }
 
-  /** Ticks at once, and from then on. */
+  /** Runs the first tick immediately, and schedules the following ticks. */
   start(): void {
     this.#isRunning = true;
     this.#dueAtMs = this.#modules.clock.monotonicMs();
@@ -53,16 +50,16 @@ export class Ticker {
     this.#cancel();
   }
 
-  /** Called when the process is awake for another reason: processes the ticks that are due. */
+  /** Processes the ticks that are due. Called when the process has woken up for another reason. */
   awake(): void {
     if (this.#planned === 1 || !this.#isRunning) return;
     const elapsedMs = this.#modules.clock.monotonicMs() - this.#tickedAtMs;
     const due = Math.floor(elapsedMs / this.#tickMs + TOLERANCE);
-    // A single tick does not justify a new timer.
+    // A single due tick is not worth setting a new timer.
     if (due > 1) this.#run(Math.min(due, this.#planned));
   }
 
-  /** Called when something waits for the next tick: it then comes within the length of one. */
+  /** Makes the next tick come within one tick length. Called when something waits for it. */
   hurry(): void {
     if (this.#planned === 1 || !this.#isRunning) return;
     this.#planned = 1;
@@ -81,7 +78,7 @@ export class Ticker {
     this.#sleep(isAlone ? 0.5 + this.#modules.random.next() : this.#planned);
   }
 
-  /** Until the next ticks, in lengths of one. */
+  /** Sets the timer for the next wakeup, `ticks` tick lengths from now. */
   #sleep(ticks: number): void {
     const { clock } = this.#modules;
     this.#cancel();

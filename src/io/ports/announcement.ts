@@ -1,4 +1,7 @@
-/** The header with which a cluster that forwards alerts announces itself to its target, and the answer of a Tocsin. */
+/**
+ * Defines the HTTP header with which a cluster that forwards alerts announces itself to its target, and the answer of a
+ * Tocsin target.
+ */
 
 import { z } from 'zod';
 import { LIMITS } from '../../commands/limits.ts';
@@ -9,7 +12,7 @@ import {
   TAKE_OVER_MAX,
 } from '../../commands/senders.ts';
 
-/** On a `POST /api/v2/alerts`. Its value is a query string, so names can be any text. */
+/** The header is sent with `POST /api/v2/alerts`. Its value is a query string, so names may contain any character. */
 export const SENDER_HEADER = 'Tocsin-Sender';
 
 const name = z.string().min(1).max(LIMITS.name);
@@ -25,7 +28,9 @@ export const announcementSchema = z.object({
   refreshMs: duration,
   settleMs: duration,
   shards: z.array(name).max(SENDERS_MAX).readonly(),
-  /** Asks for the series that have moved to this shard: empty, or `next` of the last answer. */
+  /**
+   * Asks for the series that have moved to this shard. It is empty to start, and then `next` from the previous answer.
+   */
   moved: position.optional(),
 });
 
@@ -40,13 +45,16 @@ const movedSeries = z.object({
 export const movedAnswerSchema = z.object({
   series: z.array(movedSeries).max(TAKE_OVER_MAX).readonly(),
   next: position.nullable(),
-  /** In the answer to an announcement that does not ask: the next one should. */
+  /** Set if the announcement did not ask for moved series, but the next announcement should. */
   shouldAsk: z.boolean().optional(),
 });
 
 export type MovedAnswer = z.infer<typeof movedAnswerSchema>;
 
-/** Servers refuse long headers. Without the list, only a shard that never came up goes unnoticed. */
+/**
+ * Servers refuse long headers, so above this length the list of shards is left out. The only loss is that the target
+ * cannot report a shard that never started.
+ */
 const HEADER_LENGTH_MAX = 7_000;
 
 export function announcementText({ shards, ...fields }: Announcement): string {

@@ -1,4 +1,7 @@
-/** The items of a configuration as they were written, and the changes of those that the API owns. */
+/**
+ * Declares the definitions of a configuration in the form in which they were written, and the port for changing
+ * definitions that the API owns.
+ */
 
 import type { Actor } from '../../commands/actor.ts';
 import type { Definition, DefinitionKind } from '../../commands/definitions.ts';
@@ -8,36 +11,39 @@ import type { Proposed } from './ingest.ts';
 
 export interface WrittenDefinition {
   readonly name: string;
-  /** Without secrets. It is text, because thousands of objects from a thread would hold the event loop. */
+  /**
+   * The definition as JSON, without secrets. It is a string because receiving thousands of objects from a thread would
+   * block the event loop.
+   */
   readonly json: string;
-  /** The `checkKey` that it has if it is a plain check; null if it cannot be one. */
+  /** The `checkKey` that the definition has if it is a plain check. Null if it cannot be a plain check. */
   readonly plainKey: string | null;
 }
 
-/** In the order of the file. */
+/** The definitions of each kind, in the order of the file. */
 export type WrittenDefinitions = Readonly<Record<DefinitionKind, readonly WrittenDefinition[]>>;
 
 export interface WantedChange {
   readonly kind: DefinitionKind;
   readonly name: string;
-  /** The item as a JSON value, in which `<secret>` keeps what is stored; null deletes it. */
+  /** The new definition as a JSON value, or null to delete it. The placeholder `<secret>` keeps a stored secret. */
   readonly value: unknown;
-  /** JSON to keep with it; none if absent. */
+  /** Optional JSON to store with the definition. */
   readonly attachment?: string;
-  /** The version that it must have; 0 if the name must be free. */
+  /** The version that the stored definition must have. 0 means that the name must be unused. */
   readonly expected?: number;
-  /** Whether it is left out if it equals what is stored. */
+  /** If true, the change is skipped when it equals the stored definition. */
   readonly onlyIfChanged?: boolean;
 }
 
 export type DefinitionsChanged =
   | {
       readonly ok: true;
-      /** The log index of the command; if none was needed, the version of the first item. */
+      /** The log index of the command. If nothing changed, the current version of the first definition. */
       readonly version: number;
-      /** What the command stored, with secrets; null for a deletion. */
+      /** The definitions that the command stored, with their secrets. A deletion is null. */
       readonly definitions: readonly (Definition | null)[];
-      /** The state that the changes were planned in, and one that has them. */
+      /** `before` is the state in which the changes were planned, and `state` is a state that includes them. */
       readonly before: State;
       readonly state: State;
       readonly warnings: readonly string[];
@@ -46,23 +52,23 @@ export type DefinitionsChanged =
       readonly ok: false;
       readonly code:
         | DefinitionRefusal['code']
-        /** The reader refuses it; the message names the key. */
+        /** The definition is invalid. The message names the key. */
         | 'invalid'
-        /** The upgrade of the cluster is not finalized. */
+        /** The change needs an upgrade of the cluster that is not finalized yet. */
         | 'too-early'
         | Extract<Proposed, { readonly ok: false }>['code'];
       readonly message: string;
     };
 
-/** What a plan returns in place of changes; `change` passes it on. */
+/** Returned by a plan that decides to change nothing. `change` returns it to its caller. */
 export interface Declined<Own> {
   readonly declined: Own;
 }
 
 export interface Definitions {
   /**
-   * Validates the changes that `plan` wants in a state, and commits all or none. `plan` is called again if another change
-   * came between, and before a refusal if this member may be behind.
+   * Validates the changes that `plan` returns for the current state, and commits all or none of them. `plan` is called
+   * again if a concurrent change was committed first.
    */
   change<Own = never>(
     plan: (state: State) => readonly WantedChange[] | Declined<Own>,

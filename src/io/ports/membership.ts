@@ -1,4 +1,4 @@
-/** Requests and answers that create a cluster and change its members. */
+/** Declares the requests and answers that create a cluster and change its members. */
 
 import type { Actor } from '../../commands/actor.ts';
 
@@ -10,16 +10,16 @@ export interface Candidate {
   readonly httpAddress: string;
 }
 
-/** A request of a candidate to join. */
+/** A node's request to join a cluster. */
 export interface JoinRequest extends Candidate {
-  /** The cluster of its data; empty for a node without data. */
+  /** The id of the cluster that the node's data belongs to. Empty for a node without data. */
   readonly clusterId: string;
 }
 
-/** Rounds are ordered by their number, then by the node that started them. */
+/** A Paxos round for choosing the node that creates a cluster. Rounds are ordered by `number`, then by `by`. */
 export interface BootstrapRound {
   readonly number: number;
-  /** The id of the node that started it; empty before the first round. */
+  /** The id of the node that started the round. Empty before the first round. */
   readonly by: string;
 }
 
@@ -28,32 +28,31 @@ export interface BootstrapRound {
  */
 export interface BootstrapRequest {
   readonly round: BootstrapRound;
-  /** The id of the proposed creator of the cluster; null requests only a promise. */
+  /** The id of the node proposed to create the cluster. Null asks only for a promise. */
   readonly creator: string | null;
 }
 
-/** The promise and the accepted value of a node after a request. */
+/** A node's Paxos promise and accepted value after it has handled a request. */
 export interface BootstrapVote {
   readonly nodeId: string;
   readonly promised: BootstrapRound;
   readonly accepted: { readonly round: BootstrapRound; readonly creator: string } | null;
 }
 
-/** A membership change by an administrator; `node` is a node id. */
+/** A membership change that an administrator requests. `node` is a node id. */
 export type MembershipChange = {
-  /** The user who requests it; absent when unknown. */
+  /** The user who requests the change, if known. */
   readonly actor?: Actor | undefined;
 } & (
   | { readonly op: 'remove'; readonly node: string }
-  /** Null: the leader chooses. */
+  /** If `node` is null, the leader chooses its successor. */
   | { readonly op: 'transfer'; readonly node: string | null }
 );
 
 /** The result of a membership change. */
 export interface MembershipAnswer {
   /**
-   * `retry`: not now. `refused`: not with these arguments. `unknown`: the change may have been
-   * made.
+   * `retry`: try again later. `refused`: the same request will never succeed. `unknown`: the change may have been made.
    */
   readonly code: 'ok' | 'retry' | 'refused' | 'unknown';
   readonly message: string;
@@ -62,8 +61,8 @@ export interface MembershipAnswer {
 export type JoinAnswer =
   | { readonly ok: true; readonly clusterId: string }
   /**
-   * `retry`: the candidate is acceptable, but the cluster cannot admit it now. `superseded`: its
-   * cluster was recovered elsewhere, and continues without its data.
+   * `retry`: the candidate is acceptable, but the cluster cannot admit it now. `superseded`: the candidate's cluster
+   * was recovered elsewhere, and continues without the candidate's data.
    */
   | {
       readonly ok: false;

@@ -1,4 +1,4 @@
-/** The node as adapters call it, and the events that it reports to them. */
+/** Declares the interface through which adapters call the node, and the events that the node reports to them. */
 
 import type { Actor } from '../../commands/actor.ts';
 import type { Admin } from '../../commands/admin.ts';
@@ -12,31 +12,34 @@ import type { SnapshotWritten } from './snapshots.ts';
 import type { NodeStatus, TransferReason } from './status.ts';
 import type { PeerAddress } from './transport.ts';
 
-/** The state as of one index. */
+/** The state as of one log index. */
 export interface View {
   readonly state: State;
   readonly index: number;
   readonly term: number;
-  /** The time of the entry at `index`. */
+  /** The log time of the entry at `index`. */
   readonly at: number;
 }
 
-/** Log time: all times in the state are compared with it. */
+/** The current log time. All times in the state are compared with it. */
 export interface LogTime {
-  /** Epoch milliseconds; never before the time of the last applied entry. */
+  /** Epoch milliseconds. Never earlier than the time of the last applied entry. */
   readonly at: number;
-  /** How far the accepted wall clock is ahead of it. */
+  /** How far the believed wall clock is ahead of log time. */
   readonly offsetMs: number;
 }
 
 /** The node as the HTTP server and the metrics see it. */
 export interface NodeHandle extends Ingest {
-  /** Why all input is refused for lack of memory, or null; then `count` items are counted as refused. */
+  /**
+   * If the node refuses all input for lack of memory, counts `count` items as refused and returns the reason. Otherwise
+   * returns null.
+   */
   shed(count: number): string | null;
   view(): View;
   /**
-   * Waits until {@link view} has every entry that was committed before this call, and then resolves to null.
-   * Without a leader, or on a member that is far behind, it resolves to the reason after some seconds.
+   * Waits until {@link view} has every entry that was committed before this call, and then resolves to null. If there
+   * is no leader, or this member is far behind, it resolves to the reason after a few seconds.
    */
   linearizableRead(): Promise<Extract<Proposed, { readonly ok: false }> | null>;
   status(): NodeStatus;
@@ -45,22 +48,24 @@ export interface NodeHandle extends Ingest {
    * started.
    */
   ready(): boolean;
-  /** Why the next member may not be stopped yet, for `/-/ready`; null when it may. */
+  /** Returns why `/-/ready` fails, or null if this node is ready and a rolling update may stop the next member. */
   unreadiness(): string | null;
-  /** Whether this node leads and has applied all entries that were committed before. */
+  /** Whether this node leads and has applied all entries committed before its term. */
   isServing(): boolean;
-  /** The current log time, and its difference to the wall clock of users and senders. */
+  /** Returns the current log time, and its offset from the wall clock that clients use. */
   time(): LogTime;
-  /** Accepts the wall clock at once, for `actor`. Returns how far it is ahead of log time. */
+  /**
+   * Believes this node's wall clock immediately, on behalf of `actor`. Returns how far that clock is ahead of log time.
+   */
   acceptClock(actor?: Actor): number;
   /**
-   * Records a request of an administrator in the log. Nothing waits for it; if it cannot be
-   * recorded, a log line reports it.
+   * Writes an audit record of an administrator's request to the log, without waiting. If that fails, a warning is
+   * logged.
    */
   record(request: Omit<Admin, 'kind'>): void;
-  /** Changes the members of the cluster, here or through the leader. Never rejects. */
+  /** Changes the members of the cluster. A follower forwards the change to the leader. Never rejects. */
   changeMembership(change: MembershipChange): Promise<MembershipAnswer>;
-  /** Switches to the highest reducer version that all members run. Never rejects. */
+  /** Switches to the highest reducer version that all members support. Never rejects. */
   finalizeUpgrade(actor?: Actor): Promise<MembershipAnswer>;
   /**
    * Calls `listener` after each group of applied entries, until the returned function is called.
@@ -70,7 +75,7 @@ export interface NodeHandle extends Ingest {
 
 export type AppliedListener = (view: View, happened: Happened) => void;
 
-/** The effects of a group of entries: the first facts, and the number of further ones. */
+/** The transitions of a group of entries: the first few, and how many more were omitted. */
 export interface Happened {
   readonly facts: readonly AppliedFact[];
   readonly omitted: number;
@@ -83,37 +88,38 @@ export interface AppliedFact {
   readonly transition: Transition;
 }
 
-/** An applied entry with its effects. */
+/** An applied entry with the transitions that it caused. */
 export interface AppliedEntry {
   readonly index: number;
   readonly batch: Batch;
   readonly transitions: readonly Transition[];
 }
 
-/** Limits by which a node refuses input: keys of the configuration, and what a process may use. */
+/** The limits under which a node refuses input: three configuration keys, and the memory of the process. */
 export type StateLimitName = 'max_series' | 'max_alerts' | 'max_silences' | 'memory';
 
 /** Receives events of the node, for metrics and logs. Must not throw and must not wait. */
 export interface NodeObserver {
-  /** An entry of this node became durable, this long after it was passed to the log. */
+  /** Called when an entry became durable on this node, `seconds` after it was passed to the log. */
   appended(seconds: number): void;
   applied(entry: AppliedEntry): void;
   snapshotTaken(written: SnapshotWritten): void;
   /** Called at every tick with the delay of the event loop in milliseconds. */
   ticked?(lateMs: number): void;
-  /** The output of Raft, before the node executes it. */
+  /** Called with each effect of the Raft core, before the node performs it. */
   carriedOut?(effect: Effect): void;
-  /** A limit refused so many new series, alerts or silences, or with `memory` so many inputs. */
+  /**
+   * Called when a limit refused `count` new series, alerts or silences. For `memory`, `count` may be any kind of input.
+   */
   refused?(limit: StateLimitName, count: number): void;
-  /** A decision of this node omitted this many alerts because of a limit. */
+  /** Called when a decision of this node omitted `count` alerts because of a limit. */
   omitted?(limit: 'group-size', count: number): void;
-  /** This node led, could not do its work, and has begun to transfer leadership. */
+  /** Called when this node starts to transfer leadership because it is unfit to lead. */
   transferring?(reason: TransferReason): void;
   /**
-   * The other members of the cluster and their addresses, as this node knows them: called at its
-   * start, and again after changes; an unknown address is empty. Not called while the node has no
-   * configuration, or may have lost the newest. Store them outside of the log: they show whether
-   * other members can restore lost data.
+   * Called with the other members and their addresses at startup, and again after each change. An unknown address is
+   * empty. It is not called while the node has no Raft configuration, or may have lost the newest. Store the list
+   * outside the log: after damage to the log, it shows whether other members can restore the data.
    */
   membersChanged?(others: readonly PeerAddress[]): void;
 }

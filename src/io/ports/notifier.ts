@@ -1,4 +1,4 @@
-/** The ports between the node and the senders of notifications. */
+/** Declares the ports between the node and the notifiers, which send notifications. */
 
 import type { HandOver } from '../../projections/shards/hand-over.ts';
 import type { TemplateFile } from '../../commands/config.ts';
@@ -7,11 +7,11 @@ import type { Receipt } from '../../commands/delivery.ts';
 import type { Notification, NotifiedAlert } from '../../projections/state.ts';
 import type { Cancellation } from './cancellation.ts';
 
-/** The confirmation by a quorum that this process leads. */
+/** A quorum's confirmation that this process leads. */
 export interface Confirmation {
   /**
-   * Whether it is still valid: after a process was suspended, another one may lead. Check it in the
-   * turn of the event loop that writes the first byte, and again before each later write.
+   * Whether the confirmation is still valid. If the process was suspended, another process may lead by now. Call this
+   * in the same turn of the event loop that writes the first byte, and again before each later write.
    */
   isFresh(): boolean;
 }
@@ -20,47 +20,58 @@ export interface Confirmation {
 export interface Delivery {
   readonly id: string;
   readonly notification: Notification;
-  /** The number of this attempt, from 1. */
+  /** The number of this attempt, starting at 1. */
   readonly try: number;
-  /** The same for all attempts and nodes: `<cluster id>/<notification id>`. */
+  /** `<cluster id>/<notification id>`. It is the same for all attempts and on all nodes. */
   readonly idempotencyKey: string;
   /**
-   * The receipt that the integration returned when it last notified this group, so that it can update that
-   * message; undefined without one, and for a group that fires again after its end was notified.
+   * The receipt that the integration returned when it last notified this group, so that it can update that message.
+   * Undefined if there is none, or if the group fires again after its resolution was notified.
    */
   readonly receipt?: Receipt | undefined;
   /**
-   * Milliseconds since the last attempt of unknown outcome for this group and integration ended, at
-   * least; undefined if there was none since the last delivery.
+   * A lower bound of the milliseconds since the last attempt with an unknown outcome ended, for this group and
+   * integration. Undefined if there was no such attempt since the last delivery.
    */
   readonly uncertainForMs?: number | undefined;
-  /** JSON of the integration's own settings. */
+  /** The integration's settings, as JSON. */
   readonly settings: string;
   readonly externalUrl: string;
-  /** The name under which this cluster forwards alerts; only for tests of a receiver and previews. */
+  /** The sender name under which this cluster forwards alerts. Set only for receiver tests and previews. */
   readonly sender?: string | undefined;
-  /** The link that acknowledges its alerts; undefined for a message without one. It is a secret. */
+  /**
+   * The link that acknowledges the notification's alerts, or undefined if the message has none. The link is a secret.
+   */
   readonly ackUrl?: string | undefined;
-  /** The template files of the applied configuration; one object for each configuration. */
+  /**
+   * The template files of the applied configuration. It is the same object for as long as the configuration is the
+   * same.
+   */
   readonly templates?: readonly TemplateFile[] | undefined;
-  /** The labels of its route, as templates. */
+  /** The labels of the notification's route, as unrendered templates. */
   readonly routeLabels?: Labels;
-  /** The names of the route labels that a definition of the API sets. They cannot call the template files. */
+  /**
+   * The names of the route labels that an API definition sets. These labels cannot call templates from the template
+   * files.
+   */
   readonly definedLabels?: readonly string[];
   /**
-   * Asks a quorum whether this process leads. A sender asks when it is connected, and writes the first
-   * byte only while the confirmation is fresh; otherwise its result is `retry`.
+   * Asks a quorum whether this process leads. A notifier calls this once it is connected, and writes the first byte
+   * only while the confirmation is fresh. Otherwise it returns `retry`.
    */
   readonly confirm: () => Promise<Confirmation>;
 }
 
 export interface DeliveryResult {
-  /** `accepted`: a service has queued the message; {@link Notifier.poll} tells whether it reached somebody. */
+  /**
+   * `accepted` means that a service has queued the message. {@link Notifier.poll} then tells whether it reached the
+   * recipient.
+   */
   readonly result: 'delivered' | 'retry' | 'rejected' | 'unknown' | 'accepted';
-  /** HTTP status or the like; 0 without an answer. */
+  /** The HTTP status or its equivalent. 0 if there was no answer. */
   readonly status: number;
   readonly detail: string;
-  /** Whether the node connected to the receiver; left out when this attempt does not show it. */
+  /** Whether the node could connect to the receiver. Absent if this attempt does not show that. */
   readonly connected?: boolean;
   /**
    * With `retry`: the pause that the receiver requests, in milliseconds, limited to
@@ -68,27 +79,27 @@ export interface DeliveryResult {
    */
   readonly retryAfterMs?: number | undefined;
   /**
-   * With `delivered`: the id of the message at the receiver. It replaces the previous one; an
-   * integration that updates one message returns its receipt each time. With `accepted`: the id to poll.
+   * With `delivered`: the id of the message at the receiver. It replaces the previous receipt, so an integration that
+   * keeps updating one message must return its receipt every time. With `accepted`: the id to poll.
    */
   readonly receipt?: Receipt | undefined;
   /**
-   * With `rejected`, when forwarding: the alerts themselves are the cause, so another URL or a later try would not help.
-   * With `invalid` the target has kept the valid alerts of the request; with `all` it may have kept none.
+   * Set with `rejected` if the forwarded alerts themselves are the cause, so that another URL or a retry would not
+   * help. With `invalid`, the target has kept the valid alerts of the request. With `all`, it may have kept none.
    */
   readonly refusedAlerts?: 'invalid' | 'all';
 }
 
 /** A message that a service has accepted. */
 export interface AcceptedMessage {
-  /** The key of its integration. */
+  /** The key of the integration that sent the message. */
   readonly integration: string;
-  /** JSON of the integration's own settings. */
+  /** The integration's settings, as JSON. */
   readonly settings: string;
   readonly receipt: Receipt;
 }
 
-/** What a service says of a message that it has accepted. */
+/** The status that a service reports for a message that it has accepted. */
 export interface MessageStatus {
   /** `pending`: the message is on its way. `unreadable`: the service gave no status. */
   readonly status: 'delivered' | 'undelivered' | 'pending' | 'unreadable';
@@ -98,67 +109,72 @@ export interface MessageStatus {
 }
 
 export interface ForwardedAlert extends NotifiedAlert {
-  /** How long the target keeps it firing without a refresh. */
+  /** How long the target keeps the alert firing without a refresh. */
   readonly livesMs: number;
-  /** The time that another shard needs to raise it anew; undefined if it cannot move. */
+  /** How long another shard needs to raise the alert again. Undefined if the alert cannot move to another shard. */
   readonly waitMs?: number | undefined;
-  /** The severities of the higher levels of its check. */
+  /** The severities of the higher levels of the alert's check. */
   readonly higher?: readonly string[] | undefined;
   readonly handOver?: HandOver | undefined;
 }
 
-/** Alerts for another alerter. */
+/** Alerts to forward to another Tocsin or Alertmanager. */
 export interface Forwarding extends Pick<Delivery, 'confirm' | 'externalUrl'> {
   readonly alerts: readonly ForwardedAlert[];
   readonly sender: string;
   readonly clusterId: string;
 }
 
-/** JSON for another alerter. */
+/** A JSON request to another Tocsin or Alertmanager. */
 export interface Posting extends Pick<Delivery, 'confirm'> {
-  /** Below its base URL. */
+  /** The path, relative to the target's base URL. */
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Made for each URL that is tried. */
+  /** Builds the body. Called once for each URL that is tried. */
   readonly body: () => Uint8Array;
-  /** Gets the body of the answer that accepts it. */
+  /** Called with the response body if the target accepts the request. */
   readonly onAnswer?: (text: string) => void;
 }
 
-/** A sender of one integration type. Never rejects: a fault is a result. */
+/** Sends the notifications of one integration type. `send` never rejects: it reports a failure in its result. */
 export interface Notifier {
   readonly type: string;
   send(delivery: Delivery, signal: Cancellation): Promise<DeliveryResult>;
   /**
-   * Whether this process can connect to the receiver of these settings: as for a notification,
-   * including TLS, but without a request. Never rejects.
+   * Whether this process can connect to the receiver in `settings`. It connects as for a notification, including TLS,
+   * but sends no request. Never rejects.
    */
   probe(settings: string, signal: Cancellation): Promise<boolean>;
   /**
-   * The messages of a delivery as they would be sent, for display and without secrets. Null when
-   * they depend on an answer of the receiver. Rejects with an error whose message states why they
-   * cannot be sent.
+   * Returns the messages of a delivery as they would be sent, without secrets, for display. Returns null if they depend
+   * on an answer from the receiver. If they could not be sent, rejects with an error that says why.
    */
   render?(delivery: Delivery): Promise<readonly RenderedMessage[] | null>;
-  /** Asks for the status of a message. Only for a type whose result can be `accepted`. Never rejects. */
+  /**
+   * Asks the service for the status of a message. Only a type that can return `accepted` has this method. Never
+   * rejects.
+   */
   poll?(message: AcceptedMessage, signal: Cancellation): Promise<MessageStatus>;
-  /** Only `forward` has these two. Each sends to the first URL of the settings that takes it. */
+  /**
+   * Only the `forward` notifier has these two methods. Each tries the URLs in `settings` in turn until one accepts the
+   * request.
+   */
   forward?(settings: string, alerts: Forwarding, signal: Cancellation): Promise<DeliveryResult>;
   post?(settings: string, posting: Posting, signal: Cancellation): Promise<DeliveryResult>;
 }
 
 /** One message as the receiver gets it. */
 export interface RenderedMessage {
-  /** The host, or the addresses. */
+  /** The destination: a host, or the recipients' addresses. */
   readonly to: string;
-  /** The body of the request; a long one is cut. */
+  /** The body of the request, truncated if it is long. */
   readonly text: string;
   readonly readable: ReadableMessage;
 }
 
 /** What the reader of a message sees. */
 export interface ReadableMessage {
-  /** Empty where the service has none. */
+  /** Empty if the service's messages have no title. */
   readonly title: string;
   readonly text: string;
 }

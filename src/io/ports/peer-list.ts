@@ -1,82 +1,89 @@
-/** The list of peers: what its nodes answer to a survey, and what a node concludes from that. */
+/**
+ * Declares the types for a peer list: what its nodes answer to a survey, and what a node concludes from the answers.
+ */
 
 import type { BootstrapRequest, BootstrapVote, JoinAnswer, JoinRequest } from './membership.ts';
 
 /** The longest `--cluster.label`, as in Alertmanager. */
 export const LABEL_LENGTH_MAX = 255;
 
-/** The most names of a list that a survey tells; more than any cluster has members. */
+/** The most entries of a list that a survey answer reports. No cluster has this many members. */
 export const LIST_NAMES_MAX = 64;
 
-/** What a node tells about its list of peers, or about its `--join`. */
+/** What a node reports about its peer list, or about its `--join` addresses. */
 export interface ListSummary {
   /** A hash of each entry as it is written, not of the address to which it resolves. */
   readonly names: readonly string[];
-  /** Whether it is a list of peers that names the node itself. */
+  /** Whether the list is a peer list that names the reporting node itself. */
   readonly namesSelf: boolean;
 }
 
-/** What a node says about itself in a survey. */
+/** What a node reports about itself in a survey. */
 export interface SurveyAnswer {
-  /** Empty for a member whose release does not know the survey. */
+  /** Empty if the node runs a release that does not support surveys. */
   readonly nodeId: string;
-  /** Whether it belongs to a cluster, also as a learner or while it opens its log. */
+  /** Whether the node belongs to a cluster. Also true for a learner, and while the node opens its log. */
   readonly hasData: boolean;
-  /** Empty without data, or when its release does not tell. */
+  /** Empty if the node has no data, or its release does not report the id. */
   readonly clusterId: string;
-  /** A member whose release does not tell counts as having one. */
+  /** Whether the node knows a leader. Assumed true if its release does not report this. */
   readonly hasLeader: boolean;
-  /** Whether its cluster has removed the node that asks. */
+  /** Whether the node's cluster has removed the asking node. */
   readonly hasRemovedAsker: boolean;
-  /** Whether it votes on which node creates a cluster. */
+  /** Whether the node votes on which node creates a cluster. */
   readonly votes: boolean;
-  /** Its `--cluster.label`; empty for none. */
+  /** The node's `--cluster.label`, or empty if it has none. */
   readonly label: string;
-  /** Null for a node whose release does not tell. */
+  /** Null if the node's release does not report its list. */
   readonly list: ListSummary | null;
 }
 
 export type SurveyResult =
   | { readonly ok: true; readonly answer: SurveyAnswer }
-  /** `isRefused`: the peer port has rejected the connection, for example because of its secret. */
+  /** `isRefused` is true if the peer port rejected the connection, for example because of a wrong secret. */
   | { readonly ok: false; readonly problem: string; readonly isRefused?: boolean };
 
-/** A node as the other nodes of its list see it. */
+/** Answers the requests that the other nodes of a peer list send to this node. */
 export interface Respondent {
   answer(askerId: string): SurveyAnswer;
-  /** Null from a node that has no vote. Resolves once the vote is durable. */
+  /**
+   * Votes on which node creates the cluster, and resolves once the vote is durable. Returns null if this node does not
+   * vote.
+   */
   vote(request: BootstrapRequest): Promise<BootstrapVote | null>;
-  /** Why the applicant belongs to another installation, or null. Never rejects. */
+  /** Returns why the applicant belongs to another installation, or null if it does not. Never rejects. */
   refusalOf(applicant: JoinRequest): Promise<string | null>;
 }
 
-/** How a node reaches the addresses of its list. No function rejects, and each ends within seconds. */
+/** Lets a node reach the addresses of its peer list. No function rejects, and each finishes within seconds. */
 export interface PeerListNetwork {
-  /** The addresses behind a listed name; null for a listed IP address, empty for an unknown name. */
+  /**
+   * Resolves a listed DNS name to its addresses. Returns null for an IP address, and an empty list for an unknown name.
+   */
   resolve(address: string): Promise<readonly string[] | null>;
   survey(address: string, asker: JoinRequest): Promise<SurveyResult>;
   askToJoin(address: string, applicant: JoinRequest): Promise<JoinAnswer>;
-  /** Null without a vote. */
+  /** Returns null if the node does not answer or does not vote. */
   askToBootstrap(address: string, request: BootstrapRequest): Promise<BootstrapVote | null>;
 }
 
-/** What the last survey says about the list. */
+/** The result of the latest survey of the peer list. */
 export interface PeerListView {
-  /** Whether the list names this node and others: it is then the wanted membership. */
+  /** Whether the list names both this node and other nodes. Such a list defines the desired membership. */
   readonly isWanted: boolean;
-  /** How many nodes it names, this one included. An address that does not answer counts as one. */
+  /** How many nodes the list names, including this node. An address that does not answer counts as one node. */
   readonly size: number;
-  /** The nodes that answered, with or without data, this one included. */
+  /** The ids of the nodes that answered, with or without data, including this node. */
   readonly nodeIds: readonly string[];
-  /** Whether `nodeIds` has the node of every address. */
+  /** Whether every listed address answered, so that `nodeIds` is complete. */
   readonly allAnswered: boolean;
-  /** How many listed nodes answered with data of this cluster, this one included. */
+  /** How many listed nodes answered with data of this cluster, including this node. */
   readonly inCluster: number;
-  /** Whether a name stands for several nodes: it may then leave out a node that only restarts. */
+  /** Whether a DNS name in the list resolves to several nodes. Such a name may omit a node that is only restarting. */
   readonly isElastic: boolean;
-  /** Whether the list has a cluster that outranks this one. */
+  /** Whether listed nodes belong to a cluster that outranks this cluster. */
   readonly isOutranked: boolean;
-  /** The listed addresses with data of another cluster that may not have noticed this one yet. */
+  /** The listed addresses whose nodes belong to another cluster and may not have noticed this cluster yet. */
   readonly contenders: readonly string[];
 }
 
@@ -89,5 +96,7 @@ export interface MergeVerdict {
   readonly because: string;
 }
 
-/** Why a node cannot go on in its cluster. `recover`: the list orders it to continue alone. */
+/**
+ * What a node must do if it cannot continue in its cluster. `recover` means that the list forces it to continue alone.
+ */
 export type Verdict = MergeVerdict | { readonly kind: 'recover' };

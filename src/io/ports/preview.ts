@@ -1,4 +1,4 @@
-/** What the node tells its history thread for the preview of a check, and the limits of one. */
+/** Declares what the node sends to its history thread to preview a check, and the limits of a preview. */
 
 import type { Config, StateLimits } from '../../commands/config.ts';
 import type { Definition, DefinitionChange } from '../../commands/definitions.ts';
@@ -7,15 +7,15 @@ import { globOfCheck } from '../../projections/match/exclusions.ts';
 import type { Glob } from '../../projections/match/glob.ts';
 
 export const PREVIEW_LIMITS = {
-  /** Series that the check selects. */
+  /** The most series that the check may select. */
   series: 10_000,
-  /** Their readings, and the entries of the log that have any. */
+  /** The most readings of these series, and the most log entries that contain such readings. */
   readings: 10_000_000,
   entries: 2_000_000,
-  /** Silences, gaps and the like. */
+  /** The most other events, such as silences and gaps. */
   events: 100_000,
   alerts: 10_000,
-  /** The log is read for this long. Other queries wait 20 s for their turn. */
+  /** The longest time spent reading the log. Other queries wait up to 20 s for their turn. */
   readMs: 10_000,
   totalMs: 15_000,
 } as const;
@@ -23,13 +23,13 @@ export const PREVIEW_LIMITS = {
 export interface PresentSeries {
   readonly name: string;
   readonly id: number;
-  /** The generation in which its id was last freed; 0 for never. */
+  /** The generation in which the series' id was last freed, or 0 if it never was. */
   readonly generation: number;
 }
 
 type Item = Readonly<Record<string, unknown>>;
 
-/** The items of a request, as JSON values. */
+/** The definitions in a preview request, as JSON values. */
 export interface WrittenPreview {
   readonly check: Item;
   readonly receivers?: readonly Item[] | undefined;
@@ -39,9 +39,9 @@ export interface WrittenPreview {
 export interface PreviewedCheck {
   readonly name: string;
   readonly definition: Definition;
-  /** The receivers and time intervals of the request that it names and the cluster lacks. */
+  /** The receivers and time intervals from the request that the check refers to and that the cluster does not have. */
   readonly others: readonly DefinitionChange[];
-  /** Those of the reader. */
+  /** The warnings from reading the definitions. */
   readonly warnings: readonly string[];
 }
 
@@ -50,18 +50,18 @@ export type ReadPreviewed =
   | { readonly ok: false; readonly message: string };
 
 export interface PreviewQuery extends Omit<PreviewedCheck, 'others'> {
-  /** Points as they were written. */
+  /** The ends of the range, as the user wrote them. */
   readonly from: string;
   readonly to: string | undefined;
   /** The applied configuration, without checks, heartbeats and monitors. */
   readonly config: Config;
   readonly limits: StateLimits | undefined;
-  /** The series of the present state that the check selects, and the generation of that state. */
+  /** The series of the current state that the check selects, and the series generation of that state. */
   readonly series: readonly PresentSeries[];
   readonly generation: number;
 }
 
-/** The patterns of a valid check. */
+/** Returns the series patterns of a valid check. */
 export function patternsOf({ model: { checks, expressionChecks } }: Definition): readonly Glob[] {
   if (checks !== undefined) return [globOfCheck(checks)];
   const compiled = expressionChecks && compileFormula(expressionChecks);

@@ -1,41 +1,41 @@
-/** The port of the snapshot store: for the node, the housekeeping and transfers to other members. */
+/** Declares the port of the snapshot store, which serves startup, housekeeping and transfers to other members. */
 
 import type { State } from '../../projections/state.ts';
 import type { ConfigAt } from '../../raft/types.ts';
 
-/** The facts of a snapshot, and the list of its chunks. */
+/** The metadata of a snapshot, and the list of its chunks. */
 export interface Manifest {
   readonly format: number;
   readonly reducerVersion: number;
   readonly clusterId: string;
   readonly index: number;
   readonly term: number;
-  /** Time of the entry at `index`. */
+  /** The log time of the entry at `index`. */
   readonly at: number;
-  /** Hex chain hash of the log at `index`, so that a snapshot and a log can be matched. */
+  /** The log's chain hash at `index` in hex, which shows whether a snapshot belongs to a log. */
   readonly chain: string;
-  /** The members at `index`, by node id. */
+  /** The Raft configuration at `index`. */
   readonly config: ConfigAt;
-  /** Hex SHA-256 over the sorted list of chunks. */
+  /** The SHA-256 of the sorted list of chunks, in hex. */
   readonly root: string;
-  /** Path of each page, and the hex SHA-256 of its bytes. */
+  /** The path of each page, and the SHA-256 of its bytes in hex. */
   readonly chunks: readonly (readonly [path: string, hash: string])[];
 }
 
 /** A snapshot that is being received from another member. */
 export interface IncomingSnapshot {
   readonly manifest: Manifest;
-  /** Hex SHA-256 of the missing chunks, in the order in which to request them. */
+  /** Returns the hashes of the missing chunks, in the order in which to request them. */
   missing(): readonly string[];
-  /** Stores requested chunks whose bytes match their hash; ignores all others. */
+  /** Stores the chunks that are missing and match their hash. Ignores all other chunks. */
   put(chunks: readonly (readonly [hash: string, bytes: Uint8Array])[]): Promise<void>;
   /**
-   * Call when no chunk is missing: the snapshot is then durable, and its state is returned.
-   * Rejects with `UnusableSnapshot`, and nothing changed, when the chunks are not the state that
-   * the manifest names, or another snapshot replaced it.
+   * Makes the snapshot durable and returns its state. Call it when no chunk is missing. Rejects with
+   * `UnusableSnapshot`, and changes nothing, if the chunks do not form the state that the manifest names or a later
+   * transfer has replaced this one.
    */
   finish(): Promise<State>;
-  /** The same, but the chunks are only verified by their hashes; the result reads the state. */
+  /** Like `finish`, but verifies only the hashes of the chunks. Returns a function that reads the state later. */
   finishUnread(): Promise<() => Promise<State>>;
 }
 
@@ -53,67 +53,73 @@ export interface SnapshotWritten {
 
 export type SnapshotMeta = Omit<Manifest, 'format' | 'root' | 'chunks'>;
 
-/** Readings folded since an earlier snapshot: how far apart two of them are for a fold. */
+/**
+ * The number of readings folded since an earlier snapshot. It measures how long folding from that snapshot to this one
+ * takes.
+ */
 export interface FoldedReadings {
-  /** Index of the earlier snapshot; 0 is the initial state. */
+  /** The index of the earlier snapshot, or 0 for the initial state. */
   readonly since: number;
   readonly count: number;
 }
 
-/** A snapshot in the list by which retention decides. */
+/** A stored snapshot, with the data that retention needs. */
 export interface KeptSnapshot {
   readonly index: number;
-  /** Time of the entry at `index`, in epoch milliseconds. */
+  /** The log time of the entry at `index`, in epoch milliseconds. */
   readonly at: number;
   /**
-   * Readings up to it, counted from any beginning: only differences mean something. Null if they
-   * were not counted: the snapshot was taken by an earlier build, or came from another member.
+   * A running count of readings up to this snapshot. Its origin is arbitrary, so only differences are meaningful. Null
+   * if the snapshot was taken by an earlier build or came from another member.
    */
   readonly readings: number | null;
 }
 
-/** The content of a store. */
+/** The snapshots in a store. */
 export interface SnapshotStock {
-  /** The oldest first. */
+  /** The valid snapshots, oldest first. */
   readonly good: readonly KeptSnapshot[];
-  /** Indexes of those that were found damaged. */
+  /** The indexes of the snapshots that were found to be damaged. */
   readonly damaged: readonly number[];
 }
 
-/** The result of loading: the newest valid snapshot, and a sentence for each invalid one. */
+/** The newest valid snapshot, and a message for each invalid snapshot that was skipped. */
 export interface LoadedSnapshot {
   readonly manifest: Manifest | null;
   readonly state: State;
   readonly problems: readonly string[];
-  /** It came from another member, and the log may not have begun again after it yet. */
+  /** Whether the snapshot came from another member. If so, the log may not have been restarted after it yet. */
   readonly isReceived: boolean;
 }
 
 export interface SnapshotStore {
-  /** Reads and verifies the newest valid snapshot; returns the initial state for an empty store. */
+  /** Reads and verifies the newest valid snapshot. Returns the initial state if the store is empty. */
   load(): Promise<LoadedSnapshot>;
-  /** Stores what changed since the last snapshot, in slices that never block the event loop; awaits `pause` between them. */
+  /**
+   * Stores the pages that changed since the last snapshot. It works in short slices, so that it never blocks the event
+   * loop, and awaits `pause` between them.
+   */
   save(
     state: State,
     meta: SnapshotMeta,
     folded?: FoldedReadings,
     pause?: () => Promise<void>,
   ): Promise<SnapshotWritten>;
-  /** The kept snapshots. The first call cleans up after interrupted operations. */
+  /** Lists the stored snapshots. The first call also cleans up after interrupted operations. */
   list(): Promise<SnapshotStock>;
   /** Removes the snapshots at these indexes, and the chunks that only they used. */
   drop(indexes: readonly number[]): Promise<void>;
-  /** Bytes of the store on disk, including removed data that is not freed yet. */
+  /** Returns the size of the store on disk, including deleted data whose space is not freed yet. */
   bytes(): Promise<number>;
-  /** Frees the disk space of removed data. False when there is none. */
+  /** Frees the disk space of deleted data. Returns false if there is none. */
   reclaim(): Promise<boolean>;
-  /** The bytes of the manifest at `index`, for another member; null when it is not kept (any more). */
+  /** Returns the encoded manifest at `index`, to send to another member. Null if that snapshot is not stored. */
   manifestBytes(index: number): Promise<Uint8Array | null>;
-  /** The verified bytes of a chunk, or null. */
+  /** Returns the verified bytes of a chunk, or null if it is missing or damaged. */
   chunk(hash: string): Promise<Uint8Array | null>;
   /**
-   * Begins to receive a snapshot whose manifest another member sent. Chunks of an earlier transfer
-   * are reused, also after a restart. One at a time: a later call replaces it.
+   * Starts to receive the snapshot whose manifest another member sent. Chunks from an earlier transfer are reused, even
+   * after a restart. Only one transfer runs at a time, so a later call replaces this transfer.
    */
   receive(manifestBytes: Uint8Array): Promise<ReceiveResult>;
   close(): Promise<void>;

@@ -1,4 +1,4 @@
-/** What a node reports about itself, its members, its process and its monitors. */
+/** Declares what a node reports about itself, the members, its process and its monitors. */
 
 export type Role = 'follower' | 'candidate' | 'leader' | 'learner';
 
@@ -7,7 +7,7 @@ export interface NodeStatus {
   readonly name: string;
   readonly nodeId: string;
   readonly clusterId: string;
-  /** Whether it decides everything but sends no notifications. */
+  /** Whether the node is a shadow, which makes all decisions but sends no notifications. */
   readonly shadow: boolean;
   readonly role: Role;
   readonly term: number;
@@ -25,11 +25,14 @@ export interface NodeStatus {
   readonly logBytes: number;
   readonly upgrade: UpgradeStatus;
   readonly members: readonly MemberStatus[];
-  /** Only the leader announces. */
+  /**
+   * The forwarding targets to which the last announcement failed. Only the leader announces, so only the leader has
+   * any.
+   */
   readonly failedAnnouncements?: readonly FailedAnnouncement[];
-  /** The `--cluster.label` of this node; absent without one. */
+  /** The `--cluster.label` of this node. Absent if it has none. */
   readonly clusterLabel?: string;
-  /** Absent without any. */
+  /** Absent if no peer was refused recently. */
   readonly refusedPeers?: readonly RefusedPeer[];
 }
 
@@ -40,10 +43,13 @@ export interface RefusedPeer {
   readonly problem: string;
 }
 
-/** A target of `forward_configs` that has not taken the last announcement, and so would not notice the death of this cluster. */
+/**
+ * A target of `forward_configs` that did not accept the last announcement, and so would not notice if this cluster
+ * died.
+ */
 export interface FailedAnnouncement {
   readonly integration: string;
-  /** Epoch milliseconds of the first failure in a row. */
+  /** When the current run of failures began, in epoch milliseconds. */
   readonly since: number;
   readonly status: number;
   readonly detail: string;
@@ -52,20 +58,22 @@ export interface FailedAnnouncement {
 export interface UpgradeStatus {
   /** The reducer version in force. */
   readonly reducerVersion: number;
-  /** The highest one that a member supports. */
+  /** The highest reducer version that any member supports. */
   readonly availableVersion: number;
-  /** Whether an upgrade is not finalized, so that members can return to their earlier release. */
+  /** True while an upgrade is not finalized, so members can still return to their earlier release. */
   readonly canGoBack: boolean;
-  /** When it is finalized without a request; null while it waits for a member, or is not pending. */
+  /**
+   * When the upgrade will be finalized automatically. Null while it waits for a member, or if no upgrade is pending.
+   */
   readonly finalizeAt: number | null;
   readonly waitingFor: readonly UpgradeObstacle[];
 }
 
-/** A member because of which an upgrade is not finalized automatically. */
+/** A member that keeps an upgrade from being finalized automatically. */
 export interface UpgradeObstacle {
   readonly name: string;
   readonly nodeId: string;
-  /** `manual` does not prevent a request. */
+  /** `manual` blocks only automatic finalization. An operator can still request it. */
   readonly reason: 'earlier-release' | 'unreachable' | 'manual';
   readonly message: string;
 }
@@ -76,31 +84,29 @@ export interface MemberStatus {
   readonly peerAddress: string;
   readonly httpAddress: string;
   readonly role: Role;
-  /** Whether it answers; its role is that of the configuration, also while it is down. */
+  /** Whether the member answers. Its `role` comes from the Raft configuration, and stays the same while it is down. */
   readonly health: 'up' | 'down' | 'unknown';
-  /** Entries that it lacks, according to the leader; null where that is unknown. */
+  /** How many entries the member lacks, according to the leader. Null if unknown. */
   readonly lag: number | null;
-  /** Milliseconds since the leader received a message of it; null where that is unknown. */
+  /** The milliseconds since the leader last received a message from the member. Null if unknown. */
   readonly silentMs: number | null;
-  /** How far its clock is ahead of this node's; null without a recent frame. */
+  /** How far the member's clock is ahead of this node's clock. Null if it has sent no recent frame. */
   readonly clockOffsetMs: number | null;
-  /** Its last report of its fitness to lead; null where that is unknown. */
+  /** The member's latest report of its fitness to lead. Null if there is none. */
   readonly fitness: FitnessReport | null;
 }
 
 /** How well a member could work as the leader, by its own measurements. */
 export interface Fitness {
-  /**
-   * The duration of syncs of its disk, in milliseconds; null without one in the last 30 seconds.
-   */
+  /** How long the member's disk takes to sync, in milliseconds. Null if it has not synced in the last 30 seconds. */
   readonly syncMs: number | null;
-  /** The delay of its event loop, in milliseconds. */
+  /** The delay of the member's event loop, in milliseconds. */
   readonly lagMs: number;
-  /** File descriptors that it may still open; null where the system does not report them. */
+  /** How many more file descriptors the member may open. Null if its system does not report that. */
   readonly descriptorsFree: number | null;
-  /** Keys of integrations to which it recently could not connect. */
+  /** The keys of the integrations to which the member recently could not connect. */
   readonly unreachable: readonly string[];
-  /** The used part of its heap in percent; null when it is unknown. */
+  /** The percentage of the member's heap that is in use. Null if unknown. */
   readonly heapPercent: number | null;
 }
 
@@ -109,28 +115,27 @@ export interface FitnessReport extends Fitness {
   readonly ageMs: number;
 }
 
-/** The problem that prevents a leader from working, so that another member replaces it. */
+/** The problem that makes a leader unfit, so that it transfers leadership. */
 export type TransferReason = 'receivers' | 'descriptors' | 'disk' | 'event loop';
 
-/**
- * Measurements of the process and its machine. The node reads them at every tick, so they come from
- * memory.
- */
+/** Measurements of the process and its machine. The node reads them on every tick, so they must be cached in memory. */
 export interface Vitals {
   /**
-   * The duration of syncs of the log's disk, in milliseconds; null without one in the last 30
-   * seconds.
+   * Returns how long the log's disk takes to sync, in milliseconds. Null if it has not synced in the last 30 seconds.
    */
   syncMs(): number | null;
-  /** File descriptors that may still be opened; null where the system does not report them. */
+  /** Returns how many more file descriptors may be opened. Null if the system does not report that. */
   descriptorsFree(): number | null;
-  /** The used part of the heap's limit in percent; null when it is not measured. */
+  /** Returns the percentage of the heap limit that is in use. Null if the heap is not measured. */
   heapPercent(): number | null;
   /** Whether the process survives a heap that is somewhat over its limit. */
   readonly isHeapLimitSoft?: boolean;
-  /** Whether the heap may be full, which a collection in progress will show. */
+  /** Whether a garbage collection is running to find out if the heap is full. */
   isMeasuringHeap?(): boolean;
-  /** The used part for a rare decision that must not rest on an old figure: with garbage, or after the next full collection. */
+  /**
+   * Measures the heap for a rare decision that needs a fresh value. `now` includes garbage, and `collected` waits for
+   * the next full collection.
+   */
   measureHeap?(when: HeapMoment): Promise<HeapUse>;
 }
 
@@ -146,21 +151,21 @@ export interface MonitorReport {
   readonly name: string;
   readonly type: string;
   readonly polls: number;
-  /** Failed polls. */
+  /** The number of failed polls. */
   readonly failures: number;
-  /** Why the last poll failed; null when it did not. */
+  /** Why the last poll failed, or null if it succeeded. */
   readonly problem: string | null;
-  /** Invalid readings in answers since the monitor was started. */
+  /** The invalid readings that were dropped since the monitor started, by reason. */
   readonly dropped: readonly DroppedOfMonitor[];
-  /** Another monitor with a series of the same name, and that name. */
+  /** Set if another monitor produces a series of the same name: that monitor, and the name. */
   readonly shared: { readonly monitor: string; readonly series: string } | null;
 }
 
 export interface DroppedOfMonitor {
   readonly reason: string;
   readonly count: number;
-  /** The faults of the last poll that had some. */
+  /** The errors from the latest poll that had any. */
   readonly sample: string;
-  /** When that was, in epoch milliseconds. */
+  /** When that poll ran, in epoch milliseconds. */
   readonly at: number;
 }

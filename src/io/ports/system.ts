@@ -1,18 +1,20 @@
-/** The ports of time, randomness and logging, which the simulator replaces. */
+/** Declares the ports for time, randomness and logging, which the simulator replaces. */
 
-/** Wall time for stamps, monotonic time for durations, timers for both. */
+/** Provides wall time for timestamps, monotonic time for durations, and timers. */
 export interface Clock {
   /** Epoch milliseconds. May jump. */
   now(): number;
   /** Milliseconds from an arbitrary start. Never decreases. */
   monotonicMs(): number;
-  /** Runs `task` once after `delayMs`; the returned function cancels it. */
+  /** Runs `task` once after `delayMs`. Returns a function that cancels it. */
   after(delayMs: number, task: () => void): () => void;
-  /** As `after(0)` without its millisecond: when the input that has already arrived is handled. */
+  /**
+   * Runs `task` once the I/O that has already arrived is handled. Unlike `after(0)`, it does not wait a millisecond.
+   */
   afterInput?(task: () => void): void;
   /**
-   * Milliseconds from an arbitrary start that also increase while the process computes. Needed only
-   * in simulations, where `monotonicMs` does not change within a task.
+   * Like `monotonicMs`, but it also advances while the process computes. Only simulations need it, because there
+   * `monotonicMs` does not change within a task.
    */
   computedMs?(): number;
 }
@@ -28,7 +30,7 @@ export interface Random {
 /** The fields of a log line: `{index: 7, file: 'a'}`. */
 export type LogFields = Readonly<Record<string, unknown>>;
 
-/** Levels are defined in CONTRIBUTING.md. */
+/** Writes the process log. CONTRIBUTING.md defines the levels. */
 export interface Logger {
   debug(message: string, fields?: LogFields): void;
   info(message: string, fields?: LogFields): void;

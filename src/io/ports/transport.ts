@@ -2,7 +2,7 @@
 
 import type { JoinAnswer, JoinRequest } from './membership.ts';
 
-/** How urgent a frame is: control frames never wait behind bulk ones. */
+/** The connection that a frame uses. Control frames never wait behind bulk frames. */
 export type Channel = 'control' | 'bulk';
 
 /** Where a member listens for its peers, as HOST:PORT. */
@@ -12,17 +12,17 @@ export interface PeerAddress {
 }
 
 /**
- * Sends frames to the other members. Frames may be lost, duplicated, delayed and reordered; a
- * received frame is complete, and comes from the member that it names.
+ * Sends frames to the other members. Frames may be lost, duplicated, delayed and reordered. But a received frame is
+ * complete, and comes from the member that it names.
  */
 export interface Transport {
   /** Sets the receiver of incoming frames. Called once, before the first frame is sent. */
   attach(receiver: PeerReceiver): void;
-  /** Never throws and never waits: frames that cannot be sent are dropped. */
+  /** Sends a frame, or drops it if it cannot be sent. Never throws and never waits. */
   send(to: string, frame: Uint8Array, channel: Channel): void;
   /**
-   * The level of frames that the process of a member reads, as its hello gives it; null while none of its
-   * processes is connected to this node.
+   * Returns the frames level from a member's hello, which says what kinds of frames it can read. Null while the member
+   * is not connected to this node.
    */
   framesLevel(nodeId: string): number | null;
   /** Sets the members to connect to; replaces the previous list. */
@@ -32,25 +32,26 @@ export interface Transport {
 /** Why a frame was refused. */
 export interface FrameProblem {
   readonly problem: string;
-  /** No correct member sends such a frame: the connection must end. */
+  /** True if no correct member would send such a frame. The connection must then be closed. */
   readonly isAbsurd: boolean;
 }
 
 /** The node as its transport sees it. */
 export interface PeerReceiver {
   /**
-   * The receiver owns `frame` from now on. `incarnation` is that of the sender when it opened the
-   * connection. Returns why the frame was refused, or null. Never throws.
+   * Handles a frame, whose bytes now belong to the receiver. `incarnation` is the incarnation with which `from` opened
+   * the connection. Returns why the frame was refused, or null. Never throws.
    */
   onFrame(from: string, frame: Uint8Array, incarnation: number): FrameProblem | null;
-  /** A connection to `to` was lost, or cannot be opened. */
+  /** Called when a connection to `to` was lost or cannot be opened. */
   onUnreachable(to: string): void;
   /**
-   * The member `by` refuses this process: it saw a later start of this node, or another process.
+   * Called when the member `by` refuses this process, because it has seen a later start of this node or another process
+   * with the same id.
    */
   onOutdated(by: string): void;
-  /** Why `nodeId` may not connect to this cluster (it was removed from it), or null. */
+  /** Returns a refusal message if `nodeId` was removed from this cluster and must not connect, otherwise null. */
   refusalFor(nodeId: string): string | null;
-  /** A node asks to become a member, or a member announces its address. Never rejects. */
+  /** Called when a node asks to become a member, or when a member announces its address. Never rejects. */
   onJoin(applicant: JoinRequest): Promise<JoinAnswer>;
 }

@@ -18,28 +18,28 @@ export interface PageFacts {
 
 /** A file of the web interface, as it is sent. */
 export interface WebFile {
-  /** Its media type. */
+  /** The media type of the file. */
   readonly type: string;
   readonly body: Uint8Array<ArrayBuffer>;
-  /** The same, compressed; null when compression does not make it smaller. */
+  /** The compressed forms of `body`. Each is null if compression does not make the file smaller. */
   readonly gzip: Uint8Array<ArrayBuffer> | null;
   readonly brotli: Uint8Array<ArrayBuffer> | null;
 }
 
 export interface WebApp {
-  /** The document for `/`, and the one for `/ui/`, which has relative links for that path. */
+  /**
+   * `root` is the HTML document for `/`, and `index` is the document for `/ui/`. Each has relative links that fit its
+   * path.
+   */
   readonly root: WebFile;
   readonly index: WebFile;
-  /** By name; the content behind a name never changes. */
+  /** The assets by file name. The content for a given name never changes. */
   readonly assets: ReadonlyMap<string, WebFile>;
 }
 
 export interface StatusPage {
-  /**
-   * A whole HTML document; its links are relative. Created in steps, because it reads the whole
-   * state.
-   */
+  /** Renders a whole HTML document with relative links. It yields in between, because it reads the whole state. */
   readonly html: (facts: PageFacts) => Steps<string>;
-  /** Files that the document names, by name. */
+  /** The files that the document refers to, by name. */
   readonly assets: Readonly<Record<string, { readonly type: string; readonly body: string }>>;
 }

@@ -1,9 +1,9 @@
 /**
- * The chunks of a snapshot store: the pages of states under the hash of their bytes.
+ * Reads and writes the chunks of a snapshot store. A chunk is an encoded page of state, stored under the hash of its
+ * bytes.
  *
- * Promise: a chunk that is known to be stored is neither encoded, hashed nor written again; bytes
- * are returned only if they have the requested hash. All work is done in slices, and written data
- * is synced when the call ends.
+ * A chunk that is known to be stored is not encoded, hashed or written again. Bytes are returned only if they match the
+ * requested hash. All work is done in short slices, and written data is synced before the call returns.
  */
 
 import { encodeCanonicalInParts, rowsToEncode } from '../../log/codec.ts';
@@ -35,7 +35,9 @@ import type { EventLoopYield } from '../lib/event-loop-yield.ts';
 import type { KeyValues, KeyValueWrite } from './key-value.ts';
 import { BATCH_KEYS_MAX, type SnapshotWrites } from './writes.ts';
 
-/** A chunk is copied once more for LevelDB, and the copy is made on the event loop. */
+/**
+ * The size at which a batch is written. It is small because chunks are copied once more for LevelDB, on the event loop.
+ */
 const BATCH_BYTES_MAX = 1024 * 1024;
 
 export interface ChunksModules {
@@ -43,15 +45,15 @@ export interface ChunksModules {
   readonly writes: SnapshotWrites;
 }
 
-/** The stored values of chunks, by their hashes. */
+/** The values to store for some chunks, by hash. */
 type Batch = ReadonlyMap<string, Uint8Array>;
 
-/** The chunks and bytes that writing a state added. */
+/** The result of writing the pages of a state. */
 interface WrittenState {
   readonly chunks: readonly Chunk[];
-  /** Those that are still to be written, with the manifest. */
+  /** The chunks that are not written yet. The caller writes them together with the manifest. */
   readonly rest: Batch;
-  /** With `rest`. */
+  /** The number and size of the new chunks, including `rest`. */
   readonly chunksWritten: number;
   readonly chunkBytes: number;
 }
@@ -61,7 +63,7 @@ export class StoredChunks {
   readonly #writes: SnapshotWrites;
   readonly #batchBytesMax: number;
   readonly #hashes = new PageHashes();
-  /** Hashes of chunks that this process has verified or written. */
+  /** The hashes of the chunks that this process has verified or written. */
   readonly #stored = new Set<string>();
   #hasGarbage = true;
 
@@ -71,17 +73,16 @@ export class StoredChunks {
     this.#batchBytesMax = batchBytesMax;
   }
 
-  /** Verified bytes; null when there are none. The next save writes damaged chunks again. */
+  /**
+   * Returns the verified bytes of a chunk, or null if it is missing or damaged. The next save rewrites such a chunk.
+   */
   async read(hash: string): Promise<Uint8Array | null> {
     const bytes = await readChunk(this.#db, hash);
     if (bytes === null) this.#stored.delete(hash);
     return bytes;
   }
 
-  /**
-   * Those of `hashes` that are not stored, each once. All are read, because the cache could be
-   * outdated.
-   */
+  /** Returns the set of `hashes` that are not stored. It reads every chunk, because the cache could be outdated. */
   async lacking(hashes: Iterable<string>, slices: EventLoopYield): Promise<Set<string>> {
     const asked = [...new Set(hashes)];
     const missing = new Set<string>();
@@ -94,7 +95,7 @@ export class StoredChunks {
     return missing;
   }
 
-  /** The state that a manifest names, or a sentence about the first thing that is wrong with it. */
+  /** Returns the state that `manifest` describes, or a message about the first problem found. */
   async readState(manifest: Manifest, slices: EventLoopYield): Promise<State | string> {
     const pages: StatePage[] = [];
     const texts = new SharedTexts();
@@ -114,7 +115,10 @@ export class StoredChunks {
     }
   }
 
-  /** Writes the pages that are not stored yet, but for the rest. The state is immutable, so pausing is safe. */
+  /**
+   * Writes the pages that are not stored yet, except for the last batch, which is returned as `rest`. The state is
+   * immutable, so it is safe to yield meanwhile.
+   */
   async writeState(state: State, slices: EventLoopYield): Promise<WrittenState> {
     const chunks: Chunk[] = [];
     const batches = this.#batches(reducerVersionOf(state), slices);
@@ -134,7 +138,7 @@ export class StoredChunks {
     return { chunks, rest, chunksWritten: batches.count, chunkBytes: batches.bytes };
   }
 
-  /** These are on the disk now. */
+  /** Records that the chunks of `batch` are now on disk. */
   written(batch: Batch): void {
     for (const hash of batch.keys()) this.#stored.add(hash);
   }
@@ -159,12 +163,14 @@ export class StoredChunks {
     await batches.end();
   }
 
-  /** Whether something was deleted since the last compaction, also by an earlier process. */
+  /** Whether anything may have been deleted since the last compaction, by this or an earlier process. */
   get hasGarbage(): boolean {
     return this.#hasGarbage;
   }
 
-  /** A part of the keys at a time, so that only so much is on the disk twice. */
+  /**
+   * Frees the space of deleted chunks. It compacts one key range at a time, so that only that range is on disk twice.
+   */
   async reclaim(): Promise<void> {
     for (const digit of '0123456789abcdef') {
       await this.#writes.compact(chunkKey(digit), chunkKey(`${digit}g`));
@@ -189,7 +195,7 @@ export class StoredChunks {
     }
   }
 
-  /** Deletes all other chunks, also those of which an interrupted save has left only parts. */
+  /** Deletes every chunk for which `isUsed` is false, including the parts that an interrupted save left behind. */
   async keepOnly(isUsed: (hash: string) => boolean): Promise<void> {
     const all = new Set<string>();
     for await (const key of this.#db.keys(CHUNK_KEYS)) all.add(key.slice(CHUNK_KEYS.gt.length));
@@ -198,8 +204,8 @@ export class StoredChunks {
   }
 
   /**
-   * Every batch is synced. Syncing the manifest alone would not do: LevelDB may have begun a new
-   * log file since, and then only that one is synced.
+   * Returns a writer that syncs every batch. Syncing only the manifest is not enough: LevelDB may have started a new
+   * log file in between, and would sync only that file.
    */
   #batches(
     reducerVersion: number,
@@ -218,7 +224,9 @@ export class StoredChunks {
     return new Batches({ put, storedOf, slices }, this.#batchBytesMax);
   }
 
-  /** Returns the value for the key of the chunk, which may be written from now on. */
+  /**
+   * Writes a large chunk in parts. Returns the value to store under the chunk's own key, which is safe to write now.
+   */
   async #writeParts(hash: string, bytes: Uint8Array, slices: EventLoopYield): Promise<Uint8Array> {
     const parts = partsOf(bytes);
     for (const [place, value] of parts.entries()) {
@@ -252,14 +260,14 @@ export function putsOf(batch: Batch): readonly KeyValueWrite[] {
 
 interface BatchesModules {
   readonly put: (batch: Batch) => Promise<void>;
-  /** What is stored under the key of a chunk. */
+  /** Returns the value to store under a chunk's key. */
   readonly storedOf: (hash: string, bytes: Uint8Array) => Promise<Uint8Array> | Uint8Array;
   readonly slices: EventLoopYield;
 }
 
-/** Chunks on their way to the disk, gathered into writes of bounded size. */
+/** Collects chunks into writes of bounded size. */
 class Batches {
-  /** Chunks and bytes that were written. */
+  /** The number and size of the chunks that were written or taken. */
   count = 0;
   bytes = 0;
   readonly #modules: BatchesModules;
@@ -278,21 +286,21 @@ class Batches {
     this.#waitingBytes += bytes.length;
   }
 
-  /** Writes when there is enough to write, and lets other work run when a slice is over. */
+  /** Writes the batch if it is full, and yields to the event loop if the current slice is over. */
   async step(): Promise<void> {
     const isFull = this.#waitingBytes >= this.#bytesMax || this.#waiting.size >= BATCH_KEYS_MAX;
     if (isFull) await this.end();
     else if (this.#modules.slices.isOver()) await this.#modules.slices.pause();
   }
 
-  /** Writes what waits. */
+  /** Writes the waiting chunks. */
   async end(): Promise<void> {
     if (this.#waiting.size === 0) return;
     await this.#modules.put(this.take());
     await this.#modules.slices.pause();
   }
 
-  /** Hands over what waits, for the caller to write. */
+  /** Removes and returns the waiting chunks, for the caller to write. */
   take(): Batch {
     const taken = this.#waiting;
     this.count += taken.size;

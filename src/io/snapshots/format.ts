@@ -1,9 +1,10 @@
 /**
- * The keys and bytes of a snapshot store: what `snapshots/README.md` describes as a table.
+ * Defines the keys and values of a snapshot store, independently of any database. `snapshots/README.md` has a table of
+ * them.
  *
- * Promise: every value can be verified by itself. A chunk is found under the hash of its bytes; a
- * manifest begins with the hash of the rest and then its format number, in this and every later
- * format, so that an old build does not take a newer store for a damaged one. Knows no database.
+ * Every value can be verified on its own. A chunk is stored under the hash of its bytes. A manifest begins with the
+ * hash of its remaining bytes, followed by its format number. Every later format must keep that layout, so that an old
+ * build does not mistake a newer store for a damaged store.
  */
 
 import { hash } from 'node:crypto';
@@ -25,20 +26,23 @@ import type { Manifest } from '../ports/snapshots.ts';
 
 export const SNAPSHOT_FORMAT = 2;
 
-/** Path of a page, and the hex SHA-256 of its bytes. */
+/** The path of a page, and the SHA-256 of its bytes in hex. */
 export type Chunk = readonly [path: string, hash: string];
 
-/** Ranges of keys. `0` is the character after `/`. */
+/** The ranges of keys with a given prefix. `0` is the character after `/`. */
 export const CHUNK_KEYS = { gt: 'chunk/', lt: 'chunk0' } as const;
 export const MANIFEST_KEYS = { gt: 'manifest/', lt: 'manifest0' } as const;
 
-/** The manifest of a snapshot of which chunks are still on their way from another member. */
+/** The key of the manifest of a snapshot that is still being received from another member. */
 export const INCOMING_KEY = 'incoming';
 
-/** The hash with which the manifest of the last snapshot begins that came from another member. */
+/** The key that holds the hash of the last manifest received from another member. */
 export const RECEIVED_KEY = 'received';
 
-/** Readings folded up to a snapshot, beside its manifest: builds that do not know it need not. */
+/**
+ * These keys hold the count of readings folded up to each snapshot. They are separate from the manifests, so earlier
+ * builds can ignore them.
+ */
 export const READINGS_KEYS = { gt: 'readings/' } as const;
 
 export function readingsKey(index: number): string {
@@ -49,7 +53,7 @@ export function chunkKey(chunkHash: string): string {
   return `chunk/${chunkHash}`;
 }
 
-/** Zeros in front, so that keys sort as their indexes do. */
+/** Returns the key of a manifest. The index is padded with zeros, so that keys sort by index. */
 export function manifestKey(index: number): string {
   return `manifest/${digitsOf(index)}`;
 }
@@ -58,13 +62,13 @@ function digitsOf(index: number): string {
   return String(index).padStart(INDEX_DIGITS, '0');
 }
 
-/** The index in a manifest's key, or null when the key is none. */
+/** Returns the index in a manifest's key, or null if `key` is not such a key. */
 export function manifestIndexOf(key: string): number | null {
   const digits = /^manifest\/(\d{16})$/.exec(key)?.[1];
   return digits === undefined ? null : Number(digits);
 }
 
-/** Digits of the largest index. */
+/** The number of digits in the largest possible index. */
 const INDEX_DIGITS = 16;
 
 export function sha256Hex(bytes: Uint8Array): string {
@@ -79,7 +83,7 @@ export interface ChunkList {
 
 export function chunkList(chunks: readonly Chunk[]): ChunkList {
   const sorted = chunks.toSorted(([a], [b]) => compareStrings(a, b));
-  // One call for all hashes takes a third of the time.
+  // Decoding all hashes in one call takes a third of the time of separate calls.
   const hashes = Buffer.from(sorted.map(([, chunkHash]) => chunkHash).join(''), 'hex');
   const flat = sorted.flatMap(([path], i) => [
     path,
@@ -88,17 +92,16 @@ export function chunkList(chunks: readonly Chunk[]): ChunkList {
   return { chunks: sorted, bytes: encodeCanonical(flat) };
 }
 
-/** The root: hex SHA-256 over the version of the fold and the list of chunks. */
+/** Returns the root hash: the SHA-256 of the reducer version and the list of chunks, in hex. */
 export function rootOfList(reducerVersion: number, { bytes }: ChunkList): string {
   return sha256Hex(encodeCanonical([reducerVersion, bytes]));
 }
 
-/** The hash of a manifest, with which its bytes begin. */
+/** Returns the hash at the start of an encoded manifest. */
 export function ownHashOf(manifestBytes: Uint8Array): Uint8Array {
   return manifestBytes.subarray(0, HASH_BYTES);
 }
 
-/** The bytes of a manifest. */
 export function encodeManifest(manifest: Manifest, chunks: ChunkList): Uint8Array {
   const fields = encodeCanonical([headSchema.encode(manifest, 'manifest'), chunks.bytes]);
   const body = Buffer.alloc(FORMAT_BYTES + fields.length);
@@ -112,8 +115,8 @@ export type DecodedManifest =
   | { readonly ok: false; readonly code: 'damaged' | 'newer-format'; readonly problem: string };
 
 /**
- * Reads and checks a manifest: its own hash, its format, its fields and its root. A problem is a
- * predicate, such as `is damaged: …`.
+ * Decodes a manifest and checks its hash, format, fields and root. A problem is worded without a subject, such as `is
+ * damaged: …`.
  */
 export function decodeManifest(bytes: Uint8Array): DecodedManifest {
   const body = bytes.subarray(HASH_BYTES);
@@ -137,7 +140,10 @@ export function decodeManifest(bytes: Uint8Array): DecodedManifest {
 const HASH_BYTES = 32;
 const FORMAT_BYTES = 4;
 
-/** The deepest path is `notifications/31/31`; timers have the minute of the epoch in theirs. */
+/**
+ * The longest path of a page. The deepest is `notifications/31/31`, and the paths of timers contain a minute since the
+ * epoch.
+ */
 const PATH_CHARACTERS_MAX = 64;
 
 const shortText = text(1_024);
@@ -155,7 +161,7 @@ const confState = record({
   autoLeave: flag,
 });
 
-/** The head of a manifest, in a format that says with `config` who the members are. */
+/** Returns the schema of a manifest's head. `config` is the schema of the membership, which differs between formats. */
 function headWith(config: Schema<ConfigAt>) {
   return record({
     reducerVersion: whole(1, 1_000_000),
@@ -171,7 +177,7 @@ function headWith(config: Schema<ConfigAt>) {
 
 const headSchema = headWith(record({ index: wholeNumber, confState }));
 
-/** Format 1 knew voters alone, and no entry that made them so. It is read, never written. */
+/** Format 1 stored only the voters, without the index of the Raft configuration. It is read but never written. */
 const headSchema1 = headWith({
   encode: () => {
     throw new Error('writing manifest format 1 is not supported');

@@ -1,27 +1,28 @@
 /**
- * The port under the snapshot store: a sorted database of bytes under text keys.
+ * Declares the database that the snapshot store is built on: sorted string keys with byte values.
  *
- * LevelDB implements it for the daemon, and a simulated database for the simulator, so that one
- * store runs in both. It is as small as what the store uses.
+ * LevelDB implements it for the daemon and a simulated database implements it for the simulator, so both run the same
+ * store. It has only the operations that the store uses.
  *
- * Promise: a batch is applied completely or not at all. `batch` and `syncDirectory` document what a
- * crash may undo. Stored bytes may be damaged: the reader must verify them, because the database
- * does not.
+ * A batch is applied completely or not at all. `batch` and `syncDirectory` document what a crash may undo. The database
+ * does not verify stored bytes, so the caller must.
  */
 
-/** Both ends are left out. */
+/** A range of keys that excludes both ends. */
 export interface KeyRange {
   readonly gt: string;
   readonly lt: string;
-  /** From the last key to the first. */
+  /** If true, the keys are listed in descending order. */
   readonly reverse?: boolean;
 }
 
-/** What reading takes: the database of the daemon, or our own reader of its files for the tools. */
+/**
+ * The read-only operations. The daemon's database implements them, and so does our own LevelDB reader for the tools.
+ */
 export interface ReadableKeyValues {
-  /** Undefined when there is no such key. Rejects when its location cannot be read. */
+  /** Returns the value of `key`, or undefined if there is none. Rejects if the data cannot be read. */
   get(key: string): Promise<Uint8Array | undefined>;
-  /** The keys of a range in the order of their characters. */
+  /** Lists the keys of a range in character order. */
   keys(range: KeyRange): AsyncIterable<string>;
 }
 
@@ -30,23 +31,23 @@ export type KeyValueWrite =
   | { readonly type: 'del'; readonly key: string };
 
 export interface KeyValues extends ReadableKeyValues {
-  /** The name of this location in messages. */
+  /** The location of the database, for messages. */
   readonly place: string;
   /**
-   * Applies and syncs some writes, then replaces the note if one is given. Until `syncDirectory`, a power
-   * cut may take back the newest batches, each whole and the newest first.
+   * Applies and syncs `writes`, then replaces the note if one is given. Until `syncDirectory` is called, a power cut
+   * may undo the newest batches, each as a whole and the newest first.
    *
-   * The note is a short text beside the database. It shows when the newest values are gone, which a
-   * database may lose to one flipped bit without an error.
+   * The note is a short string stored beside the database. It reveals that the newest values are missing, because one
+   * flipped bit can make a database lose them without an error.
    */
   batch(writes: readonly KeyValueWrite[], note?: string): Promise<void>;
   /** Makes every earlier batch and note survive a power cut. */
   syncDirectory(): Promise<void>;
-  /** Null when there is no note; one that cannot be read is empty. */
+  /** Returns the note. Null if there is none, and an empty string if it cannot be read. */
   readNote(): Promise<string | null>;
-  /** Frees the space of deleted values; `from` and `to` are in the range. */
+  /** Frees the space of deleted values with keys from `from` to `to`, inclusive. */
   compact(from: string, to: string): Promise<void>;
-  /** Bytes on the disk, with those of deleted values until `compact`. */
+  /** Returns the size on disk, which includes deleted values until `compact` is called. */
   bytes(): Promise<number>;
   close(): Promise<void>;
 }

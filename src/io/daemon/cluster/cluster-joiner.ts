@@ -1,10 +1,9 @@
 /**
- * How a node finds its cluster: through addresses of the command line, through etcd, and through
- * stored addresses.
+ * Finds this node's cluster, using addresses from the command line, from etcd and from `node.json`.
  *
- * Promise: nothing here delays the rest of the daemon, and everything ends with the signal. A node
- * that is not admitted logs the reason and tries again: most reasons are temporary, and an operator
- * can fix the others on either side.
+ * The search does not delay the rest of the daemon, and stops when the abort signal fires. If a cluster rejects the
+ * node, the node logs the reason and tries again: most reasons are temporary, and an operator can fix the others on
+ * either side.
  */
 
 import type { EtcdDiscovery } from '../../discovery/etcd-discovery.ts';
@@ -20,13 +19,13 @@ import type { DaemonOptions } from '../options.ts';
 import { StartupError } from '../process/startup-error.ts';
 
 export interface ClusterJoinerOptions {
-  /** From `--join`. */
+  /** The addresses given with `--join`. */
   readonly join: readonly string[];
-  /** From `node.json`. */
+  /** The addresses of other members, as stored in `node.json`. */
   readonly remembered: readonly string[];
-  /** This node as others may reach it. */
+  /** Returns the id, name and advertised addresses of this node. */
   readonly self: () => JoinRequest;
-  /** Whether a cluster that this node creates has only shadows. */
+  /** Whether a cluster that this node creates is a shadow cluster, which sends no notifications. */
   readonly isShadow: boolean;
   /** See {@link DaemonOptions}. */
   readonly bootstrapExpect: DaemonOptions['bootstrapExpect'];
@@ -43,20 +42,22 @@ export interface ClusterJoinerModules {
 /** An address at which a member may listen. */
 interface Target {
   readonly address: string;
-  /** If only etcd has the address: the nodes that have announced it. Otherwise empty. */
+  /**
+   * The ids of the nodes that announced this address in etcd. Empty if the address is also known from another source.
+   */
   readonly nodeIds: readonly string[];
 }
 
 /** The time between two rounds of join requests. */
 const ROUND_MS = 500;
-/** How often the reason for which a node is not admitted is logged again. */
+/** How often the same reason for a rejected join request is logged again. */
 const REMIND_MS = 30_000;
 
 export class ClusterJoiner {
   readonly #options: ClusterJoinerOptions;
   readonly #modules: ClusterJoinerModules;
   readonly #limitedLog: LogLimiter;
-  /** The answer of a member of a later epoch. */
+  /** The message with which a member of a later epoch rejected this node, or null if no such member has answered. */
   #superseded: string | null = null;
 
   constructor(options: ClusterJoinerOptions, modules: ClusterJoinerModules) {
@@ -65,13 +66,13 @@ export class ClusterJoiner {
     this.#limitedLog = new LogLimiter(modules, REMIND_MS);
   }
 
-  /** A node without any address creates its own cluster. */
+  /** Whether this node knows no other address and does not use etcd. Such a node creates its own cluster. */
   get isAlone(): boolean {
     const { join, remembered } = this.#options;
     return join.length + remembered.length === 0 && this.#modules.discovery === null;
   }
 
-  /** For a node without data. Rejects with the reason of the signal. */
+  /** Finds the cluster that a node without data should join or create. If `signal` aborts, rejects with its reason. */
   async find(signal: AbortSignal): Promise<FoundCluster> {
     const { clock, discovery, peerList, random } = this.#modules;
     const newId = newClusterId(this.#options.isShadow, random.uuid());
@@ -89,7 +90,7 @@ export class ClusterJoiner {
     }
   }
 
-  /** The address of a member that knows a leader, of those that can be reached. */
+  /** Returns the address of any reachable member that knows a leader, or null if there is none. */
   async findReachableMember(): Promise<string | null> {
     const asked = (await this.#targets()).map(async ({ address, nodeIds }) => {
       const answer = await this.#modules.peerList.guard.askToJoin(address, nodeIds);
@@ -100,10 +101,11 @@ export class ClusterJoiner {
   }
 
   /**
-   * For a node with data: announces its present address to the others until there is a leader. Both
-   * sides may have new addresses since they were connected, and then only these requests reconnect
-   * them. Rejects with a {@link StartupError} when the cluster was recovered elsewhere: old members
-   * that found each other would form a second cluster, which would also notify.
+   * Sends the current address of a node that already has data to the other members, until the node knows a leader. Both
+   * sides may have changed their addresses since they were last connected, and then only these requests reconnect them.
+   *
+   * Rejects with a {@link StartupError} if the cluster was recovered elsewhere. Otherwise old members that found each
+   * other would form a second cluster, which would also send notifications.
    */
   async rejoin(node: Pick<Node, 'status'>, signal: AbortSignal): Promise<void> {
     while (node.status().leader === null && !signal.aborted) {
@@ -112,14 +114,15 @@ export class ClusterJoiner {
       const targets = await this.#targets(logged);
       if (targets.length > 0) await this.#askAll(targets);
       else if (this.isAlone) return;
-      // A node whose list is the wanted membership merges instead.
+      // If the peer list defines the desired membership, a superseded node merges into the recovered cluster instead of
+      // exiting.
       const merges = this.#modules.peerList.view()?.isWanted === true;
       if (this.#superseded !== null && !merges) throw new StartupError(this.#superseded);
       await pause(ROUND_MS, signal, this.#modules.clock).catch(() => undefined);
     }
   }
 
-  /** Keeps the entry of this node in etcd, and reports the other entries to the node. */
+  /** Keeps this node registered in etcd, and passes the addresses of the registered nodes to `node` as hints. */
   announce(
     node: Pick<Node, 'hint'>,
     { http, peer }: { readonly http: string; readonly peer: string },
@@ -133,7 +136,10 @@ export class ClusterJoiner {
     });
   }
 
-  /** Sets in etcd which cluster new nodes join: this one, if etcd names none or an older epoch. */
+  /**
+   * Records in etcd that new nodes should join `clusterId`, unless etcd already names a cluster. An older epoch of the
+   * same cluster is replaced.
+   */
   async register(clusterId: string, signal: AbortSignal): Promise<void> {
     const { discovery, logger } = this.#modules;
     if (discovery === null) return;
@@ -160,7 +166,7 @@ export class ClusterJoiner {
       }));
   }
 
-  /** The cluster that admits this node, or null when none does at present. */
+  /** Asks all `targets` to admit this node. Returns the id of the first cluster that does, or null if none does. */
   async #askAll(targets: readonly Target[]): Promise<string | null> {
     const { guard } = this.#modules.peerList;
     const asked = targets.map(async ({ address, nodeIds }) => {
@@ -170,7 +176,7 @@ export class ClusterJoiner {
       this.#logRejection(address, answer.code, answer.message);
       throw new Error(answer.message);
     });
-    // A list that names only this node leaves nobody to wait for.
+    // If the peer list names only this node, there is no other member to wait for.
     const waits = asked.length === 0 && this.#options.bootstrapExpect !== 'listed';
     if (waits) this.#logRejection('', 'retry', 'no members are registered yet');
     return Promise.any(asked).catch(() => null);

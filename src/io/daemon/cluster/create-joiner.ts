@@ -18,7 +18,7 @@ export interface JoinerModules {
   readonly transport: TcpTransport;
   readonly discovery: EtcdDiscovery | null;
   readonly logger: Logger;
-  /** The address of this node for others, once its ports are bound. */
+  /** Returns the advertised addresses of this node. They are valid once its ports are bound. */
   readonly addresses: () => { readonly http: string; readonly peer: string };
 }
 
@@ -46,7 +46,7 @@ export function createJoiner(
       expect: discovery === null ? bootstrapExpect : null,
       isOrder: listsOnlySelf,
       isShadow: shadow,
-      // `tocsin alertmanager` accepts a label that is too long for a survey.
+      // Truncate the label: `tocsin alertmanager` accepts labels that are too long for a survey message.
       label: clusterLabel.slice(0, LABEL_LENGTH_MAX).toWellFormed(),
       mergesInto: storage.merges.at(-1)?.into,
       self,

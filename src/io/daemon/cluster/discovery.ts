@@ -1,4 +1,4 @@
-/** Opens the discovery that the command line names. */
+/** Opens discovery through etcd, if the command line asks for it. */
 
 import { openEtcdDiscovery, type EtcdDiscovery } from '../../discovery/etcd-discovery.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
@@ -13,7 +13,7 @@ export interface DiscoveryModules {
   readonly cleanups: Cleanups;
 }
 
-/** Null without `--etcd`. Rejects with a {@link StartupError} when its value cannot be used. */
+/** Returns null without `--etcd`. Rejects with a {@link StartupError} if the value of the flag is invalid. */
 export async function openDiscovery(
   { cluster, etcd, etcdTls: tls }: Pick<DaemonOptions, 'cluster' | 'etcd' | 'etcdTls'>,
   { clock, logger, cleanups }: DiscoveryModules,

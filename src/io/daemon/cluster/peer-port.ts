@@ -1,4 +1,4 @@
-/** The protection of the peer port, and the warning about an unprotected one. */
+/** Checks that the peer port requires authentication, and words the error or warning if it does not. */
 
 import { isLoopback } from '../../net/addresses.ts';
 import type { LogFields } from '../../ports/system.ts';
@@ -10,12 +10,12 @@ const DANGER =
   'anyone who can reach it can read all alerts and the secrets of the configuration, forge alerts ' +
   'and silences, and stop the cluster';
 
-/** Whether other machines can reach a port without authentication. */
+/** Whether other machines can reach the peer port without authentication. */
 function isOpen({ clusterSecretFile, peer, peerTls }: PeerPort): boolean {
   return !isLoopback(peer.host) && clusterSecretFile === null && peerTls === null;
 }
 
-/** Why the node may not listen with these settings, or null. */
+/** Returns why the node must not listen with these settings, or null if it may. */
 export function problemOfPeerPort(port: PeerPort): string | null {
   if (!isOpen(port) || port.peerInsecure) return null;
   const { host, port: number } = port.peer;
@@ -26,7 +26,7 @@ export function problemOfPeerPort(port: PeerPort): string | null {
   );
 }
 
-/** The warning for a node that accepts members without authentication, or null. */
+/** Returns the warning to log if the node accepts members without authentication, otherwise null. */
 export function warningOfPeerPort(
   port: PeerPort,
 ): { readonly message: string; readonly fields: LogFields } | null {

@@ -1,7 +1,7 @@
 /**
- * The file of `--cluster-secret-file`: read at the start, at SIGHUP and when it changes.
+ * Reads the file of `--cluster-secret-file` at startup, on SIGHUP and whenever the file changes.
  *
- * Promise: a file that cannot be read, or holds no secret, changes nothing while the node runs.
+ * If the file becomes unreadable or holds no secret while the node runs, the node keeps its current secrets.
  */
 
 import { readFile, stat } from 'node:fs/promises';
@@ -13,7 +13,7 @@ import { parseSecrets, SECRETS_MAX } from '../../net/secret.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
 import { StartupError } from '../process/startup-error.ts';
 
-/** Rejects with a {@link StartupError} that names the flag. */
+/** Returns the secrets in `file`. Rejects with a {@link StartupError} that names the flag. */
 export async function readSecretFile(file: string): Promise<readonly string[]> {
   try {
     return secretsIn(await readFile(file));
@@ -25,8 +25,9 @@ export async function readSecretFile(file: string): Promise<readonly string[]> {
 }
 
 /**
- * Random bytes are a good secret, so no encoding is refused. Earlier releases read UTF-16 as UTF-8:
- * what they made of it stays accepted, so that members with one file still agree.
+ * Parses the secrets in a file of any encoding, because random bytes are a good secret. Earlier releases decoded a
+ * UTF-16 file as UTF-8. The secrets from that decoding are still accepted, so that old and new members with the same
+ * file can authenticate each other.
  */
 function secretsIn(bytes: Buffer): readonly string[] {
   const text = decodeText(bytes);
@@ -45,10 +46,7 @@ function secretsOrNone(text: string): readonly string[] {
   }
 }
 
-/**
- * Warns about each file of a secret that users other than its owner may read; `what` names the
- * secret.
- */
+/** Warns about each of `files` that users other than its owner can read. `what` names the secret in the warning. */
 export async function warnOfReaders(
   what: string,
   files: readonly string[],
@@ -57,7 +55,8 @@ export async function warnOfReaders(
   for (const file of files) {
     const found = await stat(file).catch(() => null);
     if (found === null || (found.mode & 0o077) === 0) continue;
-    // Another user, such as root, provides the file through its group or on a volume with `fsGroup`.
+    // Do not warn if another user, such as root, owns the file and shares it through its group or on a Kubernetes
+    // volume with `fsGroup`.
     const isProvided =
       (found.mode & 0o007) === 0 || (await sharedGroupOf(path.dirname(file))) === found.gid;
     if (isProvided && found.uid !== process.getuid?.()) continue;
@@ -68,10 +67,7 @@ export async function warnOfReaders(
   }
 }
 
-/**
- * The file is polled, because changes by a rename, on a network disk or in a container are not
- * always reported.
- */
+/** The file is polled, because file watching can miss a rename, or a change on a network disk or in a container. */
 const LOOK_EVERY_MS = 5_000;
 
 export interface SecretFileOptions {
@@ -95,7 +91,7 @@ export class SecretFile {
     this.#waitAndLook();
   }
 
-  /** Null once the file can be used again. */
+  /** The latest failure to read the file, or null if the latest read succeeded. */
   get failedReload(): FailedReload | null {
     return this.#failedReload;
   }

@@ -1,13 +1,10 @@
-/** Prevents connections between a shadow and clusters that send notifications. */
+/** Keeps shadow nodes, which send no notifications, out of normal clusters, and normal nodes out of shadow clusters. */
 
 import { isShadowCluster } from '../../node/cluster/cluster-id.ts';
 import type { DaemonOptions } from '../options.ts';
 import { StartupError } from '../process/startup-error.ts';
 
-/**
- * Shadows and other nodes are never members of one cluster. Throws a
- * {@link StartupError} when `--shadow` does not fit the cluster.
- */
+/** Throws a {@link StartupError} if `--shadow` is given for a normal cluster, or is missing for a shadow cluster. */
 export function checkShadow(
   clusterId: string,
   { dataDirectory, shadow }: Pick<DaemonOptions, 'dataDirectory' | 'shadow'>,

@@ -1,11 +1,11 @@
-/** The PEM files of the peer port, as they are named on the command line. */
+/** Reads the PEM files that the command line names for the peer port. */
 
 import { readFile } from 'node:fs/promises';
 import { textProblemLine, toUtf8 } from '../../lib/text/text.ts';
 import type { ClientTls, TlsOptions } from '../../net/certificates.ts';
 import { StartupError } from '../process/startup-error.ts';
 
-/** Paths. */
+/** The paths of the PEM files. */
 export interface TlsFiles {
   readonly certificate: string;
   readonly key: string;
@@ -38,7 +38,7 @@ export async function readTlsFiles(files: TlsFiles): Promise<TlsOptions> {
   };
 }
 
-/** OpenSSL skips the text around the blocks, whatever its encoding. */
+/** Reads a PEM file as UTF-8. The text around the PEM blocks may have any encoding, because OpenSSL skips it. */
 async function read(flag: string, file: string): Promise<Uint8Array> {
   const bytes = await readFile(file).catch((error: Error) => {
     throw new StartupError(`${flag} ${file} cannot be read: ${error.message}.`);

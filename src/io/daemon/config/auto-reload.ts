@@ -1,25 +1,28 @@
 /**
- * `--config-auto-reload`: reloads the configuration when its file, the sharding file or a rule file changes.
+ * Implements `--config-auto-reload`: reloads the configuration when its file, the sharding file or a Prometheus rule
+ * file changes.
  *
- * Promise: a file is reloaded only after it has stayed the same for one interval, and a change that
- * could not be applied is tried again. The file of the start is applied if the cluster has another
- * configuration: a member that starts without data would otherwise keep that of the cluster.
+ * A file is reloaded only after it has stayed the same for one polling interval, and a failed reload is retried. The
+ * file read at startup is also applied if the cluster has a different configuration. Otherwise a member that starts
+ * without data would keep the cluster's configuration.
  */
 
 import { stat } from 'node:fs/promises';
 import type { Clock } from '../../ports/system.ts';
 
-/** The file is polled, because a change behind a link or on a network disk is not always reported. */
+/** The file is polled, because file watching can miss a change behind a symbolic link or on a network disk. */
 export const POLL_MS = 2_000;
 export const RETRY_MS = 60_000;
 
-/** Differs when the file was written, replaced, removed, or a link leads elsewhere. */
+/** Returns a string that changes when `file` is written, replaced or removed, or when its link gets a new target. */
 export async function fileStamp(file: string): Promise<string> {
   const stats = await stat(file, { bigint: true }).catch(() => null);
   return stats === null ? 'missing' : `${stats.ino} ${stats.size} ${stats.mtimeNs}`;
 }
 
-/** The same for several files; it also differs when one is added or left out. */
+/**
+ * Like {@link fileStamp}, for several files. The stamp also changes when a file is added to or removed from `files`.
+ */
 export async function filesStamp(files: readonly string[]): Promise<string> {
   const stamps = await Promise.all(files.map(async (file) => `\n${file} ${await fileStamp(file)}`));
   return stamps.join('');
@@ -27,18 +30,18 @@ export async function filesStamp(files: readonly string[]): Promise<string> {
 
 export interface AutoReloadOptions {
   readonly file: string;
-  /** The sharding file, and the files that `rule_files` match now. */
+  /** Returns the paths of the sharding file and of the files that `rule_files` currently matches. */
   readonly otherFiles: () => Promise<readonly string[]>;
-  /** The stamp of the file from before it was first read, followed by the stamp of the other files. */
+  /** The stamp of `file`, taken before it was first read, followed by the stamp of the other files. */
   readonly stamp: string;
   readonly clock: Clock;
   readonly isReady: () => boolean;
-  /** Whether the cluster has the configuration that the file had at the start. */
+  /** Whether the cluster runs the configuration that the file held at startup. */
   readonly isApplied: () => boolean;
   readonly reload: () => Promise<{ readonly ok: boolean }>;
 }
 
-/** Returns the function that stops it. */
+/** Starts polling. Returns a function that stops it. */
 export function startAutoReload(options: AutoReloadOptions): () => void {
   const { clock, file, isApplied, isReady, otherFiles, reload } = options;
   let tried: string | null = null;

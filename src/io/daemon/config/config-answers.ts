@@ -1,4 +1,4 @@
-/** The work of the configuration thread. */
+/** Answers the requests that the configuration thread receives. */
 
 import { alertmanagerConfig } from '../../config/alertmanager-text.ts';
 import { writtenDefinitions } from '../../config/definitions/written.ts';
@@ -16,11 +16,11 @@ import {
 
 /** The answer to each kind of request. */
 export interface Answers {
-  /** The file and all that it names, as a reload applies it. */
+  /** The configuration file and all files that it refers to, ready for a reload to apply. */
   readonly read: ReadConfiguration<ConfigInParts>;
-  /** The text without its secrets. */
+  /** The text of the configuration with its secrets removed. */
   readonly redact: string;
-  /** The part that Alertmanager supports, without secrets. */
+  /** The part of the configuration that Alertmanager supports, with its secrets removed. */
   readonly alertmanager: string;
   readonly definitions: WrittenDefinitions;
   readonly global: GlobalSettings;

@@ -1,8 +1,9 @@
 /**
- * The configuration file while the daemon runs: its content at the start, and each reload.
+ * Manages the configuration file of a running daemon: reads it at startup, and applies each reload.
  *
- * Promise: the node announces the content that was last applied, and each refusal is logged and shown in the metrics and
- * the status. A file of the start that needs a newer reducer version is held back, and applied after the switch.
+ * The node announces the content that it last applied to the cluster. Each refusal is logged, and shown in the metrics
+ * and the status. If the file read at startup needs a newer reducer version than the cluster has, it is held back and
+ * applied once the cluster switches to that version.
  */
 
 import type { Actor } from '../../../commands/actor.ts';
@@ -45,35 +46,37 @@ export interface ConfigFileModules {
   readonly thread: Pick<ConfigThread, 'ask'>;
 }
 
-/** A reload waits for its node as long as a proposal waits for a leader. */
+/** How long a reload waits for the node to become ready. A proposal waits equally long for a leader. */
 const READY_TIMEOUT_MS = 10_000;
 const READY_LOOK_MS = 50;
 const NOT_READY =
   'this node is not ready: it is replaying its log or has no leader; retry the reload';
 
-/** Failures of a proposal that say nothing about the file. */
+/** The error codes of a proposal that do not mean that the file is invalid. */
 const TEMPORARY: readonly string[] = ['busy', 'stopping', 'not-leader', 'indeterminate'];
 
 const HELD_BACK =
   'this node runs with the configuration of the cluster, and applies its file when the upgrade is finalized';
 
-/** Entries with a configuration whose outcome is kept, for the reloads that wait for their answer. */
+/** How many outcomes of `config` entries are kept for reloads that still wait for their result. */
 const OUTCOMES_KEPT = 16;
 
 export class ConfigFile implements NodeConfiguration {
   readonly #options: ConfigurationOptions;
   readonly #modules: ConfigFileModules;
-  /** The content of the file at the start, or when a reload last applied it. */
+  /** The content of the file as read at startup, or as last applied by a reload. */
   #command: ApplyConfig;
-  /** Whether the file of the start is neither accepted nor replaced by a reload. */
+  /** True until the file read at startup is accepted, or is replaced by a reload. */
   #isStartOpen = true;
   #failedReload: FailedReload | null = null;
-  /** All reloads wait for the same promise, so that they keep their order. */
+  /**
+   * Settles when the node is ready or the wait times out. All reloads await this one promise, so they keep their order.
+   */
   #waiting: Promise<void> | null = null;
   readonly #details = new WeakMap<Config, ReadDetails>();
-  /** By log index. */
+  /** The outcomes of the latest `config` entries, by log index. */
   readonly #outcomes = new Map<number, Reloaded>();
-  /** The newest first. */
+  /** The parsed `global` sections of recent configuration texts, newest first. */
   #globals: readonly (readonly [source: string, global: Promise<GlobalSettings>])[] = [];
 
   private constructor(
@@ -94,16 +97,17 @@ export class ConfigFile implements NodeConfiguration {
     const config = await readConfiguration(options);
     if (!config.ok) throw new StartupError(config.message);
     for (const warning of config.warnings) modules.logger.warn('configuration', { warning });
-    // Not a failure while there is no leader, and not yet a success: the cluster may refuse it.
+    // Report no failure while the node waits for a leader. Report no time of success either, because the cluster may
+    // still refuse the file.
     modules.metrics.configReloaded(true, null);
-    // Now, while nothing waits for the event loop.
+    // Encode the configuration now, while nothing else needs the event loop.
     const encoded = keepEncoded(encodeConfig(config.command.config));
     const file = new ConfigFile({ ...config.command, config: encoded }, options, modules);
     file.#keep(file.#command, config.details);
     return file;
   }
 
-  /** The content of the file at the start, or when a reload last applied it. */
+  /** The content of the file as read at startup, or as last applied by a reload. */
   get config(): Config {
     return this.#command.config;
   }
@@ -112,19 +116,25 @@ export class ConfigFile implements NodeConfiguration {
     return this.#command.config.hostedGraphite?.prefix;
   }
 
-  /** Null once a later reload has succeeded. */
+  /** The latest failed reload, or null if a later reload has succeeded. */
   get failedReload(): FailedReload | null {
     return this.#failedReload;
   }
 
-  /** The sharding file, and the files that the `rule_files` of the content that was last applied match now. */
+  /**
+   * Returns the paths of the sharding file and of the files that currently match `rule_files` of the last applied
+   * configuration.
+   */
   async otherFiles(): Promise<readonly string[]> {
     const { file, shardingFile } = this.#options;
     const ruleFiles = await ruleFilePaths(this.#command.config, file);
     return shardingFile === undefined ? ruleFiles : [shardingFile, ...ruleFiles];
   }
 
-  /** `global` of a file. One that another member has applied is parsed once, in the thread. */
+  /**
+   * Returns the `global` section of the configuration text `source`. A text that another member applied is parsed once,
+   * in the configuration thread.
+   */
   globalOf(source: string): Promise<GlobalSettings> {
     const known = this.#globals.find(([text]) => text === source);
     if (known !== undefined) return known[1];
@@ -155,7 +165,7 @@ export class ConfigFile implements NodeConfiguration {
     this.#keepGlobal(source, Promise.resolve(details.global));
   }
 
-  /** Of the file that is applied, and of one that is about to be. */
+  /** Caches `global` for two files: the applied file, and a file that is about to be applied. */
   #keepGlobal(source: string, global: Promise<GlobalSettings>): void {
     const others = this.#globals.filter(([text]) => text !== source);
     this.#globals = [[source, global], ...others.slice(0, 1)];
@@ -169,7 +179,10 @@ export class ConfigFile implements NodeConfiguration {
     return commandFor(this.#command, state, announced);
   }
 
-  /** Whether the file of the start changes nothing more: the cluster has recorded it for this node, or it was refused. */
+  /**
+   * Whether the file read at startup can no longer change the cluster's configuration, because the cluster has recorded
+   * the file for this node, or the file was refused or replaced.
+   */
   isSettledIn(state: State, nodeId: string): boolean {
     const isRecorded = get(state.members, nodeId)?.configHash === this.hash(state);
     return isRecorded || !this.#isStartOpen || this.#failedReload !== null;
@@ -191,8 +204,9 @@ export class ConfigFile implements NodeConfiguration {
   }
 
   /**
-   * Called with each new entry and the state after it. Every member warns of the definitions that a file has replaced and
-   * of the overrides that it has stranded, however that file was applied.
+   * Called with each applied entry and the state after it. Every member logs the warnings, whichever member applied the
+   * file: about API definitions that the file replaced, and about on-call overrides whose schedule or person it
+   * removed.
    */
   applied({ batch, index, transitions }: AppliedEntry, state: State): void {
     if (!batch.commands.some(({ kind }) => kind === 'config')) return;
@@ -204,7 +218,7 @@ export class ConfigFile implements NodeConfiguration {
       ...strandedOverrideWarnings(state, batch.at),
     ];
     this.#warn(warnings);
-    // A change of a definition may have overtaken the file, and made it invalid.
+    // The fold may have ignored the file: a change of a definition that was committed first can make the file invalid.
     const [message] = transitions.flatMap((each) =>
       each.kind === 'ignored' && each.command === 'config' ? each.why : [],
     );
@@ -214,7 +228,9 @@ export class ConfigFile implements NodeConfiguration {
     if (this.#outcomes.size > OUTCOMES_KEPT) this.#outcomes.delete(oldest);
   }
 
-  /** Reads the file again and appends it; the timers of groups restart even if nothing changed. */
+  /**
+   * Reads the file again and proposes it to the cluster. The timers of alert groups restart even if nothing changed.
+   */
   async reload(
     node: Pick<NodeHandle, 'linearizableRead' | 'propose' | 'ready' | 'view'>,
     actor: Actor,
@@ -226,7 +242,8 @@ export class ConfigFile implements NodeConfiguration {
     }));
     this.#isStartOpen = false;
     if (!config.ok) return this.#refuse(config.message);
-    // The state decides which fields every member can read, and whether the new groups fit: an old one is wrong about both.
+    // Catch up with the leader first. The state determines which fields every member can read and whether the new
+    // groups fit, and a stale state could be wrong about both.
     if (!node.ready()) this.#waiting ??= this.#waitFor(node);
     if (this.#waiting !== null) await this.#waiting;
     if (!node.ready() || (await node.linearizableRead()) !== null) {
@@ -235,7 +252,8 @@ export class ConfigFile implements NodeConfiguration {
     const { state } = node.view();
     const tooNew = versionRefusal(config.command, this.#command, state);
     if (tooNew !== null) {
-      // The file of the start is still applied after the switch, which ends the failure.
+      // If the file read at startup is held back, it is still applied when the reducer version switches. That clears
+      // this failure.
       this.#isStartOpen = heldBackBy(this.#command, state).length > 0;
       return this.#refuse(tooNew);
     }

@@ -1,8 +1,9 @@
 /**
- * A configuration on its way from the thread that reads it. One message with all its objects would hold the event loop
- * of the node for up to 400 ms, and to encode them would take as long again.
+ * Transfers a configuration from the thread that reads it to the main thread, in small parts. Receiving all its objects
+ * in one message would block the event loop for up to 400 ms, and encoding them would take as long again.
  *
- * Promise: the node gets the command that its bytes decode to, in short steps, and does not encode the model again.
+ * The main thread rebuilds the command with frequent yields. The result equals what the command's encoded bytes decode
+ * to. Those bytes are transferred too, so the model is not encoded a second time.
  */
 
 import { deserialize, serialize } from 'node:v8';
@@ -10,13 +11,13 @@ import type { ApplyConfig, Config, Route } from '../../../commands/config.ts';
 import { encodeConfig, keepEncoded, type EncodedConfig } from '../../../log/codec.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 
-/** About two milliseconds of work. */
+/** Deserializing this many items takes about two milliseconds. */
 const ITEMS_PER_PART = 256;
 
-/** A list, of which each part is serialized. */
+/** A list, cut into parts that are serialized separately. */
 type Parts = readonly Uint8Array[];
 
-/** Without its children. They follow it in the list, and name its place there. */
+/** A route without its children. The children follow it in the list, and hold its index in `parent`. */
 interface ListedRoute {
   readonly route: Route;
   readonly parent: number;
@@ -25,7 +26,7 @@ interface ListedRoute {
 export interface ConfigInParts {
   readonly command: Omit<ApplyConfig, 'config'>;
   readonly fields: EncodedConfig['fields'];
-  /** The fields that are no lists, such as durations. */
+  /** The fields that are not lists, such as durations. */
   readonly values: Readonly<Record<string, unknown>>;
   readonly routes: Parts;
   readonly lists: readonly (readonly [name: string, items: Parts])[];
@@ -58,7 +59,7 @@ export function* fromParts(parts: ConfigInParts): Steps<ApplyConfig> {
   return { ...command, config: keepEncoded({ config, fields }) };
 }
 
-/** The schema bounds the depth of the tree. */
+/** Flattens the routing tree into `all`. The recursion is safe because the schema limits the depth of the tree. */
 function listed(route: Route, parent: number, all: ListedRoute[]): readonly ListedRoute[] {
   const place = all.push({ route: { ...route, routes: [] }, parent }) - 1;
   for (const child of route.routes) listed(child, place, all);

@@ -1,10 +1,9 @@
 /**
- * Reads configurations in a thread of its own: a file of a thousand receivers takes seconds to
- * parse, and a leader that is busy for so long loses its leadership.
+ * Reads configurations in a worker thread. A file with a thousand receivers takes seconds to parse, and a leader that
+ * blocks for that long loses its leadership.
  *
- * Promise: one request at a time; requests that are the same and wait share an answer; a thread that
- * fails rejects its request and has no effect on the next one. The thread ends after a while
- * without requests.
+ * The thread handles one request at a time, and equal requests that are waiting share one answer. If the thread fails,
+ * only the current request is rejected. The thread exits when it has been idle for a while.
  */
 
 import { Worker } from 'node:worker_threads';
@@ -18,7 +17,7 @@ import {
 } from './config-answers.ts';
 
 export const CONFIG_THREAD_LIMITS = {
-  /** Megabytes of its heap: some twenty times what the largest configuration needs. */
+  /** The heap limit of the thread in megabytes: about twenty times what the largest configuration needs. */
   heapMb: 1_024,
   /** The thread is ended after this time without a request. */
   idleMs: 10_000,
@@ -39,15 +38,18 @@ export class ConfigThread {
   #thread: Worker | null = null;
   #stopIdling: () => void = () => undefined;
 
-  /** `program` is the file of the thread. With null there is no thread, and requests hold the event loop. */
+  /**
+   * `program` is the script that the thread runs. If it is null, requests run on the main thread and block the event
+   * loop.
+   */
   constructor(program: URL | null, clock: Pick<Clock, 'after'>) {
     this.#program = program;
     this.#clock = clock;
   }
 
-  /** Rejects when the thread fails. */
+  /** Sends a request to the thread and returns its answer. Rejects if the thread fails. */
   ask<Kind extends keyof Answers>(kind: Kind, about: Subjects[Kind]): Promise<Answers[Kind]> {
-    // One that is already being answered may have read the file before it was changed.
+    // Share the answer only with a waiting request. The running request may have read the file before it changed.
     const same = this.#waiting.find(
       ({ request }) => request.kind === kind && request.about === about,
     );
@@ -104,7 +106,7 @@ export class ConfigThread {
     return thread;
   }
 
-  /** A request that comes before the thread has ended gets another one. */
+  /** Terminates the thread. A request that arrives while the thread is still exiting starts a new thread. */
   #dropThread(): void {
     const thread = this.#thread;
     this.#thread = null;

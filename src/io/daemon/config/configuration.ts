@@ -1,7 +1,7 @@
 /**
- * The configuration file of this process: reads it, and compares it with what the log has applied.
+ * Reads the configuration file of this process, and compares it with the configuration in the log.
  *
- * Promise: a file with a problem changes nothing, and every problem is named with its place.
+ * An invalid file changes nothing, and every problem is reported with its position in the file.
  */
 
 import { createHash } from 'node:crypto';
@@ -27,7 +27,7 @@ export interface ConfigurationOptions {
   readonly environment: Environment;
 }
 
-/** What the definitions of the API need of a file, and its command does not have. */
+/** The parts of a file that are needed to validate API definitions, but are not included in the `config` command. */
 export interface ReadDetails {
   readonly global: GlobalSettings;
   readonly masked: readonly MaskedSecret[];
@@ -54,8 +54,9 @@ export async function readConfiguration(options: ConfigurationOptions): Promise<
 }
 
 /**
- * A configuration that every member can read: empty annotations, and settings that earlier releases
- * ignore, are left out until the upgrade is finalized. A new cluster has no such member.
+ * Returns `command` in a form that every member can read. Until an upgrade is finalized, empty annotations and the
+ * settings that earlier releases ignore are left out. A new cluster has no older members, so nothing is left out for
+ * it.
  */
 export function asReadBy(command: ApplyConfig, state: State): ApplyConfig {
   const readable = withoutIgnored(command, state);
@@ -71,8 +72,8 @@ function withoutEmptyAnnotations(command: ApplyConfig): ApplyConfig {
 }
 
 /**
- * The command by which a node applies its file; null where the log has it. `announced` is the hash that
- * the log has of the node's file.
+ * Returns the command that applies this node's `file`, or null if there is nothing to apply now. `announced` is the
+ * hash that the log holds for this node's file.
  */
 export function commandFor(
   file: ApplyConfig,
@@ -82,8 +83,8 @@ export function commandFor(
   const said = asReadBy(file, state);
   if (heldBackBy(file, state).length > 0 || isApplied(said, state)) return null;
   if (state.config === null) return said;
-  // If the file has not changed and only some of its fields are new to the cluster, a reload on
-  // another member may have replaced it: then it is not applied again.
+  // The file may be unchanged, with a new hash only because the cluster now supports more of its fields. If a reload on
+  // another member has replaced the file meanwhile, do not apply it again.
   const form = earlierForms(file, state).find(({ command }) => hashOf(command) === announced);
   if (form === undefined) return said;
   const applied = form.ignored.reduce(withoutRule<ApplyConfig>, fileCommandOf(state.config));
@@ -91,15 +92,16 @@ export function commandFor(
   return hash === announced || hash === hashOf(withoutEmptyAnnotations(form.command)) ? said : null;
 }
 
-/** Whether a configuration is byte for byte the one that the log has applied. */
+/** Whether `command` is byte for byte the configuration that the cluster has applied. */
 function isApplied(command: ApplyConfig, { config }: State): boolean {
   return config !== null && hashOf(fileCommandOf(config)) === hashOf(command);
 }
 
 /**
- * Hex SHA-256 of the content of a file: equal for equal configurations. Newer fields count
- * from when they can be applied, and a file that is held back has another hash until then, so that
- * each member applies its file when the upgrade is finalized.
+ * Returns the SHA-256 of a file's content in hex. Equal configurations have equal hashes.
+ *
+ * Newer fields enter the hash only once the cluster can apply them, and a file that is held back has a different hash
+ * until then. So the hash changes when the upgrade is finalized, which makes each member apply its file.
  */
 export function configHash(file: ApplyConfig, state: State): string {
   const hash = hashOf(withoutIgnored(file, state));
@@ -107,7 +109,7 @@ export function configHash(file: ApplyConfig, state: State): string {
   return createHash('sha256').update(`held back ${hash}`).digest('hex');
 }
 
-/** The node asks with every tick, and a file may be long. */
+/** Caches the hashes, because the node asks for one on every tick and a file may be long. */
 const hashes = new WeakMap<ApplyConfig, string>();
 
 function hashOf(command: ApplyConfig): string {

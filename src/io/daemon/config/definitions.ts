@@ -1,8 +1,9 @@
 /**
- * Changes of the definitions that the API owns: from a plan to a committed command.
+ * Changes the definitions that the API owns: runs the caller's plan, validates the result and commits a `define`
+ * command.
  *
- * Promise: a command names the versions that it was planned with, so it never overwrites a change that its plan did not
- * see. It plans with the state of this node, so the caller must be the leader or have caught up with it.
+ * The command carries the versions that the plan saw, so it never overwrites a concurrent change. The plan runs on this
+ * node's state, so the node must be the leader or have caught up with the leader.
  */
 
 import type { Actor } from '../../../commands/actor.ts';
@@ -45,10 +46,13 @@ import type { Clock, Random } from '../../ports/system.ts';
 import type { GlobalSettings } from '../../schema/global.ts';
 import { definitionRefusal } from './versioned-settings.ts';
 
-/** Far below the requests whose outcome the fold remembers for all members. */
+/**
+ * The most changes in progress at once. This is far below the number of requests whose outcome the fold remembers,
+ * which all members share.
+ */
 const OPEN_MAX = 16;
 const WAITING_MAX = 1_024;
-/** Each further attempt means that another member has changed the same name. */
+/** How often a change is attempted. A retry is only needed when another member has changed the same definition. */
 const ATTEMPTS_MAX = 32;
 
 export interface DefinitionsModules {
@@ -56,7 +60,7 @@ export interface DefinitionsModules {
   readonly clock: Clock;
   readonly random: Pick<Random, 'uuid'>;
   readonly classicNames: boolean;
-  /** `global` of the file with this text. Rejects if this member cannot read it. */
+  /** Returns the `global` section of the configuration text `source`. Rejects if this member cannot read it. */
   readonly globalOf: (source: string) => Promise<GlobalSettings>;
 }
 
@@ -73,7 +77,10 @@ export class DefinitionChanges implements Definitions {
   readonly #modules: DefinitionsModules;
   readonly #waiting: (() => void)[] = [];
   #open = 0;
-  /** The end of the attempt that changes each key: a second one would be refused by the fold. */
+  /**
+   * For each definition key, a promise that settles when the attempt to change it ends. Other changes of that key wait,
+   * because the fold would refuse them.
+   */
   readonly #busy = new Map<string, Promise<unknown>>();
 
   constructor(modules: DefinitionsModules) {
@@ -109,7 +116,7 @@ export class DefinitionChanges implements Definitions {
     return { ok: false, code: 'busy', message: 'other changes keep coming between' };
   }
 
-  /** Null if the fold ignored the command. */
+  /** Plans and commits the change once. Returns null if the fold ignored the command, so the caller should retry. */
   async #attempt<Own>(
     plan: Plan<Own>,
     actor: Actor,
@@ -171,7 +178,7 @@ export class DefinitionChanges implements Definitions {
     if (state.config === null) {
       return { ok: false, code: 'not-ready', message: 'the cluster has no configuration yet' };
     }
-    // An owner or a version that does not fit is reported before a mistake in the body.
+    // Report a wrong owner or a version conflict before any mistake in the request body.
     const file = fileConfigOf(state.config.command.config);
     for (const each of wanted) {
       const { expected = versionOf(state, each), kind, name } = each;
@@ -249,7 +256,10 @@ function* readChanges(
 
 const receiversByName = new WeakMap<readonly Receiver[], ReadonlyMap<string, Receiver>>();
 
-/** The model of a receiver also depends on `global`. */
+/**
+ * Whether the applied configuration has exactly this `receiver`. Comparing texts is not enough, because the model of a
+ * receiver also depends on `global`.
+ */
 function isApplied({ config }: State, receiver: Receiver | undefined): boolean {
   const all = config?.command.config.receivers ?? [];
   const byName = receiversByName.get(all) ?? new Map(all.map((each) => [each.name, each]));

@@ -1,4 +1,7 @@
-/** What only the reader of a file can tell about its effect on the definitions of the API. */
+/**
+ * Refuses a configuration file that would break definitions of the API. The fold cannot make these checks, because only
+ * the node that read the file has the details.
+ */
 
 import type { ApplyConfig } from '../../../commands/config.ts';
 import { definitionKey, singular } from '../../../commands/definitions.ts';
@@ -11,7 +14,11 @@ import { readDefinition } from '../../config/definitions/read.ts';
 import { problemText } from '../../config/problems.ts';
 import type { ReadDetails } from './configuration.ts';
 
-/** An export has `<secret>` for each secret, and the API's copy is gone once the file has the name. */
+/**
+ * Refuses a file in which the placeholder `<secret>` would replace a real secret of an API definition. An export
+ * contains that placeholder, and the API's definition is dropped once the file defines the same name. Returns null if
+ * there is no such case.
+ */
 export function refusalOfMasks({ masked }: ReadDetails, state: State): string | null {
   const lines = masked.flatMap(({ kind, name, problem }) => {
     if (get(state.definitions, definitionKey(kind, name)) === undefined) return [];
@@ -21,7 +28,10 @@ export function refusalOfMasks({ masked }: ReadDetails, state: State): string | 
   return lines.length === 0 ? null : lines.join('\n');
 }
 
-/** Names the first receiver of the API that needs something of `global` which the file no longer has. */
+/**
+ * Returns a refusal that names the first API receiver that needs a `global` setting which the file no longer has.
+ * Returns null if there is none.
+ */
 export function* refusalOfGlobal(
   file: ApplyConfig,
   { global }: ReadDetails,

@@ -1,7 +1,7 @@
 /**
- * Keeps the receivers of the API in step with `global` of the applied file.
+ * Updates the receivers of the API when the `global` section of the configuration file changes.
  *
- * Promise: soon after a reload or an election, the leader appends each receiver that the new `global` changes.
+ * Soon after a reload or an election, the leader appends a new version of each receiver that the change affects.
  */
 
 import { actorOf } from '../../../commands/actor.ts';
@@ -20,7 +20,7 @@ interface Modules extends Pick<DefinitionsModules, 'clock' | 'random'> {
   readonly logger: Logger;
 }
 
-/** Few enough for an entry, even if each has the longest text. */
+/** This many receivers fit into one entry, even if each has the longest allowed text. */
 const RECEIVERS_PER_COMMAND = 16;
 const RETRY_MS = 1_000;
 
@@ -39,7 +39,7 @@ export function startDefinitions(
     const { command, index } = config;
     if (seen.parsed !== index && node.ready()) {
       seen.parsed = index;
-      // Now, so that no request waits for it.
+      // Parse `global` now, so that no request has to wait for it later.
       globalOf(command.source).catch(() => undefined);
     }
     if (seen.followed === index || !node.isServing()) return;
@@ -62,7 +62,10 @@ export function startDefinitions(
   return { definitions, stop };
 }
 
-/** False if it must be tried again. */
+/**
+ * Reads all API receivers again with the current `global`, and commits those that changed. Returns false if it must be
+ * retried.
+ */
 async function follow(
   definitions: Definitions,
   { clock, logger, node }: Modules,
@@ -83,7 +86,7 @@ async function follow(
     return true;
   };
   for (let first = 0; first < names.length; first += RECEIVERS_PER_COMMAND) {
-    // Without a difference nothing else waits for the event loop.
+    // Yield to the event loop here, because the rest of the loop does not yield if no receiver changed.
     await new Promise<void>((resolve) => clock.after(0, resolve));
     if (!node.isServing()) return false;
     if (!(await readAgain(names.slice(first, first + RECEIVERS_PER_COMMAND)))) return false;

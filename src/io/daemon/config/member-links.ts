@@ -1,6 +1,6 @@
 /**
- * The warning that a member of a cluster has no `--external-url`. The links in messages then lead to the member that
- * sent them, and stop working when that member is down.
+ * Warns if a member of a cluster has no `--external-url`. The links in notifications then lead to the member that sent
+ * them, and stop working while that member is down.
  */
 
 import type { Config } from '../../../commands/config.ts';
@@ -19,8 +19,8 @@ interface Modules {
 }
 
 /**
- * Warns once. That is at the start if the flags name a cluster and `file` gives people links; otherwise it is when a
- * second member joins, or when a reload adds the links.
+ * Warns at most once. The warning comes at startup if the flags name a cluster and `file` makes notifications carry
+ * acknowledgement links. Otherwise it comes when a second member joins, or when a reload adds such links.
  */
 export function warnOfMemberLinks(
   options: Pick<

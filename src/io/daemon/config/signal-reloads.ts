@@ -1,8 +1,9 @@
 /**
- * Reloads that SIGHUP asks for. Nobody waits for their answer, so nobody would repeat a reload that is refused as too early.
+ * Reloads the configuration on SIGHUP.
  *
- * Promise: a signal that comes while the daemon starts, or while the node has no leader, takes effect as soon as it can.
- * Signals that wait together cause one reload.
+ * A signal gets no answer, so nobody would retry a reload that is refused because the node is not ready. Therefore a
+ * signal that arrives during startup, or while the node has no leader, takes effect as soon as possible. Several
+ * waiting signals cause one reload.
  */
 
 import { pause } from '../../lib/time/within.ts';
@@ -11,7 +12,10 @@ import type { Clock, Logger } from '../../ports/system.ts';
 const READY_LOOK_MS = 50;
 
 export interface ReloadTargets {
-  /** Reloads the files that only this node uses. They need no leader, and finding a leader may need them. */
+  /**
+   * Reloads the files that only this node uses. This does not wait for a leader, because the node may need these files
+   * to reach one.
+   */
   readonly reloadOwnFiles: () => unknown;
   readonly isReady: () => boolean;
   readonly reloadConfiguration: () => unknown;
@@ -30,7 +34,7 @@ export class SignalReloads {
   #cameBeforeStart = false;
   #isWaiting = false;
 
-  /** Create it before the first file is read, because a signal after that may be about a newer content. */
+  /** Create this object before the first file is read, because any later signal may announce newer content. */
   constructor(signals: EventTarget, modules: SignalReloadsModules) {
     this.#modules = modules;
     signals.addEventListener('reload', () => this.#reload(), { signal: modules.signal });

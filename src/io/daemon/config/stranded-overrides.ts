@@ -1,11 +1,11 @@
-/** The warnings about overrides that have not ended, and whose schedule or person is missing from the configuration. */
+/** Warns about current and future on-call overrides whose schedule or person is missing from the configuration. */
 
 import { routingOf } from '../../../projections/match/routing.ts';
 import { directoryOf } from '../../../projections/on-call/directory.ts';
 import type { State } from '../../../projections/state.ts';
 import { entries } from '../../../projections/store/table.ts';
 
-/** The overrides that get a warning of their own. */
+/** The most overrides that get a separate warning. One further warning counts the rest. */
 const NAMED_MAX = 20;
 
 export function strandedOverrideWarnings(state: State, now: number): readonly string[] {

@@ -1,9 +1,9 @@
 /**
- * Settings of a configuration that need a newer reducer version than the cluster has: the rules of
- * `rules.ts` with a `setting`.
+ * Handles configuration settings that need a newer reducer version than the cluster runs. They belong to the fold rules
+ * in `rules.ts` that have a `setting`.
  *
- * Promise: such a setting is never applied before the switch, and never dropped in silence. A file
- * with settings that the earlier release ignored keeps working without them.
+ * Such a setting is never applied before the cluster switches to that version, and is never dropped silently. If the
+ * earlier release ignored the setting, a file that has it keeps working without it.
  */
 
 import type { ApplyConfig } from '../../../commands/config.ts';
@@ -31,14 +31,17 @@ const SETTINGS: readonly Setting[] = Object.entries<RuleDefinition>(RULES).flatM
     setting === undefined ? [] : [{ ...definition, rule: rule as Rule, setting }],
 );
 
-/** A configuration without the ignored settings of some versions. */
+/** A configuration with the settings removed that a given reducer version ignores. */
 interface Form {
   readonly command: ApplyConfig;
-  /** The rules whose fields are left out. */
+  /** The fold rules whose fields are left out. */
   readonly ignored: readonly RuleDefinition[];
 }
 
-/** The node asks with every tick; its hashes are kept by object, so the forms must stay the same. */
+/**
+ * Caches the forms of each configuration. The node asks on every tick, and hashes are cached by object identity, so
+ * each call must return the same objects.
+ */
 const known = new WeakMap<
   ApplyConfig,
   { readonly used: readonly Setting[]; readonly forms: Map<number, Form> }
@@ -52,7 +55,10 @@ function knownOf(command: ApplyConfig): NonNullable<ReturnType<typeof known.get>
   return found;
 }
 
-/** A state without a configuration is that of a new cluster, which gets the newest version. */
+/**
+ * Returns the settings of `command` that the cluster does not support yet. A state without a configuration belongs to a
+ * new cluster, which starts at the newest version and supports them all.
+ */
 function missingSettings(command: ApplyConfig, state: State): readonly Setting[] {
   if (state.config === null) return [];
   return knownOf(command).used.filter(({ rule }) => !hasRule(state, rule));
@@ -68,12 +74,12 @@ function formAt(command: ApplyConfig, version: number): Form {
   return form;
 }
 
-/** A configuration without the settings that the cluster still ignores. */
+/** Returns `command` without the settings that the cluster still ignores. */
 export function withoutIgnored(command: ApplyConfig, state: State): ApplyConfig {
   return state.config === null ? command : formAt(command, state.reducers.version).command;
 }
 
-/** What a configuration was to the cluster before each of its ignored settings took effect. */
+/** Returns the forms in which the cluster saw `command` before each of its formerly ignored settings took effect. */
 export function earlierForms(command: ApplyConfig, state: State): readonly Form[] {
   return knownOf(command)
     .used.filter(({ rule, wasIgnored }) => wasIgnored && hasRule(state, rule))
@@ -84,13 +90,16 @@ function sentences(settings: readonly Setting[], state: State): readonly string[
   return settings.flatMap(({ rule, setting }) => ruleRefusal(state, rule, setting) ?? []);
 }
 
-/** Why a configuration cannot be applied at all before the switch; empty if it can. */
+/**
+ * Returns the reasons why `command` cannot be applied at all until the reducer version switches. Empty if it can be
+ * applied.
+ */
 export function heldBackBy(command: ApplyConfig, state: State): readonly string[] {
   const settings = missingSettings(command, state).filter(({ wasIgnored }) => !wasIgnored);
   return sentences(settings, state);
 }
 
-/** Why a change of definitions is refused before the switch, or null. */
+/** Returns why `changes` are refused until the reducer version switches, or null if they are allowed. */
 export function definitionRefusal(
   changes: readonly DefinitionChange[],
   state: State,
@@ -101,7 +110,10 @@ export function definitionRefusal(
   return heldBackBy({ ...command, kind: 'config', config }, state).join('\n') || null;
 }
 
-/** Why a reload is refused, or null. An ignored setting may stay if the file had it `before`. */
+/**
+ * Returns why a reload is refused at the current reducer version, or null if it is allowed. A setting that is merely
+ * ignored may stay if the previous file, `before`, had it too.
+ */
 export function versionRefusal(
   command: ApplyConfig,
   before: ApplyConfig,

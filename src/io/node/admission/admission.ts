@@ -1,12 +1,12 @@
 /**
- * Admission control: the path of all input from the node to the proposer.
+ * Admission control. All input passes through these stages on its way from the node to the proposer:
  *
  *     commands: shed → table limits → growth check, for a configuration or a definition → proposer
  *     readings: shed → series limit → waiting names → memory reservation → proposer
  *
- * Promise: a limit refuses only new rows, never known ones, so a firing alert is refreshed and a known
- * series is evaluated however many new ones arrive. Refused input is counted under the name of its
- * limit, and its answer has that name.
+ * A limit refuses only new rows, never updates of existing rows. So a firing alert is refreshed and a known series is
+ * evaluated, however many new alerts and series arrive. Refused input is counted under the name of its limit, and the
+ * answer names that limit.
  */
 
 import type { Command } from '../../../commands/command.ts';
@@ -23,15 +23,18 @@ import { refusalOfIgnored, refusalOfReload } from './reloads.ts';
 import { createTableLimits, type TableLimit } from './table-limits.ts';
 
 export interface AdmissionModules {
-  /** Whether the history exceeds its limit and is being deleted. */
+  /** Whether the history exceeds its size limit and old parts are being deleted. */
   readonly isCutting: () => boolean;
-  /** Takes admitted commands. */
+  /** Proposes admitted commands. */
   readonly append: (commands: readonly Command[]) => Promise<Proposed>;
-  /** Takes admitted readings. */
+  /** Queues admitted readings. */
   readonly offer: (readings: Observe, lost: OnReadingsLost) => boolean;
 }
 
-/** Only readings are refused: later ones replace them, and nothing replaces an alert. */
+/**
+ * The refusal while the history is over its limit. Only readings are refused, because later readings replace them,
+ * whereas nothing replaces a lost alert.
+ */
 const OVER_RETENTION: Refusal = {
   ok: false,
   code: 'busy',
@@ -39,7 +42,10 @@ const OVER_RETENTION: Refusal = {
     'retention limit exceeded; readings are rejected until old segments are deleted (--retention)',
 };
 
-/** The longest delay of alerts while history is deleted or the heap is measured; it slows their senders down. */
+/**
+ * The longest time that pushed alerts are held while history is deleted or the heap is measured. The delay slows down
+ * their senders.
+ */
 const HELD_MS_MAX = 800;
 const HELD_CHECK_MS = 20;
 
@@ -47,9 +53,12 @@ export class Admission {
   readonly #context: AdmissionContext;
   readonly #modules: AdmissionModules;
   readonly #limits = createTableLimits();
-  /** All alerts wait for the same promise, so that they keep their order. */
+  /** Settles when the hold ends. All held alerts await this one promise, so they keep their order. */
   #held: Promise<void> | null = null;
-  /** Each reload waits for the one before, because their estimates take different times. */
+  /**
+   * Each reload waits for the previous reload. Estimating their growth takes varying time, which could otherwise
+   * reorder them.
+   */
   #lastReload: Promise<unknown> = Promise.resolve();
 
   constructor(context: AdmissionContext, modules: AdmissionModules) {
@@ -57,7 +66,10 @@ export class Admission {
     this.#modules = modules;
   }
 
-  /** Appends the accepted part; if that is not all, the answer is the refusal of the rest. */
+  /**
+   * Proposes the part of `commands` that is within the limits. If anything was left out, the result is the refusal of
+   * that part.
+   */
   async admit(commands: readonly Command[]): Promise<Proposed> {
     if (commands.some(({ kind }) => kind === 'alerts')) {
       if (this.#mustHold()) this.#held ??= this.#hold();
@@ -82,7 +94,10 @@ export class Admission {
     return refusal ?? admitted.flatMap((each) => byFold(each) ?? [])[0] ?? result;
   }
 
-  /** Passes on readings whose sender does not wait; false if none is accepted. `lost` reports the refused ones. */
+  /**
+   * Admits readings for which no caller waits. Returns false if none is accepted. Refused readings are reported to
+   * `lost`.
+   */
   admitReadings(readings: Observe, lost: OnReadingsLost): boolean {
     const { isCutting, offer } = this.#modules;
     const count = readings.ids.length;
@@ -101,7 +116,10 @@ export class Admission {
     return isAccepted;
   }
 
-  /** Refuses and counts `count` inputs if this node accepts none; otherwise returns null. */
+  /**
+   * If memory is so low that this node accepts no input, counts `count` inputs as refused and returns the refusal.
+   * Otherwise returns null.
+   */
   shed(count: number): Refusal | null {
     if (this.#context.budget.pressure !== 'critical') return null;
     const message = 'this node is low on memory and rejects all input';
@@ -118,7 +136,7 @@ export class Admission {
     return refusal === null ? limit.reserve(command, this.#context) : { command: null, refusal };
   }
 
-  /** Appends all commands, or none if their configuration is refused. */
+  /** Proposes all `commands`, or none of them if `config` is refused. */
   #reload(config: ApplyConfig, commands: readonly Command[]): Promise<Proposed> {
     const result = this.#lastReload.then(async () => {
       const refusal = await refusalOfReload(config, this.#context);

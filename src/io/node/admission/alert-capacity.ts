@@ -1,9 +1,9 @@
 /**
- * Tells the fold how many alerts and groups fit into the heaps, and logs while alerts of checks are deferred
- * (docs/adr/0041). One entry can fire all series, so the capacity must be in the log before they breach.
+ * Tells the fold how many alerts and groups fit into the members' heaps, and logs while alerts of checks are deferred
+ * (docs/adr/0041). A single entry can make all series fire, so the capacity must be in the log before they breach.
  *
- * Promise: alerts of checks get half of the memory that is free for them, and none while new pushed alerts are refused
- * for memory. So they do not fill the heap to the point where the readings that end them are refused.
+ * Alerts of checks get half of the memory that is free for them, and none while new pushed alerts are refused for lack
+ * of memory. So they cannot fill the heap so far that the readings that would resolve them are refused.
  */
 
 import type { Command } from '../../../commands/command.ts';
@@ -21,7 +21,7 @@ import type { Proposed } from '../../ports/ingest.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
 import type { MemoryBudget } from './memory-budget.ts';
 
-/** One command grants only this share of the free memory, because a heap report can be seconds old. */
+/** One `room` command grants only this share of the free memory, because a heap report can be seconds old. */
 const GRANTED_SHARE = 0.25;
 const DEFERRED = 'alerts of checks are deferred';
 const FULL = 'no capacity: new alerts of checks, heartbeats and rules are deferred';
@@ -51,13 +51,13 @@ export class AlertCapacity {
     this.#limiter = new LogLimiter(modules);
   }
 
-  /** Called with each tick of a leader. */
+  /** Called on every tick while this node leads. */
   tick(): void {
     const state = this.#modules.state();
     if (!hasRule(state, 'deferrals')) return;
     this.#log(state);
     const hasPlainChecks = (state.config?.command.config.checks.length ?? 0) > 0;
-    // A capacity that was set outlasts the checks.
+    // Once a capacity is in the state, keep updating it even after all checks are removed.
     const isNeeded = hasPlainChecks || hasOtherSources(state) || state.facts.room !== undefined;
     if (this.#isProposing || !isNeeded) return;
     const freeBytes = this.#modules.budget.freeBytes();
@@ -68,7 +68,7 @@ export class AlertCapacity {
 
   async #propose(rows: number): Promise<void> {
     this.#isProposing = true;
-    // If it is refused, the next tick finds the same difference.
+    // If the proposal is refused, the next tick finds the same difference and tries again.
     await this.#modules.propose([{ kind: 'room', rows }]);
     this.#isProposing = false;
   }
@@ -90,7 +90,10 @@ export class AlertCapacity {
   }
 }
 
-/** Whether the fold raises alerts for anything but plain checks. The state does not count their deferred ones. */
+/**
+ * Whether the configuration has alert sources other than plain checks. The state does not count the deferred alerts of
+ * these sources.
+ */
 function hasOtherSources({ config }: State): boolean {
   if (config === null) return false;
   const { expressionChecks, heartbeats, monitors } = config.command.config;
@@ -98,10 +101,13 @@ function hasOtherSources({ config }: State): boolean {
   return lists.some((list = []) => list.length > 0);
 }
 
-/** The table is in the order of a hash, so its first alerts are a fair sample. */
+/** How many alerts are sampled. The table is ordered by hash, so its first alerts are a fair sample. */
 const SAMPLED_MAX = 512;
 
-/** An estimate of the further rows that large alerts of checks take. The heap does not show them until a snapshot is loaded. */
+/**
+ * Estimates how many extra rows of capacity the large alerts of checks use. Their full size shows in the heap only
+ * after a snapshot is loaded.
+ */
 function extraRowsIn(alerts: State['alerts']): number {
   let [sampled, extraRows] = [0, 0];
   for (const directory of Object.values(alerts.directories)) {
@@ -114,13 +120,17 @@ function extraRowsIn(alerts: State['alerts']): number {
   return (extraRows * alerts.size) / Math.max(1, sampled);
 }
 
-/** The capacity to append; null while the state has between half and twice the free rows that it should. */
+/**
+ * Returns the capacity to propose, in rows. Returns null if no update is needed, because the free rows in the state are
+ * between half and twice the right number.
+ */
 function capacityFor({ alerts, facts, groups }: State, freeBytes: number): number | null {
   const rows = rowsTaken(alerts.size, groups.size);
-  // Groups do not say whose they are, so alerts of checks get the average.
+  // A group does not record which source it belongs to, so each alert of a check is charged the average number of rows.
   const taken = ((facts.checkAlerts ?? 0) * rows) / Math.max(1, alerts.size) + extraRowsIn(alerts);
   const granted = Math.floor(GRANTED_SHARE * (freeBytes / ROW_BYTES.checkAlert - taken));
-  // With the present number of rows, a deferred alert would replace each row that leaves.
+  // Set the capacity to 0, not to the current number of rows. Otherwise a deferred alert would take the place of each
+  // row that is removed.
   if (granted <= 0) return facts.room === 0 ? null : 0;
   const left = (facts.room ?? Infinity) - rows;
   return left >= granted / 2 && left <= 2 * granted ? null : rows + granted;

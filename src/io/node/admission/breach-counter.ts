@@ -1,7 +1,6 @@
 /**
- * Counts the bytes that breaches take, and would take if all checks breached on all known series.
- *
- * Promise: it counts in turns, and reads only pages that have changed.
+ * Counts the bytes that breaches take now, and would take if all checks breached on all known series. The count runs in
+ * turns of the event loop, and reads only the pages that have changed.
  */
 
 import { checksOf, type Checks, type Watchers } from '../../../projections/match/checks.ts';
@@ -27,9 +26,12 @@ export class BreachCounter {
   readonly #modules: BreachCounterModules;
   readonly #count = new BreachCount();
   readonly #turns: Turns;
-  /** A count after a change of a check searches the names, as the change itself does. */
+  /**
+   * Builds the summaries of full pages of series names in the background. A change of a check searches the names, and
+   * so does the count after it.
+   */
   readonly #summarizing: Turns;
-  /** The tables of the last finished count. */
+  /** The tables as they were in the last finished count. */
   #counted: Counted | null = null;
   #last = NO_BREACHES;
 
@@ -61,12 +63,12 @@ export class BreachCounter {
     return this.#counted?.breaches === this.#modules.state().breaches;
   }
 
-  /** Updates {@link last}, and then calls `onCounted`. */
+  /** Starts a count, which updates {@link last} and then calls `onCounted`. */
   start(onCounted: () => void): void {
     this.#turns.start(this.#update(this.#tables(), onCounted));
   }
 
-  /** Counts the present state, for a caller that can wait. */
+  /** Counts the current state, for a caller that can wait for the result. */
   current(): Promise<BreachBytes> {
     return finishedInTurns(this.#modules.clock, this.#bytesOf(this.#tables()));
   }
@@ -79,7 +81,9 @@ export class BreachCounter {
     onCounted();
   }
 
-  /** A reference to the whole state would keep its old alerts in memory. */
+  /**
+   * Returns only the tables that the count needs. A reference to the whole state would keep its old alerts in memory.
+   */
   #tables(): Counted {
     const { breaches, config, facts, series } = this.#modules.state();
     return { breaches, config, facts, series };

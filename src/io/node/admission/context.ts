@@ -1,4 +1,4 @@
-/** What the steps of admission know about the node, and what they return. */
+/** Declares what the stages of admission know about the node, and what they return. */
 
 import type { Command } from '../../../commands/command.ts';
 import type { State } from '../../../projections/state.ts';
@@ -16,7 +16,7 @@ export interface AdmissionContext {
   >;
   readonly state: () => State;
   readonly time: () => LogTime;
-  /** Returns -1 for an unknown name. */
+  /** Returns the id of a series, or -1 for an unknown name. */
   readonly seriesId: (name: string) => number;
   readonly refusalOfFile?: NodeConfiguration['refusalOf'];
   /** Counts refused rows for the metrics. */
@@ -27,11 +27,11 @@ export interface AdmissionContext {
 export interface Admitted {
   readonly command: Command | null;
   readonly refusal: Refusal | null;
-  /** Ends the reservation of the command, when it is folded or lost. */
+  /** Releases the command's reservation. Call it when the command is folded or lost. */
   readonly release?: () => void;
 }
 
-/** Counts rows that a limit refuses, and returns the answer for their sender. */
+/** Counts rows that a limit refuses, and returns the refusal for the client. */
 export function refuse(
   { onRefused }: AdmissionContext,
   limit: StateLimitName,

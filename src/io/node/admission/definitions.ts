@@ -1,7 +1,6 @@
 /**
- * Whether a change of definitions may be proposed.
- *
- * Promise: one that only deletes is never refused. Others are held to the memory that a reload is held to.
+ * Decides whether a change of API definitions may be proposed. A change that only deletes is never refused. Any other
+ * change must pass the same memory check as a reload.
  */
 
 import type { Check } from '../../../commands/config.ts';
@@ -17,7 +16,10 @@ import type { Refusal } from '../proposals/proposer-modules.ts';
 import { noMemoryFor, refuse, type AdmissionContext } from './context.ts';
 import { refusalOfGrowth } from './reloads.ts';
 
-/** Characters of all definitions as JSON. Their models are one page, which each snapshot after a change writes. */
+/**
+ * The limit on the total JSON length of all definitions. Their models are stored in one page, which the next snapshot
+ * rewrites after every change.
+ */
 const DEFINED_TEXT_MAX = 16 * 1024 * 1024;
 
 export async function refusalOfDefinitions(
@@ -50,9 +52,15 @@ export async function refusalOfDefinitions(
   return refusalOfGrowth({ subject: 'definition', limits, state, growth }, context);
 }
 
-/** The share of the heap for long patterns. Reports of the heap come too late for them: a few requests can add many megabytes. */
+/**
+ * The share of the heap that long patterns may take. Heap reports come too late to limit them, because a few requests
+ * can add many megabytes.
+ */
 const PATTERNS_SHARE = 0.2;
-/** What a parsed and indexed pattern takes at most, and what is not counted because a usual pattern takes it. */
+/**
+ * The most bytes that a parsed and indexed pattern takes, per part and per character. The first `usual` bytes are not
+ * counted, because an ordinary pattern takes that much.
+ */
 const PATTERN_BYTES = {
   part: 1_200,
   wildcardCharacter: 300,
@@ -70,7 +78,7 @@ function patternsFit(changes: Define['changes'], state: State, limitBytes: numbe
   const { config } = configOf(state).command;
   const changed = new Set(changes.filter(({ kind }) => kind === 'checks').map(({ name }) => name));
   const file = fileConfigOf(config);
-  // The items of the API follow the items of the file.
+  // In each list, the checks of the API come after the checks of the file.
   const all = [
     ...config.checks.slice(file.checks.length),
     ...(config.expressionChecks ?? []).slice(file.expressionChecks?.length ?? 0),
@@ -85,7 +93,7 @@ function longPatternBytes(checks: readonly (Check | ExpressionCheck)[]): number 
   let sum = 0;
   for (const check of checks) {
     const patterns = 'series' in check ? [check.series] : check.inputs.map((each) => each.pattern);
-    // The patterns of `exclude` count as one long pattern, because a check can have hundreds.
+    // Count the patterns of `exclude` as one long pattern, because a check can have hundreds of them.
     if (check.exclude !== undefined) patterns.push(check.exclude.join('.'));
     const bytes =
       bytesByCheck.get(check) ?? patterns.reduce((all, each) => all + unusualBytesOf(each), 0);
@@ -108,7 +116,7 @@ function lengthOf(item: Pick<Definition, 'attachment' | 'text'> | null | undefin
   return (item?.text.length ?? 0) + (item?.attachment.length ?? 0);
 }
 
-/** Of directories and of pages. */
+/** Caches the total length of the definitions in each directory and page of the table. */
 const lengths = new WeakMap<object, number>();
 
 function definedLength({ definitions }: State): number {

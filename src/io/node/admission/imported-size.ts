@@ -1,8 +1,6 @@
 /**
- * The size of imported notifications, which `max_alerts` limits: each counts as one, and so does each
- * alert that it names.
- *
- * Promise: the sum of a page is cached with the page, so that another call reads only changed rows.
+ * Computes the size of the imported notifications, which `max_alerts` limits. Each notification counts as 1, and so
+ * does each alert that it names. The sum is cached per page, so a later call reads only the pages that changed.
  */
 
 import type { Imported } from '../../../commands/imported.ts';
@@ -22,7 +20,7 @@ export function importedSize({ imported }: State): number {
   return size;
 }
 
-/** What a command adds to that; 0 if it repeats an import. */
+/** Returns how much `command` adds to that size. A repeated import adds 0. */
 export function importedGrowth({ imported }: State, command: Imported): number {
   const before = get(imported, importedKey(command.receiver, command.group))?.notified;
   let growth = 0;

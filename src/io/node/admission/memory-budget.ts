@@ -1,12 +1,12 @@
 /**
- * The memory that is left for the state: the one place that turns heap reports into bytes. The heap
- * limit of this node is assumed for all members. Without a measured heap, nothing is refused.
+ * Computes how much memory is left for the state. This is the only code that turns heap reports into bytes. It assumes
+ * that all members have this node's heap limit. If the heap is not measured, nothing is refused.
  *
- * The fold neither refuses nor defers a breach, and one entry can begin all of them. So the budget
- * always sets aside the bytes of all possible breaches (docs/adr/0044).
+ * The fold never refuses or defers a breach, and a single entry can start all possible breaches. So the budget always
+ * reserves memory for all of them (docs/adr/0044).
  *
- * Promise: new series and reloads fit only while the heap would stay under 80 % with all breaches,
- * including those of the names that this node has accepted and not yet folded.
+ * New series and reloads are accepted only if the heap would stay under 80 % with all possible breaches. That includes
+ * breaches of the series that this node has accepted but not yet folded.
  */
 
 import { LIMITS } from '../../../commands/limits.ts';
@@ -33,16 +33,21 @@ import {
   type MemoryPressure,
 } from './memory-pressure.ts';
 
-/** Fits into any heap, so that a route for a few alerts can be added while memory is short. */
+/**
+ * Growth up to this size is always accepted, so that a route for a few alerts can be added even while memory is short.
+ */
 export const HARMLESS_BYTES = 2 * 1024 * 1024;
-/** How often the reports of the peers are read while memory is ample: they arrive every few seconds. */
+/** How often the peers' reports are read while memory is ample. They arrive only every few seconds. */
 const PEERS_TICKS = 5;
 /**
- * Looking up the checks of each new name would add an eighth to its cost. Far from the limit a sample
- * suffices, because the count after each entry is exact.
+ * Looking up the checks of every new name would add an eighth to its cost. So while the heap is below `belowPercent`,
+ * only one name in `every` is looked up. The count after each entry is still exact.
  */
 const SAMPLE = { every: 13, belowPercent: 60 };
-/** Twice the readings of a full entry: the work for a breach can take more than its row. */
+/**
+ * The most series whose breaches one entry is assumed to change. It is twice the readings of a full entry, because
+ * processing a breach can take more memory than its row.
+ */
 const SERIES_AT_WORK = LIMITS.batchBytes / 12;
 
 export interface MemoryBudgetModules {
@@ -53,23 +58,23 @@ export interface MemoryBudgetModules {
   >;
   readonly state: () => State;
   readonly breaches: BreachCounter;
-  /** The recent reports of the other voters. */
+  /** Returns the recent heap reports of the other voters. */
   readonly peers: () => readonly MemberHeap[];
-  /** The number of voters, including this node. */
+  /** Returns the number of voters, including this node. */
   readonly voters: () => number;
   readonly onPressureChange: (pressure: MemoryPressure) => void;
-  /** Called when a count finds that the breaches of the known series exceed the budget. */
+  /** Called when a count finds that the possible breaches of the known series exceed the budget. */
   readonly onOverdrawn: () => void;
 }
 
-/** Memory that a reload needs and does not get. */
+/** The memory that a reload needs, and the smaller amount that is free. */
 export interface Shortfall {
   readonly bytes: number;
   readonly freeBytes: number;
   readonly isForBreaches?: boolean;
 }
 
-/** How often the limit of the heap is read: it follows the memory limit of a container, which may change. */
+/** How often the heap limit is read. It follows the container's memory limit, which may change. */
 const LIMIT_TICKS = 50;
 
 export class MemoryBudget {
@@ -78,11 +83,11 @@ export class MemoryBudget {
   #pressure: MemoryPressure = 'ample';
   #peers = peerHeapsOf([], 0);
   #limitBytes: number | null = null;
-  /** The last report of this heap, and the most that breaches have taken since then. */
+  /** The latest report of this node's heap, and the most bytes that breaches have taken since that report. */
   #report = { percent: 0, breachBytes: 0 };
-  /** Bytes for names that are accepted and not yet folded. */
+  /** The bytes reserved for series names that are accepted but not yet folded. */
   #reservedBytes = 0;
-  /** Bytes for names that are folded and not yet counted. */
+  /** The bytes reserved for series names that are folded but not yet counted. */
   #uncountedBytes = 0;
 
   constructor(modules: MemoryBudgetModules) {
@@ -93,7 +98,7 @@ export class MemoryBudget {
     return this.#pressure;
   }
 
-  /** The limit of the heap; null until it is measured. */
+  /** The heap limit of this node in bytes. Null until it is measured. */
   get limitBytes(): number | null {
     return this.#limitBytes;
   }
@@ -108,8 +113,8 @@ export class MemoryBudget {
   }
 
   /**
-   * Whether pushes should wait for a collection. A soft limit may be so small that they fill the
-   * rest of the heap between two ticks, so this also updates the pressure.
+   * Whether pushes should wait for a garbage collection. A soft limit may be so small that pushes fill the rest of the
+   * heap between two ticks, so this also updates the pressure.
    */
   awaitsCollection(): boolean {
     const { vitals } = this.#modules;
@@ -119,12 +124,14 @@ export class MemoryBudget {
     return isAccepting && vitals.isMeasuringHeap?.() === true;
   }
 
-  /** Called after entries are folded: other members accept names too, many of them between two ticks. */
+  /** Recounts after entries are folded. Other members accept new series too, possibly many between two ticks. */
   applied(): void {
     if (!this.#modules.breaches.hasCurrentSeries) this.#recount();
   }
 
-  /** Reserves the bytes for the breaches of new series and returns them; null if they do not fit. */
+  /**
+   * Reserves memory for the possible breaches of new series. Returns the reserved bytes, or null if they do not fit.
+   */
   reserve(names: readonly string[]): number | null {
     const { breaches } = this.#modules;
     const limitBytes = this.#limitBytes;
@@ -137,15 +144,15 @@ export class MemoryBudget {
     return bytes;
   }
 
-  /** Ends a reservation when its names are folded or lost. The next count frees the bytes of lost ones. */
+  /** Ends a reservation when its names are folded or lost. The bytes stay set aside until the next count. */
   release(bytes: number): void {
     this.#reservedBytes -= bytes;
     this.#uncountedBytes += bytes;
   }
 
   /**
-   * The bytes by which the heaps of a quorum may grow before new alerts are refused; null while that is
-   * unknown. Possible breaches count only up to 80 %, so they never stop all alerts.
+   * Returns the bytes by which the heaps of a quorum may grow before new alerts are refused, or null while that is
+   * unknown. Possible breaches count only up to 80 % of the heap, so they never block all alerts.
    */
   freeBytes(): number | null {
     const { breaches, vitals } = this.#modules;
@@ -160,7 +167,10 @@ export class MemoryBudget {
     return bytesOf(CRITICAL_PERCENT - usedPercent, limitBytes);
   }
 
-  /** What the fullest voter lacks for a reload; null if it fits. Replaced rows may fill the whole heap during the fold. */
+  /**
+   * Returns the memory that the fullest voter lacks for a reload, or null if the reload fits. While the reload is
+   * folded, the rows that it replaces may temporarily fill the heap up to 100 %.
+   */
   async shortfall(growth: Growth, when: HeapMoment): Promise<Shortfall | null> {
     const { breaches, peers, vitals } = this.#modules;
     const heap = await vitals.measureHeap?.(when);
@@ -203,7 +213,10 @@ export class MemoryBudget {
     onPressureChange(pressure);
   }
 
-  /** Breaches that have ended stay in the report until the next collection, and must not count twice. */
+  /**
+   * Tracks the peak size of breaches since the last heap report. Ended breaches stay in the report until the next
+   * garbage collection, and must not be counted twice.
+   */
   #readReport(): void {
     const { breaches, vitals } = this.#modules;
     const percent = vitals.heapPercent() ?? 0;
@@ -237,13 +250,13 @@ export class MemoryBudget {
     return worst <= HARMLESS_BYTES || this.#percentWith(worst, limitBytes) < SHORT_PERCENT;
   }
 
-  /** How full this heap would be if breaches took `worst` bytes. */
+  /** Returns how full this node's heap would be, in percent, if breaches took `worst` bytes. */
   #percentWith(worst: number, limitBytes: number): number {
     this.#readReport();
     const { breachBytes, percent } = this.#report;
     if (worst <= HARMLESS_BYTES) return percent;
     const state = this.#modules.state();
-    // Far from its limit, a heap can report half of its true use.
+    // Use the size of the series as a lower bound, because a heap far from its limit can report half of its true use.
     const floor = seriesTotal(state.facts) * ROW_BYTES.series;
     const rest = Math.max(bytesOf(percent, limitBytes) - breachBytes, floor);
     const largest = largestBytesOf(state);
@@ -252,8 +265,8 @@ export class MemoryBudget {
 }
 
 /**
- * The bytes that breaches need below {@link SHORT_PERCENT} of a heap. An entry that begins or ends
- * breaches takes as much again until it is folded, and may use the rest of the heap for that.
+ * Returns the bytes that breaches need within the first {@link SHORT_PERCENT} of a heap. While an entry that starts or
+ * ends breaches is folded, it temporarily needs as much memory again, and may use the rest of the heap for that.
  */
 export function neededBytes({ largest, worst }: WorstBytes, limitBytes: number): number {
   const work = Math.min(worst, SERIES_AT_WORK * largest);

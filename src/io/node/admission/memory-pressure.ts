@@ -1,26 +1,33 @@
 /**
- * The levels of memory pressure, by the heaps of all voters: each holds the whole state, so free
- * memory on the leader is not enough.
+ * Derives the level of memory pressure from the heaps of all voters. Each voter holds the whole state, so free memory
+ * on the leader is not enough.
  *
- * Promise: new series are refused from 80 % on, while known series can still be updated. From 85 %
- * on a node refuses all input, because a process with a full heap crashes, and crashes again after a
- * restart. The others refuse new alerts only if they have no majority without it: a minority may
- * crash, but it must not stop the alerting. Where the heap's limit is soft, a node too refuses only new
- * rows at 85 %, and all input at 100 %: firing alerts are still refreshed and resolved.
+ * - From 80 % on any voter, new series are refused. Known series are still updated.
+ * - From 85 % a node refuses all input, because a process with a full heap crashes, and crashes again after a restart.
+ * - The other nodes then refuse new alerts only if they have no majority without that node. A minority may crash, but
+ *   must not stop the alerting.
+ * - If the heap limit is soft, a node refuses only new rows at 85 %, and all input at 100 %. Until then, firing alerts
+ *   are still refreshed and resolved.
  */
 
 import type { Logger } from '../../ports/system.ts';
 
-/** `short`: new series are refused. `full`: other new rows too. `critical`: this node refuses all input. */
+/** `short`: new series are refused. `full`: all new rows are refused. `critical`: this node refuses all input. */
 export type MemoryPressure = 'ample' | 'short' | 'full' | 'critical';
 
-/** Percent of the heap in use after a full garbage collection. */
+/** The thresholds, as a percentage of the heap in use after a full garbage collection. */
 export const SHORT_PERCENT = 80;
 export const CRITICAL_PERCENT = 85;
 const SOFT_CRITICAL_PERCENT = 100;
-/** Hysteresis, so that the level does not change with each collection. */
+/**
+ * Hysteresis: usage must fall this far below the threshold to end the pressure, so that the level does not change with
+ * each collection.
+ */
 const RELIEF_PERCENT = 3;
-/** Smaller, because a flood of names ends a little over 80 %, where alerts must be accepted. */
+/**
+ * The hysteresis of `full` and `critical`. It is smaller because a flood of new series ends slightly above 80 %, and
+ * alerts must be accepted at that level.
+ */
 const CRITICAL_RELIEF_PERCENT = 1;
 
 export interface MemberHeap {
@@ -30,7 +37,7 @@ export interface MemberHeap {
 
 export interface PeerHeaps {
   readonly fullest: MemberHeap;
-  /** The fullest heap of another voter in the majority with the most free memory. */
+  /** The heap usage of the fullest other voter in the majority that has the most free memory. */
   readonly quorumPercent: number;
 }
 
@@ -60,7 +67,7 @@ export function nextPressure(
   return Math.max(own, peers.fullest.heapPercent) >= shortFrom ? 'short' : 'ample';
 }
 
-/** Logs a new level with the fullest heap, and names its member unless that is this node. */
+/** Logs a new level of pressure with the usage of the fullest heap. Names that member unless it is this node. */
 export function logPressure(
   logger: Logger,
   pressure: MemoryPressure,

@@ -1,8 +1,8 @@
 /**
- * Admission of the new alerts in a push, and of their groups, by `max_alerts` and memory pressure.
+ * Admits the new alerts of a push, and their groups, within `max_alerts` and the memory limit.
  *
- * Promise: far from the limit it only counts; near the limit it looks up each alert once, and routes
- * the new ones if an alert can have several routes.
+ * Far from the limit it only counts alerts. Near the limit it looks up each alert once, and also routes the new alerts
+ * if an alert can match several routes.
  */
 
 import type { PushedAlert } from '../../../commands/alerts.ts';
@@ -23,7 +23,7 @@ interface Capacity {
   readonly groups: number;
 }
 
-/** The accepted alerts of one push, and the keys of the new rows that it was the first to bring. */
+/** The accepted alerts of one push, and the keys of the new rows that no earlier pending push has reserved. */
 interface Reservation {
   alerts: readonly PushedAlert[];
   readonly alertKeys: string[];
@@ -32,9 +32,9 @@ interface Reservation {
 
 const UNLIMITED: Capacity = { alerts: Infinity, groups: Infinity };
 
-/** Returns a function that admits the known alerts of a push, and as many new ones as fit. */
+/** Returns a function that admits the known alerts of a push, and as many new alerts as fit. */
 export function alertReservations(): (push: Push, context: AdmissionContext) => Admitted {
-  /** Counts all alerts that are accepted and not yet folded, new or not. */
+  /** The number of alerts that are accepted but not yet folded, whether new or known. */
   let pending = 0;
   const unexamined = new Set<Reservation>();
   const newAlerts = new Set<string>();
@@ -98,7 +98,10 @@ export function alertReservations(): (push: Push, context: AdmissionContext) => 
   };
 }
 
-/** Returns none if each alert has one route: the capacity for alerts then never exceeds that for groups. */
+/**
+ * Returns the keys of the groups that an alert would create. If every alert has only one route it returns none, because
+ * the capacity for alerts then never exceeds the capacity for groups.
+ */
 function missingGroups(state: State, labels: Labels): readonly string[] {
   if (state.config === null || routesMax(state) === 1) return [];
   return routesOf(routingOf(state.config.command.config), labels, null)
@@ -108,7 +111,7 @@ function missingGroups(state: State, labels: Labels): readonly string[] {
 
 const knownRoutesMax = new WeakMap<Routing, number>();
 
-/** No alert has more routes: each beyond the first needs a `continue`. */
+/** Returns the most routes that one alert can match. Each route beyond the first needs a `continue`. */
 function routesMax({ config }: State): number {
   if (config === null) return 1;
   const routing = routingOf(config.command.config);

@@ -1,9 +1,9 @@
 /**
- * Admission of the new series in readings, by `max_series` and the memory budget. Names can wait long
- * for their entry, so they are checked when they arrive, when they are queued, and when they are folded.
+ * Admits the new series in readings, within `max_series` and the memory budget. New names can wait long for their
+ * entry, so they are checked three times: when they arrive, when they are queued, and when they are folded.
  *
- * Promise: readings without new names cost no lookup. The fold enforces `max_series` exactly; names
- * that it refuses are reported like the others.
+ * Readings without new names cost no lookup. The fold enforces `max_series` exactly, and the names that it refuses are
+ * reported like any other refusal.
  */
 
 import type { Observe } from '../../../commands/observe.ts';
@@ -24,7 +24,7 @@ export const NO_MEMORY_FOR_BREACHES =
   'the heap has no room for the breaches of new series, if all checks on all series breach at once ' +
   '(raise --max-old-space-size in NODE_OPTIONS or the memory limit of the container, or let the checks watch fewer series)';
 
-/** Leaves out the readings of new series if a limit is reached. Reserves nothing. */
+/** Removes the readings of new series if a limit is reached. Reserves nothing. */
 export function checkSeries(
   readings: Observe,
   context: AdmissionContext,
@@ -33,19 +33,22 @@ export function checkSeries(
   return refusal === null ? { command: readings, refusal } : onlyKnown(readings, refusal, context);
 }
 
-/** The same for readings that are about to be queued: their new series reserve memory for their breaches. */
+/**
+ * Like {@link checkSeries}, for readings that are about to be queued. It also reserves memory for the possible breaches
+ * of the new series.
+ */
 export function reserveSeries(readings: Observe, context: AdmissionContext): Admitted {
   const admitted = checkSeries(readings, context);
   if (admitted.refusal !== null || readings.names.length === 0) return admitted;
   const { budget } = context;
-  // Nearly all names are new, so they are looked up only if they do not fit.
+  // Nearly all names are really new, so filter out the known names only if the whole list does not fit.
   const bytes = budget.reserve(readings.names) ?? budget.reserve(newNames(readings, context));
   if (bytes !== null) return { ...admitted, release: () => budget.release(bytes) };
   const count = newNames(readings, context).length;
   return onlyKnown(readings, refuse(context, 'memory', count, NO_MEMORY_FOR_BREACHES), context);
 }
 
-/** The last step for offered readings: it reserves their memory and passes them to the proposer. */
+/** Returns the last stage for offered readings, which reserves their memory and passes them to the proposer. */
 export function reservingOffer(
   proposer: Pick<Proposer, 'offer'>,
   context: AdmissionContext,
@@ -66,12 +69,14 @@ export function reservingOffer(
   };
 }
 
-/** For folded readings: the refusal of names that waited while `max_series` was reached. */
+/**
+ * Returns the refusal for new names that the fold dropped because `max_series` was reached while they waited, or null.
+ */
 export function refusalByFold(readings: Observe, context: AdmissionContext): Refusal | null {
   return hasAllSeries(context.state()) ? checkSeries(readings, context).refusal : null;
 }
 
-/** Refuses the new names in the queue, because they may take more memory than is left. */
+/** Refuses the queued proposals with new names, because they may need more memory than is left. */
 export function refuseQueuedNames(
   queue: ProposalQueue,
   message: string,

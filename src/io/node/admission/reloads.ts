@@ -1,10 +1,10 @@
 /**
- * Whether a configuration may be proposed. Every member folds a committed one, at once and at each
- * start, so one that does not fit would crash them all, again and again.
+ * Decides whether a configuration may be proposed. Every member folds a committed configuration immediately and again
+ * at each start, so a configuration that does not fit would crash all members repeatedly.
  *
- * Promise: a configuration is refused only if it breaks a definition of the API, or enlarges the state beyond `max_alerts`
- * or the memory of a member; the refusal names the reason and the remedy. One that keeps all groups and timers and adds or
- * changes no check always fits.
+ * A configuration is refused only if it breaks a definition of the API, or grows the state beyond `max_alerts` or a
+ * member's memory. The refusal names the reason and the remedy. A configuration always fits if it keeps all groups and
+ * timers, and adds or changes no check.
  */
 
 import type { ApplyConfig } from '../../../commands/config.ts';
@@ -38,7 +38,10 @@ export async function refusalOfReload(
   return refusalOfGrowth({ subject: 'configuration', limits, state, growth }, context);
 }
 
-/** For a configuration that was committed at `index`: the fold ignores it if a definition came between. */
+/**
+ * Returns a refusal if the fold ignored the configuration that was committed at `index`, otherwise null. That happens
+ * if a conflicting definition was committed first.
+ */
 export async function refusalOfIgnored(
   { config }: ApplyConfig,
   index: number,
@@ -66,14 +69,15 @@ export async function refusalOfGrowth(
   const { growth } = change;
   const overLimit = tooManyGroups(change);
   if (overLimit !== null) return { ok: false, code: 'over-limit', message: overLimit };
-  // A collection can take seconds, and most reloads fit beside the garbage.
+  // Measure without a garbage collection first. A collection can take seconds, and most reloads fit even with the
+  // garbage.
   if (isSmall(growth) || (await budget.shortfall(growth, 'now')) === null) return null;
   const shortfall = await budget.shortfall(growth, 'collected');
   if (shortfall === null) return null;
   return { ok: false, code: 'memory', message: tooLarge(change, shortfall) };
 }
 
-/** Whether a configuration is admitted however full the heaps are. */
+/** Whether a configuration would be admitted no matter how full the heaps are. */
 export function* isHarmless(
   command: ApplyConfig,
   state: State,
@@ -85,7 +89,7 @@ export function* isHarmless(
   return isSmall(growth) && tooManyGroups(change) === null;
 }
 
-/** Why a file does not fit the definitions of the API. */
+/** Returns why a configuration file conflicts with the definitions of the API, or null if it does not. */
 function* clashOf(
   command: ApplyConfig,
   state: State,
@@ -95,7 +99,7 @@ function* clashOf(
   return why !== null || refusalOf === undefined ? why : yield* refusalOf(command, state);
 }
 
-/** The checks of the API stay, so they free nothing. */
+/** Estimates how a configuration file grows the state. The checks of the API are kept, so they free no memory. */
 function growthOf({ config }: ApplyConfig, state: State): Steps<Growth> {
   const applied = state.config?.command.config;
   return growthBy(applied?.defined === undefined ? config : withRemaining(config, applied), state);

@@ -1,13 +1,12 @@
 /**
- * Finds series without a reading for `series_expiry`, and proposes to remove them.
+ * Finds series that have had no reading for `series_expiry`, and proposes to remove them.
  *
- * The state does not have the time of the last reading of each series, because that would be a
- * write for each reading. Every member records it in memory, to the second, from the entries that
- * it folds, so that any leader can propose the removal.
+ * The state does not hold the time of each series' last reading, because that would cost a write per reading. Instead,
+ * every member records that time in memory, to the second, from the entries that it folds. So any leader can propose
+ * the removal.
  *
- * Promise: a series is removed only after this member has folded entries for the whole expiry
- * without a reading of it; gaps, and the time before this node started, do not count. Each turn
- * checks a bounded number of series.
+ * A series is removed only after this member has folded entries for the whole expiry time without seeing a reading of
+ * it. Gaps, and the time before this node started, do not count. Each tick checks a limited number of series.
  */
 
 import type { Batch, Command } from '../../../commands/command.ts';
@@ -21,31 +20,31 @@ import type { State } from '../../../projections/state.ts';
 import { rowsVisited } from '../../../projections/store/visited.ts';
 import type { Proposed } from '../../ports/ingest.ts';
 
-/** Series that one turn checks: well under a millisecond. */
+/** The most series that one tick checks. That takes well under a millisecond. */
 const IDS_PER_TICK = 65_536;
-/** Fewer where it takes long to find their checks, which counts as visited rows. */
+/** A tick also ends after visiting this many rows, which happens if finding the checks of each series is slow. */
 const ROWS_PER_TICK = 6_250;
-/** The number of rounds within the expiry, and the limits of the time between two rounds. */
+/** How many rounds run within the expiry time, and the bounds on the time between two rounds. */
 const ROUNDS_PER_EXPIRY = 24;
 const ROUND_MS = { min: 10_000, max: 3_600_000 };
 
 export interface SeriesExpiryModules {
   readonly state: () => State;
   readonly isLeading: () => boolean;
-  /** Log time. */
+  /** Returns the current log time. */
   readonly now: () => number;
   readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
 }
 
 export class SeriesExpiry {
   readonly #modules: SeriesExpiryModules;
-  /** Seconds of log time of the last reading, by series id; 0 if this node has seen none yet. */
+  /** The log time of each series' last reading in seconds, by series id. 0 if this node has seen no reading yet. */
   #lastSeen = new Uint32Array(1_024);
   #nextId = 0;
   #nextRoundAt = 0;
   #expiryMs = 0;
   #isProposing = false;
-  /** The time of the last entry that was folded. */
+  /** The log time of the last folded entry. */
   #foldedAt = 0;
 
   constructor(modules: SeriesExpiryModules) {
@@ -62,12 +61,12 @@ export class SeriesExpiry {
     }
   }
 
-  /** Called when a snapshot has replaced the state: its ids may have other names. */
+  /** Forgets all times. Called when a snapshot has replaced the state, because its ids may belong to other series. */
   installed(): void {
     this.#lastSeen.fill(0);
   }
 
-  /** Whether a round is in progress, which continues with the next tick. */
+  /** Whether a round is in progress. It continues on the next tick. */
   get isLooking(): boolean {
     return this.#nextId > 0;
   }
@@ -86,7 +85,10 @@ export class SeriesExpiry {
     if (idle.length > 0 && this.#modules.isLeading()) void this.#forget(idle);
   }
 
-  /** Continues where the last turn ended; begins again at 0 after the last series. */
+  /**
+   * Returns the expired series in the next slice of ids. It continues where the last tick ended, and wraps to 0 after
+   * the last series.
+   */
   #findIdle(at: number): readonly number[] {
     const state = this.#modules.state();
     const { facts } = state;
@@ -104,8 +106,8 @@ export class SeriesExpiry {
     let id = this.#nextId;
     for (; id < end && idle.length < LIMITS.forgottenPerCommand && rowsVisited() < pauseAt; id++) {
       const seen = this.#lastSeen[id] ?? 0;
-      // The first readings of a series have its name and no id, so its time begins with the first
-      // check. A free id has no time, because its next series would inherit it.
+      // A series' first readings carry its name and no id, so its time starts at this first check. An unused id gets no
+      // time, because the next series with that id would inherit it.
       if (seen === 0) this.#lastSeen[id] = rowAt(state.series, id) === undefined ? 0 : seconds;
       else if (isHeard && seen < idleSince && mayForget(state, id)) idle.push(id);
     }
@@ -114,7 +116,8 @@ export class SeriesExpiry {
   }
 
   async #forget(ids: readonly number[]): Promise<void> {
-    // Not the present time: entries that await their commit are older than that, and may be as old as the last folded one.
+    // Do not use the current time. Entries that await their commit are older than that, and may be as old as the last
+    // folded entry.
     const knownUntil = Math.max(0, this.#foldedAt - 1);
     this.#isProposing = true;
     // If the proposal is refused, the next round finds the series again.
@@ -124,7 +127,7 @@ export class SeriesExpiry {
 
   #note(ids: Int32Array, seconds: number): void {
     const seen = this.#lastSeen;
-    // Writes to positions beyond the end, and below 0 for new names, have no effect.
+    // A typed array ignores writes beyond its end and at negative indexes, which new names have.
     for (let i = 0; i < ids.length; i++) seen[ids[i] as number] = seconds;
   }
 

@@ -1,9 +1,9 @@
 /**
- * The limit of each table that input can enlarge, by the kind of the command that adds its rows. A
- * new table needs one entry in {@link createTableLimits}.
+ * Defines the limit of each table that input can grow, keyed by the kind of command that adds its rows. A new table
+ * needs one entry in {@link createTableLimits}.
  *
- * Promise: accepted rows count until they are folded, so concurrent requests share what a limit
- * leaves. Only rows that other members accept at the same time can exceed it.
+ * Accepted rows count against the limit until they are folded, so concurrent requests share the remaining capacity.
+ * Only rows that other members accept at the same time can exceed a limit.
  */
 
 import type { Command } from '../../../commands/command.ts';
@@ -23,7 +23,7 @@ type CommandOf<Kind> = Extract<Command, { readonly kind: Kind }>;
 type Reserve<Input> = (command: Input, context: AdmissionContext) => Admitted;
 
 export interface TableLimit<Input> {
-  /** How many inputs a command counts as if it is shed; 1 by default. */
+  /** Returns how many refused inputs to count if the command is shed. Defaults to 1. */
   readonly inputs?: (command: Input) => number;
   readonly reserve: Reserve<Input>;
 }
@@ -32,24 +32,25 @@ export type TableLimits = { readonly [Kind in Command['kind']]?: TableLimit<Comm
 
 /** A limit that accepts or refuses a command as a whole. */
 interface RowLimit<Input> {
-  /** The name of the rows in messages. */
+  /** What the rows are called in error messages. */
   readonly rows: string;
   readonly limit: StateLimitName;
   readonly max: (state: State) => number;
   readonly used: (state: State) => number;
-  /** The rows that a command adds; a command that adds none is always accepted. */
+  /** Returns how many rows a command adds. A command that adds none is always accepted. */
   readonly added: (command: Input, context: AdmissionContext) => number;
   readonly exceeded: (max: number) => string;
-  /** The command as it is proposed, if that differs. */
+  /** Returns a modified command to propose in place of the original. */
   readonly adjust?: (command: Input, context: AdmissionContext) => Input;
 }
 
-/** Each node needs its own, because the entries hold its reservations. */
+/** Creates the limits. Each node needs a separate set, because the limits hold the node's reservations. */
 export function createTableLimits(): TableLimits {
   return {
     observe: { inputs: ({ ids }) => ids.length, reserve: reserveSeries },
     alerts: { inputs: ({ alerts }) => alerts.length, reserve: alertReservations() },
-    // A label set is to a rule what a series is to a check. Its alert is deferred by `max_alerts`, as that of a check.
+    // The label sets of a Prometheus rule are limited like the series of a check. As with a check, its alerts are
+    // deferred at `max_alerts`.
     evaluation: rowLimit({
       rows: 'label sets of rules',
       limit: 'max_series',
@@ -77,7 +78,7 @@ export function createTableLimits(): TableLimits {
       added: (command, { state }) => importedGrowth(state(), command),
       exceeded: (max) =>
         `imported notifications and their alerts would be over ${max} (max_alerts)`,
-      // The fold does the same, but only from version 6 on.
+      // Cap the expiry here, because the fold caps it only from reducer version 6 on.
       adjust: (command, { time }) => ({
         ...command,
         expiresAt: Math.min(command.expiresAt, time().at + IMPORTED_KEEP_MS),

@@ -1,9 +1,9 @@
 /**
- * How a node announces itself to the cluster: its name, addresses, build and configuration file.
+ * Announces this node to the cluster: its name, addresses, build and configuration file.
  *
- * Promise: the member record in the log becomes equal to the data of the node once there is a
- * leader; nothing is proposed while they are equal, and only one announcement is in progress at a
- * time. A file that is refused is not announced, so the next start tries it again.
+ * Once there is a leader, the node's member record in the log is updated to match the node. Nothing is proposed while
+ * they match, and only one announcement is in progress at a time. A refused configuration file is not announced, so the
+ * next start tries it again.
  */
 
 import { actorOf } from '../../../commands/actor.ts';
@@ -22,7 +22,9 @@ export interface AnnouncementOptions {
   readonly name: string;
   /** The version of the program, for display. */
   readonly version: string;
-  /** A function, because a port of 0 is known only once it is bound. */
+  /**
+   * Returns the addresses of this node. This is a function because a port given as 0 is known only once it is bound.
+   */
   readonly addresses: () => { readonly http: string; readonly peer: string };
   readonly configuration: NodeConfiguration;
 }
@@ -31,14 +33,14 @@ export interface AnnouncementModules {
   readonly nodeId: NodeId;
   readonly build: Build;
   readonly state: () => State;
-  /** Whether the state is recent, so that a missing record justifies a proposal. */
+  /** Whether the state is recent. Only then does a missing record mean that a proposal is needed. */
   readonly ready: () => boolean;
-  /** Whether a configuration needs no admission. */
+  /** Whether a configuration is so small a change that it can skip admission. */
   readonly isHarmless: (config: ApplyConfig) => Steps<boolean>;
   readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
 }
 
-/** How often the data of this node is compared with its record once they are equal. */
+/** How often this node is compared with its record while they match. */
 const REVIEW_TICKS = 10;
 
 export class Announcement {
@@ -46,7 +48,7 @@ export class Announcement {
   readonly #modules: AnnouncementModules;
   #isAnnouncing = false;
   #restTicks = 0;
-  /** The hash of the file, if its configuration was refused. */
+  /** The hash of the configuration file, if the cluster refused it. */
   #refusedHash: string | null = null;
 
   constructor(options: AnnouncementOptions, modules: AnnouncementModules) {
@@ -54,7 +56,7 @@ export class Announcement {
     this.#modules = modules;
   }
 
-  /** Proposes the changes of this node's data, once there is a leader. */
+  /** Proposes any changes to this node's record, once there is a leader. */
   tick(): void {
     if (this.#isAnnouncing || this.#restTicks-- > 0 || !this.#modules.ready()) return;
     const commands = this.#commands();
@@ -68,8 +70,8 @@ export class Announcement {
   }
 
   /**
-   * The commands for the first entry of a leader, which passes no admission and must not be refused. With a
-   * configuration that needs admission there are none, and a later tick proposes them.
+   * Returns the announcement for a leader's first entry. That entry skips admission and must not be refused. So if the
+   * configuration needs admission, this returns nothing, and a later tick makes the announcement.
    */
   *firstCommands(): Steps<readonly Command[]> {
     const commands = this.#commands();
@@ -81,7 +83,7 @@ export class Announcement {
     const state = this.#modules.state();
     const row = get(state.members, this.#modules.nodeId);
     const hash = this.#options.configuration.hash(state);
-    // The record is committed with its file, also if the fold ignores that.
+    // The record is committed together with the file even if the fold ignores the file, so also rule out a refusal.
     return row?.configHash === hash && hash !== this.#refusedHash;
   }
 
@@ -97,9 +99,9 @@ export class Announcement {
   }
 
   /**
-   * The commands for data that the log does not have. The configuration file is included when the
-   * cluster has none yet, or when the file has changed since this node last announced it: of two
-   * different files, the changed one is applied.
+   * Returns the commands that bring the log up to date with this node. They include the configuration file if the
+   * cluster has none yet, or if the file has changed since this node last announced it. So if two members have
+   * different files, the file that changed is applied.
    */
   #commands(): readonly Command[] {
     const state = this.#modules.state();
@@ -114,7 +116,7 @@ export class Announcement {
       const withoutFile = { ...facts, configHash: row.configHash };
       return isRecorded(row, withoutFile) ? [] : [withoutFile];
     }
-    // The actor is the node itself, at its start.
+    // The node itself is the actor, because it applies the file at startup.
     const actor = actorOf('node', name);
     return [...(config === null ? [] : [{ ...config, actor }]), ...(isKnown ? [] : [facts])];
   }
@@ -135,7 +137,7 @@ export class Announcement {
   }
 }
 
-/** Whether the row of a node is equal to the data of the node. Called with every tick. */
+/** Whether a node's row in the state matches `record`. Called on every tick. */
 function isRecorded(row: Member, facts: SetMember): boolean {
   for (const field in facts) {
     if (field === 'kind' || field === 'node') continue;

@@ -1,16 +1,15 @@
 /**
- * Shadows: nodes that decide everything but send no notifications. A cluster has only shadows or
- * none.
+ * Creates and checks cluster ids, which tell shadow clusters from normal clusters. A shadow makes all decisions but
+ * sends no notifications, and a cluster has either only shadows or none.
  *
- * Promise: the id of a cluster shows which of the two it is. It is chosen once, is in every segment
- * of the log and in every message between members, and the id of a later epoch begins with it; so
- * no leader of a cluster that must notify can be a shadow, for all flags of a node, and for all
- * versions of the others.
+ * The id is chosen once. It is in every log segment and every message between members, and the id of a later epoch
+ * starts with it. So a shadow can never lead a cluster that must notify, whatever its flags and whatever versions the
+ * other members run.
  */
 
 const MARK = 'shadow-';
 
-/** The id of a new cluster, made of a fresh UUID. */
+/** Returns the id for a new cluster, built from a fresh UUID. */
 export function newClusterId(isShadow: boolean, uuid: string): string {
   return isShadow ? MARK + uuid : uuid;
 }
@@ -20,15 +19,14 @@ export function isShadowCluster(clusterId: string): boolean {
 }
 
 /**
- * What a node without data sends with its join request instead of the id of its cluster. A member
- * whose build has no shadows reads the mark as the id of another cluster, and also refuses the
- * request.
+ * Returns the placeholder that a node without data sends as its cluster id in a join request. A member whose build has
+ * no shadows reads the shadow mark as the id of another cluster, so it also refuses the request.
  */
 export function emptyClusterId(isShadow: boolean): string {
   return isShadow ? MARK : '';
 }
 
-/** Why a node whose join request names the cluster `theirs` may not join, or null. */
+/** Returns why a node whose join request names the cluster `theirs` must not join, or null if it may. */
 export function joinProblem(name: string, theirs: string, clusterId: string): string | null {
   if (theirs === clusterId || theirs === emptyClusterId(isShadowCluster(clusterId))) return null;
   if (theirs === emptyClusterId(true)) {

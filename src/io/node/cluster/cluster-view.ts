@@ -1,9 +1,9 @@
 /**
- * The members of the cluster, as this node sees them: their ids from the configuration in force,
- * and their names from the log.
+ * This node's view of the cluster's members. Their ids come from the current Raft configuration, and their names from
+ * the log.
  *
- * Promise: the observer is notified of the other members when they change, and not while this node has no
- * configuration or may have lost the newest; the log of the process reports once that this node was removed.
+ * The observer is notified when the other members change, except while this node has no Raft configuration or may have
+ * lost the newest. If this node is removed from the cluster, that is logged once.
  */
 
 import type { State } from '../../../projections/state.ts';
@@ -21,11 +21,11 @@ export interface ClusterViewModules {
   readonly raft: RaftDriver;
   readonly state: () => State;
   readonly appliedIndex: () => number;
-  /** The other members and their addresses. */
+  /** Returns the other members and their addresses. */
   readonly addresses: () => readonly PeerAddress[];
 }
 
-/** The other members of one configuration. */
+/** The other members in one Raft configuration. */
 interface Lists {
   readonly confState: ConfState;
   readonly others: readonly NodeId[];
@@ -35,13 +35,13 @@ interface Lists {
 export class ClusterView {
   readonly #self: { readonly nodeId: NodeId; readonly name: string };
   readonly #modules: ClusterViewModules;
-  /** Members of the configuration in force and of the one before. */
+  /** The members of the current and of the previous Raft configuration. */
   #known: ReadonlySet<NodeId> = new Set();
-  /** The other members, as the observer was notified last. */
+  /** The other members as last reported to the observer, in JSON. */
   #othersNotified: string | null = null;
-  /** Whether the configuration had this node in it when it was last looked at. */
+  /** Whether this node was in the applied Raft configuration at the last check. */
   #isMember = false;
-  /** Made once for each configuration: they are asked for with every tick. */
+  /** Cached for each Raft configuration, because the lists are read on every tick. */
   #lists: Lists | null = null;
 
   constructor(
@@ -53,7 +53,7 @@ export class ClusterView {
     this.configChanged();
   }
 
-  /** Call when the configuration in force has changed. */
+  /** Call when the current Raft configuration has changed. */
   configChanged(): void {
     const { raft } = this.#modules;
     const { index, confState } = raft.status().config;
@@ -61,7 +61,7 @@ export class ClusterView {
     this.#known = new Set([...members(confState), ...members(before)]);
   }
 
-  /** Whether a node is in the configuration in force or in the one before. */
+  /** Whether `node` is in the current or the previous Raft configuration. */
   isKnown(node: NodeId): boolean {
     return this.#known.has(node);
   }
@@ -99,12 +99,15 @@ export class ClusterView {
     return get(this.#modules.state().members, node)?.name ?? node;
   }
 
-  /** The configuration as of the last applied entry: the newest that is not beyond it. */
+  /** Returns the Raft configuration as of the last applied entry. */
   configApplied(): ConfigAt {
     return this.#modules.raft.configAt(this.#modules.appliedIndex());
   }
 
-  /** Notifies the observer of the other members. A damaged log may end before they joined: then it does not. */
+  /**
+   * Notifies the observer if the other members have changed. A damaged log may end before they joined, so an empty list
+   * is not reported then.
+   */
   notifyMembers(): void {
     const { addresses, observer, raft } = this.#modules;
     const { config, damaged } = raft.status();
@@ -116,7 +119,10 @@ export class ClusterView {
     observer.membersChanged?.(others);
   }
 
-  /** An error, because this process cannot become a member again. */
+  /**
+   * Logs an error if this node has just been removed. It is an error because this process can never become a member
+   * again.
+   */
   noteRemoval(): void {
     const isMember = members(this.configApplied().confState).includes(this.#self.nodeId);
     if (this.#isMember && !isMember) {

@@ -31,7 +31,7 @@ export function createRollout(
     others: () => cluster.others(),
     handsVoteBack: () => {
       const view = shared.list();
-      // An outranked cluster should lose its majority.
+      // An outranked cluster should lose its majority, so its stopping members keep their votes.
       return view !== null && view.isWanted && !view.isOutranked;
     },
     isLeading: () => parts().leadership.isLeading(),

@@ -1,11 +1,12 @@
 /**
- * Members that stop: their notices, and the votes that they hand back (ADR 46).
+ * Coordinates members that are stopping, so that the cluster keeps a majority (ADR 46).
  *
- * A stopping member notifies all others at each tick. With a wanted list it also waits until the
- * leader releases it, so that one node judges all stops that overlap.
+ * A stopping member sends a notice to all other members on each tick. If a peer list defines the membership, the member
+ * also waits until the leader releases it, so that one node decides about all overlapping stops. To "hand a vote back"
+ * means to be demoted to a learner before stopping.
  *
- * Promise: the leader releases a voter only if a majority stays, if no voter stays, or once it is a
- * learner. The wait is bounded. A member whose build does not read these frames gets none.
+ * The leader releases a voter only if a majority stays, if no voter stays, or after demoting it to a learner. The wait
+ * is bounded. These frames are not sent to members whose build cannot read them.
  */
 
 import { isJoint } from '../../../raft/confchange.ts';
@@ -25,34 +26,37 @@ export interface DeparturesModules {
   readonly handsVoteBack: () => boolean;
   readonly isLeading: () => boolean;
   readonly isHalted: () => boolean;
-  /** When the last frame of a member arrived, in monotonic milliseconds. */
+  /** Returns when the last frame from `node` arrived, in monotonic milliseconds. */
   readonly heardAtMs: (node: NodeId) => number | null;
   readonly framesLevel: (node: NodeId) => number | null;
   readonly send: (to: NodeId, frame: Frame) => void;
   readonly transfer: (to: NodeId | null) => Promise<boolean>;
-  /** Leader: makes them learners that are not promoted, unless another change is in progress. */
+  /**
+   * On the leader: demotes `nodes` to learners that are not promoted automatically. Does nothing while another change
+   * is in progress.
+   */
   readonly demote: (nodes: readonly NodeId[]) => void;
 }
 
 interface Notice {
   readonly incarnation: number;
-  /** When the first one of this stop arrived. */
+  /** When the first notice of this stop arrived. */
   readonly atMs: number;
 }
 
-/** How long the leader waits for further notices before it demotes: all may be stopping. */
+/** How long the leader waits for more notices before it demotes members, because all members may be stopping. */
 const GATHER_TICKS = 10;
-/** A voter that has not answered the leader for this time is absent. */
+/** A voter that has not answered the leader for this long counts as absent. */
 const ABSENT_TICKS = 10;
 /** How long a stopping member waits for its release. */
 const RELEASE_TICKS_MAX = 80;
-/** How long it waits without a leader: longer than an election takes. */
+/** How long a stopping member waits if there is no leader. This is longer than an election takes. */
 const LEADERLESS_TICKS_MAX = 25;
 
 export class Departures {
   readonly #options: DeparturesOptions;
   readonly #modules: DeparturesModules;
-  /** Of members only. */
+  /** The notices of the members that are stopping. */
   readonly #notices = new Map<NodeId, Notice>();
   #lastNoticeAtMs = -Infinity;
   #phase: 'running' | 'waiting' | 'released' = 'running';
@@ -62,17 +66,17 @@ export class Departures {
     this.#modules = modules;
   }
 
-  /** Whether a member has said that it stops, and has not started since. */
+  /** Whether `node` has announced that it is stopping, and has not restarted since. */
   isLeaving(node: NodeId): boolean {
     return node === this.#modules.raft().id ? this.#phase !== 'running' : this.#notices.has(node);
   }
 
-  /** Ticks since another member began to stop; Infinity if none has. */
+  /** Returns the ticks since another member last began to stop, or Infinity if none has. */
   ticksSinceNotice(): number {
     return this.#ticksSince(this.#lastNoticeAtMs);
   }
 
-  /** This node begins to stop. */
+  /** Announces that this node is stopping. */
   announce(): void {
     this.#phase = this.#modules.handsVoteBack() ? 'waiting' : 'released';
     this.tick();
@@ -85,7 +89,7 @@ export class Departures {
     }
   }
 
-  /** Transfers leadership, and resolves when this node may stop or has waited long enough. */
+  /** Transfers leadership if this node leads. Resolves when this node may stop, or has waited long enough. */
   async leave(): Promise<void> {
     const { clock, isHalted, isLeading, others, raft, transfer } = this.#modules;
     if (others().length === 0) return;
@@ -95,7 +99,8 @@ export class Departures {
       if (isLeading()) {
         const staying = this.#mayStay();
         if (staying.length === 0) return this.#releaseAll();
-        // Consensus picks the voter that is furthest along, which may be stopping too.
+        // If another voter is stopping too, name the successor. Raft would pick the most up-to-date voter, which may be
+        // that voter.
         const isAnyLeaving = raft().config.confState.voters.some((id) => this.#notices.has(id));
         await transfer(isAnyLeaving ? (staying[0] ?? null) : null);
       }
@@ -110,13 +115,13 @@ export class Departures {
     );
   }
 
-  /** Call for every frame: a later start of its sender ends the notice. */
+  /** Call for every frame. A frame from a later incarnation of `from` cancels its notice. */
   heard(from: NodeId, incarnation: number): void {
     const notice = this.#notices.get(from);
     if (notice !== undefined && incarnation > notice.incarnation) this.#notices.delete(from);
   }
 
-  /** Returns false for frames about anything else. */
+  /** Handles `leaving` and `released`. Returns false for any other frame. */
   onFrame(from: NodeId, incarnation: number, frame: Frame): boolean {
     if (frame.kind === 'released') {
       const isForThisStop = this.#phase === 'waiting';
@@ -144,7 +149,7 @@ export class Departures {
     return notice;
   }
 
-  /** Leader: whether a member may stop now. Otherwise begins the change that it waits for. */
+  /** On the leader: returns whether `node` may stop now. If it may not, starts the demotion that it has to wait for. */
   #judge(node: NodeId, { atMs }: Notice): boolean {
     const { demote, heardAtMs, raft } = this.#modules;
     const { config, configCommitted, id } = raft();
@@ -154,18 +159,19 @@ export class Departures {
     if (!configCommitted || isJoint(config.confState)) return false;
     if (promote.includes(node)) demote([node]);
     if (!voters.includes(node)) return !promote.includes(node);
-    // A voter that was killed just before the notice does not count as absent yet.
+    // Count only voters heard from after the notice, because a voter that was killed just before it does not count as
+    // absent yet.
     const staying = mayStay.filter((voter) => voter === id || (heardAtMs(voter) ?? 0) > atMs);
     if (staying.length > voters.length / 2) return true;
     if (this.ticksSinceNotice() < GATHER_TICKS || staying.length === 0) return false;
-    // As leader, a member of an earlier build would never give the votes back.
+    // Do not demote if a member of an earlier build stays. As leader, it would never promote the learners again.
     if (staying.some((voter) => this.#isOfEarlierBuild(voter))) return true;
-    // A leader that stops is judged by its successor.
+    // Never demote this node. If the leader is stopping, its successor decides about it.
     demote(voters.filter((voter) => voter !== id && !staying.includes(voter)));
     return false;
   }
 
-  /** Leader: the voters that neither stop nor are absent. */
+  /** On the leader: returns the voters that are neither stopping nor absent. */
   #mayStay(): readonly NodeId[] {
     const { config, peers } = this.#modules.raft();
     return config.confState.voters.filter(

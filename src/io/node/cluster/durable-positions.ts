@@ -1,20 +1,20 @@
 /**
- * The last position that each other member is known to have had durably in its log.
+ * Remembers the latest log position that each other member is known to have on disk.
  *
- * A member whose data folder is restored from an older copy cannot detect this, because all its
- * files agree; members to which it acknowledged entries or gave votes can. Promise: a position is
- * recorded only when the member has it on disk, so a member whose disk ends before it has lost
- * data; positions of earlier incarnations are kept apart from those of the present one. They are
- * only in memory, and their number is bounded.
+ * A member whose data directory was restored from an older copy cannot detect that itself, because all its files are
+ * consistent. The members that got its acknowledgements or votes can.
+ *
+ * A position is recorded only once the member has it on disk, so a member whose log ends before that position has lost
+ * data. Positions from earlier incarnations are kept separately from the current incarnation's position. They are kept
+ * only in memory, for a limited number of nodes.
  */
 
 import { TERM_LIMIT } from '../../../raft/guard.ts';
 import type { Message } from '../../../raft/types.ts';
 
 /**
- * A term that a node has durably been in, and an index up to which its log was durably that of the leader
- * of this term. Such a log only grows during the term, so the lower of two positions of one node is
- * the earlier one.
+ * A term that a node has stored durably, and the index up to which its durable log matched the log of that term's
+ * leader. That log only grows during the term, so of two positions of one node, the lower position is the earlier.
  */
 export interface DurablePosition {
   readonly term: number;
@@ -24,22 +24,22 @@ export interface DurablePosition {
 /** The lowest position. */
 export const NOTHING_HELD: DurablePosition = { term: 0, index: 0 };
 
-/** The most nodes that are remembered; no cluster has as many members. */
+/** The most nodes that are remembered. No cluster has this many members. */
 const NODES_MAX = 128;
 
 interface Known {
   incarnation: number;
-  /** The last position in the starts before `incarnation`. */
+  /** The latest position from the incarnations before `incarnation`. */
   before: DurablePosition;
-  /** The last position in the start `incarnation`. */
+  /** The latest position from `incarnation` itself. */
   present: DurablePosition;
 }
 
 export class PeerDurablePositions {
-  /** The node with the oldest record is removed first. */
+  /** The positions by node. If there are too many, the node that was added first is removed. */
   readonly #known = new Map<string, Known>();
 
-  /** Records that `node`, in this incarnation, has `position` durably. */
+  /** Records that `node` has `position` on disk in this `incarnation`. */
   note(node: string, incarnation: number, position: DurablePosition): void {
     const known = this.#known.get(node);
     if (known === undefined) {
@@ -58,7 +58,7 @@ export class PeerDurablePositions {
     }
   }
 
-  /** The last position that `node` is known to have had in any incarnation before `incarnation`. */
+  /** Returns the latest position that `node` is known to have had in any incarnation before `incarnation`. */
   before(node: string, incarnation: number): DurablePosition {
     const known = this.#known.get(node);
     if (known === undefined) return NOTHING_HELD;
@@ -76,9 +76,9 @@ export function isBefore(one: DurablePosition, other: DurablePosition): boolean 
 }
 
 /**
- * The position on its sender's disk that a message proves, or null. A node names its own term only
- * once that is durable; pre-votes and the replies that grant them name a term that does not exist
- * yet.
+ * Returns the position that `message` proves the sending node to have on disk, or null if it proves none. A node sends
+ * its own term only once that term is durable. But a pre-vote, and a reply that grants it, name a term that does not
+ * exist yet.
  */
 export function positionShownBy(message: Message): DurablePosition | null {
   const { term, type } = message;

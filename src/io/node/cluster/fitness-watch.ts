@@ -1,14 +1,14 @@
 /**
- * Makes a leader that cannot work transfer leadership to a member that can.
+ * Transfers leadership away from a leader that cannot do its work, to a member that can.
  *
- * Members report their fitness every few seconds. A leader with a problem requests new reports at
- * once and uses only those, because figures from before the problem do not show whether the other
- * members have it too.
+ * Members report their fitness every few seconds. A leader with a problem immediately requests new reports and uses
+ * only these, because older reports cannot show whether the other members have the same problem.
  *
- * Promise: at most one transfer a minute in the whole cluster, whichever member leads, because
- * members report when the last one was; none while all members are alike; a failed transfer is not
- * repeated for 15 seconds. A member whose build does not read these frames gets none, and is never
- * chosen.
+ * Guarantees:
+ * - The whole cluster makes at most one such transfer a minute, because members report when the last transfer was.
+ * - There is no transfer while all members are equally fit.
+ * - A failed transfer is not retried for 15 seconds.
+ * - A member whose build cannot read these frames gets none, and is never chosen.
  */
 
 import type { NodeId, RaftStatus } from '../../../raft/types.ts';
@@ -38,7 +38,7 @@ export interface FitnessModules {
   readonly nameOf: (node: NodeId) => string;
   readonly framesLevel: (node: NodeId) => number | null;
   readonly send: (to: NodeId, frame: Frame) => void;
-  /** Resolves to whether leadership moved. */
+  /** Transfers leadership. Resolves to whether the transfer succeeded. */
   readonly transfer: (to: NodeId) => Promise<boolean>;
 }
 
@@ -48,24 +48,27 @@ export interface FitnessOptions {
 
 /** How often members report their fitness without a request. */
 const REPORT_TICKS = 50;
-/** How often a leader checks itself, while it has no open request to the others. */
+/** How often a leader checks its own fitness while it is not waiting for reports. */
 const CONCERN_TICKS = 5;
-/** Older reports are not shown: the member is down, or now runs an earlier build. */
+/** An older report is not shown, because its member is down or now runs an earlier build. */
 const REPORT_AGE_MS_MAX = 20_000;
-/** The median of this number of values is not changed by a single stall. */
+/** The number of lag samples whose median is reported, so that a single stall has no effect. */
 const LAG_SAMPLES = 5;
-/** A voter without a frame for this time gets no request, because it could not become leader. */
+/** A voter that has sent no frame for this long is not asked, because it could not become leader. */
 const SILENT_TICKS = 10;
-/** The time limit for an answer: a member answers when its connections are made or have failed. */
+/** The timeout of a round. A member answers once all its test connections have succeeded or failed. */
 const ROUND_MS_MAX = PROBE_MS_MAX + 500;
-/** From the beginning of a round to that of the next one, while a decision waits to be confirmed. */
+/** The time between the starts of two rounds while a decision awaits confirmation. */
 const ROUND_EVERY_MS = 1_000;
 /**
- * The pause after a round without a result, doubled each time, because a receiver that is down for
- * all members may stay down for long.
+ * The pause after a round that found no better leader. It doubles each time, because a receiver that is down for all
+ * members may stay down for long.
  */
 const PAUSE_MS = { min: 1_000, max: 15_000 };
-/** An incarnation counts from a time in milliseconds, and their product must stay a whole number. */
+/**
+ * Each incarnation has this many round numbers. An incarnation can be as large as a time in milliseconds, and its
+ * product with this number must stay a safe integer.
+ */
 const ROUNDS_PER_LIFE = 2 ** 10;
 
 type FitnessFrame = Extract<Frame, { kind: 'fitnessReport' }>;
@@ -76,7 +79,7 @@ interface Report {
 }
 
 /**
- * A transfer because of fitness, or an attempt at one: the leader of a term counts its attempts.
+ * The latest attempt to transfer leadership because of fitness. `tries` counts the attempts of the leader in `term`.
  */
 interface LastTransfer {
   readonly term: number;
@@ -89,7 +92,7 @@ interface Round {
   readonly startedAtMs: number;
   readonly asked: readonly NodeId[];
   readonly answers: Map<NodeId, Fitness>;
-  /** The receivers that this node itself cannot reach; null while it tests them. */
+  /** The integrations that this node itself cannot reach. Null while it is still testing them. */
   unreachable: readonly string[] | null;
 }
 
@@ -106,7 +109,7 @@ export class FitnessWatch {
   #nextRoundAtMs = -Infinity;
   #pauseMs = PAUSE_MS.min;
   #decisions: readonly (TransferDecision | null)[] = [];
-  /** The problems of the last round of requests. */
+  /** The leader's problems at the last check, as a string for detecting changes. */
   #concern = '';
 
   constructor(options: FitnessOptions, modules: FitnessModules) {
@@ -114,7 +117,7 @@ export class FitnessWatch {
     this.#modules = modules;
   }
 
-  /** This node by its own figures. */
+  /** Returns this node's own fitness. */
   own(): Fitness {
     const { probes, vitals } = this.#modules;
     const lags = this.#lagsMs.toSorted((a, b) => a - b);
@@ -127,19 +130,19 @@ export class FitnessWatch {
     };
   }
 
-  /** What a member reported last; null without a recent report. */
+  /** Returns a member's latest report, or null if it has sent none recently. */
   reportOf(node: NodeId): FitnessReport | null {
     const report = this.#reports.get(node);
     const ageMs = Math.round(this.#nowMs() - (report?.atMs ?? -Infinity));
     return report === undefined || ageMs > REPORT_AGE_MS_MAX ? null : { ...report.fitness, ageMs };
   }
 
-  /** Whether it waits for answers of the others. */
+  /** Whether this node is waiting for the answers to a fitness request. */
   get isAsking(): boolean {
     return this.#round !== null;
   }
 
-  /** The event loop was late with this tick by so many milliseconds. */
+  /** Called on every tick. `lateMs` is how late the event loop ran the tick. */
   tick(lateMs: number): void {
     this.#lagsMs.push(Math.round(lateMs));
     if (this.#lagsMs.length > LAG_SAMPLES) this.#lagsMs.shift();
@@ -158,7 +161,7 @@ export class FitnessWatch {
     }
   }
 
-  /** Handles a frame about fitness; returns false for any other frame. */
+  /** Handles a frame about fitness. Returns false for any other frame. */
   onFrame(from: NodeId, frame: Frame): boolean {
     if (frame.kind === 'fitnessRequest') {
       void this.#answerRequest(from, frame.round, frame.integrations);
@@ -172,7 +175,10 @@ export class FitnessWatch {
   // -------------------------------------------------------------------------------------------
   // Reports of members
 
-  /** Also sent at once when a figure has changed on which others depend. */
+  /**
+   * Sends this node's fitness to all members. Besides the regular reports, this is called when a value that they depend
+   * on has changed.
+   */
   reportToAll(): void {
     const others = this.#modules.others();
     for (const node of this.#reports.keys()) if (!others.includes(node)) this.#reports.delete(node);
@@ -205,7 +211,7 @@ export class FitnessWatch {
     const fitness = { syncMs, lagMs, descriptorsFree, unreachable, heapPercent };
     const nowMs = this.#nowMs();
     this.#reports.set(from, { fitness, atMs: nowMs });
-    // A transfer of a future term would hide every real one.
+    // Ignore a transfer with a future term, which would hide every real transfer.
     const isPast = lastTransfer !== null && lastTransfer.term <= this.#modules.raft().term;
     if (isPast && isLater(lastTransfer, this.#lastTransfer)) {
       this.#lastTransfer = { ...lastTransfer, atMs: nowMs - lastTransfer.agoMs };
@@ -214,7 +220,7 @@ export class FitnessWatch {
     if (asked?.number === round && asked.asked.includes(from)) asked.answers.set(from, fitness);
   }
 
-  /** A leader requests the fitness of this member. */
+  /** Answers the leader's request for this member's fitness. */
   async #answerRequest(
     from: NodeId,
     round: number,
@@ -242,7 +248,7 @@ export class FitnessWatch {
       this.#resetRounds();
       return;
     }
-    // Attempts fail in any order; the set of receivers that are down for all stays the same.
+    // Sort the integrations. Attempts fail in any order, but the set of unreachable integrations stays the same.
     const concern = JSON.stringify([troubles, own.unreachable.toSorted()]);
     if (concern !== this.#concern) {
       this.#concern = concern;
@@ -255,7 +261,7 @@ export class FitnessWatch {
   #pauses(): Pauses {
     if (this.#lastTransfer === null) return { sinceTransferMs: Infinity, sinceFailureMs: Infinity };
     const sinceMs = this.#nowMs() - this.#lastTransfer.atMs;
-    // A node that still leads in the term of its transfer has not transferred leadership.
+    // If the term is still the term of the last transfer, that transfer has failed.
     return this.#lastTransfer.term === this.#modules.raft().term
       ? { sinceTransferMs: Infinity, sinceFailureMs: sinceMs }
       : { sinceTransferMs: sinceMs, sinceFailureMs: Infinity };
@@ -318,8 +324,7 @@ export class FitnessWatch {
       ...own,
     });
     observer.transferring?.(because);
-    // Sent before the successor leads, so that it does not transfer leadership again within a
-    // minute.
+    // Report the transfer before the successor leads, so that it does not transfer leadership again within a minute.
     this.reportToAll();
     const moved = await transfer(to);
     this.#isTransferring = false;

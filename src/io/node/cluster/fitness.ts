@@ -1,38 +1,41 @@
 /**
- * Chooses a successor, or none, from the figures of the members.
+ * Decides from the members' fitness whether another member should lead. All functions are pure.
  *
- * Promise: pure. A member replaces the leader only if it is clearly better in a figure that
- * prevents the leader's work, and worse in none. So there is no transfer while all members are
- * alike, for example when a receiver is down for all, and no cycle of transfers while the figures
- * stay the same.
+ * A member replaces the leader only if it is clearly better in a measure that hinders the leader, and worse in none. So
+ * there is no transfer while all members are equally affected, for example when a receiver is down for all of them.
+ * Transfers also cannot go in a circle while the measurements stay the same.
  */
 
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import type { Fitness, TransferReason } from '../../ports/status.ts';
 
-/** A leader commits several entries, one after the other, for each notification. */
+/** A leader whose syncs take longer is unfit, because each notification needs several consecutive commits. */
 export const SYNC_MS_MAX = 250;
-/** Heartbeats are sent every 200 ms; decisions and notifications also wait for the event loop. */
-export const LAG_MS_MAX = 250;
-/** Enough for a few connections to receivers and the next segment of the log. */
-export const DESCRIPTORS_MIN = 16;
-/** The factor for a clearly better value, which is more than the noise of one measurement. */
-const CLEARLY = 4;
 /**
- * The largest share of the leader's unreachable integrations that a successor may also not reach.
+ * A leader whose event loop lags more is unfit. Heartbeats are due every 200 ms, and decisions and notifications wait
+ * for the event loop too.
  */
+export const LAG_MS_MAX = 250;
+/**
+ * A leader with fewer free file descriptors is unfit. This is enough for a few connections to receivers and the next
+ * log segment.
+ */
+export const DESCRIPTORS_MIN = 16;
+/** The factor by which a value must be better to count as clearly better. It exceeds the noise of one measurement. */
+const CLEARLY = 4;
+/** A successor's number of unreachable integrations must be lower than the leader's by at least this factor. */
 const CLEARLY_MORE_REACHED = 2;
 
-/** The shortest time between two transfers because of fitness, whichever member leads. */
+/** The minimum time between two transfers because of fitness, whichever member leads. */
 export const TRANSFER_PAUSE_MS = 60_000;
 /**
- * A failed transfer is repeated sooner, because the leader still cannot work and the attempt had no
- * effect.
+ * The minimum time after a failed transfer. It is shorter, because the attempt changed nothing and the leader is still
+ * unfit.
  */
 export const FAILED_TRANSFER_PAUSE_MS = 15_000;
 /**
- * A receiver that restarts refuses some connections and accepts the next, so one measurement is not
- * enough.
+ * How many consecutive rounds must agree before a transfer because of unreachable receivers. A restarting receiver
+ * refuses some connections and accepts the next, so one round is not enough.
  */
 const SAME_VERDICTS = 2;
 
@@ -47,8 +50,8 @@ export interface TransferDecision {
 }
 
 /**
- * The problems of a leader; last the one that needs a second measurement, and that the others may
- * cause.
+ * Returns the problems that make a leader unfit. `receivers` comes last, because it needs a second measurement and may
+ * be caused by the other problems.
  */
 export function troublesOf(fitness: Fitness): readonly TransferReason[] {
   const { descriptorsFree, lagMs, syncMs, unreachable } = fitness;
@@ -61,7 +64,7 @@ export function troublesOf(fitness: Fitness): readonly TransferReason[] {
 }
 
 /**
- * The member that should replace a leader with the figures `own`, and the reason; null for none.
+ * Returns the member that should replace a leader whose fitness is `own`, with the reason. Null if no member should.
  */
 export function successor(own: Fitness, others: readonly Candidate[]): TransferDecision | null {
   const reasons = troublesOf(own);
@@ -74,7 +77,10 @@ export function successor(own: Fitness, others: readonly Candidate[]): TransferD
   return { to: best.node, because: best.because };
 }
 
-/** The figure in which a member is clearly better, if it is worse in none. */
+/**
+ * Returns the first of `reasons` in which `fitness` is clearly better than `own`. Null if there is none, or if
+ * `fitness` is worse in any measure.
+ */
 function reasonFor(
   fitness: Fitness,
   own: Fitness,
@@ -84,7 +90,10 @@ function reasonFor(
   return reasons.find((reason) => isClearlyBetter(reason, fitness, own)) ?? null;
 }
 
-/** Differences between figures with which a leader can work do not count. */
+/**
+ * Whether `fitness` is worse than `own` in any measure. A difference counts only if the value is beyond the limit for a
+ * leader.
+ */
 function isWorse(fitness: Fitness, own: Fitness): boolean {
   const [syncMs, ownSyncMs] = [fitness.syncMs ?? 0, own.syncMs ?? 0];
   const [free, ownFree] = [fitness.descriptorsFree ?? Infinity, own.descriptorsFree ?? Infinity];
@@ -100,7 +109,7 @@ function isClearlyBetter(reason: TransferReason, fitness: Fitness, own: Fitness)
   switch (reason) {
     case 'receivers':
       return CLEARLY_MORE_REACHED * fitness.unreachable.length <= own.unreachable.length;
-    // A figure that a member does not have counts against it.
+    // A missing measurement counts against the member.
     case 'descriptors':
       return (fitness.descriptorsFree ?? 0) >= CLEARLY * DESCRIPTORS_MIN;
     case 'disk':
@@ -110,7 +119,7 @@ function isClearlyBetter(reason: TransferReason, fitness: Fitness, own: Fitness)
   }
 }
 
-/** The fewest problems come first, then the fastest disk. */
+/** Orders members by fewest problems, then by fastest disk. */
 function byFitness(a: Fitness, b: Fitness): number {
   return (
     a.unreachable.length - b.unreachable.length ||
@@ -119,11 +128,14 @@ function byFitness(a: Fitness, b: Fitness): number {
   );
 }
 
-/** The times since the last transfer and since the last failed one. */
+/** The times since the last successful and the last failed transfer. */
 export interface Pauses {
-  /** Since the last transfer because of fitness in the cluster, as far as this member knows; Infinity for none. */
+  /**
+   * The time since the cluster's last transfer because of fitness, as far as this member knows. Infinity if there was
+   * none.
+   */
   readonly sinceTransferMs: number;
-  /** Since the last failed transfer of this leader in its present term; Infinity for none. */
+  /** The time since this leader's last failed transfer in its current term. Infinity if there was none. */
   readonly sinceFailureMs: number;
 }
 
@@ -132,8 +144,8 @@ export function mayTransfer({ sinceTransferMs, sinceFailureMs }: Pauses): boolea
 }
 
 /**
- * Whether it is time to act on a decision, given those of the rounds before it, the newest last. Figures
- * of disks and event loops are medians already; a connection is made or not, so it is tried twice.
+ * Whether to act on `decision` now. `before` holds the decisions of the previous rounds, newest last. Sync times and
+ * lags are already medians, so one round is enough for them. A connection is a single sample, so it is tested twice.
  */
 export function isSettled(
   decision: TransferDecision,

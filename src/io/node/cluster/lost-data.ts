@@ -1,8 +1,8 @@
 /**
- * What this node does when its disk lacks acknowledged entries, and when it has them again.
+ * Handles the case that this node's disk lacks entries that it has acknowledged.
  *
- * Promise: the log records across restarts that it is healing, until the leader has sent the
- * missing entries; until then this node neither votes nor leads.
+ * The log is marked as healing until the leader has resent the missing entries, and the mark survives restarts. While
+ * healing, this node neither votes nor leads.
  */
 
 import type { Log } from '../../../log/log.ts';
@@ -28,13 +28,13 @@ export class LostData {
     this.#modules = modules;
   }
 
-  /** The durable position of this node in its own term; null when it does not lead. */
+  /** Returns this node's durable position in its current term, or null if it does not lead. */
   heldAsLeader(): DurablePosition | null {
     const { durableIndex, role, term } = this.#modules.raft.status();
     return role === 'leader' ? { term, index: durableIndex } : null;
   }
 
-  /** Another member knows that this node had more entries than its disk has now. */
+  /** Starts healing. Called when the member `by` knows that this node once had more entries than its disk has now. */
   onRolledBack(position: DurablePosition, by: NodeId): void {
     const { cluster, log, logger, onFailure, raft } = this.#modules;
     logger.error('data folder is older than what this node has acknowledged', {
@@ -47,7 +47,7 @@ export class LostData {
     log.markHealing().catch((error: unknown) => onFailure(error as Error));
   }
 
-  /** The leader has sent the missing entries. */
+  /** Ends healing. Called when the leader has resent the missing entries. */
   onHealed(): void {
     const { appliedIndex, cluster, log, logger, onFailure } = this.#modules;
     logger.info('healed: this node votes again', { index: appliedIndex() });

@@ -1,10 +1,10 @@
 /**
- * Whether the members answer. Only the leader exchanges messages with all of them all the time, so
- * it reports its view to the others once a second.
+ * Tracks whether each member is up. Only the leader exchanges messages with all members constantly, so it reports its
+ * view to the others once a second.
  *
- * Promise: a member is `up` only on recent evidence. Without a recent report of the present leader
- * the others are `unknown`, or `down` once their own periodic frames have stopped. A member whose
- * build does not read the report gets none.
+ * A member is `up` only on recent evidence. Without a recent report from the current leader, the other members are
+ * `unknown`, or `down` once their own periodic frames have stopped. The report is not sent to members whose build
+ * cannot read it.
  */
 
 import type { NodeId, RaftStatus } from '../../../raft/types.ts';
@@ -15,7 +15,7 @@ import { MEMBERS_LEVEL, type Frame } from '../consensus/wire.ts';
 export interface MemberHealthModules {
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly raft: () => Pick<RaftStatus, 'id' | 'lastIndex' | 'leader' | 'peers'>;
-  /** When the last frame of a member arrived here, in monotonic milliseconds; null before the first. */
+  /** Returns when the last frame from `node` arrived, in monotonic milliseconds. Null before its first frame. */
   readonly heardAtMs: (node: NodeId) => number | null;
   readonly framesLevel: (node: NodeId) => number | null;
   readonly send: (to: NodeId, frame: Frame) => void;
@@ -27,15 +27,18 @@ type Report = Extract<Frame, { kind: 'members' }>;
 type Progress = Report['members'][number];
 
 const REPORT_TICKS = 10;
-/** Three reports are missing. */
+/** The leader's report is ignored once three later reports have failed to arrive. */
 const REPORT_AGE_TICKS_MAX = 3 * REPORT_TICKS;
-/** The member has then missed ten heartbeats. */
+/** A member that is silent for longer is no longer `up`. It has then missed ten heartbeats. */
 const UP_TICKS_MAX = 20;
-/** A member that is silent for this long can be replaced. */
+/** A member that is silent for longer is `down`, and can be replaced. */
 const DOWN_TICKS = 50;
-/** Followers hear each other every 50 ticks, in reports of fitness; two of these are missing. */
+/**
+ * Without a report from the leader, a member is `down` after this much silence. Followers send each other a fitness
+ * report every 50 ticks, so two of them are then missing.
+ */
 const DOWN_UNREPORTED_TICKS = 120;
-/** A new leader has had an answer of every running member by then. */
+/** Every running member answers a new leader within this time. */
 const FIRST_ANSWER_TICKS = 10;
 
 export class MemberHealth {
@@ -81,7 +84,7 @@ export class MemberHealth {
     return { health: isUp ? 'up' : 'unknown', lag, silentMs };
   }
 
-  /** Empty unless this node leads. */
+  /** Returns the leader's view of the other members. Empty unless this node leads. */
   #ownView(): readonly Progress[] {
     const { id, lastIndex, leader, peers } = this.#modules.raft();
     if (leader !== id) return [];
@@ -89,7 +92,8 @@ export class MemberHealth {
       const silentMs = Math.round(ticksSinceContact * this.#tickMs);
       const lag = Math.max(0, lastIndex - match);
       if (match > 0) return { node, lag, silentMs };
-      // Consensus counts from the election, which must not make a dead member look alive again.
+      // Raft counts the silence only from the election. Use the last frame too, so that an election does not make a
+      // dead member look alive.
       const heardAtMs = this.#modules.heardAtMs(node);
       const longestMs =
         heardAtMs === null ? silentMs : Math.max(silentMs, this.#sinceMs(heardAtMs));

@@ -1,4 +1,4 @@
-/** The members of the cluster at a glance, as one of them sees the others. */
+/** Builds the status of each member of the cluster, as this node sees it. */
 
 import type { State } from '../../../projections/state.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
@@ -8,7 +8,7 @@ import type { NodeId, RaftStatus } from '../../../raft/types.ts';
 import type { FitnessReport, MemberStatus, Role } from '../../ports/status.ts';
 import type { Contact } from './member-health.ts';
 
-/** The data of a node that is not in the log yet. */
+/** What this node knows about itself and its peers apart from the log. */
 export interface Self {
   readonly nodeId: NodeId;
   readonly name: string;
@@ -16,12 +16,12 @@ export interface Self {
   readonly peer: string;
   readonly contactOf: (node: NodeId) => Contact;
   readonly clockOffsetMs: (node: NodeId) => number | null;
-  /** The fitness of this node, and the reports of the others. */
+  /** The fitness of this node. `fitnessOf` returns the reports of the other members. */
   readonly fitness: FitnessReport;
   readonly fitnessOf: (node: NodeId) => FitnessReport | null;
 }
 
-/** Sorted by name. A node that belongs to no cluster yet shows itself alone. */
+/** Returns the members' statuses, sorted by name. A node that has not joined a cluster yet lists only itself. */
 export function memberStatuses(
   raft: RaftStatus,
   state: State,
@@ -48,7 +48,7 @@ export function memberStatuses(
   );
 }
 
-/** The role of a node, as this core sees it. */
+/** Returns the role of `nodeId` according to this node's Raft status. */
 export function roleIn({ config, id, leader, role }: RaftStatus, nodeId: NodeId): Role {
   if (nodeId === leader) return 'leader';
   if (!isVoter(config.confState, nodeId)) return 'learner';

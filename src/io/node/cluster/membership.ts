@@ -1,11 +1,12 @@
 /**
- * Changes of the membership: admission, removal, transfer of leadership, and maintenance by the
- * leader.
+ * Changes the membership: admits and removes members, transfers leadership, and runs the leader's maintenance. Any
+ * member accepts requests, and a follower forwards them to the leader.
  *
- * Any member accepts requests; a follower forwards them to the leader. Promise: a node is admitted
- * once under its id and never again after its removal; no two running nodes have the same name; no
- * member is removed without a request, except for a dead member that was replaced, and only while
- * a majority of the others is reachable.
+ * Guarantees:
+ * - A node id is admitted once, and never again after its removal.
+ * - No two running members have the same name.
+ * - Only a dead member that was replaced is removed without a request.
+ * - A member is removed only while a majority of the remaining voters is reachable.
  */
 
 import { actorOf, type Actor } from '../../../commands/actor.ts';
@@ -26,25 +27,25 @@ export interface MembershipModules {
   readonly logger: Logger;
   readonly state: () => State;
   readonly raft: () => RaftStatus;
-  /** Leads, and has folded everything that was committed before. */
+  /** Whether this node leads and has folded everything committed before its term. */
   readonly isLeading: () => boolean;
   readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
   readonly change: (changes: readonly ConfChange[], expectedIndex: number) => Promise<Proposed>;
   readonly transfer: (to: NodeId | null) => Promise<boolean>;
   readonly send: (to: NodeId, frame: Frame) => void;
   readonly setPeers: (peers: readonly PeerAddress[]) => void;
-  /** The others, or their addresses, may have changed. */
+  /** Called when the other members or their addresses may have changed. */
   readonly onOthers: () => void;
-  /** Leader: proposes a newer reducer version if one is due, and returns null otherwise. */
+  /** On the leader: proposes a newer reducer version if one is due. Returns null otherwise. */
   readonly switchReducers: () => Promise<unknown> | null;
-  /** Whether a member has said that it stops, and has not started since. */
+  /** Whether `node` has announced that it is stopping, and has not restarted since. */
   readonly isLeaving: (node: NodeId) => boolean;
-  /** Whether this node has a wanted list of peers. */
+  /** Whether this node has a peer list that defines the desired membership. */
   readonly hasList: () => boolean;
 }
 
 interface Self {
-  /** For display. */
+  /** The node's name, for display. */
   readonly name: string;
   readonly nodeId: NodeId;
   readonly incarnation: number;
@@ -57,26 +58,28 @@ interface PendingRequest {
 
 interface Hint {
   readonly address: string;
-  /** The address in the log when the hint came. */
+  /**
+   * The node's address in the log when the hint arrived. The hint applies only while the log still has this address.
+   */
   readonly instead: string;
 }
 
-/** An incarnation counts from a time in milliseconds, and their product must stay a whole number. */
-const REFS_PER_PROCESS = 2 ** 10;
-/** Time limit for an answer of the leader. */
-const ASK_TICKS = 80;
-/** Addresses of nodes that may not be in the log: more than any cluster has. */
-const HINTS_MAX = 256;
-/** A member without a frame for this time may be replaced by one with the same name. */
-const SILENT_TICKS = 50;
-/** The same for a member that has said that it stops. */
-const LEFT_TICKS = 5;
-/** A member without a frame for this time does not count as alive when another one is removed. */
-const MISSED_TICKS = 10;
 /**
- * A voter without a frame for this time is removed once a new one has made the number of voters
- * even.
+ * Each incarnation has this many request numbers. An incarnation can be as large as a time in milliseconds, and its
+ * product with this number must stay a safe integer.
  */
+const REFS_PER_PROCESS = 2 ** 10;
+/** How long to wait for the leader's answer. */
+const ASK_TICKS = 80;
+/** The most address hints that are kept. No cluster has this many members. */
+const HINTS_MAX = 256;
+/** A member that has sent no frame for this long may be replaced by a node with the same name. */
+const SILENT_TICKS = 50;
+/** Replaces {@link SILENT_TICKS} for a member that has announced that it is stopping. */
+const LEFT_TICKS = 5;
+/** A member that has sent no frame for this long does not count as alive when another member is removed. */
+const MISSED_TICKS = 10;
+/** A voter that has sent no frame for this long is removed once a new voter has made the number of voters even. */
 const DEAD_TICKS = 600;
 /** How often the leader runs maintenance. */
 const ROUND_TICKS = 10;
@@ -89,9 +92,9 @@ export class Membership {
   readonly #name: string;
   readonly #modules: MembershipModules;
   readonly #asked = new Map<number, PendingRequest>();
-  /** Addresses that nodes announced. A hint holds until the log has a new address of its node. */
+  /** The addresses that nodes have announced. A hint applies until the log gets a new address for its node. */
   readonly #hints = new Map<NodeId, Hint>();
-  /** Numbers of requests; no two incarnations of this node use the same. */
+  /** The first request number of this incarnation. No two incarnations of this node share a number. */
   readonly #firstRef: number;
   #askedCount = 0;
   #tick = 0;
@@ -106,7 +109,7 @@ export class Membership {
     this.#modules = modules;
   }
 
-  /** Handles a request here or forwards it to the leader. Never rejects. */
+  /** Handles a request if this node leads, and otherwise forwards it to the leader. Never rejects. */
   async ask(request: MembershipRequest): Promise<MembershipAnswer> {
     const { isLeading, raft, send, state } = this.#modules;
     if (isLeading()) return this.#handleRequest(request);
@@ -115,18 +118,18 @@ export class Membership {
     return new Promise((settle) => {
       const ref = this.#firstRef + (this.#askedCount++ % REFS_PER_PROCESS);
       this.#asked.set(ref, { settle, untilTick: this.#tick + ASK_TICKS });
-      // A leader of the previous build does not read actors.
+      // A leader of an earlier build cannot read the `actor` field.
       const readable = hasRule(state(), 'actors') ? request : withoutActor(request);
       send(leader, { kind: 'ask', ref, request: readable });
     });
   }
 
-  /** A node announces its address; it may have moved since the log recorded it. */
+  /** Records the address that a node has announced. The node may have moved since the log recorded its address. */
   hint(node: NodeId, address: string): void {
     if (node === this.#id) return;
     this.#hints.delete(node);
     this.#hints.set(node, { address, instead: this.#loggedAddress(node) });
-    // Each join request leaves one, also if it is refused.
+    // Limit the hints, because every join request adds one, even a refused request.
     const [oldest] = this.#hints.keys();
     if (this.#hints.size > HINTS_MAX && oldest !== undefined) this.#hints.delete(oldest);
     this.refreshPeers();
@@ -140,11 +143,12 @@ export class Membership {
     );
   }
 
-  /** Call whenever the configuration or the table of members may have changed. */
+  /** Updates the transport's peers. Call whenever the Raft configuration or the table of members may have changed. */
   refreshPeers(): void {
     const { onOthers, setPeers } = this.#modules;
     const others = this.others();
-    // A removed member may still be connected; the new list of peers disconnects it.
+    // Include removed members in the comparison. A removed member may still be connected, and `setPeers` disconnects
+    // it.
     const removed = [...entries(this.#modules.state().members)].filter(([, row]) => row.removed);
     const text = JSON.stringify([others, removed.map(([node]) => node)]);
     if (text === this.#peers) return;
@@ -153,7 +157,7 @@ export class Membership {
     onOthers();
   }
 
-  /** The other members; an address that is not known is empty. */
+  /** Returns the other members. An unknown address is empty. */
   others(): readonly PeerAddress[] {
     return members(this.#modules.raft().config.confState)
       .filter((node) => node !== this.#id)
@@ -166,12 +170,12 @@ export class Membership {
     return hint !== undefined && hint.instead === logged ? hint.address : logged;
   }
 
-  /** Empty when the log has none. */
+  /** Returns the peer address of `node` in the log, or an empty string if there is none. */
   #loggedAddress(node: NodeId): string {
     return get(this.#modules.state().members, node)?.peer ?? '';
   }
 
-  /** So many ticks have passed since the last call. */
+  /** Advances the timeouts by `count` ticks, and runs maintenance when it is due. */
   tick(count: number): void {
     this.#tick += count;
     for (const [ref, { settle, untilTick }] of this.#asked) {
@@ -184,7 +188,7 @@ export class Membership {
     this.#runMaintenance();
   }
 
-  /** Handles a frame about the membership; returns false for any other frame. */
+  /** Handles a frame about the membership. Returns false for any other frame. */
   onFrame(from: NodeId, frame: Frame): boolean {
     if (frame.kind === 'ask') {
       const { ref, request } = frame;
@@ -202,7 +206,7 @@ export class Membership {
     return true;
   }
 
-  /** Leader: makes these members learners that are promoted only once they run again. */
+  /** On the leader: demotes `nodes` to learners. They are promoted again only after they have restarted. */
   demote(nodes: readonly NodeId[]): void {
     const { logger, raft } = this.#modules;
     if (this.#isBusy || nodes.length === 0) return;
@@ -241,7 +245,7 @@ export class Membership {
     if (!members(config.confState).includes(nodeId)) {
       if (!configCommitted) return retry('another membership change is in progress');
       const detail = `${name} at ${peerAddress}`;
-      // The request comes from the node itself, which the peer port has authenticated.
+      // The joining node is the actor. The peer port has authenticated it.
       const actor = actorOf('node', name);
       const failed = await this.#record({ action: 'addMember', subject: nodeId, detail, actor });
       if (failed !== null) return failed;
@@ -254,8 +258,8 @@ export class Membership {
   }
 
   /**
-   * Removes the predecessor of a new node, and then admits it; null if there is none. While both were
-   * voters, the loss of the new node would count twice.
+   * Removes the member that has the same name as `candidate`, and then admits `candidate`. Returns null if there is no
+   * such member. If both were voters at once, the loss of the new node would cost two votes.
    */
   #makeRoomFor(candidate: Candidate): Promise<MembershipAnswer> | null {
     const { config, configCommitted } = this.#modules.raft();
@@ -268,7 +272,7 @@ export class Membership {
     );
   }
 
-  /** A sentence when another member that is alive has this name. */
+  /** Returns a refusal message if another live member has this `name`, otherwise null. */
   #liveMemberNamed(name: string, nodeId: NodeId): string | null {
     for (const [id, row] of entries(this.#modules.state().members)) {
       if (row.removed || row.name !== name || id === nodeId) continue;
@@ -329,8 +333,8 @@ export class Membership {
   }
 
   /**
-   * Records a change in the log before it is made; returns an answer if it could not be recorded,
-   * and the change is then not made.
+   * Writes the audit record of a change before the change is made. Returns null on success. On failure it returns the
+   * answer for the caller, and the change must not be made.
    */
   async #record(request: AdminRequest): Promise<MembershipAnswer | null> {
     const { propose, state } = this.#modules;
@@ -340,7 +344,9 @@ export class Membership {
     return result.ok ? null : retry(`failed to write the audit record: ${result.message}`);
   }
 
-  /** Prevents a removal after which the remaining voters could not commit. */
+  /**
+   * Returns a refusal message if the remaining voters would have no reachable majority without `node`, otherwise null.
+   */
   #problemOfRemoving(node: NodeId): string | null {
     const rest = this.#modules.raft().config.confState.voters.filter((voter) => voter !== node);
     const reachable = rest.filter((voter) => this.#silentTicks(voter) < MISSED_TICKS);
@@ -372,7 +378,7 @@ export class Membership {
     return { code: code === 'indeterminate' ? 'unknown' : 'retry', message };
   }
 
-  /** Ticks since the last frame of a member; Infinity for one that no longer belongs. */
+  /** Returns the ticks since the last frame from `node`, or Infinity if it is no longer a member. */
   #silentTicks(node: NodeId): number {
     const { config, peers } = this.#modules.raft();
     if (node === this.#id) return 0;
@@ -380,12 +386,12 @@ export class Membership {
     return peers[node]?.ticksSinceContact ?? 0;
   }
 
-  /** Whether a member has been silent for so long that it may be replaced. */
+  /** Whether `node` has been silent for long enough to be replaced. */
   #isGone(node: NodeId): boolean {
     return this.#silentTicks(node) >= (this.#modules.isLeaving(node) ? LEFT_TICKS : SILENT_TICKS);
   }
 
-  /** Leader: at most one change at a time, and none while another one is in progress. */
+  /** On the leader: starts at most one maintenance change, unless another change is in progress. */
   #runMaintenance(): void {
     const { configCommitted, config } = this.#modules.raft();
     if (this.#isBusy || !this.#modules.isLeading() || !configCommitted) return;
@@ -405,7 +411,7 @@ export class Membership {
     });
   }
 
-  /** Lets consensus promote the demoted members that run again, once they have caught up. */
+  /** Lets Raft promote the demoted members that are running again, once they have caught up. */
   #giveVotesBack(): Promise<unknown> | null {
     const { isLeaving, raft } = this.#modules;
     const { config, peers } = raft();
@@ -419,7 +425,7 @@ export class Membership {
     return this.#change(changes, config.index);
   }
 
-  /** Records nodes that are no longer members as removed, so that they are refused. */
+  /** Marks a node that is no longer a member as removed in the log, so that it is refused from then on. */
   #forgetRemoved(): Promise<unknown> | null {
     const { propose, raft, state } = this.#modules;
     const belonging = members(raft().config.confState);
@@ -435,7 +441,7 @@ export class Membership {
     return node === null ? null : this.#removeDead(node, REPLACED, actorOf('node', this.#name));
   }
 
-  /** An unreachable member whose name a new voter has. */
+  /** Returns an unreachable member whose name a live voter now has, or null. */
   #findReplacedMember(): NodeId | null {
     const { raft, state } = this.#modules;
     const { confState } = raft().config;
@@ -453,7 +459,9 @@ export class Membership {
     return null;
   }
 
-  /** A voter that has long been unreachable, when a new one has made the number of voters even. */
+  /**
+   * Returns a voter that has long been unreachable, if a new voter has made the number of voters even. Otherwise null.
+   */
   #findReplacedVoter(): NodeId | null {
     const { voters } = this.#modules.raft().config.confState;
     if (voters.length < 4 || voters.length % 2 !== 0) return null;

@@ -1,8 +1,8 @@
 /**
- * Records in the log which members the leader hears, while a monitor has `poll_from`.
+ * Keeps the log's list of the members that can poll up to date, as long as any monitor has `poll_from`.
  *
- * Promise: a member that stops, is silent or stores no entries leaves the list within three seconds; an election alone
- * removes none. Nothing is proposed while the list is right.
+ * A member that stops, is silent or stores no entries leaves the list within three seconds. An election alone removes
+ * no member. Nothing is proposed while the list is correct.
  */
 
 import type { Command } from '../../../commands/command.ts';
@@ -24,16 +24,19 @@ export interface PollerWatchModules {
   readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
 }
 
-/** A running member has answered a new leader by then. */
+/** Every running member answers a new leader within this time. */
 const FIRST_ANSWER_TICKS = 5;
-/** A member that lacks committed entries and stores none for this long does not learn of new monitors. */
+/**
+ * A member that lacks committed entries and makes no progress for this long leaves the list, because it would not learn
+ * of new monitors.
+ */
 const STUCK_TICKS = 25;
-/** A member gets monitors only once it lacks no more entries than these. */
+/** A member enters the list only if it lacks at most this many entries. */
 const LAG_MAX = 100;
 
 export class PollerWatch {
   readonly #modules: PollerWatchModules;
-  /** For the members that lack committed entries: their position, and since which tick they have it. */
+  /** For each member that lacks committed entries: its match index, and the tick since which that has not changed. */
   readonly #behind = new Map<NodeId, { readonly match: number; readonly since: number }>();
   #term = 0;
   #isProposing = false;
@@ -42,7 +45,7 @@ export class PollerWatch {
     this.#modules = modules;
   }
 
-  /** Called with each tick of a leader. */
+  /** Called on every tick while this node leads. */
   tick(): void {
     const state = this.#modules.state();
     if (!needsPollers(state)) return this.#behind.clear();
@@ -57,7 +60,7 @@ export class PollerWatch {
 
   async #propose(pollers: Pollers): Promise<void> {
     this.#isProposing = true;
-    // If it is refused, the next tick finds the same difference.
+    // If the proposal is refused, the next tick finds the same difference and tries again.
     await this.#modules.propose([{ kind: 'pollers', ...pollers }]);
     this.#isProposing = false;
   }

@@ -1,10 +1,12 @@
 /**
- * Whether the next member may be stopped, as `/-/ready` answers it (ADR 46).
+ * Computes the answer of `/-/ready`, which tells a rolling update that it may stop the next member (ADR 46).
  *
- * Promise: a node becomes ready only as a voter of a committed configuration, when no dead member
- * that it replaces or that its list has dropped is left, and when listed nodes of other clusters have
- * had time to notice its cluster. The stop or replacement of another member does not end its
- * readiness while the cluster keeps a leader.
+ * A node becomes ready only when all of these hold:
+ * - It is a voter in a committed Raft configuration.
+ * - The dead members that it replaces, or that its peer list no longer names, have been removed.
+ * - Listed nodes of other clusters have had time to notice its cluster.
+ *
+ * Stopping or replacing another member does not make this node unready, as long as the cluster keeps a leader.
  */
 
 import type { State } from '../../../projections/state.ts';
@@ -17,32 +19,35 @@ import type { Contact } from './member-health.ts';
 export interface ReadinessModules {
   readonly state: () => State;
   readonly raft: () => RaftStatus;
-  /** The configuration as of the last applied entry. */
+  /** Returns the Raft configuration as of the last applied entry. */
   readonly committed: () => ConfState;
   readonly list: () => PeerListView | null;
   /** Whether the state is recent enough for reads. */
   readonly isCurrent: () => boolean;
   readonly contactOf: (node: NodeId) => Contact;
   readonly nameOf: (node: NodeId) => string;
-  /** Whether a member, or this node, has begun to stop. */
+  /** Whether `node` has begun to stop. It may be this node. */
   readonly isLeaving: (node: NodeId) => boolean;
-  /** Ticks since another member began to stop. */
+  /** Returns the ticks since another member began to stop. */
   readonly ticksSinceNotice: () => number;
-  /** The silent members that the list has dropped. */
+  /** Returns the silent members that the peer list no longer names. */
   readonly unlisted: (config: ConfState) => readonly NodeId[];
 }
 
-/** How long readiness lasts without a leader while a stopping one hands over. */
+/** How long a node stays ready without a leader while a stopping leader transfers leadership. */
 const HANDOVER_TICKS = 15;
-/** A leader hands over within this time after its notice. */
+/** A stopping leader transfers leadership within this time after its notice. */
 const STOP_TICKS_MAX = 100;
-/** A member that is silent for this time may have gone over to another cluster. */
+/** A member that is silent for this long may have moved to another cluster. */
 const SILENT_MS = 2_000;
 
 export class Readiness {
   readonly #name: string;
   readonly #modules: ReadinessModules;
-  /** Once it was ready, members that die later are the concern of their own successors. */
+  /**
+   * Whether this node has ever been ready. If so, a member that dies later delays only the readiness of its own
+   * replacement.
+   */
   #wasReady = false;
   #ticksNotCurrent = 0;
 
@@ -55,7 +60,10 @@ export class Readiness {
     this.#ticksNotCurrent = this.#modules.isCurrent() ? 0 : this.#ticksNotCurrent + 1;
   }
 
-  /** The first condition that is missing, or null. `lag` says why the state is not recent. */
+  /**
+   * Returns the first reason why this node is not ready, or null if it is ready. `lag` describes why the state is not
+   * recent.
+   */
   problem(lag: () => string): string | null {
     const { isCurrent, isLeaving, raft } = this.#modules;
     if (isLeaving(raft().id)) return 'this node is stopping';
@@ -71,13 +79,13 @@ export class Readiness {
     return problem;
   }
 
-  /** Why another cluster may be the one that the list means. */
+  /** Returns a reason to suspect that the peer list means another cluster than this one, or null. */
   #objection(): string | null {
     const { contactOf, isLeaving, list, raft } = this.#modules;
     const view = list();
     if (view?.isOutranked) return 'the list of peers has another cluster that outranks this one';
     if (view === null || !view.isWanted) return null;
-    // The survey may be seconds old.
+    // Count the live members too, because the survey may be seconds old.
     const present = members(raft().config.confState).filter(
       (node) => !isLeaving(node) && (contactOf(node).silentMs ?? 0) < SILENT_MS,
     );
@@ -86,7 +94,10 @@ export class Readiness {
     return `only ${count} of the ${view.size} listed peers answer as members of this cluster`;
   }
 
-  /** A cluster that loses stays ready until its next survey, so the one that wins must wait. */
+  /**
+   * Returns a reason while listed nodes of another cluster may not have noticed this cluster. The losing cluster stays
+   * ready until its next survey, so the winning cluster must wait.
+   */
   #contenders(): string | null {
     const contenders = this.#modules.list()?.contenders ?? [];
     if (contenders.length === 0) return null;
@@ -115,7 +126,7 @@ export class Readiness {
     const { id } = raft();
     const config = committed();
     const others = members(config).filter((node) => node !== id);
-    // Its own successor could not replace a member without a name.
+    // Wait until the log has this node's name, because a later replacement finds its predecessor by name.
     if (others.length > 0 && get(state().members, id) === undefined) {
       return 'the cluster has not recorded the name of this node yet';
     }

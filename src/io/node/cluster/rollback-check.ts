@@ -1,11 +1,10 @@
 /**
- * Detects, after a start, whether the disk of this node was restored from an older copy: it asks
- * every other member for the last position that it knows from an earlier incarnation of this node.
+ * Detects at startup whether this node's disk was restored from an older copy. It asks every other member for the
+ * latest position that the member remembers from an earlier incarnation of this node.
  *
- * Promise: until every other voter has answered, or one election timeout has passed, this node
- * takes no part in an election, and accepts messages only from members that have answered; a member
- * whose build cannot answer counts as answered. Later answers also count. A rollback that no member
- * remembers stays undetected: see ADR 20.
+ * Until every other voter has answered, or one election timeout has passed, this node takes no part in elections and
+ * accepts messages only from members that have answered. A member whose build cannot answer counts as having answered.
+ * Late answers are still checked. A rollback that no member remembers is not detected (ADR 20).
  */
 
 import { TERM_LIMIT } from '../../../raft/guard.ts';
@@ -20,40 +19,38 @@ import {
 } from './durable-positions.ts';
 import type { Frame } from '../consensus/wire.ts';
 
-/** The level of frames from which a build reads those of this check. */
+/** The lowest frames level at which a build can read the frames of this check. */
 const LEVEL = 2;
 
-/** One election timeout: before it this node would not become a candidate anyway. */
+/** How long to wait for answers: one election timeout. This node would not become a candidate sooner anyway. */
 const WAIT_TICKS = 10;
 /** How often a member that has not answered is asked again. */
 const ASK_EVERY_TICKS = 5;
 /** How often this node reports its durable position, if it has changed. */
 const SAY_EVERY_TICKS = 10;
-/** More than the members of any cluster. */
+/** The most nodes that are tracked. No cluster has this many members. */
 const ASKED_MAX = 128;
 
 export interface RollbackCheckOptions {
   readonly incarnation: number;
-  /** What the disk held at the start. */
+  /** The position on this node's disk at startup. */
   readonly start: DurablePosition;
-  /**
-   * Whether the log is already known to lack acknowledged entries, so that the answers add nothing.
-   */
+  /** Whether the log is already known to lack acknowledged entries. The answers then add nothing. */
   readonly isDamaged: boolean;
 }
 
 export interface RollbackCheckModules {
-  /** The other voters of the configuration in force. */
+  /** Returns the other voters of the current Raft configuration. */
   readonly otherVoters: () => readonly string[];
   readonly others: () => readonly string[];
-  /** The level of frames that a node reads; null for one that is not connected. */
+  /** Returns the frames level of `node`, or null if it is not connected. */
   readonly framesLevel: (node: string) => number | null;
-  /** The durable position in the log of this term, if this node leads in it; otherwise null. */
+  /** Returns this node's durable position in its current term, or null if it does not lead. */
   readonly heldAsLeader: () => DurablePosition | null;
   readonly send: (to: string, frame: Frame) => void;
-  /** Called once when `by` knows that this node had `position`, which is not on its disk. */
+  /** Called at most once, when the member `by` remembers a `position` of this node that is not on this node's disk. */
   readonly onRolledBack: (position: DurablePosition, by: string) => void;
-  /** Called once when this node may become a candidate. */
+  /** Called once, when this node may become a candidate. */
   readonly onOver: () => void;
 }
 
@@ -67,7 +64,7 @@ export class RollbackCheck {
   #ticks = 0;
   #isOver = false;
   #isRolledBack = false;
-  /** The position on its disk that this node's messages have proved. */
+  /** The latest durable position that this node has acknowledged to a leader. */
   #shown = NOTHING_HELD;
   #said = NOTHING_HELD;
 
@@ -83,7 +80,7 @@ export class RollbackCheck {
 
   tick(): void {
     this.#ticks++;
-    // Later requests go only to members that were not connected until now.
+    // After the initial wait, check less often. Only members that connect late still need to be asked.
     if (this.#isOver && this.#ticks % ASK_EVERY_TICKS !== 0) return;
     const { otherVoters, others } = this.#modules;
     for (const node of others()) this.#ask(node);
@@ -96,8 +93,8 @@ export class RollbackCheck {
   }
 
   /**
-   * Whether a message of `from` may be handled. Otherwise it is dropped, and its sender gets a
-   * request.
+   * Whether a message from `from` may be handled. If not, the caller drops it. A member that has not answered yet is
+   * asked now.
    */
   admits(from: string, { type }: Message): boolean {
     if (this.#hasAnswered(from)) return this.#isOver || !isOfElection(type);
@@ -105,13 +102,13 @@ export class RollbackCheck {
     return this.#isOver;
   }
 
-  /** Called for a handled message: records the position that it proves of its sender. */
+  /** Records the durable position that a handled message proves for `from`. */
   heard(from: string, incarnation: number, message: Message): void {
     const position = positionShownBy(message);
     if (position !== null) this.#positions.note(from, incarnation, position);
   }
 
-  /** Called for sent messages: the positions that they name are durable. */
+  /** Records the durable positions that this node's outgoing messages acknowledge. */
   sent(messages: readonly Message[]): void {
     for (const message of messages) {
       const position = message.type === 'appendReply' ? positionShownBy(message) : null;
@@ -119,14 +116,14 @@ export class RollbackCheck {
     }
   }
 
-  /** Returns false for frames that do not belong to this check. */
+  /** Handles a frame of this check. Returns false for any other frame. */
   onFrame(from: string, incarnation: number, frame: Frame): boolean {
     switch (frame.kind) {
       case 'held':
         this.#positions.note(from, incarnation, frame);
         return true;
       case 'recall': {
-        // The node that asked has been replaced by an earlier build.
+        // Do not answer if the asking node has meanwhile restarted with an earlier build.
         if (!this.#reads(from)) return true;
         const { term, index } = this.#positions.before(from, incarnation);
         this.#modules.send(from, { kind: 'recalled', incarnation, term, index });
@@ -144,15 +141,17 @@ export class RollbackCheck {
     from: string,
     { incarnation, term, index }: Extract<Frame, { kind: 'recalled' }>,
   ): void {
-    // Unrequested answers are ignored; an answer to an earlier incarnation proves nothing about
-    // this one.
+    // Ignore unrequested answers, and answers to an earlier incarnation, which prove nothing about the current start.
     if (incarnation !== this.#options.incarnation || !this.#askedAt.delete(from)) return;
     this.#noteAnswer(from);
     const position = { term, index };
     if (isBefore(this.#options.start, position)) this.#rolledBack(position, from);
   }
 
-  /** The member `by` has seen a later start of this node than the present one, or another process of the same start. */
+  /**
+   * Treats this node as rolled back, because the member `by` has seen a later incarnation of it, or another process
+   * with the same incarnation.
+   */
   outdated(by: string): void {
     this.#rolledBack(this.#options.start, by);
   }
@@ -170,7 +169,7 @@ export class RollbackCheck {
   #noteAnswer(from: string): void {
     this.#answered.add(from);
     const [oldest] = this.#answered;
-    // If it is still a member, it gets another request.
+    // If the dropped node is still a member, it is asked again.
     if (this.#answered.size > ASKED_MAX && oldest !== undefined) this.#answered.delete(oldest);
   }
 
@@ -190,12 +189,12 @@ export class RollbackCheck {
   }
 
   /**
-   * A leader sends no acknowledgements, and a follower only to its leader, so the other members
-   * need these reports to know their positions.
+   * Reports this node's durable position to all members. They need this report because a leader sends no
+   * acknowledgements, and a follower sends them only to its leader.
    */
   #say(): void {
     const held = laterOf(this.#shown, this.#modules.heldAsLeader() ?? NOTHING_HELD);
-    // A term that no frame can name is not reported: see the limit of terms in raft/guard.ts.
+    // Do not report a term that is too large for a frame. See the limit on terms in raft/guard.ts.
     if (held.term >= TERM_LIMIT || !isBefore(this.#said, held)) return;
     this.#said = held;
     for (const node of this.#modules.others()) {

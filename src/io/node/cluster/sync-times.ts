@@ -1,20 +1,20 @@
 /**
- * A disk that measures its syncs: only these times show whether a node could lead with it.
+ * Wraps a disk to measure how long its syncs take. These times show whether the node is fit to lead.
  *
- * Promise: all operations pass to the real disk unchanged, in the same order. A long sync counts
- * while it is still running, because one that hangs would otherwise never be detected.
+ * All operations reach the real disk unchanged and in the same order. A long sync counts while it is still running,
+ * because a sync that hangs would otherwise never be detected.
  */
 
 import type { Disk, DiskFile } from '../../../log/disk.ts';
 import type { Clock } from '../../ports/system.ts';
 
-/** Older measurements say nothing about the present state of the disk. */
+/** Older measurements are ignored, because they say nothing about the current state of the disk. */
 const RECENT_MS = 30_000;
-/** The median of this number of syncs is not changed by one slow sync. */
+/** The number of syncs whose median is reported, so that one slow sync has no effect. */
 const SAMPLES = 3;
-/** The lower of two samples counts; a single sample is ignored. */
+/** The fewest samples that give a result. Of two samples, the lower counts. */
 const SAMPLES_MIN = 2;
-/** A single sync that has run for this time counts, because the node waits for it. */
+/** A running sync counts on its own once it has taken this long, because the node is waiting for it. */
 const STALL_MS = 1_000;
 
 interface Sample {
@@ -24,9 +24,9 @@ interface Sample {
 
 export class SyncTimes {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
-  /** The last ones, the newest last. */
+  /** The latest finished syncs, newest last. */
   readonly #samples: Sample[] = [];
-  /** When those began that are under way, the oldest first. */
+  /** The start times of the running syncs, oldest first. */
   readonly #underWay = new Set<{ readonly startedAtMs: number }>();
 
   constructor(clock: Pick<Clock, 'monotonicMs'>) {
@@ -46,7 +46,10 @@ export class SyncTimes {
     }
   }
 
-  /** The median of the last syncs, or the age of one that hangs, in milliseconds; null without them. */
+  /**
+   * Returns the median duration of the latest syncs, or the age of a hanging sync, in milliseconds. Null if there are
+   * too few recent syncs.
+   */
   recentMs(): number | null {
     const nowMs = this.#clock.monotonicMs();
     const times = this.#samples
@@ -62,7 +65,7 @@ export class SyncTimes {
   }
 }
 
-/** `disk`, with each sync of a file timed by `times`. */
+/** Returns a wrapper of `disk` that records the duration of each file sync in `times`. */
 export function timedDisk(disk: Disk, times: SyncTimes): Disk {
   return {
     directory: disk.directory,

@@ -1,8 +1,8 @@
 /**
- * Asks the leader to remove silent members that the list of peers does not name (ADR 46).
+ * Asks the leader to remove silent members that the peer list does not name (ADR 46).
  *
- * Promise: it asks only while every listed address answers as a voter, for one member at a time, and
- * never a leader whose build does not read the request. The leader checks the silence again.
+ * It asks only while every listed address answers as a voter, and for one member at a time. It never asks a leader
+ * whose build cannot read the request. The leader checks again that the member is silent.
  */
 
 import { members } from '../../../raft/confchange.ts';
@@ -19,20 +19,26 @@ export interface UnlistedMembersModules {
   readonly drop: (node: NodeId) => Promise<unknown>;
 }
 
-/** A name that stands for several nodes leaves out one that restarts, so it gets this long. */
+/**
+ * How long a member must be silent if the list has a DNS name for several nodes. Such a name omits a node while it
+ * restarts.
+ */
 const ELASTIC_SILENT_MS = 300_000;
 
 export class UnlistedMembers {
   readonly #modules: UnlistedMembersModules;
   #isAsking = false;
-  /** Rotates, so that a member that the leader still hears does not hold up the others. */
+  /**
+   * Counts the requests, to rotate through the members. Otherwise a member that the leader still hears would block the
+   * removal of the others.
+   */
   #asked = 0;
 
   constructor(modules: UnlistedMembersModules) {
     this.#modules = modules;
   }
 
-  /** The members of a configuration that wait for their removal. */
+  /** Returns the members of `config` that should be removed. */
   due(config: ConfState): readonly NodeId[] {
     const { contactOf, framesLevel, list, raft } = this.#modules;
     const view = list();

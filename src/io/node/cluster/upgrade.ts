@@ -1,10 +1,10 @@
 /**
- * The end of an upgrade: the switch of the cluster to a newer reducer version, after which no member
- * can go back to its earlier release (ADR 47).
+ * Finalizes an upgrade by switching the cluster to a newer reducer version. After the switch, no member can go back to
+ * its earlier release (ADR 47).
  *
- * Promise: the version changes only while the running process of every member reports that it
- * supports the new one. The log cannot show that, because a member that has gone back is announced
- * later. Without a request, each member must also have run its release for its `--finalize-after`.
+ * The version changes only while the running process of every member reports that it supports the new version. The log
+ * cannot prove that, because a member that was downgraded announces this only later. For an automatic switch, each
+ * member must also have run its release for its `--finalize-after`.
  */
 
 import { actorOf, type Actor } from '../../../commands/actor.ts';
@@ -23,8 +23,8 @@ import { recordOf } from '../proposals/admin-records.ts';
 export interface UpgradeOptions {
   readonly name: string;
   /**
-   * How long after the start of this process it agrees to the switch; negative if it has run its
-   * release for long enough, and null if only a request may switch.
+   * The time from the start of this process until it agrees to the switch. Negative if the node has already run its
+   * release for long enough. Null if only an operator's request may switch.
    */
   readonly finalizeInMs: number | null;
 }
@@ -35,7 +35,7 @@ export interface UpgradeModules {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly state: () => State;
-  /** Whether the state is recent. */
+  /** Whether this node's state is up to date. */
   readonly ready: () => boolean;
   readonly others: () => readonly NodeId[];
   readonly nameOf: (node: NodeId) => string;
@@ -44,16 +44,16 @@ export interface UpgradeModules {
   readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
 }
 
-/** What a member has reported, with times of the monotonic clock here. */
+/** A member's latest report. The times are on this node's monotonic clock. */
 interface Report {
   readonly reducersMax: number;
-  /** When it agrees to the switch; Infinity for never. */
+  /** When the member agrees to the switch, or Infinity if it agrees only on request. */
   readonly dueAtMs: number;
   readonly receivedAtMs: number;
 }
 
 interface Survey {
-  /** The highest version that all members support; meaningful without obstacles. */
+  /** The highest version that all members support. Only meaningful if there are no obstacles. */
   readonly version: number;
   readonly reports: readonly Report[];
   /** Members that are not known to support a newer version. */
@@ -62,7 +62,7 @@ interface Survey {
 
 const REPORT_TICKS = 5;
 const REPORT_AGE_MS_MAX = 3_000;
-/** A request waits so long for a member that has just started; clients wait for five seconds. */
+/** How long a request to finalize waits for a member that has just started. Clients wait for five seconds. */
 const WAIT_MS_MAX = 3_000;
 const LOOK_MS = 100;
 
@@ -81,7 +81,7 @@ export class Upgrade {
     this.#modules = modules;
   }
 
-  /** Reports to all other members while this build could run a newer version. */
+  /** Sends a report to all other members, as long as this build supports a newer version than the cluster runs. */
   tick(): void {
     if (++this.#ticks % REPORT_TICKS !== 0) return;
     const { build, clock, others, send, state } = this.#modules;
@@ -100,7 +100,7 @@ export class Upgrade {
   onReport(from: NodeId, { finalizeInMs, reducersMax }: Extract<Frame, { kind: 'upgrade' }>): void {
     const receivedAtMs = this.#modules.clock.monotonicMs();
     const before = this.#reportOf(from)?.dueAtMs ?? Infinity;
-    // A member whose time is over keeps the instant at which it was.
+    // If the member's waiting time is already over, keep the earliest time at which that was known.
     const dueAtMs =
       finalizeInMs === 0
         ? Math.min(before, receivedAtMs)
@@ -108,17 +108,18 @@ export class Upgrade {
     this.#reports.set(from, { reducersMax, dueAtMs, receivedAtMs });
   }
 
-  /** Leader: proposes the switch if it is due, and returns null otherwise. */
+  /** On the leader: proposes the switch if it is due. Returns null if it is not due. */
   switchIfDue(): Promise<unknown> | null {
     if (!this.#isPending()) return null;
     const { obstacles, reports, version } = this.#survey();
     const dueAtMs = Math.max(...reports.map((each) => each.dueAtMs));
-    // A member that was stopped just before that instant may be on its way back.
+    // Require a report from every member after the due time. A member that stopped just before that time may be getting
+    // downgraded.
     if (obstacles.length > 0 || reports.some((each) => each.receivedAtMs < dueAtMs)) return null;
     return this.#switch(version, actorOf('node', this.#name));
   }
 
-  /** Switches now, on any member. Never rejects. */
+  /** Switches to the newer version now, on an operator's request. Works on any member. Never rejects. */
   async finalize(actor: Actor | undefined): Promise<MembershipAnswer> {
     const { clock, ready } = this.#modules;
     const untilMs = clock.monotonicMs() + WAIT_MS_MAX;
@@ -157,26 +158,29 @@ export class Upgrade {
     return [this.#modules.nodeId, ...this.#modules.others()];
   }
 
-  /** The highest version that any member supports. */
+  /** Returns the highest reducer version that any member supports. */
   #available(): number {
     const { build, others, state } = this.#modules;
     const announced = others().map((node) => get(state().members, node)?.reducersMax ?? 0);
     return Math.max(build.reducersMax, ...announced);
   }
 
-  /** A state without a configuration is that of a node that has not folded its first entry. */
+  /**
+   * Whether a switch is outstanding. A state without a configuration belongs to a node that has not folded its first
+   * entry, so it tells nothing.
+   */
   #isPending(): boolean {
     const { config, reducers } = this.#modules.state();
     return config !== null && this.#available() > reducers.version;
   }
 
-  /** Null while the member is not connected. */
+  /** Whether a member's build understands `upgrade` frames. Null while the member is not connected. */
   #readsReports(node: NodeId): boolean | null {
     const level = this.#modules.framesLevel(node);
     return level === null ? null : level >= UPGRADE_LEVEL;
   }
 
-  /** Null without a recent report of the present process. */
+  /** Returns a member's report, or null if its current process has sent none recently. */
   #reportOf(node: NodeId): Report | null {
     const { build, clock, nodeId } = this.#modules;
     const nowMs = clock.monotonicMs();
@@ -223,7 +227,10 @@ export class Upgrade {
     };
   }
 
-  /** The record follows the switch, because earlier releases cannot read it. */
+  /**
+   * Proposes the switch and its audit record. The record comes after the switch, because earlier releases cannot read
+   * it.
+   */
   async #switch(version: number, actor: Actor | undefined): Promise<Proposed> {
     const { logger, propose, state } = this.#modules;
     const before = state().reducers.version;

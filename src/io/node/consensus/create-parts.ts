@@ -1,4 +1,4 @@
-/** Creates consensus, the state machine, and the view of the other members. */
+/** Creates the Raft driver, the state machine, and the parts that track the other members. */
 
 import { ClusterView } from '../cluster/cluster-view.ts';
 import type { NodeParts, PartsContext } from '../parts.ts';

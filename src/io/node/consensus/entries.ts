@@ -1,4 +1,6 @@
-/** The numbers of the types of consensus entries in the log; they never change. */
+/**
+ * Converts between Raft entries and log entries. The log stores an entry's type as a number, which must never change.
+ */
 
 import type { LogEntry } from '../../../log/entry.ts';
 import type { Entry, EntryType } from '../../../raft/types.ts';

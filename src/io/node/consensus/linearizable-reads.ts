@@ -1,9 +1,9 @@
 /**
- * Lets a member catch up with its leader before it judges a request by its own state.
+ * Lets a member catch up with its leader before it answers a request from its own state.
  *
- * Promise: after a read has succeeded, the state has every entry that was committed before the read began.
- * A read appends nothing, and ends within a known time. However many reads wait, this node has one request
- * to the leader in flight.
+ * After a read has succeeded, the state contains every entry that was committed before the read began. A read appends
+ * nothing and ends within a bounded time. However many reads are waiting, this node has only one request to the leader
+ * in flight.
  */
 
 import type { View } from '../../ports/node.ts';
@@ -12,20 +12,23 @@ import type { Refusal } from '../proposals/proposer-modules.ts';
 
 export interface LinearizableReadsModules {
   readonly clock: Clock;
-  /** The commit index that a majority confirms; null if there is no answer within `limitMs`. */
+  /** Returns a commit index that a majority has confirmed, or null if there is no answer within `limitMs`. */
   readonly readIndex: (limitMs: number) => Promise<number | null>;
   readonly view: () => View;
   readonly onApplied: (listener: () => void) => () => void;
   readonly hasLeader: () => boolean;
-  /** Why the node takes no requests at all, or null. */
+  /** Returns why the node accepts no requests at all, or null if it accepts them. */
   readonly refusal: () => Refusal | null;
 }
 
-/** Two round trips. A cluster works while each takes less than a second. */
+/**
+ * How long to wait for a read index. It takes two round trips, and a cluster works as long as each takes less than a
+ * second.
+ */
 const ANSWER_MS_MAX = 2_000;
-/** Long enough for an election that needs a second round. */
+/** How long a read waits for a leader. This is enough for an election that needs a second round. */
 const LEADERLESS_MS_MAX = 4_000;
-/** As long as a proposal waits for its commit. */
+/** How long a read waits for this node to catch up. A proposal waits equally long for its commit. */
 const BEHIND_MS_MAX = 10_000;
 const RETRY_MS = 50;
 
@@ -39,7 +42,7 @@ const BEHIND: Refusal = {
 export class LinearizableReads {
   readonly #modules: LinearizableReadsModules;
   #lastRequest: Promise<unknown> = Promise.resolve();
-  /** The request that has not been sent yet: every read that begins meanwhile shares it. */
+  /** The next request, which has not been sent yet. All reads that begin before it is sent share it. */
   #nextRequest: Promise<number | null> | null = null;
   #progress: Promise<void> | null = null;
 
@@ -47,7 +50,7 @@ export class LinearizableReads {
     this.#modules = modules;
   }
 
-  /** Null once the state is current; otherwise why it may not be. Never rejects. */
+  /** Waits until the state is current, and returns null. If that fails, returns the reason. Never rejects. */
   async read(): Promise<Refusal | null> {
     const { clock, hasLeader, refusal, view } = this.#modules;
     const startedMs = clock.monotonicMs();
@@ -55,7 +58,7 @@ export class LinearizableReads {
     while (refusal() === null) {
       if (hasLeader()) committed ??= await this.#committedIndex();
       const { index, state } = view();
-      // The first leader of a new cluster appends the configuration a moment after its election.
+      // Also wait for a configuration. The first leader of a new cluster appends it a moment after its election.
       if (committed !== null && index >= committed && state.config !== null) return null;
       const waitedMs = clock.monotonicMs() - startedMs;
       if (waitedMs >= LEADERLESS_MS_MAX && !hasLeader()) return NO_LEADER;
@@ -65,7 +68,10 @@ export class LinearizableReads {
     return refusal();
   }
 
-  /** A request that is already in flight may miss a commit, so a read waits for the next request. */
+  /**
+   * Returns the read index from the next request to the leader. A request that is already in flight could miss a recent
+   * commit.
+   */
   #committedIndex(): Promise<number | null> {
     const { readIndex, refusal } = this.#modules;
     this.#nextRequest ??= this.#lastRequest.then(() => {
@@ -76,7 +82,7 @@ export class LinearizableReads {
     return this.#nextRequest;
   }
 
-  /** Resolves when entries were applied, or when it is time to ask again. */
+  /** Resolves when entries have been applied, or when it is time to ask again. */
   #nextProgress(): Promise<void> {
     const { clock, onApplied } = this.#modules;
     return (this.#progress ??= new Promise((resolve) => {

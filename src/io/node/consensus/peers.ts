@@ -1,9 +1,9 @@
 /**
- * Exchanges frames with the other members, and records their clocks and the last frame of each.
+ * Exchanges frames with the other members, and records each member's clock offset and the time of its last frame.
  *
- * Promise: a frame of another cluster, for another node, or of another incarnation than that of its
- * connection is refused and counted; no received frame can cause an exception, and the memory that
- * senders can use is bounded by the number of members.
+ * A frame is refused and counted if it is from another cluster, is addressed to another node, or names a different
+ * incarnation than its connection. No received frame can cause an exception. The memory that peers can make this node
+ * use is bounded by the number of members.
  */
 
 import { MalformedCommand } from '../../../commands/schema.ts';
@@ -15,17 +15,17 @@ import { decodeFrame, encodeFrame, type Frame, type Sender } from './wire.ts';
 export interface PeersModules {
   readonly clock: Clock;
   readonly transport: Transport;
-  /** Whether the sender belongs to the cluster as this node sees it. */
+  /** Whether this node knows `node` as a member of the cluster. */
   readonly isKnown: (node: string) => boolean;
 }
 
-/** How old a reading of another node's clock may be. */
+/** A measurement of another node's clock is ignored once it is older than this. */
 const CLOCK_READING_MS_MAX = 5_000;
 
 type Append = Extract<Message, { type: 'append' }>;
 
 interface Reading {
-  /** The other clock minus this one, in milliseconds; it contains the network delay. */
+  /** The other node's clock minus this node's clock, in milliseconds. It includes the network delay. */
   readonly offsetMs: number;
   readonly takenAtMs: number;
 }
@@ -34,7 +34,7 @@ export class Peers {
   readonly #self: Sender;
   readonly #modules: PeersModules;
   readonly #clocks = new Map<string, Reading>();
-  /** The last one for each member, until it is sent. */
+  /** For each member, the latest append without entries that has not been sent yet. */
   readonly #emptyAppends = new Map<string, Append>();
   #refused = 0;
 
@@ -43,7 +43,7 @@ export class Peers {
     this.#modules = modules;
   }
 
-  /** Frames that were dropped because they were for another node, or could not be read. */
+  /** The number of frames that were dropped because they were misaddressed or unreadable. */
   get refused(): number {
     return this.#refused;
   }
@@ -54,8 +54,8 @@ export class Peers {
   }
 
   /**
-   * Sends messages of consensus. Appends use the bulk channel, so that heartbeats never wait behind them. Small ones
-   * do so too: one that overtakes a large one is refused, and the leader then sends both again.
+   * Sends Raft messages. Appends use the bulk channel, so that heartbeats never wait behind them. Small appends use it
+   * too: if a small append overtook a large append, the follower would reject it, and the leader would send both again.
    */
   sendMessages(messages: readonly Message[]): void {
     const urgent = new Map<string, Message[]>();
@@ -75,8 +75,9 @@ export class Peers {
   }
 
   /**
-   * A commit is announced by an append without entries, and a busy leader makes its next entry in the same turn. That
-   * has the commit index too, so the empty one waits for it; this saves a third of the messages of an entry.
+   * Sends an append, delaying it briefly if it has no entries. An empty append only announces a commit. A busy leader
+   * builds its next entry in the same turn, and that append carries the commit index too, so the empty append can be
+   * dropped. This saves a third of the messages per entry.
    */
   #sendAppend(append: Append): void {
     const { to } = append;
@@ -96,7 +97,10 @@ export class Peers {
     this.#emptyAppends.clear();
   }
 
-  /** Reads what has arrived on a connection that `from` made with `incarnation`. */
+  /**
+   * Decodes a frame from a connection that the node `from` opened in its start `incarnation`. Returns the frame, or why
+   * it is refused.
+   */
   receive(from: string, data: Uint8Array, incarnation: number): Frame | FrameProblem {
     const { clock, isKnown } = this.#modules;
     try {
@@ -124,12 +128,12 @@ export class Peers {
     return { problem, isAbsurd };
   }
 
-  /** When the last frame of a member arrived, in monotonic milliseconds; null before the first. */
+  /** Returns when the last frame from `node` arrived, in monotonic milliseconds. Null before its first frame. */
   heardAtMs(node: string): number | null {
     return this.#clocks.get(node)?.takenAtMs ?? null;
   }
 
-  /** How far the clock of a node is ahead of this one; null without a recent frame. */
+  /** Returns how far the clock of `node` is ahead of this node's clock, or null if it has sent no recent frame. */
   clockOffsetMs(node: string): number | null {
     const reading = this.#clocks.get(node);
     if (reading === undefined) return null;

@@ -1,10 +1,12 @@
 /**
- * Drives consensus: gives the core one input after another, and persists what it emits.
+ * Drives the Raft core: feeds it one input at a time, and persists what it emits. All effects that do not concern the
+ * log go to `handle`.
  *
- * Promise: the core is stepped from one queue of inputs, never from within itself, so effects are
- * handled in the order in which the core gave them; writes reach the log in that order, and the core
- * learns that one is durable only after its sync. An error in the core or in the handling of an
- * effect ends the node. Boundary: it uses the core and the log; all other effects go to `handle`.
+ * Guarantees:
+ * - Inputs go through one queue and the core is never re-entered, so effects are handled in the order in which the core
+ *   emitted them.
+ * - Writes reach the log in that order, and the core learns that a write is durable only after its sync.
+ * - An error in the core or in the handling of an effect stops the node.
  */
 
 import { ENTRY_BYTES_MAX, type HardState, type LogPoint } from '../../../log/entry.ts';
@@ -26,14 +28,14 @@ import type { Clock, Random } from '../../ports/system.ts';
 import { fromLogEntry, toLogEntry } from './entries.ts';
 
 export const ELECTION_TICKS = 10;
-/** A leader without a message for this time has missed one of five heartbeats. */
+/** The ticks between two heartbeats of a leader. Five heartbeats fit into one election timeout. */
 export const HEARTBEAT_TICKS = 2;
 
 type Persist = Extract<Effect, { type: 'persist' }>;
 type ReadEntries = Extract<Effect, { type: 'readEntries' }>;
 type RefusedMessage = Extract<Effect, { type: 'refused' }>;
 
-/** The effects that the node handles: everything except persisting and refused messages. */
+/** The effects that the driver passes to the node: all except log access and refused messages. */
 export type NodeEffect = Exclude<Effect, Persist | ReadEntries | RefusedMessage>;
 
 export interface RaftDriverModules {
@@ -43,9 +45,9 @@ export interface RaftDriverModules {
   readonly log: Log;
   readonly observer: NodeObserver;
   readonly handle: (effect: NodeEffect) => void;
-  /** The position after which the log restarts, once the snapshot at `index` is here. */
+  /** Returns the position after which the log restarts when the received snapshot at `index` is installed. */
   readonly pointOf: (index: number) => LogPoint;
-  /** Whether the node has ended: inputs are then kept and not acted on. */
+  /** Whether the node has stopped or failed. Inputs are then queued but never processed. */
   readonly isHalted: () => boolean;
   readonly onFailure: (error: Error) => void;
 }
@@ -56,11 +58,11 @@ export class RaftDriver {
   readonly #inputs: Input[] = [];
   #isStepping = false;
   #nextRef = 1;
-  /** Why the core did not act on the message that it was given last. */
+  /** Why the core refused the latest peer message, or null if it did not. */
   #refusedMessage: RefusedMessage | null = null;
   #lastPersist: Promise<void> = Promise.resolve();
   #hardState: HardState | null = null;
-  /** The cached status of the core; each step clears it. */
+  /** The cached status of the core. Each input clears it. */
   #status: RaftStatus | null = null;
 
   constructor(restored: Restored, modules: RaftDriverModules) {
@@ -71,7 +73,7 @@ export class RaftDriver {
         electionTicks: ELECTION_TICKS,
         heartbeatTicks: HEARTBEAT_TICKS,
         seed: Math.floor(modules.random.next() * 2 ** 32),
-        // The codec has a lower limit, which users reach first.
+        // Users never hit `entryBytesMax`, because the codec has a lower limit.
         limits: {
           ...limitsWithin(modules.queueBytesMax ?? Infinity),
           entryBytesMax: ENTRY_BYTES_MAX,
@@ -81,7 +83,7 @@ export class RaftDriver {
     );
   }
 
-  /** Cached, because many parts of the node read it between two steps. */
+  /** Returns the status of the core. It is cached, because many parts of the node read it between two inputs. */
   status(): RaftStatus {
     return (this.#status ??= this.#raft.status());
   }
@@ -90,7 +92,7 @@ export class RaftDriver {
     return this.#raft.configAt(index);
   }
 
-  /** A ref that nothing else given to the core has. */
+  /** Returns a unique `ref` for an input to the core. */
   newRef(): number {
     return this.#nextRef++;
   }
@@ -106,8 +108,8 @@ export class RaftDriver {
   }
 
   /**
-   * Continues the work of an effect: as during the effect, inputs for the core wait, and an error
-   * ends the node.
+   * Runs `work` as if it were part of an effect: inputs for the core are queued until it returns, and an error stops
+   * the node.
    */
   during(work: () => void): void {
     if (this.#isStepping || this.#modules.isHalted()) return;
@@ -121,15 +123,14 @@ export class RaftDriver {
         for (const effect of this.#raft.step(next)) this.#handleEffect(effect);
       }
     } catch (error) {
-      // An error in the core or the fold occurs on every node, so the node must not continue with a
-      // wrong state.
+      // Stop the node. After an error in the core or the fold, its state may be wrong.
       this.#modules.onFailure(error as Error);
     } finally {
       this.#isStepping = false;
     }
   }
 
-  /** Steps a message of a peer. Answers why the core did not act on it, or null. */
+  /** Passes a peer's message to the core. Returns why the core refused it, or null if it did not. */
   deliver(message: Message): RefusedMessage | null {
     this.#refusedMessage = null;
     this.step({ type: 'message', message });
@@ -153,13 +154,16 @@ export class RaftDriver {
     }
   }
 
-  /** One group commit; the core is notified when it is durable, in the order of the ids. */
+  /**
+   * Writes a `persist` effect to the log, and notifies the core when the write is durable. Notifications keep the order
+   * of the ids.
+   */
   #persist(effect: Persist): void {
     const { log, clock, observer } = this.#modules;
     if (effect.hardState !== undefined) this.#hardState = effect.hardState;
     const persisted: Input = { type: 'persisted', id: effect.id };
     if (!effect.sync) {
-      // Only the commit index changed, which may be lost: it is written with the next append.
+      // Only the commit index changed. Losing it in a crash is harmless, so it is written with the next append.
       this.#lastPersist = this.#lastPersist.then(() => this.step(persisted));
       return;
     }
@@ -191,12 +195,12 @@ export class RaftDriver {
       for await (const entry of log.read(effect.from, effect.to)) {
         bytes += entry.data.length;
         if (entries.length > 0 && bytes > effect.bytesMax) break;
-        // The data is copied: the log returns views of its buffer, and the core keeps entries for
-        // long.
+        // Copy the data, because the log returns views into its buffer and the core keeps entries for a long time.
         entries.push(fromLogEntry({ ...entry, data: entry.data.slice() }));
       }
     } catch (error) {
-      // The limit of the history has priority over members that are behind: they get a snapshot.
+      // It is no error if retention has dropped the entries meanwhile. The member that needs them gets a snapshot
+      // instead.
       const isDropped = effect.from < log.firstIndex;
       if (!isDropped) return onFailure(error as Error);
     }

@@ -1,27 +1,32 @@
 /**
- * What a follower must have applied before it answers reads.
+ * Finds the index that a follower must have applied before it answers reads.
  *
- * Promise: the index contains every entry that was acknowledged before this node found its present
- * leader. It is the answer to a ReadIndex (thesis 6.4). The commit index of a follower is not enough:
- * it ends where the log of that follower ends, and a new leader does not know its own until it has
- * committed an entry of its term.
+ * The index covers every entry that was acknowledged before this node learned of its current leader. It comes from a
+ * ReadIndex request (thesis 6.4). The follower's own commit index is not enough: it cannot exceed the end of the
+ * follower's log, and even a new leader does not know the commit index until it has committed an entry of its term.
  */
 
 import type { Clock } from '../../ports/system.ts';
 import { ELECTION_TICKS, type RaftDriver } from './raft-driver.ts';
 
-/** An answer takes two round trips, and a cluster works while each takes less than an election timeout. */
+/**
+ * The longest timeout of a request. An answer takes two round trips, and a cluster works as long as each takes less
+ * than an election timeout.
+ */
 const TIMEOUT_TICKS_MAX = 4 * ELECTION_TICKS;
-/** The default limit of `ask`, for a caller that has another way. A node that has halted gives no answer. */
+/**
+ * The default timeout of `ask`, for callers that have a fallback. A timer is needed because a halted core never
+ * answers.
+ */
 const ASK_MS = 250;
 
 export class ReadIndex {
   readonly #raft: RaftDriver;
   #isFollowing = false;
-  /** The request that waits for its answer. */
+  /** The `ref` of the request that awaits its answer, or null. */
   #ref: number | null = null;
   #index: number | null = null;
-  /** Short at first, so that a lost request is repeated soon. */
+  /** The timeout of the next request. It starts short, so that a lost request is repeated soon. */
   #timeoutTicks = ELECTION_TICKS;
   readonly #asked = new Map<number, (index: number | null) => void>();
 
@@ -29,12 +34,12 @@ export class ReadIndex {
     this.#raft = raft;
   }
 
-  /** Null until the leader has answered. */
+  /** The index that this follower must apply before it answers reads. Null until the leader has answered. */
   get index(): number | null {
     return this.#index;
   }
 
-  /** The leader is another one than before; `isFollowing` if it is known and is not this node. */
+  /** Called when the leader changes. `isFollowing` is true if the new leader is known and is another node. */
   leaderChanged(isFollowing: boolean): void {
     this.#isFollowing = isFollowing;
     this.#ref = null;
@@ -43,14 +48,14 @@ export class ReadIndex {
     this.askIfUnknown();
   }
 
-  /** Called at each tick, because a request may be refused or lost. */
+  /** Requests the index if it is still unknown. Called on each tick, because a request may be refused or lost. */
   askIfUnknown(): void {
     if (!this.#isFollowing || this.#index !== null || this.#ref !== null) return;
     this.#ref = this.#raft.newRef();
     this.#raft.step({ type: 'readIndex', ref: this.#ref, timeoutTicks: this.#timeoutTicks });
   }
 
-  /** An index that includes every commit before this call; null if a majority does not confirm one in time. */
+  /** Returns an index that covers every commit before this call, or null if a majority does not confirm it in time. */
   ask(clock: Pick<Clock, 'after'>, limitMs = ASK_MS): Promise<number | null> {
     return new Promise((resolve) => {
       const ref = this.#raft.newRef();
@@ -64,7 +69,10 @@ export class ReadIndex {
     });
   }
 
-  /** Consensus has answered a request, of this part or of another one; null if it refused. */
+  /**
+   * Handles the core's answer to the request `ref`, and ignores requests of other parts. `index` is null if the request
+   * was refused.
+   */
   answered(ref: number, index: number | null): void {
     this.#asked.get(ref)?.(index);
     this.#asked.delete(ref);

@@ -1,9 +1,8 @@
 /**
- * The replicated state machine: the projection, and the last entry that was folded into it.
+ * The replicated state machine. It holds the projection and the position of the last entry folded into it.
  *
- * Promise: only committed entries are folded, each once and in the order of the log; the time of the
- * log never goes back past an entry that was folded. Listeners see the state after a whole group of
- * entries, never in between.
+ * Only committed entries are folded, each once and in log order. Log time never falls behind the time of a folded
+ * entry. Listeners see the state after a whole group of entries, never in between.
  */
 
 import type { Batch } from '../../../commands/command.ts';
@@ -25,14 +24,11 @@ import type { StartPoint } from '../storage/restore.ts';
 
 export interface StateMachineModules {
   readonly observer: NodeObserver;
-  /** An entry of this time was folded. */
+  /** Called with the time of each folded entry, to advance log time to at least that time. */
   readonly advanceTo: (at: number) => void;
 }
 
-/**
- * The most transitions that are passed to listeners at once: there may be thousands, and each
- * listener sends them on.
- */
+/** The most transitions passed to listeners in one call. There may be thousands, and each listener forwards them. */
 const FACTS_MAX = 32;
 
 export class StateMachine {
@@ -44,7 +40,7 @@ export class StateMachine {
   #commandTerm: number;
   #appliedAt: number;
   #isReleased = false;
-  /** Entries that a leader sent, decoded when they came and not folded yet. */
+  /** The decoded batches of entries that are not folded yet, keyed by the entry's data. */
   readonly #batches = new WeakMap<Uint8Array, Batch>();
   readonly #texts = new ShortTexts();
   readonly #listeners = new Set<AppliedListener>();
@@ -70,12 +66,12 @@ export class StateMachine {
     return this.#appliedIndex;
   }
 
-  /** Epoch milliseconds of the last entry; 0 before there is one. */
+  /** The log time of the last folded entry, in epoch milliseconds. 0 before the first entry. */
   get appliedAt(): number {
     return this.#appliedAt;
   }
 
-  /** The term of the last entry with commands, or of the snapshot that contains it. */
+  /** The term of the last folded entry that held commands, or the term of the snapshot that covers that entry. */
   get commandTerm(): number {
     return this.#commandTerm;
   }
@@ -101,7 +97,7 @@ export class StateMachine {
     };
   }
 
-  /** Calls `listener` after each group of entries, until the result is called. */
+  /** Calls `listener` after each group of entries. Returns a function that removes the listener. */
   onApplied(listener: AppliedListener): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
@@ -115,14 +111,14 @@ export class StateMachine {
     for (const listener of this.#listeners) listener(view, happened);
   }
 
-  /** Keeps what the data of an entry decodes to, so that it is not decoded again. */
+  /** Caches the decoded form of an entry, so that the fold need not decode it again. */
   keepDecoded(data: Uint8Array, batch: Batch): void {
     this.#batches.set(data, batch);
   }
 
   /**
-   * Folds a committed entry in steps; until the last one, the state is that before it. Gives its batch, or
-   * null where consensus alone is concerned.
+   * Folds a committed entry, yielding in between. The visible state changes only at the end. Returns the entry's batch,
+   * or null for an entry that concerns only Raft.
    */
   *apply(entry: Entry): Steps<Batch | null> {
     const batch = entry.type === 'command' ? yield* this.#fold(entry) : null;
@@ -162,8 +158,8 @@ export class StateMachine {
   }
 
   /**
-   * Frees the memory of the state; nothing may be folded until {@link install}. As on a member that has
-   * just joined, the view has no configuration and index 0: the node is not ready, and takes no snapshot.
+   * Frees the memory of the state. Nothing may be folded until {@link install}. Meanwhile the view has no configuration
+   * and index 0, as on a member that has just joined, so the node is not ready and takes no snapshot.
    */
   release(): void {
     const { facts, members, reducers } = this.state;
@@ -172,10 +168,10 @@ export class StateMachine {
     this.notifyListeners();
   }
 
-  /** Replaces the state with that of a snapshot from the leader. */
+  /** Replaces the state with the state of a snapshot from the leader. */
   *install(index: number, term: number, { at }: Manifest, state: State): Steps<void> {
     const ids = yield* seriesIdsOf(state);
-    // Their first use could not pause.
+    // Compile the expression checks now, because compiling them at first use could not yield.
     yield* compileExpressionChecks(state);
     this.#projection = new Projection(state, this.#build, ids);
     this.#isReleased = false;
@@ -183,7 +179,7 @@ export class StateMachine {
     this.#appliedTerm = term;
     this.#commandTerm = term;
     this.#appliedAt = at;
-    // The transitions up to the snapshot are not known here.
+    // Tell listeners that transitions are missing: this node never saw the transitions that led to the snapshot.
     this.#omitted++;
     this.#modules.advanceTo(at);
   }

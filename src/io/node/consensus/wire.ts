@@ -1,9 +1,8 @@
 /**
- * The frames that members of a cluster exchange, as bytes.
+ * Encodes and decodes the frames that members of a cluster exchange. A transport moves the bytes.
  *
- * Promise: every frame names its cluster, its sender and the sender's incarnation, and its
- * receiver; an invalid frame is refused as a whole, with the field and the reason. Each kind has a
- * number that never changes. Uses no socket: a transport moves the bytes.
+ * Every frame names its cluster, the sending node and its incarnation, and the receiving node. An invalid frame is
+ * refused as a whole, with the field and the reason. Each kind of frame has a number that must never change.
  */
 
 import { actorField, type Actor } from '../../../commands/actor.ts';
@@ -31,13 +30,15 @@ import { INDEX_LIMIT, TERM_LIMIT } from '../../../raft/guard.ts';
 import type { ConfState, Message } from '../../../raft/types.ts';
 import type { Candidate, MembershipChange } from '../../ports/membership.ts';
 
-/** The version of these frames. The transport agrees on it before the first one. */
+/** The version of the frame format. The transport agrees on it before the first frame. */
 export const WIRE_VERSION = 1;
 
 /**
- * Which kinds of frames this build reads: each level has those of all levels below. Level 1 has the kinds
- * up to `time`; level 2 adds those up to `fitnessReport`; level 3 adds `members`; level 4
- * adds `upgrade`, `leaving`, `released` and the request `drop`.
+ * Which kinds of frames this build can read. Each level includes all lower levels:
+ * - Level 1 has the kinds up to `time`.
+ * - Level 2 adds the kinds up to `fitnessReport`.
+ * - Level 3 adds `members`.
+ * - Level 4 adds `upgrade`, `leaving`, `released` and the request `drop`.
  */
 export const FRAMES_LEVEL = 4;
 export const FITNESS_LEVEL = 2;
@@ -50,8 +51,8 @@ const number = whole(0, Number.MAX_SAFE_INTEGER);
 const logIndex = whole(0, INDEX_LIMIT - 1);
 const incarnation = whole(0, INCARNATION_LIMIT - 1);
 /**
- * Log time that a member may name: half of what entries can carry, so that a node that follows a
- * wrong one can still advance from it. In milliseconds of the epoch, it is the year 6429.
+ * The exclusive upper limit of the log time that a member may send. It is half of what an entry can hold, so that a
+ * node that adopts a wrong time can still advance from it. As epoch milliseconds, it is in the year 6429.
  */
 export const LOG_TIME_LIMIT = 0x8000_0000_0000;
 const logTime = whole(0, LOG_TIME_LIMIT - 1);
@@ -98,7 +99,7 @@ const entry = record({
 
 const logEnd = { lastIndex: logIndex, lastTerm: number };
 
-/** The fields of each message of consensus, without sender, receiver and term. */
+/** The fields of each Raft message, except `from`, `to` and `term`. */
 const MESSAGES = {
   preVote: record(logEnd),
   preVoteReply: record({ granted: flag }),
@@ -139,7 +140,7 @@ interface Passage {
   readonly to: string;
 }
 
-/** A message of consensus; `from` and `to` are those of its frame. */
+/** Returns the schema of a Raft message. Its `from` and `to` are taken from the enclosing frame. */
 function messageSchema({ from, to }: Passage): Schema<Message> {
   return {
     encode: (message, where) => [
@@ -157,8 +158,8 @@ function messageSchema({ from, to }: Passage): Schema<Message> {
 }
 
 /**
- * A record whose last field was added later: it is left out without a value, so that the previous
- * build can read the record.
+ * Wraps the schema of a record whose last field was added later. If that field has no value it is omitted, so that the
+ * previous build can still read the record.
  */
 function withLaterField<T>(fieldCount: number, all: Schema<T>): Schema<T> {
   return {
@@ -180,11 +181,11 @@ const candidate = record({
   httpAddress: text(512),
 });
 
-/** Requests of a member to the leader that are not commands: changes of the membership. */
+/** The membership requests that a member can send to the leader. They are not commands. */
 const REQUESTS = {
   join: candidate,
   remove: withLaterField(2, record({ node: id, actor: actorField })),
-  /** Without a node the leader chooses. */
+  /** Without `node`, the leader chooses its successor. */
   transfer: withLaterField(2, record({ node: optional(id), actor: actorField })),
   /** Removes a member only if it is silent. */
   drop: record({ node: id, actor: actorField }),
@@ -209,43 +210,47 @@ const membershipRequest: Schema<MembershipRequest> = {
   },
 };
 
-/** More receivers than a transfer of leadership depends on; each of them is connected to. */
+/**
+ * The most integrations in one fitness request. That is more than a leadership transfer needs, and each costs a test
+ * connection.
+ */
 export const PROBES_MAX = 16;
 const integrations = list(text(LIMITS.integrationKey), PROBES_MAX);
 
-/** `retry`: not now or not here. `refused`: never like this. `unknown`: it may have happened. */
+/**
+ * `retry`: try again later or on another member. `refused`: the same request will never succeed. `unknown`: the change
+ * may have been made.
+ */
 const answerCode = oneOf(['ok', 'retry', 'refused', 'unknown']);
 
 /**
- * Every kind of frame but `raft`. Numbers are forever.
+ * Every kind of frame except `raft`, with its number, which must never change.
  *
- * `forward` carries commands to the leader, under the number of their request; `forwarded` is what
- * became of them. `ask` and `answer` do the same for the membership. `offer` to `have` move a
- * snapshot: the receiver asks for the chunks that it lacks. `root` compares states. `time` is what a leader
- * says of log time, to members that fold by version 2 or later: earlier builds do not know it.
- *
- * `held` says how far the sender's disk reaches; `recall` asks for what the receiver knows of that from
- * before the present start of the sender, and `recalled` answers. They go to members whose hello names
- * {@link FITNESS_LEVEL} or more. So do `fitnessRequest`, which asks whether somebody else would lead better, and
- * `fitnessReport`, which answers it, or is sent unasked.
- *
- * `part` answers `want` and `wantPart` for a chunk that is too large for `chunks`. It has no level: a build
- * that refuses it cannot get that chunk in any other way.
- *
- * `members` is what a leader knows of the others, for display; it needs {@link MEMBERS_LEVEL}.
- *
- * `upgrade` says that the sender could run a newer reducer version, and in how long it agrees to the
- * switch (null: only on request); it needs {@link UPGRADE_LEVEL}.
- *
- * `leaving` says that the sender stops, and whether it waits for `released` of the leader; they need
- * {@link DEPARTURES_LEVEL}.
+ * - `forward` carries a numbered request with commands to the leader, and `forwarded` returns its outcome.
+ * - `ask` and `answer` do the same for membership requests.
+ * - `offer`, `want`, `chunks`, `have` and `gone` transfer a snapshot. The receiver asks for the chunks that it lacks.
+ * - `part` answers `want` or `wantPart` for a chunk that is too large for `chunks`. It needs no level, because a build
+ *   that refuses it has no other way to get that chunk.
+ * - `root` lets members compare their states.
+ * - `time` carries the leader's log time. It is sent only from reducer version 2 on, because earlier builds do not know
+ *   it.
+ * - `held` says how far the sending node's durable log reaches. `recall` asks what the receiver knows about that
+ *   position from before the asking node's current start, and `recalled` answers. They need {@link FITNESS_LEVEL} in
+ *   the member's hello.
+ * - `fitnessRequest` asks whether another member would lead better. `fitnessReport` answers it, and is also sent
+ *   unasked. They need {@link FITNESS_LEVEL} too.
+ * - `members` is the leader's view of the other members, for display. It needs {@link MEMBERS_LEVEL}.
+ * - `upgrade` says that a member supports a newer reducer version, and how soon it agrees to the switch (null: only on
+ *   request). It needs {@link UPGRADE_LEVEL}.
+ * - `leaving` says that a member is stopping, and whether it waits for the leader's `released`. They need {@link
+ *   DEPARTURES_LEVEL}.
  */
 const FRAMES = {
   forward: [2, record({ sequence: number, settledBelow: number, batch: bytes(ENTRY_BYTES_MAX) })],
   forwarded: [
     3,
     record({
-      /** The incarnation of the member that asked: each start counts its requests from one. */
+      /** The incarnation of the member that sent the request. Each start numbers its requests from 1. */
       incarnation,
       sequence: number,
       result: oneOf(['ok', 'not-leader', 'busy', 'malformed', 'indeterminate']),
@@ -281,13 +286,13 @@ const FRAMES = {
     withLaterField(
       7,
       record({
-        /** The number of the answered request; 0 for an unrequested report. */
+        /** The number of the request that this report answers, or 0 for an unrequested report. */
         round: number,
         syncMs: optional(number),
         lagMs: number,
         descriptorsFree: optional(number),
         unreachable: integrations,
-        /** The last transfer of leadership because of fitness: in which term, and how long ago. */
+        /** The latest leadership transfer caused by fitness: its term, and how long ago it was. */
         lastTransfer: optional(record({ term: number, tries: number, agoMs: number })),
         heapPercent: optional(number),
       }),
@@ -318,7 +323,7 @@ type FrameKind = keyof typeof FRAMES;
 const RAFT = 1;
 const MESSAGES_MAX = 1_024;
 
-/** The number of the kind of a frame that {@link encodeFrame} has made. */
+/** Returns the number that identifies the kind of an encoded frame. */
 export function numberIn(frame: Uint8Array): unknown {
   return (decodeCanonical(frame) as readonly unknown[])[6];
 }
@@ -333,22 +338,22 @@ const kindByNumber = new Map<unknown, FrameKind>(
   (Object.keys(FRAMES) as FrameKind[]).map((kind) => [FRAMES[kind][0], kind]),
 );
 
-/** The sender: its cluster, its id and its incarnation. */
+/** The node that sends a frame: its cluster, its id and its incarnation. */
 export interface Sender {
   readonly clusterId: string;
   readonly nodeId: string;
   readonly incarnation: number;
 }
 
-/** A frame with the fields that every frame has. */
+/** A decoded frame with its envelope. */
 export interface Received {
   readonly sender: Sender;
-  /** The sender's wall clock when it sent. */
+  /** The wall clock of the sending node when it sent the frame. */
   readonly sentAt: number;
   readonly frame: Frame;
 }
 
-/** Throws {@link MalformedCommand} on a frame that no receiver would take. */
+/** Encodes a frame. Throws {@link MalformedCommand} if no receiver would accept it. */
 export function encodeFrame(sender: Sender, to: string, sentAt: number, frame: Frame): Uint8Array {
   const { clusterId, nodeId } = sender;
   const passage = { from: nodeId, to };
@@ -362,7 +367,7 @@ export function encodeFrame(sender: Sender, to: string, sentAt: number, frame: F
   return encodeWire([WIRE_VERSION, clusterId, nodeId, sender.incarnation, to, sentAt, kind, body]);
 }
 
-/** Reads a frame for the node `self` of its cluster. Throws {@link MalformedCommand}. */
+/** Decodes a frame. Throws {@link MalformedCommand} if it is invalid, or is not addressed to `self`. */
 export function decodeFrame(
   self: { readonly clusterId: string; readonly nodeId: string },
   data: Uint8Array,

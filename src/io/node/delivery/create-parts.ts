@@ -22,8 +22,9 @@ export function createDelivery(
   const { modules, options, parts, state } = context;
   const { admission, logTime, machine, proposer } = earlier;
   /**
-   * Records the outcome of an attempt, here or through the present leader. Each outcome is its own
-   * proposal, so that a refused one does not affect the others; those of one turn share an entry.
+   * Records the outcome of an attempt, through the current leader if this node no longer leads. Each outcome is a
+   * separate proposal, so that a refused outcome does not affect the others. Outcomes of the same turn still share an
+   * entry.
    */
   const report = async (outcome: Command): Promise<void> => {
     const result = await proposer.proposeOwn(readableCommands(machine.state, [outcome]));
@@ -45,7 +46,7 @@ export function createDelivery(
       notifiers: forwarder.notifiers,
       report: (outcomes) => {
         for (const outcome of outcomes) void report(outcome);
-        // The next attempts go into the same entry.
+        // Wake the decider now, so that the next attempts share the entry with these outcomes.
         decider.wake();
       },
     },
@@ -68,7 +69,7 @@ export function createDelivery(
       ...modules,
       state,
       sender,
-      // Calendars use the believed clock.
+      // Calendars use the believed wall clock, not log time.
       localTimeIn: (at, zone) => modules.localTimeIn(at + logTime.clock.offsetMs(), zone),
       nextCronTime: (cron, after) => {
         const offsetMs = logTime.clientOffsetMs();

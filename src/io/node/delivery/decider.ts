@@ -1,11 +1,12 @@
 /**
- * Wakes up when something is due and proposes it: timers, decisions, attempts.
+ * The decider runs on the leader. It wakes up when timers, decisions or attempts are due, and proposes them.
  *
- * Promise: it appends nothing if nothing is due; only one run is active, so that it never decides
- * on a state without its last decision. A refused command does not delay the
- * others. A run works in turns, so that heartbeats and votes never wait for it;
- * the decisions of each turn are appended at once, so that the next leader does not have to repeat
- * them.
+ * Guarantees:
+ * - It appends nothing unless something is due.
+ * - Only one run is active at a time, so it never decides on a state that lacks its previous decision.
+ * - A refused command does not delay the other commands.
+ * - A run is split into turns of the event loop, so Raft heartbeats and votes never wait for it. The decisions of each
+ *   turn are appended immediately, so that the next leader need not repeat them.
  */
 
 import type { Command } from '../../../commands/command.ts';
@@ -29,18 +30,15 @@ import type { Clock, Logger, Random } from '../../ports/system.ts';
 import type { Sender } from './sender.ts';
 import { budgetAfterPreparing, Turns } from '../../lib/turns.ts';
 
-/** Longest sleep: a timer may not be set much further ahead, and waking is free. */
+/** The longest sleep. Node.js cannot set a timer arbitrarily far ahead, and an extra wakeup costs nothing. */
 const SLEEP_MS_MAX = 3_600_000;
-/**
- * Pause after a turn whose proposals were all refused: the node is stopping, or the commands are
- * invalid.
- */
+/** The pause after all proposals of a turn were refused, because the node is stopping or the commands are invalid. */
 const REFUSED_PAUSE_MS = 100;
 
 export interface DeciderOptions extends Pick<NextOptions, 'onOmitted'> {
-  /** The name of the node, which the attempts carry. */
+  /** The name of this node, which is recorded in each attempt. */
   readonly node: string;
-  /** Integration types that this build can send. */
+  /** The integration types that this build can send. */
   readonly senders: ReadonlySet<string>;
   readonly limits: SendLimits;
 }
@@ -53,9 +51,9 @@ export interface DeciderModules {
   readonly nextCronTime: NextCronTime;
   readonly state: () => State;
   readonly sender: Sender;
-  /** The time of the last entry. */
+  /** Returns the log time of the last folded entry. */
   readonly appliedAt: () => number;
-  /** The time that an entry proposed now would carry. */
+  /** Returns the log time that an entry proposed now would carry. */
   readonly now: () => number;
   readonly propose: (commands: readonly Command[], attempts?: FirstAttempts) => Promise<Proposed>;
 }
@@ -65,11 +63,11 @@ export class Decider {
   readonly #modules: DeciderModules;
   #phase: 'waiting' | 'running' | 'stopped' = 'waiting';
   #isProposing = false;
-  /** Whether it was woken since the current run read the state. */
+  /** Whether `wake` was called since the current run read the state. */
   #wasWoken = false;
   readonly #queue = new AttemptQueue();
   readonly #turns: Turns;
-  /** No flush before this time. */
+  /** No group is flushed before this log time. */
   #holdUntil = 0;
   #cancelSleep: () => void = () => undefined;
 
@@ -79,7 +77,7 @@ export class Decider {
     this.#turns = new Turns(modules.clock);
   }
 
-  /** Begins to decide; flushes are held for `delayMs`. */
+  /** Starts deciding. Flushes are delayed by `delayMs`. */
   start(delayMs: number): void {
     if (this.#phase === 'stopped') return;
     this.#phase = 'running';
@@ -87,7 +85,7 @@ export class Decider {
     this.wake();
   }
 
-  /** Called when this node stops leading: decides nothing until it is started again. */
+  /** Stops deciding until the next `start`. Called when this node stops leading. */
   pause(): void {
     if (this.#phase === 'running') this.#phase = 'waiting';
     this.#turns.cancel();
@@ -101,7 +99,7 @@ export class Decider {
     this.#cancelSleep();
   }
 
-  /** Proposes what is due: called after every applied entry, and by its own timer. */
+  /** Proposes the commands that are due. Called after entries are applied, and by the decider's timer. */
   wake(): void {
     this.#wasWoken = true;
     if (this.#phase !== 'running' || this.#isProposing || this.#turns.isBusy) return;
@@ -109,7 +107,10 @@ export class Decider {
     this.#turns.start(this.#decide());
   }
 
-  /** The decisions of a turn are appended at its end, so that they are not made again. */
+  /**
+   * Finds and proposes the commands that are due. The decisions of a turn are appended at its end, so that they are not
+   * made twice.
+   */
   *#decide(): Steps<void> {
     const { clock, now, random, state } = this.#modules;
     const options = { ...this.#nextOptions(), startBudget: budgetAfterPreparing(clock) };
@@ -122,11 +123,12 @@ export class Decider {
     if (commands.length > 0) {
       return void this.#propose(commands, firstAttempts(seen, commands, options));
     }
-    // From the time of the search: what fell due since then was not found.
+    // Compute the next wakeup from the start of the search, because the search missed anything that became due after
+    // that.
     this.#sleep(this.#wasWoken ? 0 : Math.max(0, nextWakeAt(seen, seenAt, options) - now()));
   }
 
-  /** Called with every tick, which wakes the process anyway. */
+  /** Wakes the decider if the log needs a sign of life. Called on every tick, when the process is awake anyway. */
   tick(): void {
     const { appliedAt, now, state } = this.#modules;
     if (owesSignOfLife(state(), now(), appliedAt())) this.wake();
@@ -151,7 +153,10 @@ export class Decider {
     else this.#sleep(REFUSED_PAUSE_MS);
   }
 
-  /** In one entry, which ends with the first attempts of its decisions. */
+  /**
+   * Proposes `commands` in one entry, followed by the first attempts of its decisions. Returns whether anything was
+   * committed.
+   */
   async #proposeTogether(commands: readonly Command[], attempts: FirstAttempts): Promise<boolean> {
     const { propose, sender } = this.#modules;
     let first: readonly Attempt[] = [];

@@ -1,10 +1,14 @@
 /**
- * What the leader forwards to one target: each change of an alert at once, and all firing alerts once in a period.
+ * Forwards alerts from the leader to one target: each change of an alert immediately, and all firing alerts once per
+ * period.
  *
- * Promise: one request is under way at a time, and has its alerts as they are in the state when it is made, so no older
- * request follows a newer one. An alert whose row is gone was released, and gets no end. A replaced alert is
- * forwarded as firing until its successors end, because the target would notify its end as a recovery. The queues hold fingerprints of
- * alerts, each once.
+ * Guarantees:
+ * - Only one request is in flight at a time, and it carries the alerts as they are in the state when it is built. So an
+ *   older version of an alert never follows a newer version.
+ * - If an alert's row is gone, the alert was released, and no resolution is sent for it.
+ * - A replaced alert is forwarded as firing until its successors resolve. Otherwise the target would notify its
+ *   resolution as a recovery.
+ * - The queues hold each alert's fingerprint at most once.
  */
 
 import { isOver } from '../../../projections/life-cycle/successors.ts';
@@ -20,7 +24,10 @@ import { finishedInTurns } from '../../lib/turns.ts';
 import type { DeliveryResult, ForwardedAlert } from '../../ports/notifier.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
 
-/** Alerts of each queue in one request, so that changes and refreshes never wait for one another. */
+/**
+ * The most alerts that one request takes from each of the two queues, so that changes and refreshes never block each
+ * other.
+ */
 const BATCH = 256;
 const RETRY_MS = { first: 250, most: 5_000 };
 
@@ -30,18 +37,18 @@ export interface ForwardStreamModules {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly state: () => State;
-  /** Never rejects. */
+  /** Sends `alerts` to the target. Never rejects. */
   readonly push: (forward: Forward, alerts: readonly ForwardedAlert[]) => Promise<DeliveryResult>;
 }
 
 export class ForwardStream {
   #forward: Forward;
   readonly #modules: ForwardStreamModules;
-  /** The state up to which changes are queued. */
+  /** The state whose changes have already been queued. */
   #seen: Pick<State, 'alerts' | 'groups'> | null = null;
   readonly #changed = new Set<string>();
   readonly #stale = new Set<string>();
-  /** Attempts of notifications. Each gets the result of sending all that is queued. */
+  /** The notification attempts that wait. Each gets the result of sending everything that is queued. */
   #waiting: { firing: readonly string[]; settle: (result: DeliveryResult) => void }[] = [];
   #refreshedAtMs = -Infinity;
   #retryAtMs = -Infinity;
@@ -55,7 +62,7 @@ export class ForwardStream {
     this.#modules = modules;
   }
 
-  /** Sends what is due. `forward` is that of the applied configuration. */
+  /** Sends the changes and refreshes that are due. `forward` comes from the currently applied configuration. */
   tick(forward: Forward): void {
     const { clock, state } = this.#modules;
     if (forward.integration.settings !== this.#forward.integration.settings) {
@@ -69,7 +76,10 @@ export class ForwardStream {
     if (hasWork && clock.monotonicMs() >= this.#retryAtMs) void this.#run();
   }
 
-  /** The attempt of a notification: refreshes its firing alerts. Its ends are queued or sent already. */
+  /**
+   * Performs a notification attempt by refreshing its `firing` alerts. Its resolved alerts have already been queued or
+   * sent as changes.
+   */
   attempt(firing: readonly string[]): Promise<DeliveryResult> {
     return new Promise((settle) => {
       this.#waiting.push({ firing, settle });
@@ -77,7 +87,7 @@ export class ForwardStream {
     });
   }
 
-  /** Waiting attempts get `result`. */
+  /** Closes the stream. Waiting attempts get `result`. */
   close(result: DeliveryResult): void {
     this.#isClosed = true;
     this.#settle(result);
@@ -101,9 +111,9 @@ export class ForwardStream {
       if (this.#isClosed || (sent !== null && !this.#isTaken(sent, batch))) break;
       if (sent !== null && result.result === 'delivered') result = sent;
       if (this.#stale.size > 0 || this.#changed.size > 0) continue;
-      // An attempt that came during the request has not queued its alerts yet.
+      // An attempt that arrived during the request has not queued its alerts yet.
       if (this.#waiting.some(({ firing }) => firing.length > 0)) continue;
-      // An end may have come with it.
+      // The state may have changed during the request, with a resolution that a waiting attempt is about.
       if (this.#waiting.length > 0 && this.#hasUnseenFor(batch)) continue;
       this.#settle(result);
       break;
@@ -115,7 +125,7 @@ export class ForwardStream {
     return batch.length > 0 && this.#seen?.alerts !== this.#modules.state().alerts;
   }
 
-  /** Whether the target has dealt with a batch. If not, it is queued again. */
+  /** Returns whether the target has handled `batch`. If it has not, queues the batch again. */
   #isTaken(sent: DeliveryResult, batch: readonly string[]): boolean {
     const { clock, logger } = this.#modules;
     const { detail, result, status } = sent;
@@ -127,7 +137,7 @@ export class ForwardStream {
     if (result === 'delivered' || sent.refusedAlerts !== undefined) {
       if (this.#failures > 0) {
         logger.info('forwarding alerts again', { integration });
-        // The target may have restarted without its alerts.
+        // Refresh all alerts, because the target may have restarted and lost them.
         this.#refreshedAtMs = -Infinity;
       }
       this.#failures = 0;
@@ -153,7 +163,8 @@ export class ForwardStream {
       this.#refreshedAtMs = clock.monotonicMs();
       for (const [fingerprint, alert] of entries(now.alerts)) {
         yield;
-        // The leader before may not have sent an end.
+        // Skip resolved alerts except in the first refresh, because the previous leader may not have sent their
+        // resolution.
         if (isOver(alert) && seen !== null) continue;
         if (this.#isRouted(now, alert)) this.#stale.add(fingerprint);
       }
@@ -181,7 +192,7 @@ export class ForwardStream {
           (isOver(after)
             ? before.startsAt !== after.startsAt
             : !wasRouted || before.annotations !== after.annotations);
-        // An alert can end and leave its group between two looks.
+        // Use the old routing too, because an alert can resolve and leave its group between two comparisons.
         if (isNews && ((wasRouted && isOver(after)) || this.#isRouted(now, after))) {
           this.#changed.add(key);
         }
@@ -190,7 +201,10 @@ export class ForwardStream {
     }
   }
 
-  /** By its route, or because a step or a fallback has reached the integration. */
+  /**
+   * Whether `alert` goes to this target, by its route or because an escalation step or a fallback has reached the
+   * integration.
+   */
   #isRouted({ groups }: Pick<State, 'groups'>, alert: Alert): boolean {
     const { key, receiver } = this.#forward;
     return alert.groups.some((each) => {
@@ -218,7 +232,7 @@ export class ForwardStream {
   }
 }
 
-/** Removes the oldest of a queue. */
+/** Removes and returns the oldest fingerprints of `queue`, at most {@link BATCH}. */
 function taken(queue: Set<string>): readonly string[] {
   const first: string[] = [];
   for (const fingerprint of queue) {

@@ -1,9 +1,10 @@
 /**
  * Keeps the targets of `forward_configs` up to date while this node leads.
  *
- * Promise: a target gets every alert that is routed to it, muted or not, because it takes one that is not refreshed for
- * recovered. Pushes follow from the state and can be repeated freely, so they are not in the log; the notifications of a
- * group record whether they arrive. Nothing is sent unless a quorum has just confirmed that this process leads.
+ * A target gets every alert that is routed to it, even a muted alert, because the target treats an alert that is not
+ * refreshed as resolved. The pushes are derived from the state and can be repeated safely, so they are not logged. The
+ * notifications of a group record whether they arrive. Nothing is sent unless a quorum has just confirmed that this
+ * process leads.
  */
 
 import { OWN_FAULT_STATUS } from '../../../commands/delivery.ts';
@@ -33,10 +34,13 @@ const NOT_LEADING: DeliveryResult = {
 export class Forwarder {
   readonly #options: ForwarderOptions;
   readonly #modules: ForwarderModules;
-  /** By integration. */
+  /** The stream of each target, by integration key. */
   readonly #streams = new Map<string, ForwardStream>();
   #forwards: readonly Forward[] = [];
-  /** The notifiers for attempts: that of `forward` sends through the streams, so that requests keep their order. */
+  /**
+   * The notifiers that the dispatcher uses. The `forward` notifier is replaced by a wrapper that sends through the
+   * streams, so that requests keep their order.
+   */
   readonly notifiers: ReadonlyMap<string, Notifier>;
 
   constructor(options: ForwarderOptions, modules: ForwarderModules) {
@@ -50,7 +54,7 @@ export class Forwarder {
         : new Map(modules.notifiers).set(FORWARD, { ...own, send });
   }
 
-  /** Called with every tick of a leader. */
+  /** Called on every tick while this node leads. */
   tick(): void {
     const config = this.#modules.state().config?.command.config;
     if (config === undefined || this.notifiers === this.#modules.notifiers) return;
@@ -59,7 +63,7 @@ export class Forwarder {
     for (const forward of forwards) this.#streamOf(forward).tick(forward);
   }
 
-  /** Called when this node does not lead. Its next term begins with all alerts. */
+  /** Closes all streams. Called while this node does not lead. In its next term it starts by sending all alerts. */
   pause(): void {
     if (this.#streams.size > 0) this.#keepOnly([]);
   }

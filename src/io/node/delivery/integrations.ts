@@ -4,11 +4,11 @@ import { integrationKey, type Integration } from '../../../commands/config.ts';
 import { routingOf } from '../../../projections/match/routing.ts';
 import type { State } from '../../../projections/state.ts';
 
-/** `receiver/type[n]`; undefined when the configuration has no such integration. */
+/** Returns the integration with a key of the form `receiver/type[n]`, or undefined if the configuration has none. */
 export function integrationAt(state: State, key: string): Integration | undefined {
   const config = state.config?.command.config;
   if (config === undefined) return undefined;
-  // A receiver may have a slash in its name, and a type has none.
+  // Split at the last slash: a receiver's name may contain a slash, but a type never does.
   const receiver = key.slice(0, key.lastIndexOf('/'));
   return routingOf(config)
     .receivers.get(receiver)

@@ -1,22 +1,19 @@
 /**
  * Batches outcomes before they are proposed, so that many share one entry.
  *
- * Promise: each is reported once, in order, at most {@link WAIT_MS} after it arrived; at once when
- * no other attempt is in progress, so that a single notification does not wait.
+ * Each outcome is reported once, in order, at most {@link WAIT_MS} after it arrived. It is reported immediately if no
+ * other attempt is in progress, so that a single notification does not wait.
  */
 
 import type { Outcome } from '../../../commands/delivery.ts';
 import type { Clock } from '../../ports/system.ts';
 
 /**
- * How long an outcome may wait for others. If the process is killed in this time, the outcome is
- * *unknown*; the write to the log that follows takes about as long.
+ * How long an outcome may wait for other outcomes. If the process is killed in this time, the outcome is recorded as
+ * `unknown`. The write to the log that follows takes about as long anyway.
  */
 const WAIT_MS = 20;
-/**
- * This number is reported without waiting, so that new attempts can start while the others still
- * run.
- */
+/** A batch of this size is reported without waiting, so that new attempts can start while the others still run. */
 const COUNT_MAX = 128;
 
 export interface OutcomeBatchModules {
@@ -33,12 +30,12 @@ export class OutcomeBatch {
     this.#modules = modules;
   }
 
-  /** Those that are not reported yet. */
+  /** The outcomes that have not been reported yet. */
   get waiting(): readonly Outcome[] {
     return this.#waiting;
   }
 
-  /** Adds an outcome; `isLast` when no other attempt is in progress. */
+  /** Adds an outcome. `isLast` is true if no other attempt is in progress. */
   add(outcome: Outcome, isLast: boolean): void {
     this.#waiting.push(outcome);
     if (isLast || this.#waiting.length >= COUNT_MAX) this.#report();

@@ -1,10 +1,10 @@
 /**
- * Which receivers this process can reach, from its notifications and from test connections that a
- * leader requests.
+ * Tracks which integrations this process can connect to. It learns that from its notifications, and from test
+ * connections that a leader requests.
  *
- * Promise: there are no test connections without a request, at most one round at once and two
- * rounds a second; a test connection is made as for a notification and closed without a request.
- * The results are bounded in number and expire.
+ * Test connections are made only on request, one round at a time and at most two rounds a second. A test connection is
+ * opened as for a notification, and closed without sending anything. The stored results are limited in number and
+ * expire.
  */
 
 import type { State } from '../../../projections/state.ts';
@@ -19,22 +19,20 @@ export interface ReceiverProbesModules {
   readonly state: () => State;
 }
 
-/** The most integrations with a stored result; the most recently used ones. */
+/** The most integrations whose result is stored. The least recently used integration is dropped first. */
 const REMEMBERED_MAX = 64;
-/**
- * How long a result is valid: longer than the longest pause between two attempts of a notification.
- */
+/** How long a failure is remembered. This is longer than the longest pause between two attempts of a notification. */
 const FAILURE_KEPT_MS = 60_000;
-/** Time limit of a test connection: a working one takes less, also when one packet is lost. */
+/** The timeout of a test connection. A working connection is faster, even if one packet is lost. */
 export const PROBE_MS_MAX = 2_000;
-/** The shortest time between two rounds; a leader requests at most one a second. */
+/** The minimum time between two rounds. A leader requests at most one round a second. */
 const PROBE_PAUSE_MS = 500;
 
 export class ReceiverProbes {
   readonly #modules: ReceiverProbesModules;
   /**
-   * The time of the last failed connection; null if the last one succeeded. The most recently used
-   * integration is last.
+   * For each integration, the time of its last failed connection, or null if its last connection succeeded. The most
+   * recently used integration is last.
    */
   readonly #failedAtMs = new Map<string, number | null>();
   #probing: AbortController | null = null;
@@ -44,7 +42,7 @@ export class ReceiverProbes {
     this.#modules = modules;
   }
 
-  /** Records whether a connection to the receiver of an integration succeeded. */
+  /** Records whether a connection to an integration's service succeeded. */
   note(integration: string, isReached: boolean): void {
     this.#failedAtMs.delete(integration);
     this.#failedAtMs.set(integration, isReached ? null : this.#modules.clock.monotonicMs());
@@ -54,21 +52,22 @@ export class ReceiverProbes {
     }
   }
 
-  /** Integrations whose last connection failed recently, as many as fit into a frame. */
+  /** Returns the integrations whose last connection failed recently, as many as fit into a frame. */
   failing(): readonly string[] {
     const { clock, state } = this.#modules;
     const since = clock.monotonicMs() - FAILURE_KEPT_MS;
     const failing: string[] = [];
     for (const [key, atMs] of this.#failedAtMs) {
       if (atMs === null || atMs < since || failing.length === PROBES_MAX) continue;
-      // A reload may have removed it.
+      // A reload may have removed the integration.
       if (integrationAt(state(), key) !== undefined) failing.push(key);
     }
     return failing;
   }
 
   /**
-   * The integrations that members should test: the failing ones, and recently used ones that work.
+   * Returns the integrations that members should test: first the failing integrations, then recently used working
+   * integrations.
    */
   toProbe(): readonly string[] {
     const failing = this.failing();
@@ -79,8 +78,8 @@ export class ReceiverProbes {
   }
 
   /**
-   * Connects to all of them at once. Resolves to those that could not be reached; null if the last
-   * round was too recent.
+   * Connects to all `integrations` in parallel, and returns the keys of the unreachable integrations. Returns null if
+   * the previous round was too recent, or if a later round superseded this round.
    */
   async probe(integrations: readonly string[]): Promise<readonly string[] | null> {
     const { clock } = this.#modules;

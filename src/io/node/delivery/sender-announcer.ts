@@ -1,10 +1,13 @@
 /**
- * Announces this cluster to the targets of its `forward_configs`, so that they notice when it dies.
+ * Announces this cluster as a sender to the targets of its `forward_configs`, so that they notice if it dies.
  *
- * Promise: a confirmed leader announces at once and then each period, with or without alerts. A target that is no longer
- * configured gets a goodbye if it answers within a minute. Each target has one request at a time. For a while after a reload,
- * and whenever the target suggests it, an announcement also asks for the series that have moved here, so that their alerts outlast
- * their silence. An announcement that fails is logged, and is in the status until one succeeds.
+ * Guarantees:
+ * - A confirmed leader announces immediately and then once per period, whether or not there are alerts.
+ * - A target that is no longer configured gets a goodbye, which is retried for one minute.
+ * - Each target has at most one request in flight.
+ * - For a while after a reload, and whenever the target suggests it, an announcement also asks for the series that have
+ *   moved to this shard. Their alerts then keep firing even if the series send no more readings.
+ * - A failed announcement is logged, and shown in the status until an announcement succeeds.
  */
 
 import type { Command } from '../../../commands/command.ts';
@@ -25,10 +28,13 @@ import type { SenderModules } from './sender.ts';
 const ANNOUNCEMENTS_PER_REFRESH = 4;
 const PERIOD_MS_MIN = 1_000;
 const GOODBYE_MS = 60_000;
-/** The other shards may reload this much later, and an earlier release as the target does not say so. Each question is a walk over the target's alerts. */
+/**
+ * How long after a reload to keep asking for moved series. The other shards may reload this much later, and a target of
+ * an earlier release does not say when to ask. Each query makes the target walk over all its alerts.
+ */
 const ASKING_MS = 600_000;
 const QUESTIONS_PER_LEASE = 4;
-/** The usual time between two readings, for `for: N of M`. */
+/** The assumed time between two readings, used to turn `for: N of M` into a duration. */
 const READING_MS = 60_000;
 const NO_ALERTS = new TextEncoder().encode('[]');
 
@@ -44,10 +50,10 @@ interface Target {
   failure: FailedAnnouncement | null;
   announcement: Announcement;
   dueMs: number;
-  /** Infinity while it is configured. */
+  /** When to give up on the goodbye and forget the target. Infinity while the target is configured. */
   endsMs: number;
   isBusy: boolean;
-  /** When it is asked for moved series, and from which position on. */
+  /** When to ask the target for moved series next, and the cursor from which to continue. */
   askMs: number;
   moved: string;
 }
@@ -55,10 +61,10 @@ interface Target {
 export class SenderAnnouncer {
   readonly #clusterId: string;
   readonly #modules: AnnouncerModules;
-  /** By the name of this sender and the settings. */
+  /** The targets, keyed by this cluster's sender name and the target's settings. */
   readonly #targets = new Map<string, Target>();
   #config: Config | undefined;
-  /** The log index of the file's configuration. */
+  /** The log index at which the current configuration file was applied. */
   #configIndex = -1;
   #asksUntilMs = 0;
 
@@ -67,7 +73,9 @@ export class SenderAnnouncer {
     this.#modules = modules;
   }
 
-  /** Called with every tick. A follower tracks the targets too, because it may have to say the goodbye. */
+  /**
+   * Called on every tick. A follower tracks the targets too, because it may become leader and have to send a goodbye.
+   */
   tick(isServing: boolean): void {
     const config = this.#modules.state().config?.command.config;
     const nowMs = this.#modules.clock.monotonicMs();
@@ -80,7 +88,7 @@ export class SenderAnnouncer {
     }
   }
 
-  /** The targets whose last announcement by this node has failed. */
+  /** Returns the targets to which this node's latest announcement failed. */
   failures(): readonly FailedAnnouncement[] {
     return [...this.#targets.values()].flatMap(({ failure }) => failure ?? []);
   }
@@ -88,7 +96,7 @@ export class SenderAnnouncer {
   #follow(config: Config, nowMs: number): void {
     const { shard } = config;
     const { index } = configOf(this.#modules.state());
-    // After every reload, because `shard` may have changed and changed back since the last tick.
+    // Ask after every reload, because `shard` may have changed and changed back since the last tick.
     if (index !== this.#configIndex)
       this.#asksUntilMs = shard === undefined ? 0 : nowMs + ASKING_MS;
     [this.#config, this.#configIndex] = [config, index];
@@ -133,7 +141,7 @@ export class SenderAnnouncer {
     };
     const answer = await notifiers.get(FORWARD)?.post?.(settings, posting, new Canceller());
     if (isAsking && answer?.result === 'delivered') await this.#takeOver(target, text, nowMs);
-    // A target that is down may still have the alerts afterwards.
+    // Extend the asking period, because a target that is down may still have the alerts when it comes back.
     else if (isAsking) this.#asksUntilMs = nowMs + ASKING_MS;
     else if (text !== '' && movedIn(text).shouldAsk === true)
       this.#asksUntilMs = Math.max(this.#asksUntilMs, nowMs + announcement.refreshMs);
@@ -142,11 +150,12 @@ export class SenderAnnouncer {
     if (answer?.result === 'retry') target.dueMs = Math.min(target.dueMs, nowMs + PERIOD_MS_MIN);
     if (answer?.result !== 'delivered' || announcement.signal === 'alive') return;
     if (target.announcement === announcement) target.endsMs = 0;
-    // Other settings may lead to the same cluster, which must not keep the goodbye.
+    // Announce to the other targets at once. Their settings may lead to the same cluster, which must not be left with
+    // the goodbye.
     for (const other of this.#targets.values()) other.dueMs = 0;
   }
 
-  /** Logs the first failure, each other status after it, and the first success. */
+  /** Logs the first failure, each change of the failure's status, and the first success after a failure. */
   #report(target: Target, { detail, result, status }: DeliveryResult): void {
     const { clock, logger } = this.#modules;
     const { failure, integration } = target;
@@ -161,7 +170,10 @@ export class SenderAnnouncer {
     target.failure = { integration, since: failure?.since ?? clock.now(), status, detail };
   }
 
-  /** A refused page is asked for again with the next announcement. */
+  /**
+   * Proposes the moved series in a target's answer as a `takeOver` command. If the proposal is refused, the next
+   * announcement asks for the same series again.
+   */
   async #takeOver(target: Target, text: string, nowMs: number): Promise<void> {
     const { announcement } = target;
     const { next, series } = movedIn(text);
@@ -176,7 +188,9 @@ export class SenderAnnouncer {
   }
 }
 
-/** Alertmanager answers with an empty body. */
+/**
+ * Parses the moved series in a target's answer. Returns none for any other body, such as Alertmanager's empty answer.
+ */
 function movedIn(text: string): MovedAnswer {
   try {
     return movedAnswerSchema.parse(JSON.parse(text));
@@ -185,12 +199,15 @@ function movedIn(text: string): MovedAnswer {
   }
 }
 
-/** Null without a target, and for a shard on standby, which nobody should miss. */
+/**
+ * Returns what to announce. Null if there is no target, or if this shard is on standby, since no target should then
+ * expect it.
+ */
 function announcementOf(state: State, clusterId: string): Announcement | null {
   const { config } = configOf(state).command;
   const [forwards, { shard }] = [forwardsOf(config), config];
   if (forwards.length === 0 || shard?.of.includes(shard.name) === false) return null;
-  // One announcement serves all targets, because several may be one cluster.
+  // All targets get the same announcement, because several targets may be members of one cluster.
   const refreshMs = Math.min(...forwards.map(({ periodMs }) => periodMs));
   return {
     name: senderName(config, clusterId),
@@ -203,7 +220,7 @@ function announcementOf(state: State, clusterId: string): Announcement | null {
   };
 }
 
-/** The longest time in which an empty state raises an alert whose cause lasts. */
+/** Returns the longest time that a cluster with an empty state needs to raise an alert for an ongoing problem. */
 function settleMsOf(state: State): number {
   const { checks, heartbeats = [], monitors } = configOf(state).command.config;
   const longest = (all: readonly number[]): number => all.reduce((a, b) => Math.max(a, b), 0);

@@ -1,12 +1,12 @@
 /**
- * Sends owed notifications: attempt committed → connected → leadership confirmed → sent → outcome
- * committed.
+ * The dispatcher sends the notifications that are due. Each attempt goes through these stages: attempt committed →
+ * connected → leadership confirmed → sent → outcome committed.
  *
- * Promise: nothing is sent before its attempt is in the log, and nothing unless a quorum has just
- * confirmed that this process leads (the notifiers ensure this); the outcome of each attempt is
- * proposed, and if this process cannot do it, the next leader records `unknown`. The number of
- * concurrent attempts is bounded, in total and for each integration, so that one slow receiver
- * cannot delay the others.
+ * Guarantees:
+ * - Nothing is sent before its attempt is in the log.
+ * - Nothing is sent unless a quorum has just confirmed that this process leads. The notifiers enforce this.
+ * - The outcome of each attempt is proposed. If this process cannot propose it, the next leader records `unknown`.
+ * - Concurrent attempts are limited, in total and per integration, so one slow receiver cannot delay the others.
  */
 
 import {
@@ -32,16 +32,16 @@ import { integrationAt } from './integrations.ts';
 import { OutcomeBatch } from './outcome-batch.ts';
 import { inTurn } from '../../lib/turns.ts';
 
-/** Attempts that begin in one turn of the event loop: their work is done before the next turn. */
+/** The most attempts that start in one turn of the event loop. Their setup runs before the next turn. */
 const BEGUN_PER_TURN = 64;
 
-/** The longest time of an attempt, also with a longer time-out of its receiver. */
+/** The longest an attempt may take, even if its receiver has a longer timeout. */
 const SEND_MS_MAX = 5 * 60_000;
 
 export interface SenderOptions {
   readonly node: string;
   readonly clusterId: string;
-  /** The external URL of this cluster if the configuration has none. */
+  /** Returns the external URL of this cluster, used if the configuration sets none. */
   readonly externalUrl: () => string;
 }
 
@@ -50,14 +50,11 @@ export interface SenderModules {
   readonly logger: Logger;
   readonly notifiers: ReadonlyMap<string, Notifier>;
   readonly state: () => State;
-  /** Resolves once a quorum has said whether this node leads. */
+  /** Resolves once a quorum has confirmed or denied that this node leads. */
   readonly confirmLeadership: () => Promise<Confirmation>;
-  /** Appends outcomes to the log, in one entry where they fit. */
+  /** Appends outcomes to the log, in one entry if they fit. */
   readonly report: (outcomes: readonly Outcome[]) => void;
-  /**
-   * Called when an attempt has shown whether this process can connect to the receiver of an
-   * integration.
-   */
+  /** Called when an attempt has shown whether this process can connect to an integration's service. */
   readonly onConnect: (integration: string, isConnected: boolean) => void;
 }
 
@@ -69,11 +66,11 @@ interface UnderWay {
 export class Sender {
   readonly #options: SenderOptions;
   readonly #modules: SenderModules;
-  /** By attempt, those that this process started. */
+  /** The unfinished attempts that this process started, by {@link attemptKey}. */
   readonly #underWay = new Map<string, UnderWay>();
-  /** Attempts that are committed and not started yet. At most as many as may run. */
+  /** Attempts that are committed but not yet started. The limit on concurrent attempts also bounds this list. */
   readonly #waiting: (() => void)[] = [];
-  /** How many were begun in this turn of the event loop, and whether there is time for more. */
+  /** How many attempts started in this turn of the event loop, and whether the turn's time is used up. */
   #begunCount = 0;
   #isTurnOver: () => boolean = () => false;
   readonly #outcomes: OutcomeBatch;
@@ -84,12 +81,15 @@ export class Sender {
     this.#outcomes = new OutcomeBatch(modules);
   }
 
-  /** The integration of each attempt that is under way. */
+  /** Returns the integration key of each unfinished attempt. */
   underWay(): readonly string[] {
     return Array.from(this.#underWay.values(), ({ integration }) => integration);
   }
 
-  /** Outcomes for attempts whose process has ended; a new leader records them first. */
+  /**
+   * Returns an `unknown` outcome for each open attempt that this process does not know, such as an attempt of a leader
+   * that crashed. A new leader records these outcomes first.
+   */
   *orphans(): Steps<readonly Outcome[]> {
     const open = yield* openAttemptsInSteps(this.#modules.state());
     const known = new Set(this.#underWay.keys());
@@ -98,7 +98,7 @@ export class Sender {
     }
     return open
       .filter(({ id, notification: { tries } }) => {
-        // Some may have ended while the others were checked.
+        // Check again, because an attempt may have ended during the yields of the search above.
         return !known.has(attemptKey(id, tries)) && this.#isOpen(id, tries);
       })
       .map(({ id, notification }) => ({
@@ -112,7 +112,7 @@ export class Sender {
       }));
   }
 
-  /** Proposes outcomes of {@link orphans} like those of its own attempts. */
+  /** Proposes outcomes that {@link orphans} returned. */
   report(outcomes: readonly Outcome[]): void {
     if (outcomes.length > 0) this.#modules.report(outcomes);
   }
@@ -135,8 +135,8 @@ export class Sender {
   }
 
   /**
-   * Starts waiting attempts. Hundreds of attempts may be committed at once, and the texts and the
-   * connection of each take a millisecond, so heartbeats are handled between them.
+   * Starts waiting attempts, a limited number per turn. Hundreds of attempts may be committed at once, and rendering
+   * and connecting take a millisecond for each. Raft heartbeats must be handled in between.
    */
   #begin(): void {
     inTurn(this.#modules.clock, (isOver) => {
@@ -164,7 +164,7 @@ export class Sender {
     return notification?.status === 'trying' && notification.tries === tries;
   }
 
-  /** Resolves when nothing is under way, or after `waitMs`. */
+  /** Waits up to `waitMs` for all attempts to finish, then aborts the remaining attempts. */
   async drain(waitMs: number): Promise<void> {
     const { clock } = this.#modules;
     const until = clock.monotonicMs() + waitMs;
@@ -193,7 +193,9 @@ export class Sender {
     this.#outcomes.add(outcome, this.#underWay.size === 0);
   }
 
-  /** Until an upgrade is finalized, `accepted` is recorded as `delivered`, because earlier builds cannot read it. */
+  /**
+   * Turns `accepted` into `delivered` until the upgrade is finalized, because earlier builds cannot read `accepted`.
+   */
   #readable(sent: DeliveryResult): DeliveryResult {
     if (sent.result !== 'accepted' || hasRule(this.#modules.state(), 'followedMessages'))
       return sent;
@@ -201,7 +203,7 @@ export class Sender {
   }
 
   /**
-   * The further fields of a result. Fields that cannot be stored are left out, because the outcome
+   * Returns the optional fields of an outcome. A value that cannot be stored is left out, because the outcome itself
    * must be recorded.
    */
   #answerOf(
@@ -256,8 +258,8 @@ export class Sender {
       ackUrl,
       templates: command.templates,
       ...routeLabelsOf(command, notification),
-      // A node that lost leadership and regained it may not send for an attempt that another leader
-      // has ended.
+      // Also check that the attempt is still open. If this node lost leadership and regained it, another leader may
+      // have ended the attempt in between.
       confirm: async () => {
         const confirmed = await confirmLeadership();
         const isFresh = (): boolean => {
@@ -277,11 +279,11 @@ export class Sender {
     try {
       const sent = await Promise.race([notifier.send(delivery, cancel), isOverdue]);
       const result = { ...sent, detail: withoutToken(sent.detail, ackUrl) };
-      // Nothing was sent, so this is not a failure of the receiver.
+      // If the confirmation was stale, nothing was sent, so the failure does not count against the receiver.
       const isOurs = isStale && result.result === 'retry' && result.status === 0;
       return isOurs ? { ...result, status: this.#ownFault() } : result;
     } catch (error) {
-      // A notifier never rejects; if it does nevertheless, this is a bug and not an answer.
+      // A notifier must never reject. If it does, that is a bug, and we do not know whether the message was sent.
       logger.error('notifier failed', { integration: notification.integration, error });
       return { result: 'unknown', status: 0, detail: withoutToken(String(error), ackUrl) };
     } finally {
@@ -291,14 +293,18 @@ export class Sender {
 }
 
 /**
- * The key of one attempt: another process may have made the next one while this one has no answer
- * yet.
+ * Returns the key of one attempt. It includes the attempt's number, because another process may make the next attempt
+ * while this attempt still waits for an answer.
  */
 function attemptKey(id: string, tries: number): string {
   return `${id}/${tries}`;
 }
 
-/** For a notification whose attempt has begun. The uncertain attempt may be of one that it replaced. */
+/**
+ * Returns the time from the end of the last attempt with an unknown outcome to the start of the current attempt, or
+ * undefined if there is no uncertain delivery. The uncertain attempt may belong to an earlier notification that this
+ * notification replaced.
+ */
 function uncertainForMs(
   { groups, notifications }: State,
   { group, integration, lastAt: startedAt }: Notification,
@@ -306,7 +312,8 @@ function uncertainForMs(
   const doubt = get(groups, group)?.doubts?.[integration];
   if (doubt === undefined) return undefined;
   const attempts = get(notifications, doubt.notification)?.attempts ?? [];
-  // A row keeps only its last attempts; the oldest of them followed the uncertain one.
+  // A row keeps only its latest attempts. If the uncertain attempt has been dropped, use the oldest kept attempt, which
+  // came after it.
   const last = attempts.findLast(({ result }) => result.startsWith('unknown')) ?? attempts[0];
   return last === undefined ? undefined : Math.max(0, startedAt - last.startedAt - last.tookMs);
 }

@@ -1,8 +1,8 @@
 /**
- * Polls the status of the notifications that a service has accepted, and records how each has ended.
+ * Polls the delivery status of notifications that a service has accepted, and records their final outcome.
  *
- * Promise: it sends no message. What to poll is in the state, so a new leader goes on where the last one stopped. Polls
- * have their own limits, so they delay no attempt, and one slow service delays no other.
+ * The poller never sends a message. The state lists what to poll, so a new leader continues where the previous leader
+ * stopped. Polls have separate limits, so they do not delay attempts, and one slow service does not delay another.
  */
 
 import { UNDELIVERED_DETAIL, type FinalOutcome } from '../../../commands/delivery.ts';
@@ -17,27 +17,27 @@ import type { MessageStatus } from '../../ports/notifier.ts';
 import { integrationAt } from './integrations.ts';
 import type { SenderModules } from './sender.ts';
 
-/** Twilio keeps a message in its queue for up to ten hours. */
+/** How long a message is polled. Twilio keeps a message in its queue for up to ten hours. */
 const FOLLOW_MS_MAX = 10 * 3_600_000;
 
-/** The pause between two polls is this share of the age of the message, within these bounds. */
+/** The pause between two polls is `share` times the age of the message, within these bounds. */
 const PAUSE = { share: 0.05, msMin: 1_000, msMax: 5 * 60_000 };
 
-/** Concurrent polls. */
+/** The most polls that run at once. */
 const POLLS_MAX = { perIntegration: 4, total: 64 };
 
-/** The alerts of a notification through which its integration is searched after a reload. */
+/** How many alerts of a notification are examined to find its integration again after a reload. */
 const SEARCHED_ALERTS_MAX = 64;
 
 export interface StatusPollerModules extends Pick<
   SenderModules,
   'logger' | 'notifiers' | 'report' | 'state'
 > {
-  /** Log time. */
+  /** Returns the current log time. */
   readonly now: () => number;
 }
 
-/** What this process knows of one followed notification. */
+/** The polling progress for one notification. It is kept only in this process. */
 interface Progress {
   nextPollAt: number;
   hasWarned: boolean;
@@ -45,9 +45,9 @@ interface Progress {
 
 export class StatusPoller {
   readonly #modules: StatusPollerModules;
-  /** By notification id; no more rows than the table `followed`. */
+  /** By notification id. The size of the table `followed` bounds this map. */
   readonly #progress = new Map<string, Progress>();
-  /** By notification id. */
+  /** The polls in progress, by notification id. */
   readonly #running = new Map<
     string,
     { readonly integration: string; readonly cancel: Canceller }
@@ -57,7 +57,7 @@ export class StatusPoller {
     this.#modules = modules;
   }
 
-  /** Called with every tick of a leader. */
+  /** Called on every tick while this node leads. */
   tick(): void {
     const { followed } = this.#modules.state();
     for (const id of this.#progress.keys()) {
@@ -72,14 +72,14 @@ export class StatusPoller {
     this.#startDue();
   }
 
-  /** Called when this node does not lead. */
+  /** Aborts all polls. Called while this node does not lead. */
   pause(): void {
     for (const { cancel } of this.#running.values()) cancel.abort();
     this.#running.clear();
     this.#progress.clear();
   }
 
-  /** Starts the polls that have been due for the longest time. */
+  /** Starts the polls that are due, the most overdue first. */
   #startDue(): void {
     const [state, now] = [this.#modules.state(), this.#modules.now()];
     const due = [...this.#progress]
@@ -115,7 +115,8 @@ export class StatusPoller {
     this.#running.delete(id);
     const ageMs = Math.max(0, now() - followed.acceptedAt);
     const pauseMs = Math.min(PAUSE.msMax, Math.max(PAUSE.msMin, PAUSE.share * ageMs));
-    // Also after its end was reported: if that outcome is lost, the next poll reports it again.
+    // Schedule another poll even if this one reports a final outcome. If that outcome is lost, the next poll reports it
+    // again.
     progress.nextPollAt =
       now() + Math.max(pauseMs, Math.min(answer?.retryAfterMs ?? 0, LIMITS.retryAfterMs));
     if (answer?.status === 'unreadable' && !progress.hasWarned) {
@@ -140,7 +141,10 @@ export class StatusPoller {
     ]);
   }
 
-  /** Null if there is no id to ask for, or no integration to ask with. */
+  /**
+   * Asks the service for the message's status. Returns null if there is no receipt to ask about, or no integration that
+   * can poll.
+   */
   async #ask(
     id: string,
     row: Notification,
@@ -155,7 +159,7 @@ export class StatusPoller {
   }
 }
 
-/** The key of the integration of a notification, which a reload may have changed. */
+/** Returns the current key of a notification's integration. A reload may have changed the key. */
 function presentKey(
   state: State,
   id: string,
@@ -169,7 +173,7 @@ function presentKey(
   return finished(awaitingGroups(rows, id, searched))[0]?.integration ?? integration;
 }
 
-/** Null while the message is still followed. */
+/** Returns the final outcome that `answer` implies, or null if polling should continue. */
 function endOf(
   answer: MessageStatus | null,
   { lastResult }: Notification,
@@ -181,7 +185,7 @@ function endOf(
   }
   const { detail, status } = answer;
   if (status === 'delivered') {
-    // A delivery keeps the HTTP status and the text of its acceptance, which scripts read.
+    // Keep the HTTP status and the detail from when the service accepted the message, because scripts read them.
     const [, code, accepted] = /^accepted (\d+): (.*)/.exec(lastResult) ?? [];
     if (accepted === undefined) return { result: 'delivered', detail };
     return { result: 'delivered', status: Number(code), detail: `${accepted}; ${detail}` };

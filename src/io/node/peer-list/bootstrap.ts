@@ -1,21 +1,20 @@
 /**
- * Which of several nodes without data creates their cluster: single-decree Paxos (Lamport, "Paxos Made
- * Simple") over the nodes of one list. The value is the id of the node that creates the cluster.
+ * Chooses which of several nodes without data creates their cluster. The nodes of one peer list run single-decree Paxos
+ * (Lamport, "Paxos Made Simple"), and the chosen value is the id of the creating node.
  *
- * Promise: messages may be lost, delayed or repeated, and nodes may restart: at most one node is
- * chosen, if all nodes use the same list and no disk is lost during the election. A majority of the
- * list is needed.
+ * At most one node is chosen, even if messages are lost, delayed or repeated, or nodes restart. This requires that all
+ * nodes use the same list and that no disk is lost during the election. A majority of the listed nodes must take part.
  */
 
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import type { BootstrapRequest, BootstrapRound, BootstrapVote } from '../../ports/membership.ts';
 
-/** What a node has promised; it must be on its disk before the vote is sent. */
+/** The Paxos promise and accepted value of a node. The record must be on disk before the node sends its vote. */
 export type BootstrapRecord = Pick<BootstrapVote, 'promised' | 'accepted'>;
 
 export const NO_VOTE: BootstrapRecord = { promised: { number: 0, by: '' }, accepted: null };
 
-/** The record after a request; the same object when the request is refused. */
+/** Returns the record after voting on `request`, or `record` itself if the request is refused. */
 export function voteOn(record: BootstrapRecord, request: BootstrapRequest): BootstrapRecord {
   const { round, creator } = request;
   if (compareRounds(round, record.promised) < 0) return record;
@@ -23,21 +22,21 @@ export function voteOn(record: BootstrapRecord, request: BootstrapRequest): Boot
 }
 
 export interface BootstrapModules {
-  /** Votes of the nodes that answered, including this one, without duplicates. */
+  /** Sends `request` to all voters. Returns one vote for each node that answered, including this node. */
   readonly ask: (request: BootstrapRequest) => Promise<readonly BootstrapVote[]>;
   readonly self: string;
-  /** How many nodes the list names, this one included. */
+  /** Returns the number of nodes in the list, including this node. */
   readonly size: () => number;
   /**
-   * Nodes whose votes are needed besides the majority. Two nodes with different lists then agree
-   * if both reach one node, and a node that has got data since it was surveyed ends the round.
+   * The nodes that must vote in addition to forming a majority. With this, two nodes with different lists agree if they
+   * both reach one common node. A node that got data after it was surveyed no longer votes, which makes the round fail.
    */
   readonly needs?: readonly string[];
 }
 
 /**
- * One round: the node that was chosen, or null when too few answered or another round interfered.
- * `number` must be higher than that of every earlier round of this node.
+ * Runs one Paxos round. `creator` is the chosen node, or null if too few nodes answered or another round interfered.
+ * `seen` is the highest round number in the answers. `number` must be higher than in all earlier rounds of this node.
  */
 export async function bootstrapRound(
   number: number,
@@ -63,7 +62,10 @@ export function isMajority(count: number, size: number): boolean {
   return count > size / 2;
 }
 
-/** The value that an earlier round may have chosen: this round must choose it, too. */
+/**
+ * Returns the value accepted in the latest round, or null if there is none. That round may have chosen the value, so
+ * this round must propose it too.
+ */
 function newestAccepted(votes: readonly BootstrapVote[]): string | null {
   const [newest] = votes
     .flatMap(({ accepted }) => (accepted === null ? [] : [accepted]))

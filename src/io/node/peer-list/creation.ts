@@ -1,8 +1,8 @@
 /**
- * How a node without data finds the cluster of its list, or creates it with the other nodes.
+ * Lets a node without data join the cluster that its listed peers belong to, or create a cluster together with them.
  *
- * Promise: no cluster is created while a listed node of this installation has data, whether or not
- * that node can admit anyone. A node that waits logs why.
+ * No cluster is created while a listed node of this installation has data, even if that node cannot admit new members.
+ * A node that waits logs the reason.
  */
 
 import { LogLimiter } from '../../lib/log-limiter.ts';
@@ -15,19 +15,22 @@ import type { JoinGuard } from './join-guard.ts';
 import type { PeerListModules, PeerListOptions } from './options.ts';
 import type { ListedNode, Survey } from './survey.ts';
 
-/** The cluster that a node without data belongs to from now on. */
+/** The cluster that a node without data has joined or will create. */
 export interface FoundCluster {
   readonly clusterId: string;
-  /** Whether this node creates it. */
+  /** Whether this node creates the cluster. */
   readonly founds: boolean;
 }
 
 const ROUND_MS = 500;
-/** How long a bare majority waits for the other nodes, and a name for further addresses. */
+/** How long a bare majority waits for the remaining nodes to answer, or for a DNS name to get more addresses. */
 const GRACE_MS = 3_000;
-/** A node that had data and stops answering may only be restarting. */
+/** How long to wait for a node that had data and has stopped answering, because it may only be restarting. */
 const RESTART_MS = 60_000;
-/** A cluster that admits nobody for longer is not just starting, or in an election. */
+/**
+ * If a cluster admits no node for longer than this, it is probably not just starting or electing a leader. The log then
+ * explains how to recover from a lost majority.
+ */
 const ELECTION_MS = 5_000;
 const REMIND_MS = 30_000;
 
@@ -40,9 +43,9 @@ export class Creation {
   readonly #modules: PeerListModules;
   readonly #guard: JoinGuard;
   readonly #limitedLog: LogLimiter;
-  /** When each listed node last answered with data. */
+  /** For each listed address, the monotonic time at which its node last answered that it has data. */
   #hadData: ReadonlyMap<string, number> = new Map();
-  /** The nodes of the list, and since when they have been the same. */
+  /** The listed nodes as one string, and the time at which that string last changed. */
   #listed = { text: '', sinceMs: 0 };
   #askedSinceMs: number | null = null;
   #round = 0;
@@ -54,7 +57,10 @@ export class Creation {
     this.#limitedLog = new LogLimiter(modules, REMIND_MS);
   }
 
-  /** Rejects with the reason of the signal. */
+  /**
+   * Surveys the list until this node has joined a cluster or is chosen to create one. If `signal` aborts, rejects with
+   * its reason.
+   */
   async find(survey: () => Promise<Survey>, signal: AbortSignal): Promise<FoundCluster> {
     const { clock, random } = this.#modules;
     for (;;) {
@@ -62,7 +68,7 @@ export class Creation {
       signal.throwIfAborted();
       const found = await this.#joinOrCreate(surveyed);
       if (found !== null) return found;
-      // Two nodes with equal pauses could raise their rounds against each other for ever.
+      // Randomize the pause. Two nodes with equal pauses could preempt each other's Paxos rounds forever.
       await pause(ROUND_MS * (1 + random.next()), signal, clock);
     }
   }
@@ -80,7 +86,7 @@ export class Creation {
     const members = nodesToJoin(survey);
     if (members.length > 0)
       return Promise.any(members.map((at) => this.#join(at))).catch(() => null);
-    // A foreign node with the same list may be a node of this installation whose label is being changed.
+    // A foreign node with the same list may belong to this installation, if the cluster label is being changed.
     const relabelled = survey.others.find(
       ({ foreign }) => foreign?.hasData === true && this.#guard.hasSameList(foreign),
     );
@@ -92,7 +98,7 @@ export class Creation {
     for (const address of this.#hadData.keys()) {
       this.#wait(address, 'the node had data a moment ago, and may be restarting');
     }
-    // Nobody could join a cluster that a hidden node creates, so it only votes.
+    // The other nodes cannot reach a hidden node and could not join its cluster, so a hidden node only votes.
     if (this.#hadData.size > 0 || survey.isHidden || !(await this.#isChosen(survey))) return null;
     const clusterId = newClusterId(this.#options.isShadow, this.#modules.random.uuid());
     return { clusterId, founds: true };
@@ -124,7 +130,7 @@ export class Creation {
     throw new Error(problem);
   }
 
-  /** Whether the nodes of the list choose this one to create the cluster. */
+  /** Whether the listed nodes choose this node to create the cluster. */
   async #isChosen({ mayGrow, others }: Survey): Promise<boolean> {
     const { clock, store } = this.#modules;
     const { expect, self } = this.#options;

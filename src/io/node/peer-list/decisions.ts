@@ -1,10 +1,10 @@
 /**
- * What follows from a survey: which cluster to join, whether to merge into another, and the view of
- * the list.
+ * Draws conclusions from a survey of the peer list: which cluster to join, whether to merge into another cluster, and
+ * what to report about the list. All functions are pure.
  *
- * Promise: pure. An address that does not answer is never a reason to give up data: for a merge it
- * counts as a member of the own cluster, so two clusters do not merge into each other. A survey has no
- * answer of a foreign node.
+ * A node never gives up its data because an address does not answer. When ranking clusters for a merge, a silent
+ * address counts as a member of the local cluster, so two clusters cannot both merge into each other. Answers from
+ * foreign nodes have already been removed from the survey.
  */
 
 import { epochOf, isLaterEpoch } from '../../../log/epoch.ts';
@@ -13,34 +13,34 @@ import type { MergeVerdict, PeerListView, SurveyAnswer } from '../../ports/peer-
 import { isShadowCluster } from '../cluster/cluster-id.ts';
 import type { ListedNode, Survey } from './survey.ts';
 
-/** The node that decides. */
+/** The node that evaluates the survey. */
 export interface Standing {
   readonly self: SurveyAnswer;
   /** The ids of the other members of its cluster. */
   readonly members: readonly string[];
-  /** For how long it has known no leader. */
+  /** How long the node has been without a known leader. */
   readonly leaderlessMs: number;
 }
 
 type Answered = ListedNode & { readonly answer: SurveyAnswer };
 
-/** The listed nodes of one cluster. */
+/** The listed nodes that belong to one cluster, summarized for ranking. */
 interface Side {
   readonly clusterId: string;
   readonly count: number;
   readonly hasLeader: boolean;
-  /** Decides between equals, also if two nodes were recovered to the same cluster id. */
+  /** Breaks ties in the ranking, even if two nodes were separately recovered to the same cluster id. */
   readonly key: string;
 }
 
-/** A cluster without a leader for this time is not just in an election. */
+/** A cluster that has had no leader for this long is not merely holding an election. */
 const LEADERLESS_MS = 30_000;
 
 export function withData(nodes: readonly ListedNode[]): readonly Answered[] {
   return nodes.filter((node): node is Answered => node.answer?.hasData === true);
 }
 
-/** The nodes that a node without data asks to admit it: those of the highest-ranking cluster. */
+/** Returns the nodes that a node without data should ask to join: the listed members of the highest-ranking cluster. */
 export function nodesToJoin({ others }: Survey): readonly ListedNode[] {
   const nodes = withData(others);
   const [best] = sidesOf(nodes.map(({ answer }) => answer));
@@ -65,7 +65,7 @@ export function viewOf(survey: Survey, standing: Standing): Omit<PeerListView, '
   };
 }
 
-/** The listed addresses with data of another cluster or epoch, whatever its rank. */
+/** Returns the listed addresses whose nodes have data of another cluster or epoch, regardless of rank. */
 export function inOtherClusters(survey: Survey, { self }: Standing): readonly string[] {
   if (!isWanted(survey)) return [];
   return withData(survey.others)
@@ -95,7 +95,8 @@ function laterEpoch({ others }: Survey, { self }: Standing): MergeVerdict | null
 
 function removal({ others }: Survey, { members, self }: Standing): MergeVerdict | null {
   const { clusterId } = self;
-  // Two nodes that were each recovered from one cluster have removed each other: their rank decides.
+  // If two nodes were separately recovered from one cluster, each has removed the other. That is not treated as a
+  // removal here, so rank decides between them.
   const isCutOff = members.length > 0 && !self.hasLeader;
   const remover = withData(others).find(
     ({ answer }) =>
@@ -125,7 +126,7 @@ function higherRank(survey: Survey, standing: Standing): MergeVerdict | null {
   return { kind: 'merge', clusterId, reason: 'outranked', because };
 }
 
-/** The own cluster, and those into which it could merge by rank, the highest first. */
+/** Returns the local cluster, and the rival clusters into which it could merge, the highest-ranking first. */
 function sidesAround(
   { others }: Survey,
   { self }: Standing,
@@ -143,7 +144,7 @@ function isOwn({ clusterId, hasRemovedAsker }: SurveyAnswer, self: SurveyAnswer)
   return clusterId === self.clusterId && !hasRemovedAsker;
 }
 
-/** Whether the node is in another cluster of the same installation. */
+/** Whether the answering node is in another cluster of the same installation. */
 function isOtherCluster(answer: SurveyAnswer, self: SurveyAnswer): boolean {
   return (
     answer.clusterId !== '' &&
@@ -152,7 +153,9 @@ function isOtherCluster(answer: SurveyAnswer, self: SurveyAnswer): boolean {
   );
 }
 
-/** The latest epoch of each cluster, the highest-ranking first. */
+/**
+ * Groups `answers` by cluster, the highest-ranking cluster first. Only the latest epoch of each cluster is included.
+ */
 function sidesOf(answers: readonly SurveyAnswer[]): readonly Side[] {
   const ids = [...new Set(answers.map(({ clusterId }) => clusterId))];
   return ids

@@ -1,23 +1,25 @@
 /**
- * Whether another node belongs to a foreign installation. An address proves nothing, because the address of a
- * stopped pod may pass to a pod of another installation.
+ * Decides whether another node is foreign, which means that it belongs to a different installation. Its address proves
+ * nothing, because the address of a stopped pod may be reused by a pod of another installation. All functions are pure.
  *
- * Promise: pure. A member of the own cluster is never foreign, so a new label or a new list cannot split a
- * running cluster. Each reason says what to do.
+ * A member of the local cluster is never foreign, so a new label or a new peer list cannot split a running cluster.
+ * Each returned reason tells the operator what to do.
  */
 
 import { fingerprint, labelsFrom } from '../../../commands/labels.ts';
 import { epochOf } from '../../../log/epoch.ts';
 import { LIST_NAMES_MAX, type ListSummary, type SurveyAnswer } from '../../ports/peer-list.ts';
 
-/** What the deciding node knows about its own installation. */
+/** What the local node knows about its own installation. */
 export interface Installation {
   readonly label: string;
-  /** The cluster of its data, or the cluster into which it merges; empty for neither. */
+  /**
+   * The id of the cluster that the node's data belongs to, or that the node is merging into. Empty if there is neither.
+   */
   readonly clusterId: string;
   /** The ids of the other members of its cluster. */
   readonly members: readonly string[];
-  /** Null if `--join` or etcd names its peers. */
+  /** The node's peer list, or null if it finds its peers through `--join` or etcd. */
   readonly list: ListSummary | null;
 }
 
@@ -25,19 +27,20 @@ const IF_LABEL_CHANGES =
   'If both are one installation, give them the same label. To change the label of nodes that lose ' +
   'their disks, first restart all of them without a label';
 
-/** Why this node may not join the answering node or create a cluster with it; null if it may. */
+/** Returns why this node must not join the answering node or create a cluster with it, or null if it may. */
 export function whyForeign(answer: SurveyAnswer, own: Installation): string | null {
   if (own.members.includes(answer.nodeId)) return null;
   if (own.label !== '' && answer.label !== '') {
     if (own.label === answer.label) return null;
     return `the peer has --cluster.label ${JSON.stringify(answer.label)}, and this node has ${JSON.stringify(own.label)}. ${IF_LABEL_CHANGES}.`;
   }
-  // An earlier release does not tell its list, and an upgrade must be able to join it.
+  // A node of an earlier release does not report its list, and an upgraded node must still be able to join it.
   if (own.list === null || answer.list === null) return null;
   if (sharedNames(own.list, answer.list) > 0) return null;
   if (!answer.list.namesSelf) {
-    // A list without the node itself only names members to ask, as --join does. But the name of this node may lead to
-    // the peer, so that the list only seems to lack this node. A label on one side alone is a sign of that.
+    // A list that does not name its own node only names members to ask, like `--join`, so it need not match. But this
+    // node's DNS name may point at the foreign peer, and then the list only seems to omit this node. A label on just
+    // one side is a sign of that case.
     if (!own.list.namesSelf && own.label === answer.label) return null;
     // A member that was recovered with --standalone may run without a list.
     if (own.clusterId !== '' && idWithoutEpoch(own.clusterId) === idWithoutEpoch(answer.clusterId))
@@ -50,8 +53,8 @@ export function whyForeign(answer: SurveyAnswer, own: Installation): string | nu
 }
 
 /**
- * Why a cluster may not admit a node, or null. `labels` are the labels of its members: they differ while a
- * label is being added or changed.
+ * Returns why a cluster must not admit a node, or null if it may. `labels` are the labels of the cluster's members,
+ * which differ while a label is being added or changed.
  */
 export function whyNotAdmitted(
   { label, name }: { readonly label: string; readonly name: string },
@@ -62,7 +65,10 @@ export function whyNotAdmitted(
   return `node ${name} has --cluster.label ${JSON.stringify(label)}, and the cluster that it asked to join has ${JSON.stringify(other)}. ${IF_LABEL_CHANGES}.`;
 }
 
-/** The hashes by which two nodes compare their lists. The case of a name and its final dot do not count. */
+/**
+ * Returns the hashes by which two nodes compare their lists. Letter case and the trailing dot of a DNS name are
+ * ignored.
+ */
 export function nameHashes(addresses: readonly string[]): readonly string[] {
   const names = addresses.map((address) => address.toLowerCase().replace(/\.(?=:\d+$)/, ''));
   const hashes = names.map((name) => fingerprint(labelsFrom([['peer', name]])));

@@ -1,9 +1,9 @@
 /**
- * Keeps two installations apart: it checks each join request that this node sends or receives, and each answer
- * to a survey.
+ * Keeps different installations apart. It checks each join request that this node sends or receives, and each answer to
+ * a survey.
  *
- * Promise: a join request is sent only to a node that has just answered a survey as a node of this
- * installation. Every refusal is listed for the status while it recurs.
+ * A join request is sent only to a node that has just answered a survey and belongs to this installation. The status
+ * lists each refusal for as long as it keeps recurring.
  */
 
 import { LogLimiter } from '../../lib/log-limiter.ts';
@@ -13,7 +13,7 @@ import type { RefusedPeer } from '../../ports/status.ts';
 import { isSameList, nameHashes, whyForeign, whyNotAdmitted } from './foreign.ts';
 import type { PeerListModules, PeerListOptions } from './options.ts';
 
-/** A refusal stays in the status for longer than two surveys are apart. */
+/** How long a refusal stays in the status. This is longer than the interval between two surveys. */
 const SHOWN_MS = 15_000;
 const REFUSALS_MAX = 64;
 const REMIND_MS = 30_000;
@@ -23,9 +23,12 @@ export class JoinGuard {
   readonly #modules: PeerListModules;
   readonly #limitedLog: LogLimiter;
   readonly #names: readonly string[];
-  /** By address, the oldest first. */
+  /** The recent refusals by address, oldest first. */
   readonly #refusals = new Map<string, { readonly problem: string; readonly atMs: number }>();
-  /** Once true it stays true, because the name of this node may lead to another node later. */
+  /**
+   * Whether the list names this node. Once true it stays true, because this node's DNS name may later point at another
+   * node.
+   */
   #namesSelf = false;
 
   constructor(options: PeerListOptions, modules: PeerListModules) {
@@ -39,7 +42,7 @@ export class JoinGuard {
     return { names: this.#names, namesSelf: this.#options.expect === 'listed' && this.#namesSelf };
   }
 
-  /** Call when the list turns out to name this node. */
+  /** Records that the list names this node. */
   foundSelf(): void {
     this.#namesSelf = true;
   }
@@ -48,7 +51,7 @@ export class JoinGuard {
     return isSameList(this.list, list);
   }
 
-  /** Why the node at a listed address is foreign, or null. Logs the reason. */
+  /** Returns and logs the reason why the node at a listed address is foreign. Returns null if it is not. */
   checkListed(address: string, answer: SurveyAnswer): string | null {
     const problem = this.#whyForeign(answer);
     if (problem === null) {
@@ -61,7 +64,10 @@ export class JoinGuard {
     return problem;
   }
 
-  /** `nodeIds` are the nodes that etcd has at this address; empty if any node may answer. Never rejects. */
+  /**
+   * Asks the node at `address` to admit this node. `nodeIds` are the nodes that etcd lists at that address; if it is
+   * empty, any node may answer. Never rejects.
+   */
   async askToJoin(address: string, nodeIds: readonly string[] = []): Promise<JoinAnswer> {
     const answer = await this.#surveyAndJoin(address, nodeIds);
     if (answer.ok) this.#refusals.clear();
@@ -70,15 +76,16 @@ export class JoinGuard {
   }
 
   /**
-   * Why this node may not admit the applicant, or null. It asks the applicant for its label, because a join
-   * request has none and an applicant of an earlier release does not compare labels itself.
+   * Returns why this node must not admit the applicant, or null if it may. It surveys the applicant for its label,
+   * because a join request carries no label, and an applicant of an earlier release does not compare labels itself.
    */
   async refusalOf({ name, nodeId, peerAddress }: JoinRequest): Promise<string | null> {
     const { others } = this.#modules.store.facts;
     if (others.some((member) => member.nodeId === nodeId)) return null;
     const label = await this.#labelOf(nodeId, peerAddress);
     const own = this.#options.label ?? '';
-    // A member without a label must not let a second label into its cluster.
+    // A member without a label asks the other members for theirs, so that it does not admit a node with a different
+    // label.
     const labels =
       own === '' && label !== ''
         ? await Promise.all(others.map((member) => this.#labelOf(member.nodeId, member.address)))
@@ -112,7 +119,7 @@ export class JoinGuard {
     return network.askToJoin(address, this.#options.self());
   }
 
-  /** Empty if the node has no label, or does not answer at this address. */
+  /** Returns the cluster label of a node. Empty if the node has no label or does not answer at `address`. */
   async #labelOf(nodeId: string, address: string): Promise<string> {
     const surveyed = await this.#modules.network.survey(address, this.#options.self());
     return surveyed.ok && surveyed.answer.nodeId === nodeId ? surveyed.answer.label : '';

@@ -1,4 +1,4 @@
-/** What the parts that follow a list of peers get from the daemon or the simulator. */
+/** Declares the options and modules that the daemon or the simulator passes to the peer-list classes. */
 
 import type { JoinRequest } from '../../ports/membership.ts';
 import type { PeerListNetwork } from '../../ports/peer-list.ts';
@@ -9,27 +9,27 @@ import type { BootstrapRecord } from './bootstrap.ts';
 export interface PeerListOptions {
   readonly addresses: readonly string[];
   /**
-   * How many nodes create a cluster together. `listed`: the addresses are a list of peers, and name
-   * them. Null: this node has no vote, and only answers surveys.
+   * How many nodes create a cluster together. With `listed`, `addresses` is a peer list that names these nodes. With
+   * null, this node does not vote on creating a cluster and only answers surveys.
    */
   readonly expect: number | 'listed' | null;
-  /** The peer port is disabled and one peer is listed, which orders this node to run alone. */
+  /** True if the peer port is disabled and exactly one peer is listed. That forces this node to continue alone. */
   readonly isOrder: boolean;
   readonly isShadow: boolean;
   /** Nodes with different labels never join each other. */
   readonly label?: string;
-  /** The cluster for which this node has last set its data aside. */
+  /** The id of the cluster that this node last set its data aside to merge into. */
   readonly mergesInto?: string | undefined;
-  /** This node as others may reach it. */
+  /** Returns the id, name and advertised addresses of this node. */
   readonly self: () => JoinRequest;
 }
 
-/** The part of `node.json` that is read here. */
+/** The fields of `node.json` that the peer-list classes read. */
 export interface PeerListFacts {
   readonly clusterId: string | null;
   readonly others: readonly PeerAddress[];
   readonly bootstrap?: BootstrapRecord | undefined;
-  /** The last list that named other nodes; empty or absent once it has no consequence. */
+  /** The latest peer list that named other nodes. Emptied once it can no longer cause a forced recovery. */
   readonly wantedList?: readonly string[] | undefined;
 }
 
@@ -40,7 +40,7 @@ export interface PeerListModules {
   readonly network: PeerListNetwork;
   readonly store: {
     readonly facts: PeerListFacts;
-    /** Changes `facts` at once, and is durable when it resolves. */
+    /** Updates `facts` immediately. The change is durable when the promise resolves. */
     change(changes: { bootstrap: BootstrapRecord } | { wantedList: string[] }): Promise<void>;
   };
 }

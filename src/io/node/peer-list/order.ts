@@ -1,9 +1,10 @@
 /**
- * The operator's order to continue alone: a list of peers that was changed to name only this node.
+ * Detects a forced recovery: the operator has changed the peer list to name only this node, which tells the node to
+ * continue alone.
  *
- * Promise: only a change of the command line gives the order, never a peer or a name that
- * disappears. It is not carried out while another member reports a leader, and it lapses when the
- * members stay for longer than they need to stop.
+ * Only a change of the command line forces a recovery. A peer or a DNS name that disappears never does. The node does
+ * not recover while another member reports a leader. The request lapses if the other members keep running for longer
+ * than they need to shut down.
  */
 
 import { epochOf } from '../../../log/epoch.ts';
@@ -12,9 +13,9 @@ import type { SurveyAnswer } from '../../ports/peer-list.ts';
 import type { PeerListModules, PeerListOptions } from './options.ts';
 import type { Survey } from './survey.ts';
 
-/** Kubernetes gives a pod of the operator 120 s to stop. */
+/** How long to wait for the other members to stop. Kubernetes gives a pod of the Prometheus Operator 120 s to stop. */
 const LAPSE_MS = 180_000;
-/** Members that answer without a leader may be in an election. */
+/** How long to keep asking members that answer without a leader, because they may be holding an election. */
 const ELECTION_MS = 5_000;
 const ROUND_MS = 500;
 
@@ -29,15 +30,17 @@ export class Order {
     this.#modules = modules;
   }
 
-  /** Stores a list that names others, so that a later start can tell that it was changed. */
+  /** Stores the peer list if it names other nodes, so that a later start can detect that the list was changed. */
   async remember({ others }: Survey): Promise<void> {
     const { addresses } = this.#options;
-    // A single address that does not answer may be that of this node.
+    // If the list has a single address that does not answer, that may be this node's own address.
     const namesOthers = others.some(({ answer }) => answer !== null || addresses.length > 1);
     if (namesOthers && !this.#isStored()) await this.#store(addresses);
   }
 
-  /** Whether this node must recover now. `isMember`: it runs, and follows a leader or leads. */
+  /**
+   * Whether this node must recover alone now. `isMember` is true if the node is running and leads or follows a leader.
+   */
   async isDue(survey: Survey, isMember: boolean, signal: AbortSignal): Promise<boolean> {
     if (!this.#isGiven(survey)) return false;
     const { clock, logger, store } = this.#modules;
@@ -60,7 +63,7 @@ export class Order {
     return false;
   }
 
-  /** Whether the order waits for other members to stop. */
+  /** Whether a forced recovery is waiting for the other members to stop. */
   get isWaiting(): boolean {
     return this.#waitsSinceMs !== null && !this.#hasLapsed;
   }
@@ -92,7 +95,7 @@ export class Order {
     const untilMs = clock.monotonicMs() + ELECTION_MS;
     for (;;) {
       const answers = await this.#askMembers();
-      // A node that stops reaches nobody.
+      // A node that is shutting down reaches no member, and must not conclude that the others have stopped.
       signal.throwIfAborted();
       if (answers.some(({ hasLeader }) => hasLeader)) return true;
       if (answers.length === 0 || clock.monotonicMs() >= untilMs) return false;
@@ -100,7 +103,9 @@ export class Order {
     }
   }
 
-  /** The answers of the other nodes with data of this cluster, at the addresses of its members. */
+  /**
+   * Surveys the stored addresses of the other members. Returns the answers of the nodes that have data of this cluster.
+   */
   async #askMembers(): Promise<readonly SurveyAnswer[]> {
     const { network, store } = this.#modules;
     const self = this.#options.self();

@@ -1,9 +1,9 @@
 /**
- * A node and its list of peers: it surveys the list, answers the surveys of others, and says when
- * the node must create, join, leave or recover a cluster. ADR 46 has the rules.
+ * Follows a node's peer list. It surveys the listed nodes, answers their surveys, and decides when the node must
+ * create, join, leave or recover a cluster. ADR 46 has the rules.
  *
- * Promise: it knows only ports, so the simulator runs it too. It changes no membership and no log:
- * the caller carries out its verdicts.
+ * It depends only on ports, so the simulator runs it too. It changes neither the membership nor the log: the caller
+ * acts on its verdicts.
  */
 
 import { pause } from '../../lib/time/within.ts';
@@ -22,17 +22,18 @@ export interface WatchedNode {
   refusalFor(nodeId: string): string | null;
 }
 
-/** The pause between two surveys while the list and the cluster differ, and while they agree. */
+/** The pause between two surveys: short while the list and the cluster differ, long while they agree. */
 const UNSETTLED_MS = 1_000;
 const SETTLED_MS = 5_000;
 /**
- * Within this time a node of another cluster has surveyed its list again. One that is still there
- * then may never merge, and the operator replaces it only after this node is ready.
+ * How long a listed node of another cluster delays this node's readiness. Within this time that node surveys its list
+ * again and can decide to merge. If it is still there afterwards it may never merge, and the operator replaces it only
+ * once this node is ready.
  */
 const NOTICED_MS = 2 * SETTLED_MS;
 
 export class PeerList implements Respondent {
-  /** Every join request of this node goes through it. */
+  /** Checks every join request that this node sends or receives. */
   readonly guard: JoinGuard;
   readonly #options: PeerListOptions;
   readonly #modules: PeerListModules;
@@ -40,12 +41,12 @@ export class PeerList implements Respondent {
   readonly #creation: Creation;
   readonly #order: Order;
   #node: WatchedNode | null = null;
-  /** The cluster that `find` has returned; its log may not exist yet. */
+  /** The id of the cluster that `find` returned. Its log may not exist yet. */
   #found: string | null = null;
   #last: Survey | null = null;
   #view: PeerListView | null = null;
   #leaderSeenMs: number | null = null;
-  /** Since when each listed node of another cluster could have seen this one with a leader. */
+  /** For each listed node of another cluster, the time since which it could have seen that this node has a leader. */
   #contestedSinceMs: ReadonlyMap<string, number> = new Map();
 
   constructor(options: PeerListOptions, modules: PeerListModules) {
@@ -79,7 +80,7 @@ export class PeerList implements Respondent {
     return this.#votes() ? this.#creation.vote(request) : null;
   }
 
-  /** For a node without data. Rejects with the reason of the signal. */
+  /** Finds the cluster that a node without data should join or create. If `signal` aborts, rejects with its reason. */
   async find(signal: AbortSignal): Promise<FoundCluster> {
     const found = await this.#creation.find(() => this.#survey(), signal);
     this.#found = found.clusterId;
@@ -87,14 +88,17 @@ export class PeerList implements Respondent {
     return found;
   }
 
-  /** For a node with data, before it may notify. Null: it starts as the member that it was. */
+  /**
+   * Surveys the list once, before a node with data may send notifications. Returns null if the node should start as a
+   * member of its existing cluster.
+   */
   async beforeStart(signal: AbortSignal): Promise<Verdict | null> {
     return this.#isList() ? this.#decide(signal) : null;
   }
 
   /**
-   * Surveys the list while the node runs, until there is a verdict. Null at once without a list.
-   * Rejects with the reason of the signal.
+   * Surveys the list while the node runs, until there is a verdict. Returns null at once if there is no list. If
+   * `signal` aborts, rejects with its reason.
    */
   async watch(node: WatchedNode, signal: AbortSignal): Promise<Verdict | null> {
     this.#node = node;
@@ -106,7 +110,7 @@ export class PeerList implements Respondent {
     return null;
   }
 
-  /** Null without a list, and before the first survey. */
+  /** Returns the result of the latest survey. Null before the first survey, or if there is no list. */
   view(): PeerListView | null {
     return this.#view;
   }

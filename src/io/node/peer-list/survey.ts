@@ -1,9 +1,8 @@
 /**
- * One survey: asks every address of a list, and finds out how many nodes the list names.
+ * Surveys a peer list: asks all its addresses at the same time, and determines how many nodes the list names.
  *
- * Promise: a node counts once, however many addresses it has; an address that does not answer
- * counts as a node of its own. So does an address at which a foreign node answers, so nothing is
- * concluded from such an answer. All addresses are asked at the same time.
+ * A node counts once, however many addresses it has. An address that does not answer counts as a separate node. An
+ * address at which a foreign node answers is treated as if it had not answered.
  */
 
 import { within } from '../../lib/time/within.ts';
@@ -12,21 +11,21 @@ import type { PeerListNetwork, SurveyAnswer } from '../../ports/peer-list.ts';
 import type { Clock } from '../../ports/system.ts';
 import type { JoinGuard } from './join-guard.ts';
 
-/** A node of the list. */
+/** A node that the peer list names. */
 export interface ListedNode {
-  /** As the list has it; an IP address for one of several nodes behind a name. */
+  /** The node's entry in the list, or its IP address if the entry is a DNS name for several nodes. */
   readonly listed: string;
-  /** Where it was asked. */
+  /** The address at which the node was asked. */
   readonly address: string;
-  /** Null if it did not answer, or is foreign. */
+  /** The node's answer, or null if it did not answer or is foreign. */
   readonly answer: SurveyAnswer | null;
   /** Why there is no answer. */
   readonly problem: string;
-  /** What a foreign node has answered at this address. */
+  /** The answer of a foreign node at this address. */
   readonly foreign?: SurveyAnswer;
 }
 
-/** What the addresses of one entry of the list have answered. */
+/** The answers from all addresses of one entry of the list. */
 interface AskedEntry {
   readonly entry: string;
   readonly isName: boolean;
@@ -36,19 +35,19 @@ interface AskedEntry {
 export interface Survey {
   readonly others: readonly ListedNode[];
   readonly namesSelf: boolean;
-  /** Whether the name of this node may lead to a foreign node, so that the others cannot reach this node. */
+  /** Whether this node's DNS name may point at a foreign node, so that the other nodes cannot reach this node. */
   readonly isHidden: boolean;
-  /** Whether a name stands for several nodes. */
+  /** Whether a DNS name in the list resolves to several nodes. */
   readonly isElastic: boolean;
-  /** Whether a name may get further addresses when further nodes start. */
+  /** Whether a DNS name in the list may get more addresses when more nodes start. */
   readonly mayGrow: boolean;
 }
 
-/** More addresses of one name than any cluster has members. */
+/** The most addresses of one DNS name that are surveyed. No cluster has this many members. */
 const ADDRESSES_MAX = 64;
-/** An address that took this long to fail drops packets. */
+/** If a survey of an address takes this long to fail, the address is assumed to drop packets. */
 const TIMED_OUT_MS = 2_000;
-/** How long later surveys wait for it, so that it does not slow every round. */
+/** How long later surveys wait for an address that timed out, so that it does not slow down every round. */
 const SHORT_WAIT_MS = 300;
 const TIMED_OUT_MAX = 256;
 
@@ -59,7 +58,7 @@ export class Surveyor {
   readonly #guard: JoinGuard;
   /** The entries of the list at which this node last found itself. */
   readonly #own = new Set<string>();
-  /** The addresses whose last question timed out, with that result. */
+  /** The addresses whose latest survey timed out, each with that result. */
   readonly #timedOut = new Map<string, ListedNode>();
 
   constructor(network: PeerListNetwork, clock: Clock, self: () => JoinRequest, guard: JoinGuard) {
@@ -72,7 +71,7 @@ export class Surveyor {
   async survey(list: readonly string[]): Promise<Survey> {
     const entries = [...new Set(list)];
     const isOnlyEntry = entries.length === 1;
-    // Whether a node is foreign depends on whether the list names this node, so all answers come first.
+    // Collect all answers first, because whether a node is foreign depends on whether the list names this node.
     const answered = await Promise.all(entries.map((entry) => this.#askEntry(entry)));
     const found = answered.map((each) => this.#nodesAt(each, isOnlyEntry));
     const all = found.flatMap(({ nodes }) => nodes);
@@ -101,7 +100,8 @@ export class Surveyor {
   ): { readonly nodes: readonly ListedNode[]; readonly isName: boolean } {
     const nodes = distinct(ofOneFamily(asked.map((node) => this.#withoutForeignAnswer(node))));
     const answering = nodes.filter(({ answer }) => answer !== null);
-    // Beside other entries, a name with one node is a machine with several interfaces.
+    // If the list has other entries and at most one node answers under this name, its addresses are taken as interfaces
+    // of one machine.
     if (answering.length > 1 || (isOnlyEntry && nodes.length > 1)) return { nodes, isName };
     const unknown = { address: entry, answer: null, problem: 'the name does not resolve' };
     const node = { ...(answering[0] ?? nodes[0] ?? unknown), listed: entry };
@@ -140,8 +140,8 @@ export class Surveyor {
   }
 
   /**
-   * Whether the answer shows that the list names this node. A listed node with the same list shows it too, which
-   * matters while the name of this node leads to a foreign node.
+   * Whether `answer` shows that the list names this node: it comes from this node, or from a listed node with the same
+   * list. The second case matters while this node's DNS name points at a foreign node.
    */
   #showsListOfAll(answer: SurveyAnswer): boolean {
     return answer.nodeId === this.#self().nodeId || this.#guard.hasSameList(answer);
@@ -153,7 +153,10 @@ export class Surveyor {
     return this.#isOwnEntry(listed) || address === peerAddress || this.#own.has(listed);
   }
 
-  /** By its text alone: the name of a new pod resolves late, or to the address of its predecessor. */
+  /**
+   * Whether `entry` names this node, judging only by its spelling. DNS cannot be trusted here: the name of a new pod
+   * resolves late, or still resolves to the previous pod.
+   */
   #isOwnEntry(entry: string): boolean {
     const { name, peerAddress } = this.#self();
     const isOwnName = entry.startsWith(`${name}.`) && portOf(entry) === portOf(peerAddress);
@@ -169,7 +172,10 @@ function distinct(nodes: readonly ListedNode[]): readonly ListedNode[] {
   return [...new Map(nodes.map((node) => [node.answer?.nodeId || node.address, node])).values()];
 }
 
-/** A node with an IPv4 and an IPv6 address may listen at only one of them. */
+/**
+ * Keeps either the IPv4 or the IPv6 addresses, whichever gave more answers. A node with both may listen on only one of
+ * them.
+ */
 function ofOneFamily(nodes: readonly ListedNode[]): readonly ListedNode[] {
   const v6 = nodes.filter(({ address }) => address.startsWith('['));
   const v4 = nodes.filter((node) => !v6.includes(node));

@@ -1,7 +1,6 @@
 /**
- * Records of requests of administrators that need no entry to take effect: a backup, or an accepted
- * clock, must also be possible when there is no majority to record it. The action does not wait for
- * its record.
+ * Writes audit records for administrative actions that take effect without a log entry, such as a backup or accepting a
+ * clock. These actions must also work when there is no majority, so they do not wait for their record.
  */
 
 import { actorText } from '../../../commands/actor.ts';
@@ -20,17 +19,14 @@ export interface AdminRecordsModules {
 
 export type AdminRequest = Omit<Admin, 'kind'>;
 
-/**
- * The command that records a request; null while a member of an earlier build may be in the
- * cluster.
- */
+/** Returns the command that records `request`, or null while the cluster may have older members that cannot read it. */
 export function recordOf(state: Pick<State, 'reducers'>, request: AdminRequest): Admin | null {
   if (!hasRule(state, 'actors')) return null;
   const subject = auditText(request.subject);
   return { kind: 'admin', ...request, subject, detail: auditText(request.detail) };
 }
 
-/** Records a request if possible; otherwise logs it on this node. */
+/** Proposes the audit record for `request`. If the proposal fails, logs a warning on this node instead. */
 export async function recordAdmin(
   request: AdminRequest,
   { logger, propose, state }: AdminRecordsModules,

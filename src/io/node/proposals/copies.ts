@@ -1,8 +1,10 @@
 /**
- * Copies of pushed alerts: Prometheus sends each alert to every member, and the log needs it once (docs/adr/0051).
+ * Keeps copies of pushed alerts out of the log. Prometheus sends each alert to every member, but the log needs it only
+ * once (docs/adr/0051).
  *
- * Promise: a leader leaves out of an entry only what would change nothing but `updatedAt`, by at most {@link COPY_MS}, and
- * refreshes, which their member verifies. The entry follows the first copy in the log, so its commit implies that of the first.
+ * The leader drops two things from an entry. The first is a push that would only advance `updatedAt`, by at most {@link
+ * COPY_MS}. The second is a refresh, whose result the proposing member verifies after the commit. The entry comes after
+ * the first copy in the log, so once the entry is committed, the first copy is too.
  */
 
 import {
@@ -20,16 +22,16 @@ import { isDone } from '../../../projections/cluster/requests.ts';
 import type { Alert, State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 
-/** A push that comes later is a repetition, and renews `updatedAt`. */
+/** An identical push within this time is a copy. A later push is a repetition, and renews `updatedAt`. */
 export const COPY_MS = 2_000;
 
-/** The log time of a push, and how far the clock of clients is ahead of it. */
+/** The log time of a push, and how far the clients' clock is ahead of log time. */
 export interface Moment {
   readonly at: number;
   readonly offsetMs: number;
 }
 
-/** Whether the state holds the result of this push already. */
+/** Whether `state` already holds the result of this push. */
 export function isCopyIn(state: State, key: string, pushed: PushedAlert, moment: Moment): boolean {
   const row = get(state.alerts, key);
   return row !== undefined && hasEnd(state, row, pushed.endsAt, moment) && isRefreshOf(row, pushed);
@@ -37,7 +39,8 @@ export function isCopyIn(state: State, key: string, pushed: PushedAlert, moment:
 
 function hasEnd(state: State, row: Alert, endsAt: number, { at, offsetMs }: Moment): boolean {
   const { facts } = state;
-  // The expiry of an alert allows for the gaps since its `updatedAt`.
+  // A push after a gap is never a copy of a push before it, because the gaps since `updatedAt` postpone the alert's
+  // expiry.
   const since = Math.max(at - COPY_MS, facts.listeningSince, facts.gaps?.at(-1)?.until ?? 0);
   if (row.updatedAt < since || (row.offsetMs ?? 0) !== offsetMs) return false;
   if (endsAt === 0 || row.endsByTimeout || row.origin !== null) return false;
@@ -46,26 +49,29 @@ function hasEnd(state: State, row: Alert, endsAt: number, { at, offsetMs }: Mome
   return !isNearEnd(state, endsAt, now) && endsAt <= row.endsAt;
 }
 
-/** The last push of an alert in an entry; only the end for a refresh, and null if it may have no effect. */
+/**
+ * The last push of an alert in an entry: the whole alert, or only its `endsAt` for a refresh. Null if the push may have
+ * no effect, so that no later push counts as its copy.
+ */
 type Written = PushedAlert | number | null;
 
-/** An entry that the leader has proposed and not folded. */
+/** An entry that the leader has proposed but not yet folded. */
 export interface EntryInFlight {
   readonly pushes: EntryPushes;
-  /** Consensus may still refuse one that is not. */
+  /** Whether the Raft core has given the entry an index. Until then the core may still reject the entry. */
   readonly isAccepted: boolean;
 }
 
-/** What one entry does to pushed alerts. It is given each command of the entry in turn. */
+/** Tracks what one entry does to pushed alerts, and removes the copies. Pass it the entry's commands in order. */
 export class EntryPushes {
   readonly #state: State;
   readonly #moment: Moment;
-  /** The newest first. */
+  /** The earlier entries that are still in flight, newest first. */
   #earlier: readonly EntryInFlight[];
   readonly #written = new Map<string, Written>();
   readonly #requests: BeginRequest[] = [];
   #hasGap = false;
-  /** Whether the fold may skip the present request. */
+  /** Whether the fold may skip the current request, because it was already applied. */
   #mayBeRepeated = false;
 
   constructor(state: State, moment: Moment, inFlight: readonly EntryInFlight[]) {
@@ -74,14 +80,19 @@ export class EntryPushes {
     this.#earlier = inFlight.toReversed();
   }
 
-  /** The commands without copies, and with the relation of their times to log time, which only the leader can give. */
+  /**
+   * Returns `commands` without copies. Pushes and silences are stamped with the offset between the clients' clock and
+   * log time, which only the leader knows.
+   */
   accepted(commands: readonly Command[]): readonly Command[] {
     const kept = commands.flatMap((command) => this.#accepted(command) ?? []);
     const isSame = kept.length === commands.length && kept.every((each, i) => each === commands[i]);
     return isSame ? commands : kept;
   }
 
-  /** The entry is complete. Otherwise each entry would keep all earlier ones in memory. */
+  /**
+   * Call when the entry is complete. Drops the references to earlier entries, which would otherwise all stay in memory.
+   */
   close(): void {
     this.#earlier = [];
   }
@@ -114,7 +125,7 @@ export class EntryPushes {
   }
 
   #push(command: PushAlerts): PushAlerts | null {
-    // Its own offset is unknown to the comparisons.
+    // A push that carries a different clock offset cannot be compared with the others, so it is always kept.
     const isComparable = (command.offsetMs ?? this.#moment.offsetMs) === this.#moment.offsetMs;
     const alerts = command.alerts.filter((alert) => {
       const key = fingerprint(alert.labels);
@@ -131,7 +142,8 @@ export class EntryPushes {
     const ends: number[] = [];
     for (const [i, key] of command.fingerprints.entries()) {
       const endsAt = command.ends[i] as number;
-      // After a full push it may not stand for what its member got; that member verifies.
+      // Drop a refresh that is a copy, or that follows a full push of the same alert. The proposing member compares the
+      // row after the commit, and pushes again if it differs.
       if (typeof this.#written.get(key) === 'object' || this.#isCopy(key, endsAt)) continue;
       this.#written.set(key, this.#mayBeRepeated ? null : endsAt);
       fingerprints.push(key);
@@ -141,7 +153,10 @@ export class EntryPushes {
     return ends.length === 0 ? null : this.#stamped({ ...command, fingerprints, ends });
   }
 
-  /** Compares with the last push of the alert: in this entry, in flight, or folded. */
+  /**
+   * Whether `pushed` repeats the latest push of the alert. That push may be in this entry, in an entry in flight, or
+   * already folded.
+   */
   #isCopy(key: string, pushed: PushedAlert | number): boolean {
     const here = this.#written.get(key);
     if (here !== undefined) return repeats(here, pushed);
@@ -180,7 +195,10 @@ function repeats(last: Written, pushed: PushedAlert | number): boolean {
   );
 }
 
-/** Whether an end has the same effect at both moments. An unset one counts from its push. */
+/**
+ * Whether `endsAt` has the same effect at both moments. An unset `endsAt` never does, because the timeout counts from
+ * each push.
+ */
 function meansSame(state: State, endsAt: number, first: Moment, second: Moment): boolean {
   if (endsAt === 0 || first.offsetMs !== second.offsetMs || second.at - first.at > COPY_MS)
     return false;

@@ -1,4 +1,7 @@
-/** The outcome of a proposed entry, as the answer to its proposer and to another member. */
+/**
+ * Converts the outcome of a proposed entry into the answer for a local caller or for the member that forwarded the
+ * request.
+ */
 
 import type { Proposed } from '../../ports/ingest.ts';
 import type { Frame } from '../consensus/wire.ts';
@@ -6,7 +9,6 @@ import type { Frame } from '../consensus/wire.ts';
 type ForwardedFrame = Extract<Frame, { kind: 'forwarded' }>;
 const ANSWER_CHARACTERS_MAX = 4_096;
 
-/** The outcome of an entry. */
 export type EntryOutcome =
   | { readonly type: 'applied'; readonly index: number }
   | {
@@ -19,7 +21,7 @@ export type EntryOutcome =
 export type ForwardAnswer = Pick<ForwardedFrame, 'result'> &
   Partial<Pick<ForwardedFrame, 'index' | 'at' | 'message'>>;
 
-/** For a proposer of this node; `at` is the time of the entry. */
+/** Returns the answer for a caller on this node. `at` is the log time of the entry. */
 export function proposedOf(outcome: EntryOutcome, at: number): Proposed {
   switch (outcome.type) {
     case 'applied':
@@ -31,7 +33,7 @@ export function proposedOf(outcome: EntryOutcome, at: number): Proposed {
   }
 }
 
-/** The same for the member that forwarded it. */
+/** Returns the answer for the member that forwarded the request. `at` is the log time of the entry. */
 export function answerOf(outcome: EntryOutcome, at: number): ForwardAnswer {
   switch (outcome.type) {
     case 'applied':
@@ -43,7 +45,10 @@ export function answerOf(outcome: EntryOutcome, at: number): ForwardAnswer {
   }
 }
 
-/** The frame for a request of a member, by its number and the incarnation of the member. */
+/**
+ * Builds the frame that answers a forwarded request, identified by the member's `incarnation` and the request's
+ * `sequence`.
+ */
 export function forwardedFrame(
   incarnation: number,
   sequence: number,

@@ -1,10 +1,10 @@
 /**
- * Spaces the entries of a leader that takes many readings.
+ * Slows the rate of entries on a leader that ingests many readings.
  *
- * A leader appends its next entry when the last one is committed, so with fast disks it fills all cores with the fixed
- * costs of entries, at any rate of readings. Decisions then wait for a core at each of their steps.
+ * A leader appends its next entry as soon as the previous entry is committed. With fast disks, the fixed cost of
+ * entries then fills all cores, whatever the rate of readings, and each stage of a decision waits for a core.
  *
- * Promise: it holds for {@link GAP_MS} after an entry with many readings, and at no other time.
+ * So inputs are held back for {@link GAP_MS} after an entry with many readings, and at no other time.
  */
 
 import { readingsIn, type Batch } from '../../../commands/command.ts';
@@ -18,13 +18,13 @@ export class EntryPace {
   readonly #onOpen: () => void;
   #cancel: (() => void) | null = null;
 
-  /** `onOpen` is called when it holds no more. */
+  /** `onOpen` is called when the pause ends. */
   constructor(clock: Pick<Clock, 'after'>, onOpen: () => void) {
     this.#clock = clock;
     this.#onOpen = onOpen;
   }
 
-  /** Whether inputs and outcomes wait, unless a decision takes them along. */
+  /** Whether inputs and outcomes are being held back. They still go out with an entry that carries a decision. */
   get isHolding(): boolean {
     return this.#cancel !== null;
   }

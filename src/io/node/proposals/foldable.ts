@@ -1,10 +1,10 @@
 /**
- * Finds commands that match their schema but cannot be folded by this build, because of their
- * patterns, expressions or versions.
+ * Finds commands that match their schema but that this build cannot fold, because of their patterns, expressions or
+ * versions.
  *
- * Promise: no accepted command makes a reducer throw. Such an entry would end every member at every
- * start, so the command is refused before it is in the log. Only unreadable commands are refused;
- * the limits of this build are the business of the inputs.
+ * No accepted command may make a reducer throw. Such an entry would crash every member at every start, so the command
+ * is refused before it reaches the log. Only commands that cannot be folded are refused here. The inputs enforce the
+ * limits of this build.
  */
 
 import type { Command } from '../../../commands/command.ts';
@@ -99,7 +99,7 @@ function withChildren(routes: readonly WrittenRoute[]): readonly WrittenRoute[] 
   return routes.flatMap((route) => [route, ...withChildren(route.routes)]);
 }
 
-/** The schema bounds the depth of the tree. */
+/** The recursion is safe because the schema limits the depth of the routing tree. */
 function requireRoute({ matchers, receiver, routes }: Route): void {
   requireMatchers(`config, route to ${receiver}`, matchers);
   for (const each of routes) requireRoute(each);

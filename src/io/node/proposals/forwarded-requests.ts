@@ -1,8 +1,8 @@
 /**
- * Requests that other members have forwarded to this one, which leads.
+ * Queues the requests that other members have forwarded to this node, the leader.
  *
- * Promise: bounded by bytes; a repeated request is accepted once while it is in progress here;
- * every one is answered, with `not-leader` when this node stops leading before it could append it.
+ * The queue is limited in bytes. A request that is repeated while it is in progress is accepted only once. Every
+ * request is answered, with `not-leader` if this node loses leadership before appending it.
  */
 
 import { encodeCommands, type EncodedCommands } from '../../../log/codec.ts';
@@ -18,16 +18,16 @@ export interface ForwardedRequest {
   readonly bytes: number;
 }
 
-/** Counted for each request in addition to its commands, which bounds the number of small ones. */
+/** The overhead counted for each request on top of its commands. It limits the number of small requests. */
 export const REQUEST_BYTES = 4_096;
 const WAITING_BYTES_MAX = 64 * 1024 * 1024;
-/** Forwarded requests in one entry, each with a command that names it. */
+/** The most forwarded requests in one entry. Each adds a `request` command that identifies it. */
 const FORWARDED_PER_ENTRY = 64;
 
 export class ForwardedRequests {
   #waiting: ForwardedRequest[] = [];
   #bytes = 0;
-  /** Requests that wait or are being appended. */
+  /** The keys of the requests that are waiting or being appended. */
   readonly #underWay = new Set<string>();
 
   readonly #bytesMax: number;
@@ -40,7 +40,7 @@ export class ForwardedRequests {
     return this.#waiting.length === 0;
   }
 
-  /** Adds a request; false when the queue is full. A repeated one is not added again. */
+  /** Adds a request, unless it is already in progress. Returns false if the queue is full. */
   add(request: ForwardedRequest): boolean {
     if (this.#underWay.has(keyOf(request))) return true;
     if (this.#bytes + request.bytes > this.#bytesMax && !this.isEmpty) return false;
@@ -50,7 +50,10 @@ export class ForwardedRequests {
     return true;
   }
 
-  /** As many as fit in `bytesMax`, in order; at least one if `bytesMax` is a whole entry. */
+  /**
+   * Removes and returns the oldest requests that fit into `bytesMax`. If `isWholeEntry`, the first request is taken
+   * whatever its size.
+   */
   take(bytesMax: number, isWholeEntry: boolean): readonly ForwardedRequest[] {
     let bytes = 0;
     let names = 0;
@@ -58,7 +61,8 @@ export class ForwardedRequests {
     for (const request of this.#waiting) {
       bytes += request.bytes;
       const brought = namesInAll(request.encoded.commands);
-      // A few names may be in breach: they do not wait for the next entry.
+      // A request with few new series names gets extra allowance: those series may be in breach, and should not wait
+      // for the next entry.
       const namesMax = NAMES_PER_ENTRY_MAX + (brought <= FEW_NAMES ? NAMES_PER_PART : 0);
       const isFew = names === 0 || names + brought <= namesMax;
       names += brought;
@@ -71,12 +75,12 @@ export class ForwardedRequests {
     return taken;
   }
 
-  /** The request was answered: the next one with its number is new. */
+  /** Forgets an answered request. A later request with the same number is treated as new. */
   done(request: ForwardedRequest): void {
     this.#underWay.delete(keyOf(request));
   }
 
-  /** All waiting requests, for a node that no longer leads. */
+  /** Removes and returns all waiting requests. Called when this node no longer leads. */
   takeAll(): readonly ForwardedRequest[] {
     const all = this.#waiting;
     this.#waiting = [];
@@ -85,7 +89,10 @@ export class ForwardedRequests {
   }
 }
 
-/** A request of another member under its name, with the bytes that this member gave it. */
+/**
+ * Returns a forwarded request as two parts of an entry: the `request` command that identifies it, and its commands. The
+ * member's encoded bytes are reused unless `pushes` changes the commands.
+ */
 export function partsOf(
   { encoded, from, ...number }: ForwardedRequest,
   pushes: EntryPushes,

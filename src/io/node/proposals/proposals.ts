@@ -1,12 +1,14 @@
 /**
- * The queue between inputs and the log: proposals wait here for the next entry.
+ * The write queue, in which proposals wait for the next log entry.
  *
- * Promise: the queue is bounded by bytes, so with a slow disk inputs get `busy` and memory does not
- * grow; one entry has as many proposals as fit, so that they share one sync. Proposals of the node
- * itself are never refused and go first: a queue full of inputs must not prevent an outcome or a
- * decision. New names of series have their own part of the queue, and an entry has only a few of
- * them, so that known series, alerts and decisions do not wait for them. New names in breach
- * go before the others, and never stop them.
+ * Guarantees:
+ * - The queue is limited in bytes. With a slow disk, inputs get `busy` and memory does not grow.
+ * - An entry takes as many proposals as fit, so that they share one sync.
+ * - The node's own proposals are never refused and go first, so a queue full of inputs cannot block an outcome or a
+ *   decision.
+ * - Readings with new series names have a separate lane, and each entry takes only a few of them. Known series, alerts
+ *   and decisions therefore do not wait for new names.
+ * - New names whose readings are in breach go before other new names, but never starve them.
  */
 
 import type { Command } from '../../../commands/command.ts';
@@ -19,24 +21,24 @@ import { FEW_NAMES, namesInAll } from './reading-parts.ts';
 export interface Proposal {
   readonly commands: readonly Command[];
   readonly bytes: number;
-  /** Monotonic milliseconds when it came. */
+  /** When the proposal was queued, in monotonic milliseconds. */
   readonly since: number;
-  /** Absent for offered readings, whose sender does not wait. */
+  /** Receives the result. Absent for offered readings, for which no caller waits. */
   readonly settle?: ((result: Proposed) => void) | undefined;
-  /** For those: the callback that counts lost readings. */
+  /** Set only for offered readings. It holds the callback that counts them if they are lost. */
   readonly offered?: Offered;
-  /** For decisions: what their entry ends with. */
+  /** Set only for decisions. It returns the first attempts, which are appended at the end of the same entry. */
   readonly firstAttempts?: FirstAttempts | undefined;
 }
 
 export interface Offered {
   readonly readings: Observe;
   readonly lost: OnReadingsLost;
-  /** Called when they are folded here, or lost. */
+  /** Called when the readings have been folded on this node, or are lost. */
   readonly settled?: ((isFolded: boolean) => void) | undefined;
 }
 
-/** Answers the proposer with the outcome. */
+/** Reports `result` to the caller that made the proposal. */
 export function settleProposal({ offered, settle }: Proposal, result: Proposed): void {
   settle?.(result);
   if (!result.ok) {
@@ -46,26 +48,30 @@ export function settleProposal({ offered, settle }: Proposal, result: Proposed):
   offered?.settled?.(result.ok);
 }
 
-/** Bytes that may wait: about a second of the fastest input. */
+/** The most bytes that may wait in the queue: about one second of the fastest input. */
 const WAITING_BYTES_MAX = 64 * 1024 * 1024;
 /**
- * Less with a small limit of the history, because waiting proposals are written even at that limit.
+ * The queue is also limited to this fraction of the retention size, because queued proposals are written even when the
+ * history is at its limit.
  */
 export const WAITING_PART = 1 / 16;
 const WAITING_BYTES_MIN = 1024 * 1024;
-/** The part of the queue for new names. */
+/** The fraction of the queue that is reserved for new series names. */
 const NAMES_PART = 1 / 4;
-/** Of that, the part for small proposals with names in breach: they find room when other names fill the rest. */
+/**
+ * The fraction of the new-name lane that is reserved for small proposals with names in breach. They can be queued even
+ * when other new names fill the rest.
+ */
 const BREACHES_PART = 1 / 16;
-/** The bytes of such proposals in one request. */
+/** The most bytes of small proposals with names in breach that one request takes. */
 const BREACHES_BYTES_MAX = 16 * 1024;
 
-/** The bytes that may wait with a given limit of the history. */
+/** Returns the size limit of the queue for a given retention size. */
 export function waitingBytesMaxFor(retentionBytes: number): number {
   const part = Math.floor(retentionBytes * WAITING_PART);
   return Math.min(WAITING_BYTES_MAX, Math.max(WAITING_BYTES_MIN, part));
 }
-/** Inputs of one kind, in their order. */
+/** A FIFO queue for one kind of input, limited in bytes. */
 class Inputs {
   readonly #bytesMax: number;
   #waiting: Proposal[] = [];
@@ -83,7 +89,7 @@ class Inputs {
     return this.#waiting[0];
   }
 
-  /** False when it is full. */
+  /** Appends a proposal. Returns false if the queue is full. */
   push(proposal: Proposal): boolean {
     if (this.#bytes + proposal.bytes > this.#bytesMax && !this.isEmpty) return false;
     this.#waiting.push(proposal);
@@ -91,14 +97,14 @@ class Inputs {
     return true;
   }
 
-  /** As many from the front as `countOf` gives. */
+  /** Removes and returns proposals from the front. `countOf` says how many. */
   take(countOf: (waiting: readonly Proposal[]) => number): readonly Proposal[] {
     const taken = this.#waiting.splice(0, countOf(this.#waiting));
     for (const { bytes } of taken) this.#bytes -= bytes;
     return taken;
   }
 
-  /** The first one that `isWanted`, wherever it stands. */
+  /** Removes and returns the first proposal for which `isWanted` is true, from any position. */
   takeOne(isWanted: (proposal: Proposal) => boolean): readonly Proposal[] {
     const position = this.#waiting.findIndex(isWanted);
     const taken = position < 0 ? [] : this.#waiting.splice(position, 1);
@@ -119,17 +125,18 @@ class Inputs {
 }
 
 export class ProposalQueue {
-  /**
-   * Proposals of the node itself; few: outcomes of attempts in progress, and one turn of decisions.
-   */
+  /** The node's own proposals. They are few: the outcomes of running attempts, and the decisions of one turn. */
   #own: Proposal[] = [];
   readonly #inputs: Inputs;
-  /** Inputs that bring new names of series. */
+  /** Inputs that contain new series names. */
   readonly #names: Inputs;
-  /** Small ones of them that were advanced before they came. They are not paced. */
+  /**
+   * Small inputs with new names that were prioritized before they were queued. The pacing of new names does not apply
+   * to them.
+   */
   readonly #breaches: Inputs;
   readonly #advanced = new WeakSet<Command>();
-  /** Advanced proposals among `#names` take turns with the oldest ones. */
+  /** In `#names`, prioritized proposals alternate with the oldest proposals, so that the oldest do not starve. */
   #isTurnOfOldest = false;
 
   constructor(bytesMax = WAITING_BYTES_MAX) {
@@ -151,12 +158,15 @@ export class ProposalQueue {
     return this.#own.length > 0;
   }
 
-  /** Whether the node itself proposes more than outcomes, for which no receiver waits. */
+  /**
+   * Whether the node's own proposals contain a command other than an outcome. Outcomes are not urgent, because no
+   * receiver waits for them.
+   */
   get hasUrgent(): boolean {
     return this.#own.some(({ commands }) => commands.some(({ kind }) => kind !== 'outcome'));
   }
 
-  /** Queues what the node itself proposes. */
+  /** Queues one of the node's own proposals. */
   addOwn(proposal: Omit<Proposal, 'bytes' | 'offered'>): void {
     const { commands, since, settle, firstAttempts } = proposal;
     this.#own.push({ commands, bytes: bytesOf(commands), since, settle, firstAttempts });
@@ -173,20 +183,23 @@ export class ProposalQueue {
     return this.#push(offeredProposal(offered, since));
   }
 
-  /** Lets readings go before other new names, whether they are queued already or about to be. */
+  /** Prioritizes `readings` over other new names, whether they are already queued or about to be queued. */
   advance(readings: Observe): void {
     this.#advanced.add(readings);
   }
 
-  /** The proposals of the node itself that fit in one entry. */
+  /** Removes and returns as many of the node's own proposals as fit into one entry. */
   takeOwn(): readonly Proposal[] {
     return this.#own.splice(0, Math.max(1, fitting(this.#own, ENTRY_BYTES)));
   }
 
   /**
-   * Inputs, as many as fit in `bytesMax`; at least one if it is a whole entry. Those with new names come last,
-   * with about `names.max` of them; none for 0, and none beside others if they may be deferred. A few
-   * names in breach count as others.
+   * Removes and returns as many inputs as fit into `bytesMax`. If `bytesMax` is a whole entry, at least one input is
+   * taken.
+   *
+   * Inputs with new series names come last, with about `names.max` names in total. They are left in the queue if
+   * `names.max` is 0, or if `names.mayDefer` is set and other inputs were taken. Small inputs with names in breach are
+   * exempt, and count as other inputs.
    */
   takeInputs(
     bytesMax: number,
@@ -209,7 +222,7 @@ export class ProposalQueue {
   }
 
   #takePaced(freeBytes: number, namesMax: number, mustTake: boolean): readonly Proposal[] {
-    // Nothing overtakes a breach, whose series it may have a later reading of.
+    // Take nothing that was queued after a waiting breach, because it may hold a later reading of the same series.
     const before = this.#breaches.first?.since ?? Infinity;
     const advanced = this.#isTurnOfOldest
       ? []
@@ -230,17 +243,17 @@ export class ProposalQueue {
     return oldest;
   }
 
-  /** Removes and returns inputs whose sender has waited since before `since`. */
+  /** Removes and returns the inputs whose caller has been waiting since before `since`. */
   takeOlderThan(since: number): readonly Proposal[] {
     return [this.#inputs, this.#breaches, this.#names].flatMap((each) => each.takeOlderThan(since));
   }
 
-  /** Removes and returns the inputs that bring new names. */
+  /** Removes and returns the inputs that contain new series names. */
   takeNames(): readonly Proposal[] {
     return [this.#breaches, this.#names].flatMap((each) => each.take(({ length }) => length));
   }
 
-  /** Removes and returns everything, for a node that stops proposing. */
+  /** Removes and returns all proposals. Called when the node stops proposing. */
   takeAll(): readonly Proposal[] {
     const own = this.#own;
     this.#own = [];
@@ -260,7 +273,7 @@ export class ProposalQueue {
   }
 }
 
-/** Whether commands bring more than a few new names of series: such requests are paced. */
+/** Whether `commands` contain more than {@link FEW_NAMES} new series names. Such requests are paced. */
 export function bringsNames(commands: readonly Command[]): boolean {
   return namesInAll(commands) > FEW_NAMES;
 }
@@ -269,7 +282,10 @@ function bytesIn(proposals: readonly Proposal[]): number {
   return proposals.reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
-/** How many from the front bring no more names than one entry should; one at least. */
+/**
+ * Returns how many proposals from the front contain at most `namesMax` new names together. The first proposal always
+ * counts.
+ */
 function fewNames(proposals: readonly Proposal[], namesMax: number): number {
   let names = 0;
   for (const [i, { commands }] of proposals.entries()) {
@@ -279,13 +295,12 @@ function fewNames(proposals: readonly Proposal[], namesMax: number): number {
   return proposals.length;
 }
 
-/** A proposal of offered readings. */
 export function offeredProposal(offered: Offered, since: number): Proposal {
   const commands = [offered.readings];
   return { commands, bytes: bytesOf(commands), since, offered };
 }
 
-/** How many from the front fit. */
+/** Returns how many proposals from the front fit into `bytesMax` and into an entry's limit on commands. */
 function fitting(proposals: readonly Proposal[], bytesMax: number): number {
   let bytes = 0;
   let commands = 0;

@@ -1,4 +1,4 @@
-/** What the proposer needs from the other parts of a node. */
+/** Declares what the proposer needs from the other parts of a node. */
 
 import type { Batch } from '../../../commands/command.ts';
 import type { Build } from '../../../projections/reducers.ts';
@@ -13,39 +13,41 @@ import type { Frame } from '../consensus/wire.ts';
 
 export type Refusal = Extract<Proposed, { ok: false }>;
 
-/** What this node is just now. */
+/** The current role and phase of this node. */
 export interface LeadershipView {
-  /** Why it takes nothing, or null. */
+  /** Returns why the node accepts no proposals, or null if it accepts them. */
   readonly refusal: () => Refusal | null;
-  /** Consensus has made it the leader. */
+  /** Whether Raft has elected this node leader. */
   readonly isLeader: () => boolean;
-  /** Its first entry is also in the log: only then it proposes what others wait for. */
+  /**
+   * Whether this node is leader and has also appended the first entry of its term. Only then does it append proposals.
+   */
   readonly isLeading: () => boolean;
   readonly leader: () => NodeId | null;
   readonly isCluster: () => boolean;
-  /** Ticks since it was started. */
+  /** Returns the number of ticks since the node started. */
   readonly tick: () => number;
 }
 
 export interface ProposerModules {
   readonly queue: ProposalQueue;
-  /** Lowers the limit of the requests of other members that wait. */
+  /** Lowers the byte limit of the queue of requests forwarded by other members. */
   readonly forwardedBytesMax?: number;
   readonly clock: Clock;
-  /** What it can fold: nothing else is proposed. */
+  /** The newest reducer version that this build can fold. A switch to a newer version is never proposed. */
   readonly build: Pick<Build, 'reducersMax'>;
   readonly gapDetector: GapDetector;
   readonly state: () => State;
-  /** How far the clock that clients go by is ahead of log time. */
+  /** Returns how far the clients' clock is ahead of log time. */
   readonly offsetMs: () => number;
   readonly leadership: LeadershipView;
-  /** Keeps what the data of an entry decodes to, for the fold. */
+  /** Caches the decoded form of an entry, so that the fold need not decode it again. */
   readonly keepDecoded: (data: Uint8Array, batch: Batch) => void;
-  /** The index that consensus gives to the next proposed entry. */
+  /** Returns the index that the Raft core will give to the next proposed entry. */
   readonly nextIndex: () => number;
-  /** Gives consensus an input. */
+  /** Passes an input to the Raft core. */
   readonly step: (input: Input) => void;
-  /** A ref that nothing else given to consensus has. */
+  /** Returns a unique `ref` for an input to the Raft core. */
   readonly newRef: () => number;
   readonly send: (to: NodeId, frame: Frame, channel: Channel) => void;
 }

@@ -1,12 +1,11 @@
 /**
- * From a proposal to an entry of the log, and back to the proposer.
+ * Turns proposals into log entries, and reports each entry's outcome to the callers. A leader builds entries from its
+ * own queue and from the requests that other members forward. A follower forwards its requests to the leader.
  *
- * A node that leads makes entries of what waits here and of what other members have handed over; one
- * that follows hands its own requests to the leader.
- *
- * Promise: each proposal is answered once; with `ok` only when the entry is folded here. Requests
- * of a cluster go into the log under their names, so one that is tried again takes effect once. What
- * cannot be encoded harms nothing that waits beside it. Uses consensus by its inputs and effects.
+ * Guarantees:
+ * - Each proposal is answered once, and with `ok` only after its entry is folded on this node.
+ * - In a cluster, each request is logged with its node and number, so a retried request takes effect once.
+ * - A proposal that cannot be encoded does not make the other proposals of its entry fail.
  */
 
 import type { Batch, Command } from '../../../commands/command.ts';
@@ -38,15 +37,18 @@ import type { ProposerModules, Refusal } from './proposer-modules.ts';
 import { Requests, type Request } from './requests.ts';
 import type { Frame } from '../consensus/wire.ts';
 
-/** This node, since this start. */
+/** Identifies this node and its current start. */
 export interface Self {
   readonly nodeId: NodeId;
   readonly incarnation: number;
 }
 
-/** Entries that may await their commit, beside one with new names: inputs leave a slot for decisions. */
+/**
+ * The most entries that may await their commit, not counting entries with new series names. Inputs get fewer, which
+ * leaves a slot for decisions.
+ */
 const IN_FLIGHT_MAX = { input: 1, own: 2 } as const;
-/** Each proposal is answered within this, whatever the cluster does. */
+/** Each proposal is answered within this time, even if the cluster is unavailable. */
 const PATIENCE_MS = 10_000;
 const QUEUE_FULL: Refusal = {
   ok: false,
@@ -54,11 +56,14 @@ const QUEUE_FULL: Refusal = {
   message: 'write queue is full; retry later',
 };
 
-/** An entry that this node has proposed and that is not applied yet. */
+/** An entry that this node has proposed but not yet applied. */
 interface Pending {
   readonly own: readonly Proposal[];
   readonly request: Request | null;
-  /** Whether the request is named in the entry, so that it may be proposed again. */
+  /**
+   * Whether the entry has a `request` command that identifies `request`. Only then is it safe to propose the request
+   * again.
+   */
   readonly isNamed: boolean;
   readonly forwarded: readonly ForwardedRequest[];
   readonly at: number;
@@ -75,7 +80,7 @@ export class Proposer {
   readonly #requests: Requests;
   readonly #pace: EntryPace;
   readonly #forwarded: ForwardedRequests;
-  /** Proposed entries by the ref under which consensus knows them, until it gives them an index. */
+  /** Proposed entries by their `ref`, until the Raft core gives them an index. */
   readonly #byRef = new Map<number, Pending>();
   readonly #byIndex = new Map<number, Pending & { readonly term: number }>();
   #isFlushScheduled = false;
@@ -92,7 +97,7 @@ export class Proposer {
     this.#pace = new EntryPace(modules.clock, () => this.flushSoon());
   }
 
-  /** Nothing waits, and nothing is on its way. */
+  /** Whether no proposal is queued or in flight. */
   get isIdle(): boolean {
     return this.#inFlight() === 0 && this.#queue.isEmpty && this.#requests.isEmpty;
   }
@@ -109,7 +114,9 @@ export class Proposer {
     });
   }
 
-  /** For what the node itself must propose as leader; the next leader proposes it anew. */
+  /**
+   * Proposes commands that only a leader issues. They are never forwarded, because the next leader issues them again.
+   */
   proposeOwn(commands: readonly Command[], firstAttempts?: FirstAttempts): Promise<Proposed> {
     return new Promise((resolve) => {
       const refusal = this.#modules.leadership.refusal();
@@ -123,8 +130,9 @@ export class Proposer {
   }
 
   /**
-   * Readings that nobody waits for; false when they are not taken. All that is lost is reported. They are taken until
-   * {@link fail}, because a node that stops may still hold some that waited for their names.
+   * Queues readings for which no caller waits. Returns false if they are refused. Every loss is reported to `lost`.
+   * Readings are accepted until {@link fail}, because a stopping node may still release readings that waited for their
+   * series id.
    */
   offer(readings: Observe, lost: OnReadingsLost, settled?: (isFolded: boolean) => void): boolean {
     const refusal = this.#ended;
@@ -137,7 +145,7 @@ export class Proposer {
     return false;
   }
 
-  /** Appends at once, before anything that waits: how a leader begins. */
+  /** Appends an entry immediately, ahead of the queue. A new leader uses this for its `lead` entry. */
   proposeFirst(commands: readonly Command[], settle: (result: Proposed) => void): void {
     this.#submit([{ commands, bytes: 0, since: this.#nowMs(), settle }], null, []);
   }
@@ -151,7 +159,7 @@ export class Proposer {
     });
   }
 
-  /** Leader: a member hands over a request of its own. */
+  /** On the leader: queues a request that another member has forwarded. */
   onForward(from: NodeId, incarnation: number, frame: ForwardFrame): void {
     const { sequence, settledBelow, batch } = frame;
     const { leadership } = this.#modules;
@@ -172,10 +180,10 @@ export class Proposer {
     }
   }
 
-  /** Follower: what became of a request. */
+  /** On a follower: handles the leader's answer to a forwarded request. */
   onForwarded(frame: ForwardedFrame): void {
     const request = this.#requests.find(frame.sequence);
-    // A request of an earlier start of this node has the same number, and is not the same request.
+    // Ignore an answer meant for an earlier start of this node, whose requests used the same numbers.
     if (request === undefined || frame.incarnation !== this.#self.incarnation) return;
     if (frame.result === 'ok') {
       this.#requests.commit(request, frame.index, frame.at);
@@ -184,7 +192,7 @@ export class Proposer {
     } else if (frame.result === 'malformed') {
       this.#onRefused(request, frame.message);
     } else {
-      // At once would be a storm.
+      // Wait for the next tick, because retrying at once would flood the leader.
       this.#requests.retryNextTick(request, this.#modules.leadership.tick());
     }
   }
@@ -200,7 +208,7 @@ export class Proposer {
     this.flushSoon();
   }
 
-  /** Consensus has given an entry its index. */
+  /** Called when the Raft core has given a proposed entry its index. */
   accepted({ ref, index, term }: Extract<Effect, { type: 'accepted' }>): void {
     const pending = this.#byRef.get(ref);
     this.#byRef.delete(ref);
@@ -218,7 +226,7 @@ export class Proposer {
     this.#close(pending, { type: 'refused', code, message });
   }
 
-  /** Leadership was lost before the commit of the entry at `index` was known. */
+  /** Called when this node lost leadership before it knew whether the entry at `index` is committed. */
   lost(index: number): void {
     const pending = this.#byIndex.get(index);
     this.#byIndex.delete(index);
@@ -227,7 +235,10 @@ export class Proposer {
     this.#close(pending, { type: 'unknown', message });
   }
 
-  /** Answers all who had a part in the entry at `index`; another entry there means theirs was lost. */
+  /**
+   * Answers all proposals and requests in the entry at `index`. If the folded entry has another term, ours was
+   * overwritten.
+   */
   folded(index: number, term: number, batch: Batch | null): void {
     const hasAttempt = batch?.commands.some(({ kind }) => kind === 'attempt') === true;
     if (hasAttempt) this.#requests.noteAttempt(this.#nowMs());
@@ -242,17 +253,18 @@ export class Proposer {
     );
   }
 
-  /** All entries up to `index` are folded, or a snapshot has replaced them. */
+  /** Called when all entries up to `index` are folded, or replaced by a snapshot. */
   appliedUpTo(index: number): void {
     this.#appliedIndex = index;
     this.#requests.applied(index);
     const { clock, leadership } = this.#modules;
-    // The decision that follows from a commit comes some promises later. It shares the next entry, and is not second to it.
+    // A decision that follows from this commit is proposed a few microtasks later. A leader delays the flush, so that
+    // the decision goes into the next entry instead of waiting behind it.
     const later = leadership.isLeading() ? clock.afterInput?.bind(clock) : undefined;
     this.#flushBy(later ?? queueMicrotask);
   }
 
-  /** This node leads no more: what others have handed over is not its business. */
+  /** Answers the waiting forwarded requests with `not-leader`. Called when this node stops leading. */
   loseLeadership(): void {
     for (const each of this.#forwarded.takeAll()) {
       this.#forwarded.done(each);
@@ -260,7 +272,7 @@ export class Proposer {
     }
   }
 
-  /** For a node that will propose nothing more: answers everybody. */
+  /** Fails all pending proposals. Called when the node will never propose again. */
   fail({ message }: Error): void {
     const lost: Refusal = { ok: false, code: 'indeterminate', message };
     this.#ended = { ...lost, code: 'failed' };
@@ -274,7 +286,7 @@ export class Proposer {
   // -------------------------------------------------------------------------------------------
   // From the queue to consensus, or to the leader
 
-  /** Waits for the end of the current task, so that all it proposes shares one entry. */
+  /** Flushes the queue after the current task, so that all proposals of that task share one entry. */
   flushSoon(): void {
     this.#flushBy(queueMicrotask);
   }
@@ -295,7 +307,7 @@ export class Proposer {
     else if (!leadership.isLeader()) this.#forwardRequests();
   }
 
-  /** Leader: makes entries of all that waits here. */
+  /** On the leader: builds entries from the waiting proposals and forwarded requests. */
   #fillEntries(): void {
     while (this.#mayPropose()) {
       const own = this.#queue.takeOwn();
@@ -308,13 +320,17 @@ export class Proposer {
       const forwarded = freeBytes > 0 ? this.#forwarded.take(freeBytes, isAlone) : [];
       if (isAlone && forwarded.length === 0) return;
       this.#submit(own, request, forwarded);
-      // A request that did not fit follows at once: under steady input no later entry has more space.
+      // A forwarded request that did not fit gets its own entry at once. Under steady input, no later entry would have
+      // more space.
       const large = forwarded.length === 0 ? this.#forwarded.take(ENTRY_BYTES, true) : [];
       if (large.length > 0) this.#submit([], null, large);
     }
   }
 
-  /** Consensus that takes no proposal just now is asked again with the next tick. */
+  /**
+   * Whether another entry may be proposed now. After the Raft core has rejected a proposal, the next try waits for the
+   * next tick.
+   */
   #mayPropose(): boolean {
     const { leadership } = this.#modules;
     if (this.#refusedAtTick === leadership.tick()) return false;
@@ -324,7 +340,7 @@ export class Proposer {
     return leadership.isLeading() && this.#inFlight() < countMax;
   }
 
-  /** Whether a decision, an attempt or an outcome of this node is on its way into the log. */
+  /** Whether an entry with a decision, an attempt or an outcome of this node is in flight. */
   #awaitsOwn(): boolean {
     return [...this.#byRef.values(), ...this.#byIndex.values()].some(({ own }) => own.length > 0);
   }
@@ -333,7 +349,10 @@ export class Proposer {
     return this.#byRef.size + this.#byIndex.size;
   }
 
-  /** Makes one entry; a part that cannot be encoded does not harm the others. */
+  /**
+   * Builds and proposes one entry. If it cannot be encoded, its parts are tried separately, so that only the invalid
+   * part fails.
+   */
   #submit(
     own: readonly Proposal[],
     request: Request | null,
@@ -369,7 +388,9 @@ export class Proposer {
     this.#modules.step(inputFor(ref));
   }
 
-  /** What the node itself proposes, then its own request. Those of others come after it. */
+  /**
+   * Returns the first commands of an entry: the node's own proposals, then its request. Forwarded requests follow them.
+   */
   #commandsOf({ own, request, isNamed }: Pending): readonly Command[] {
     const commands = own.flatMap((proposal) => proposal.commands);
     if (request !== null) {
@@ -411,7 +432,7 @@ export class Proposer {
     }
   }
 
-  /** Follower: hands requests to the leader. */
+  /** On a follower: forwards requests to the leader. */
   #forwardRequests(): void {
     const notLeading = {
       ok: false,
@@ -438,7 +459,7 @@ export class Proposer {
       this.#requests.markSent(request, to, this.#modules.leadership.tick());
       const { sequence } = request;
       const { settledBelow } = this.#requests;
-      // One channel for all sizes keeps the readings of a series in their order.
+      // Use the same channel for requests of every size, which keeps the readings of a series in order.
       this.#modules.send(to, { kind: 'forward', sequence, settledBelow, batch }, 'bulk');
     } catch (error) {
       if (!(error instanceof MalformedCommand)) throw error;
@@ -449,14 +470,17 @@ export class Proposer {
   // -------------------------------------------------------------------------------------------
   // Answers
 
-  /** The leader found it malformed, which this node had not: which part of it is bad is not visible here. */
+  /**
+   * Handles a request that the leader found malformed. This node cannot tell which proposal is invalid, so it retries
+   * each separately.
+   */
   #onRefused(request: Request, message: string): void {
     if (request.proposals.length > 1) this.#requests.replace(request, request.proposals);
     else this.#requests.settle(request, { ok: false, code: 'malformed', message });
     this.flushSoon();
   }
 
-  /** It makes no sense as a whole, as this node finds. */
+  /** Handles a request that this node cannot encode: retries its valid parts, or fails it if there are none. */
   #refuseRequest(request: Request, message: string): void {
     if (!this.#requests.retryValidParts(request)) {
       this.#requests.settle(request, { ok: false, code: 'malformed', message });
@@ -468,7 +492,7 @@ export class Proposer {
     this.#modules.send(from, forwardedFrame(incarnation, sequence, answer), 'control');
   }
 
-  /** Answers all who had a part in an entry with its outcome. */
+  /** Reports the outcome of an entry to all its proposals and requests. */
   #close({ own, request, isNamed, forwarded, at }: Pending, outcome: EntryOutcome): void {
     const result = proposedOf(outcome, at);
     const answer = answerOf(outcome, at);

@@ -1,9 +1,10 @@
 /**
- * Pushed alerts at the member that gets them: an unchanged one is proposed as a refresh, and a push of nothing but copies is
- * answered without an entry (docs/adr/0051).
+ * Handles pushed alerts on the member that receives them. An unchanged alert is proposed as a refresh, and a push that
+ * contains only copies is answered without a log entry (docs/adr/0051).
  *
- * Promise: the state of this member may be stale, so `ok` rests on a state that includes the commit of the refresh, or all that
- * a majority had committed when the push came. What that state lacks is pushed in full first.
+ * This member's state may be stale. So before answering `ok`, it checks the push against a state that includes the
+ * commit of the refresh, or everything that was committed when the push arrived. Any alert that this state lacks is
+ * first pushed in full.
  */
 
 import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../../commands/alerts.ts';
@@ -19,7 +20,7 @@ import type { View } from '../../ports/node.ts';
 import type { Clock } from '../../ports/system.ts';
 import { COPY_MS, isCopyIn, type Moment } from './copies.ts';
 
-/** The longest wait of a busy follower for the leader's copy of new alerts. */
+/** The longest time that a busy follower delays a push of new alerts, in the hope that the leader's copy arrives. */
 const WAIT_MS_MAX = 100;
 
 export interface PushesModules {
@@ -27,7 +28,7 @@ export interface PushesModules {
   readonly isLeading: () => boolean;
   readonly view: () => View;
   readonly now: () => Moment;
-  /** An index that includes every commit before the call; null if a majority does not confirm one soon. */
+  /** Returns an index that covers every commit before the call, or null if a majority does not confirm it soon. */
   readonly readIndex: () => Promise<number | null>;
   readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
 }
@@ -40,11 +41,11 @@ interface Push {
 
 export class Pushes {
   readonly #modules: PushesModules;
-  /** In their order, from the oldest one without an answer. */
+  /** The pushes in order of arrival, starting with the oldest unanswered push. */
   readonly #recent: Push[] = [];
-  /** Proposals without an answer. */
+  /** The number of unanswered proposals. */
   #proposing = 0;
-  /** Begins each push that waits, in their order. */
+  /** For each delayed push, in order of arrival, the function that starts it. */
   readonly #waiting: (() => void)[] = [];
   #cancelWait: () => void = () => undefined;
 
@@ -64,12 +65,16 @@ export class Pushes {
   }
 
   #begin(command: PushAlerts, push: Push): Promise<Proposed> {
-    // An open proposal may change these alerts, and under load an entry is written anyway.
+    // Do not treat the push as a copy while a proposal is open. That proposal may change these alerts, and under load
+    // an entry is written anyway.
     const isCopy = this.#proposing === 0 && this.#isCopy(command, push);
     return isCopy ? this.#confirm(command, push) : this.#write(command, push);
   }
 
-  /** When its open proposals are answered, a follower has mostly folded the leader's copy, and need not forward its own. */
+  /**
+   * Whether a follower should delay a push of new alerts until its open proposals are answered. By then it has usually
+   * folded the leader's copy of the push, and need not forward its own.
+   */
   #shouldWait({ keys }: Push): boolean {
     if (this.#waiting.length > 0) return true;
     if (this.#proposing === 0 || this.#modules.isLeading()) return false;
@@ -116,11 +121,11 @@ export class Pushes {
     );
     if (missed.length === 0) return result;
     const late = await this.#writeLate(command, push, missed);
-    // The others are in the log.
+    // The other alerts of the push are already in the log, so the push as a whole has not simply failed.
     return late.ok ? late : { ...late, code: 'indeterminate' };
   }
 
-  /** The places of the alerts that a refresh can stand for. */
+  /** Returns the positions of the alerts that can be written as a refresh. */
   #unchanged({ alerts }: PushAlerts, keys: readonly string[]): readonly number[] {
     const { state } = this.#modules.view();
     if (!hasRule(state, 'refreshes')) return [];
@@ -129,18 +134,22 @@ export class Pushes {
     for (const [i, alert] of alerts.entries()) {
       const row = get(state.alerts, keys[i] as string);
       if (row === undefined || !isRefreshOf(row, alert)) continue;
-      // A push that ends an alert is written in full. An unset end cannot be verified beside an explicit one.
+      // A push that resolves an alert is written in full. So is a push without `endsAt` if the row has an explicit
+      // `endsAt`, because such a refresh could not be verified afterwards.
       const isRefresh =
         alert.endsAt === 0
           ? row.endsByTimeout
           : row.resolved || !isNearEnd(state, alert.endsAt, at + offsetMs);
       if (isRefresh) places.push(i);
     }
-    // Two pushes of one alert must keep their order.
+    // If the push contains one alert twice, write everything in full, which keeps their order.
     return places.length > 0 && new Set(keys).size < keys.length ? [] : places;
   }
 
-  /** Pushes the alerts at `places` in full, except those that a later push has replaced: it would be undone. */
+  /**
+   * Pushes the alerts at `positions` in full. Skips any alert that a later push has written meanwhile, because writing
+   * it now would undo that push.
+   */
   async #writeLate(command: PushAlerts, push: Push, places: readonly number[]): Promise<Proposed> {
     const left = new Set(places.map((i) => push.keys[i]));
     for (const later of this.#recent.slice(this.#recent.indexOf(push) + 1)) {
@@ -161,7 +170,10 @@ export class Pushes {
   }
 }
 
-/** The push with a refresh for the alerts at `places`, which are ascending. */
+/**
+ * Returns the commands for `push`: a refresh for the alerts at `positions`, which are ascending, and a full push for
+ * the rest.
+ */
 function withRefresh(
   push: PushAlerts,
   keys: readonly string[],
@@ -179,7 +191,7 @@ function withRefresh(
   return [refresh, { ...push, alerts: push.alerts.filter((_, i) => !refreshed.has(i)) }];
 }
 
-/** Whether the row is what the full push would have left at `at`. */
+/** Whether `row` is what a full push at log time `at` would have produced. */
 function holds(row: Alert | undefined, pushed: PushedAlert, at: number): boolean {
   if (row === undefined || !isRefreshOf(row, pushed)) return false;
   if (pushed.endsAt === 0) return row.endsByTimeout && row.updatedAt >= at;

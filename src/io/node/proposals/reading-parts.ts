@@ -1,57 +1,64 @@
 /**
- * Separates readings of known series from those with new names.
+ * Separates readings of known series from readings with new series names.
  *
- * A new name costs the fold some hundred times as much as a reading. So new names are in small
- * separate commands, and no known series waits for thousands of names of the same message.
+ * Folding a new name costs several hundred times as much as folding a reading. So new names go into small separate
+ * commands, and known series do not wait for thousands of new names in the same message.
  */
 
 import type { Command } from '../../../commands/command.ts';
 import { timesAt, type Observe } from '../../../commands/observe.ts';
 
-/** New names in one part, and at least as many in one entry: a few milliseconds of work for each member. */
+/**
+ * The most new names in one command, and the least that an entry may take. Folding them takes each member a few
+ * milliseconds.
+ */
 export const NAMES_PER_PART = 512;
 
-/** So many new names cost an entry about as much as a request of alerts, and are not paced. */
+/** Up to this many new names cost about as much as one push of alerts, and are not paced. */
 export const FEW_NAMES = 64;
 
 /**
- * New names in one entry, however long the disk takes for it: some 25 ms of work for each member. A reading that fires
- * needs two or three entries until its notification leaves, and each of them waits for the one before.
+ * The most new names in one entry, however slow the disk is. Folding them takes each member about 25 ms. A reading that
+ * fires an alert needs two or three consecutive entries before its notification is sent, and each of those entries can
+ * be delayed by that much.
  */
 export const NAMES_PER_ENTRY_MAX = 1_024;
 /**
- * For so long after an entry with new names, further ones are deferred: they share no entry with anything else, and none
- * is made while a decision, an attempt or an outcome is being appended. Each entry of a notification
- * would wait for the names.
+ * How long further new names are deferred after an entry with new names. Deferred names do not share an entry with
+ * other inputs, and are not appended while a decision, an attempt or an outcome is in flight. Otherwise every entry of
+ * a notification would wait for new names.
  */
 const DEFERRED_MS_MAX = 50;
 /** The highest rate of new names per millisecond: about half of what a member can fold. */
 const NAMES_PER_MS = 100;
 
 /**
- * How many new names an entry may have, by the time since the last one with new names: more if
- * entries are slow.
+ * Returns how many new names an entry may have, given the time since the last entry with new names. Slower entries get
+ * more.
  */
 export function namesAfter(elapsedMs: number): number {
   return Math.min(NAMES_PER_ENTRY_MAX, Math.max(NAMES_PER_PART, elapsedMs * NAMES_PER_MS));
 }
 
-/** Whether new names may still be deferred, by the time since the last entry with some. */
+/** Whether new names may still be deferred, given the time since the last entry with new names. */
 export function mayDefer(elapsedMs: number): boolean {
   return elapsedMs < DEFERRED_MS_MAX;
 }
 
-/** The number of new names in a command. */
+/** Returns the number of new series names in a command. */
 export function namesIn(command: Command): number {
   return command.kind === 'observe' ? command.names.length : 0;
 }
 
-/** The same for several. */
+/** Returns the total number of new series names in `commands`. */
 export function namesInAll(commands: readonly Command[]): number {
   return commands.reduce((sum, command) => sum + namesIn(command), 0);
 }
 
-/** The same readings, each once and with its name: first those of known series, then a part for each few names. */
+/**
+ * Splits `readings` into commands: first one with the readings of known series, then one for every {@link
+ * NAMES_PER_PART} new names. Each reading is in exactly one command, together with its name.
+ */
 export function inParts(readings: Observe): readonly Observe[] {
   const { ids, names } = readings;
   if (names.length === 0) return [readings];
@@ -70,7 +77,7 @@ export function inParts(readings: Observe): readonly Observe[] {
   return known.length === 0 ? parts : [{ ...partOf(readings, known, 0), names: [] }, ...parts];
 }
 
-/** Readings at these positions, with the names from `firstName` on. */
+/** Returns the readings at `positions`, with the slice of names that starts at `firstName`. */
 function partOf(readings: Observe, positions: readonly number[], firstName: number): Observe {
   const { ids, names, values } = readings;
   const part = {

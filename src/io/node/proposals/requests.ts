@@ -1,12 +1,12 @@
 /**
- * What this node has asked the cluster to append and has no answer for.
+ * Tracks the requests that this node has asked the cluster to append, until their outcome is known.
  *
- * A request is some proposals under one number. It goes into the log here when this node leads, or
- * to the leader when another does, and again to the next one when its outcome is unknown: the fold
- * remembers the number and takes it once (client sessions, Raft thesis 6.3).
+ * A request is a group of proposals with one sequence number. A leader appends it to its own log, and a follower
+ * forwards it to the leader. If its outcome is unknown, it is sent again to the next leader. The fold remembers the
+ * number and applies the request only once (client sessions, Raft thesis 6.3).
  *
- * Promise: requests are sent in the order of their numbers; each waiting proposer is answered once, in
- * bounded time; readings whose sender does not wait are kept until they are in the log.
+ * Requests are sent in the order of their numbers. Each waiting caller is answered once, within a bounded time. Offered
+ * readings, for which no caller waits, are kept until they are in the log.
  */
 
 import type { Command } from '../../../commands/command.ts';
@@ -27,36 +27,47 @@ export interface Request {
   readonly proposals: readonly Proposal[];
   readonly commands: readonly Command[];
   readonly bytes: number;
-  /** It was sent once, so it may be in the log regardless of later errors. */
+  /** Whether the request was ever sent. If so, it may be in the log despite any later error. */
   wasSent: boolean;
-  /** To whom, and when in ticks; null while it waits here. */
+  /**
+   * The node that the request was sent to, and the tick at which it was sent. Null while the request waits to be sent.
+   */
   sent: { readonly to: string; readonly tick: number } | null;
-  /** Where it was committed, once that is known and not yet applied here. */
+  /**
+   * The index and log time of the request's entry. Set once the commit is known, while the entry is not yet applied
+   * here.
+   */
   committed: { readonly index: number; readonly at: number } | null;
-  /** Nobody waits any more. */
+  /** Whether the waiting callers have been answered, possibly with a timeout. */
   isAnswered: boolean;
 }
 
-/** Requests under way to a leader elsewhere: one travels while the next is filled. */
+/**
+ * The most requests that a follower has in flight to the leader. Several are allowed, so that one travels while the
+ * next is filled.
+ */
 const SENT_MAX = 4;
 /**
- * Requests with new names of series that are not settled. Where they go to a leader elsewhere, one is folded while the
- * next is on its way; a leader takes one at a time, so that others never wait for two.
+ * The most unsettled requests with new series names. A follower may have two, so that one is folded while the next
+ * travels. A leader has only one, so that other input never waits behind two.
  */
 const NAMED_MAX = 2;
 const NAMED_MAX_LEADING = 1;
-/** For this time after an attempt, a follower expects further notifications, and has one part of new names under way. */
+/**
+ * For this long after an attempt, a follower expects more notifications, and keeps only one part of new names in
+ * flight.
+ */
 const NOTIFYING_MS = 250;
-/** A leader that has not answered for so long is asked again. */
+/** A request is sent again if the leader has not answered within this many ticks. */
 const ANSWER_TICKS = 20;
 
 export class Requests {
   readonly #queue: ProposalQueue;
   #nextSequence = 1;
-  /** When a request was made last that brings new names, in monotonic milliseconds. */
+  /** When the latest request with new series names was created, in monotonic milliseconds. */
   #namedAtMs = 0;
   #notifyingUntilMs = -Infinity;
-  /** All that are not settled, in the order of their numbers. */
+  /** The unsettled requests, in the order of their numbers. */
   readonly #open = new Map<number, Request>();
 
   constructor(queue: ProposalQueue) {
@@ -67,15 +78,16 @@ export class Requests {
     return this.#open.size === 0;
   }
 
-  /** Every request below this number has its answer and will never be sent again. */
+  /** Every request with a lower number is settled and will never be sent again. */
   get settledBelow(): number {
     for (const sequence of this.#open.keys()) return sequence;
     return this.#nextSequence;
   }
 
   /**
-   * The next one to send, of at most `bytesMax` unless that is a whole entry; null for none. New names are
-   * deferred if this node leads and something `isUrgent`.
+   * Returns the next request to send, or null if there is none. The request has at most `bytesMax` bytes, unless
+   * `bytesMax` is a whole entry. `leading` is set if this node leads; with `leading.isUrgent`, new series names are
+   * deferred.
    */
   next(bytesMax: number, nowMs: number, leading?: { readonly isUrgent: boolean }): Request | null {
     for (const request of this.#open.values()) {
@@ -89,12 +101,15 @@ export class Requests {
     return request;
   }
 
-  /** An attempt was folded. */
+  /** Called when an `attempt` command was folded. */
   noteAttempt(nowMs: number): void {
     this.#notifyingUntilMs = nowMs + NOTIFYING_MS;
   }
 
-  /** How many new names the next request may bring, and whether they are deferred if there are other inputs. */
+  /**
+   * Returns how many new names the next request may contain, and whether they should be deferred in favour of other
+   * inputs.
+   */
   #namesFor(
     nowMs: number,
     leading?: { readonly isUrgent: boolean },
@@ -112,20 +127,20 @@ export class Requests {
       : { max: NAMES_PER_PART, mayDefer: false };
   }
 
-  /** How many bring new names. */
+  /** The number of unsettled requests that contain many new series names. */
   get namedCount(): number {
     let count = 0;
     for (const { commands } of this.#open.values()) if (bringsNames(commands)) count++;
     return count;
   }
 
-  /** Notes that a request has gone to `to`, which may be this node itself. */
+  /** Records that a request was sent to `to`, which may be this node itself. */
   markSent(request: Request, to: string, tick: number): void {
     request.sent = { to, tick };
     request.wasSent = true;
   }
 
-  /** Whether the leader elsewhere can be given another one. */
+  /** Whether a follower may send another request to the leader. */
   canSend(): boolean {
     let sent = 0;
     for (const request of this.#open.values()) if (request.sent !== null) sent++;
@@ -136,20 +151,24 @@ export class Requests {
     return this.#open.get(sequence);
   }
 
-  /** It was not taken, or its outcome is unknown: it waits to be sent again. */
+  /** Marks a request to be sent again, because it was not accepted or its outcome is unknown. */
   retry(request: Request): void {
     request.sent = null;
   }
 
-  /** The leader would not take it just now, or could not report the outcome. */
+  /**
+   * Schedules a request to be sent again on the next tick, because the leader refused it for now or could not report
+   * its outcome.
+   */
   retryNextTick(request: Request, tick: number): void {
     if (request.sent === null || request.committed !== null) return;
     request.sent = { ...request.sent, tick: tick + 1 - ANSWER_TICKS };
   }
 
   /**
-   * Those that went to somebody who does not lead any more, or does not answer, wait again. Not those that `self` has
-   * appended while it leads: their outcome always comes, and a single node would fold them twice.
+   * Marks requests to be sent again if their recipient no longer leads or has not answered in time. The timeout does
+   * not apply to requests that `self` appended as leader: their outcome is always reported, and a single node would
+   * fold a repeated request twice.
    */
   retryUnanswered(leader: string | null, tick: number, self?: string): void {
     for (const request of this.#open.values()) {
@@ -160,12 +179,12 @@ export class Requests {
     }
   }
 
-  /** It is in the log at `index`; its proposers are answered once that is applied here. */
+  /** Records that a request is committed at `index`. Its callers are answered once this node has applied that index. */
   commit(request: Request, index: number, at: number): void {
     request.committed = { index, at };
   }
 
-  /** Everything up to `index` is applied here. */
+  /** Settles the committed requests up to `index`, which this node has now applied. */
   applied(index: number): void {
     for (const request of this.#open.values()) {
       const { committed } = request;
@@ -175,19 +194,19 @@ export class Requests {
   }
 
   settle(request: Request, result: Proposed): void {
-    // What was given up has had its answer.
+    // A request that is no longer open has already been answered.
     if (this.#open.delete(request.sequence)) this.#answer(request, result);
   }
 
-  /** Creates a request from each of these proposals, which replace the refused one. */
+  /** Replaces a refused request with one new request for each of `proposals`. */
   replace(request: Request, proposals: readonly Proposal[]): void {
     this.#open.delete(request.sequence);
     for (const proposal of proposals) this.#create([proposal]);
   }
 
   /**
-   * Proposals that share a refused request are tried one by one, and so are the sound ones among
-   * offered readings. False when there is nothing to save.
+   * Retries what may be valid in a refused request. Several proposals are retried one by one. Offered readings are
+   * retried without the invalid readings. Returns false if there is nothing to retry.
    */
   retryValidParts(request: Request): boolean {
     const [proposal] = request.proposals;
@@ -213,8 +232,9 @@ export class Requests {
   }
 
   /**
-   * Answers proposers that have waited since before `since`. What was never sent is given up; what was, is
-   * sent on until it is in the log, where it may be already.
+   * Times out the callers that have been waiting since before `since`. A proposal that is still in the queue is
+   * dropped. A request may already be in the log, so its callers get `indeterminate`, and it is sent again until it is
+   * committed.
    */
   expire(since: number): void {
     const message = 'timed out waiting for a leader; the write was not applied; retry later';
@@ -235,7 +255,7 @@ export class Requests {
     }
   }
 
-  /** For a node that will propose nothing more. */
+  /** Fails all open requests. Called when the node will never propose again. */
   abandon(result: Extract<Proposed, { ok: false }>): void {
     for (const request of this.#open.values()) {
       const code = request.wasSent ? 'indeterminate' : result.code;
@@ -259,7 +279,10 @@ export class Requests {
     return request;
   }
 
-  /** Those who waited may have been answered; offered readings have not, as long as it is open. */
+  /**
+   * Reports `result` to the request's proposals. Waiting callers may already have been answered by a timeout, and are
+   * then skipped. Offered readings never time out, so they always get the result.
+   */
   #answer(request: Request, result: Proposed): void {
     const { isAnswered, proposals } = request;
     request.isAnswered = true;

@@ -1,24 +1,23 @@
 /**
- * Separates the valid readings of an offer that is invalid as a whole.
- *
- * Promise: a reading is left out only if it is itself invalid; the others keep their order.
+ * Recovers the valid readings from an `observe` command that the log has refused as a whole. A reading is dropped only
+ * if it is itself invalid, and the other readings keep their order.
  */
 
 import { LIMITS } from '../../../commands/limits.ts';
 import { timesAt, type Observe } from '../../../commands/observe.ts';
 
 export interface SeparatedReadings {
-  /**
-   * The valid readings, in commands that the log accepts as far as can be checked before they are
-   * encoded.
-   */
+  /** The valid readings, as commands that pass every check that is possible before encoding. */
   readonly sound: readonly Observe[];
   readonly badCount: number;
-  /** One of the invalid readings, as a text for logs. */
+  /** One of the invalid readings, formatted for a log message. */
   readonly sample: string;
 }
 
-/** Separates the readings that the log would refuse. If none is invalid, the command is halved. */
+/**
+ * Removes the readings that the log would refuse. If every reading is valid, splits the command into two halves
+ * instead.
+ */
 export function separateInvalid(readings: Observe): SeparatedReadings {
   const { ids, names, values } = readings;
   const isGoodName = names.map((name) => name.length <= LIMITS.seriesName && name.isWellFormed());
@@ -39,7 +38,7 @@ export function separateInvalid(readings: Observe): SeparatedReadings {
   if (badCount > 0)
     return { sound: good.length === 0 ? [] : [onlyReadings(readings, good)], badCount, sample };
   if (count < 2) return { sound: [], badCount: count, sample: sampleOf(readings, 0) };
-  // Each reading is valid: together they are too many, or too long.
+  // Every reading is valid, so the command must be too large.
   const middle = count >> 1;
   return {
     sound: [
@@ -51,7 +50,7 @@ export function separateInvalid(readings: Observe): SeparatedReadings {
   };
 }
 
-/** These readings, with the names that they need. */
+/** Returns the readings at `positions`, with only the new names that they refer to. */
 export function onlyReadings(readings: Observe, positions: readonly number[]): Observe {
   const { generation, ids, names, source, values } = readings;
   const positionOf = new Map<number, number>();

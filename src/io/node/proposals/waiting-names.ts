@@ -1,11 +1,13 @@
 /**
- * Keeps the readings of a series in their order while its name is learnt.
+ * Keeps the readings of a new series in order until the series has an id.
  *
- * New names have a slower queue than other input (proposals.ts). A second reading in that queue would be overtaken by a
- * third one that has the id, and an old value would then decide. Promise: while a name is in the queue, later
- * readings wait here until it has its outcome, and follow before any reading can get its id.
+ * Readings with new names go through a slower lane of the queue than other input (proposals.ts). A second reading in
+ * that lane could be overtaken by a third reading that already has the id, and the older value would then win. So while
+ * a name is queued, later readings of that series wait here. They are queued when the name is folded or lost, before
+ * any newer reading can get the id.
  *
- * A name with a reading in breach is advanced in the queue, unless it would overtake an earlier reading of its own.
+ * A name with a reading in breach is prioritized in the queue, unless it would overtake an earlier reading of the same
+ * series.
  */
 
 import type { Command } from '../../../commands/command.ts';
@@ -15,37 +17,40 @@ import { inParts } from './reading-parts.ts';
 import { onlyReadings } from './valid-readings.ts';
 
 export interface WaitingNamesModules {
-  /** In the present state; -1 for an unknown name. */
+  /** Returns the id of a series in the current state, or -1 for an unknown name. */
   readonly seriesId: (name: string) => number;
   readonly seriesGeneration: () => number;
-  /** Queues readings; if it returns true, it calls `settled` later, when they are folded or lost. */
+  /** Queues readings. If it returns true, it calls `settled` later, when the readings are folded or lost. */
   readonly offer: (readings: Observe, lost: OnReadingsLost, settled?: () => void) => boolean;
-  /** The positions of the names with a reading in breach. */
+  /** Returns the positions in `readings.names` of the names that have a reading in breach. */
   readonly namesInBreach: (readings: Observe) => ReadonlySet<number>;
-  /** Lets readings go first, whether they are queued already or about to be. */
+  /** Prioritizes `readings`, whether they are already queued or about to be queued. */
   readonly advance: (readings: Observe) => void;
 }
 
-/** Readings that may wait for their names, at some 30 bytes each; all may be released in one turn. */
+/**
+ * The most readings that may wait for their series id. Each takes about 30 bytes, and all may be released in one turn.
+ * Further readings are dropped as `busy`.
+ */
 export const LATER_READINGS_MAX = 300_000;
-/** Readings of a run: as many as a source offers at once. */
+/** The most readings in one run. A source offers about this many at once. */
 const RUN_READINGS_MAX = 8_192;
-/** A run itself counts as so many readings, because it becomes a proposal. */
+/** The overhead of a run, counted as this many readings, because each run becomes a proposal. */
 const RUN_WEIGHT = 128;
 
 const NONE: ReadonlySet<number> = new Set();
 
-/** Names that are in the queue together, and the readings that came after them. */
+/** New names that were queued in one command, and the later readings that wait for them. */
 interface Part {
   readonly readings: Observe;
-  /** None of its names was in the queue before it. */
+  /** Whether the part may be prioritized. That requires that none of its names was already queued. */
   readonly mayAdvance: boolean;
-  /** The position of each of its names; built for the first later reading. */
+  /** The position of each name in `readings.names`. Built when the first later reading arrives. */
   positions: ReadonlyMap<string, number> | null;
   readonly later: Run[];
 }
 
-/** Consecutive readings of one source, with ids as in {@link Observe} for the names of their part. */
+/** Consecutive waiting readings from one source. As in {@link Observe}, a negative id refers to a name of the part. */
 interface Run extends Pick<Observe, 'replaces' | 'source'> {
   readonly lost: OnReadingsLost;
   readonly ids: number[];
@@ -61,9 +66,12 @@ function emptyRun(sender: Sender): Run {
 
 export class WaitingNames {
   readonly #modules: WaitingNamesModules;
-  /** Bounded by the queue. */
+  /** The queued part of each new name. The size of the write queue bounds this map. */
   readonly #parts = new Map<string, Part>();
-  /** How many queued commands have a name, of those whose sender waits. Bounded by the queue too. */
+  /**
+   * For each new name, the number of queued commands that contain it and whose caller waits. Also bounded by the write
+   * queue.
+   */
   readonly #proposed = new Map<string, number>();
   #laterCount = 0;
 
@@ -71,13 +79,15 @@ export class WaitingNames {
     this.#modules = modules;
   }
 
-  /** The id that a new reading may have, or -1. */
+  /** Returns the id to use for a new reading of `name`, or -1 if the name is unknown or still queued. */
   seriesId(name: string): number {
     const id = this.#modules.seriesId(name);
     return id >= 0 && this.#parts.has(name) ? -1 : id;
   }
 
-  /** Appends commands whose sender waits. They have one answer, so they are advanced as a whole. */
+  /**
+   * Calls `append` for commands whose caller waits. The commands share one answer, so they are prioritized as a whole.
+   */
   propose(commands: readonly Command[], append: () => Promise<Proposed>): Promise<Proposed> {
     const [readings] = commands;
     if (readings?.kind !== 'observe' || readings.names.length === 0) return append();
@@ -89,7 +99,7 @@ export class WaitingNames {
     return append().finally(() => this.#countProposed(names, -1));
   }
 
-  /** False when nothing is taken. All that is lost is reported. */
+  /** Queues or holds readings. Returns false if none was accepted. Every loss is reported to `lost`. */
   offer(readings: Observe, lost: OnReadingsLost): boolean {
     const { ids, names } = readings;
     const found = names.map((name) => this.#parts.get(name) ?? this.#modules.seriesId(name));
@@ -131,7 +141,7 @@ export class WaitingNames {
       });
     }
     const others = onlyReadings(readings, rest);
-    // A name may have no reading: the checks for missing ones begin with it.
+    // Keep names that have no reading too, because checks for missing data start when the series is known.
     const fresh = new Set([
       ...others.names,
       ...names.filter((_, i) => found[i] === -1 && !inBreach.has(i)),
@@ -195,8 +205,9 @@ export class WaitingNames {
   }
 
   /**
-   * Later readings of a name that was not learnt bring it again, and so have an outcome of their own. They are queued
-   * all at once, so that none waits here twice; the name then belongs to the last of their parts.
+   * Queues the readings that waited for `part`. If a name was lost, its waiting readings carry the name again, so they
+   * get a separate outcome. All are queued at once, so that no reading waits here twice. The name then maps to the last
+   * of the new parts.
    */
   #release(part: Part): void {
     const { later } = part;

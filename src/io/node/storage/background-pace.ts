@@ -1,33 +1,33 @@
 /**
- * Slows snapshots and compression down while entries are being committed.
+ * Slows down snapshots and compression while entries are being committed.
  *
- * A notification needs two or three commits in a row. Between their steps a member waits for disks and peers, so its event loop
- * looks idle, and work that fills these moments delays each step.
+ * A notification needs two or three consecutive commits. During each commit a member waits for disks and peers, so its
+ * event loop looks idle. Background work that fills these waits delays every stage of the commit.
  *
- * Promise: a task is slowed down for a bounded time, and not at all while the node is quiet or something waits for it.
+ * A task is slowed only for a limited time, and not at all while the node is quiet or something waits for the task.
  */
 
 import type { Clock } from '../../ports/system.ts';
 
 /**
- * A node is busy while its last so many entries are younger than {@link BUSY_MS}. The rate is low because an overloaded
- * node commits few large entries, and a task at full speed would make them fewer still.
+ * A node is busy if it has applied this many entries within {@link BUSY_MS}. The threshold is low because an overloaded
+ * node commits few, large entries, and a task at full speed would slow them further.
  */
 const BUSY_ENTRIES = 4;
 const BUSY_MS = 2_000;
-/** The least time between two pauses of a task. */
+/** The minimum time that a task runs between two pauses. */
 const WORK_MS = 3;
 
 export interface Pauses {
-  /** The length of one. */
+  /** The length of one pause. */
   readonly pauseMs: number;
-  /** So long after its start a task makes no more. */
+  /** The task stops pausing this long after its start. */
   readonly forMs: number;
 }
 
 export class BackgroundPace {
   readonly #clock: Pick<Clock, 'after' | 'monotonicMs'>;
-  /** When the last entries were applied, the oldest first. */
+  /** The monotonic times at which the latest entries were applied, oldest first. */
   readonly #appliedMs: number[] = Array.from({ length: BUSY_ENTRIES }, () => -Infinity);
 
   constructor(clock: Pick<Clock, 'after' | 'monotonicMs'>) {
@@ -39,7 +39,7 @@ export class BackgroundPace {
     this.#appliedMs.push(this.#clock.monotonicMs());
   }
 
-  /** Starts a task, which awaits the result between its slices. */
+  /** Starts pacing a task. Returns a function that the task calls and awaits between its slices of work. */
   begin({ pauseMs, forMs }: Pauses, isUrgent: () => boolean): () => Promise<void> {
     const clock = this.#clock;
     const startMs = clock.monotonicMs();

@@ -1,9 +1,9 @@
 /**
- * The transfer of snapshots between members: the leader offers one, the other member requests the
- * chunks that it lacks until it has all, and reports this.
+ * Transfers snapshots between members. The leader offers a snapshot, and the follower requests the chunks that it lacks
+ * and reports when it has them all.
  *
- * Promise: only missing chunks are sent; received chunks are not sent again after an interruption
- * or a change of the leader; nothing is installed before every chunk is verified and durable.
+ * Only missing chunks are sent, even after an interruption or a change of leader. A snapshot is installed only after
+ * every chunk is verified and durable.
  */
 
 import { ENTRY_BYTES_MAX } from '../../../log/entry.ts';
@@ -20,52 +20,58 @@ export interface CatchUpModules {
   readonly logger: Logger;
   readonly snapshots: SnapshotStore;
   readonly send: (to: string, frame: Frame) => void;
-  /** Gives the core an input. */
+  /** Passes an input to the Raft core. */
   readonly step: (input: Input) => void;
   readonly appliedIndex: () => number;
   readonly heapPercent: () => number | null;
-  /** The snapshot at `index`, which another member needs, cannot be read here. */
+  /** Called when this node cannot read its snapshot at `index`, which another member needs. */
   readonly onUnreadable: (index: number) => void;
   readonly onFailure: (error: Error) => void;
 }
 
-/** A snapshot that is here, verified and durable. */
+/** A snapshot that has been received completely, and is verified and durable. */
 export interface ReceivedSnapshot {
   readonly manifest: Manifest;
-  /** A function that reads it, if it may not fit beside the old one. Null once it is installed. */
+  /**
+   * The snapshot's state, or a function that reads it if it might not fit into memory beside the old state. Null once
+   * it is installed.
+   */
   readonly state: State | (() => Promise<State>) | null;
 }
 
 interface Arriving {
   from: string;
   readonly incoming: IncomingSnapshot;
-  /** When chunks were last asked for, in ticks. */
+  /** The tick at which chunks were last requested. */
   askedAtTick: number;
   isBusy: boolean;
 }
 
-/** A chunk that is too large for one frame, such as that of a notification about a large group. */
+/** A chunk that is too large for one frame, for example because it holds a notification about a large group. */
 interface LargeChunk {
   readonly hash: string;
   readonly bytes: Uint8Array;
 }
 
-/** More than a member can encode. */
+/** The largest chunk that is accepted. No member can encode a larger chunk. */
 const CHUNK_BYTES_MAX = 2 ** 32 - 1;
-/** A leader keeps a large chunk in memory for this time after a request for it. */
+/** How long a leader keeps a large chunk in memory after the last request for it. */
 const KEEP_TICKS = 50;
 
-/** Chunks asked for at once, and the bytes after which an answer is cut short. */
+/** The most chunks in one request, and the size at which an answer takes no more chunks. */
 const CHUNKS_PER_ASK = 512;
 const ANSWER_BYTES = 1024 * 1024;
 /**
- * Chunks that are read at once: at first, while their size is unknown, and at most. Each round of reads takes a turn of the
- * event loop, and on a busy machine a turn takes tens of milliseconds.
+ * How many chunks are read in parallel: `first` while their size is unknown, and at most `max` after that. Each round
+ * of reads takes one turn of the event loop, which is tens of milliseconds on a busy machine.
  */
 const READS_AT_ONCE = { first: 4, max: 32 } as const;
 /** The request is repeated after this time without an answer. */
 const ASK_AGAIN_TICKS = 5;
-/** A heap that is less full can hold any state that members with the same heap accept. */
+/**
+ * If less than this percentage of the heap is used, the received state is loaded beside the old state. Any state that
+ * members with the same heap size accept then fits.
+ */
 const BOTH_STATES_PERCENT = 10;
 
 export class CatchUp {
@@ -73,36 +79,36 @@ export class CatchUp {
   #arriving: Arriving | null = null;
   #received: ReceivedSnapshot | null = null;
   #tick = 0;
-  /** By the member that gets it. */
+  /** The large chunk that is being sent to each member. */
   readonly #sending = new Map<string, LargeChunk & { readonly askedAtTick: number }>();
   /** The members for which chunks are being read. */
   readonly #readingFor = new Set<string>();
-  /** The large chunk that arrives, up to `offset`. It outlasts a repeated offer. */
+  /** The large chunk that is being received, filled up to `offset`. It is kept if the snapshot is offered again. */
   #partial: (LargeChunk & { offset: number }) | null = null;
 
   constructor(modules: CatchUpModules) {
     this.#modules = modules;
   }
 
-  /** The snapshot at `index`, if it has arrived since this process started. */
+  /** Returns the snapshot at `index` if it is the latest that this process has received, otherwise null. */
   received(index: number): ReceivedSnapshot | null {
     return this.#received?.manifest.index === index ? this.#received : null;
   }
 
-  /** Called when the snapshot at `index` is installed: its state would otherwise stay in memory. */
+  /** Releases the state of the snapshot at `index` once it is installed. Otherwise that state would stay in memory. */
   installed(index: number): void {
     const received = this.received(index);
     if (received !== null) this.#received = { ...received, state: null };
   }
 
-  /** The progress of a transfer to this node; null without one. */
+  /** The progress of the transfer to this node, or null if there is none. */
   get progress(): { readonly index: number; readonly missing: number } | null {
     if (this.#arriving === null) return null;
     const { incoming } = this.#arriving;
     return { index: incoming.manifest.index, missing: incoming.missing().length };
   }
 
-  /** So many ticks have passed since the last call. */
+  /** Advances the timeouts by `count` ticks. */
   tick(count: number): void {
     this.#tick += count;
     for (const [to, { askedAtTick }] of this.#sending) {
@@ -114,7 +120,7 @@ export class CatchUp {
     if (this.#tick - arriving.askedAtTick >= ASK_AGAIN_TICKS) this.#ask(arriving);
   }
 
-  /** Leader: begins to send the snapshot at `index` to `to`. */
+  /** On the leader: offers the snapshot at `index` to the member `to`. */
   async offer(to: string, index: number): Promise<void> {
     const { onFailure, send, snapshots } = this.#modules;
     try {
@@ -126,7 +132,7 @@ export class CatchUp {
     }
   }
 
-  /** Handles a frame of a transfer; returns false for any other frame. */
+  /** Handles a frame of a snapshot transfer. Returns false for any other frame. */
   onFrame(from: string, frame: Frame): boolean {
     const { onFailure, step } = this.#modules;
     switch (frame.kind) {
@@ -202,7 +208,8 @@ export class CatchUp {
     const { index, missing, total } = want;
     const done = Math.max(0, total - missing);
     this.#modules.step({ type: 'snapshotProgress', to, index, done, total });
-    // A member repeats its request while the answer takes long. Reading the same chunks again would delay the answer further.
+    // Ignore a request that the member repeats because the answer is slow. Reading the same chunks again would delay
+    // the answer further.
     if (this.#readingFor.has(to)) return;
     this.#readingFor.add(to);
     try {
@@ -219,8 +226,8 @@ export class CatchUp {
     let isGone = false;
     for await (const { hash, bytes } of this.#readAhead(to, hashes)) {
       if (bytes === null) {
-        // The other chunks are read as well, because the store writes again the chunks that it has
-        // found unreadable.
+        // Keep reading the other chunks. The store remembers which chunks are unreadable, and rewrites them with the
+        // next snapshot.
         isGone = true;
       } else if (!isGone) {
         if (size + bytes.length > ENTRY_BYTES_MAX) {
@@ -241,7 +248,7 @@ export class CatchUp {
     send(to, { kind: 'chunks', index, chunks });
   }
 
-  /** The chunks in their order. Reads as many at once as are likely to fit into the answer. */
+  /** Yields the chunks in order. Reads in parallel as many as are likely to fit into the answer. */
   async *#readAhead(
     to: string,
     hashes: readonly string[],
@@ -302,7 +309,7 @@ export class CatchUp {
     }
   }
 
-  /** The snapshot was pruned, or is damaged here: a newer one has to be taken. */
+  /** Aborts sending a snapshot that was deleted or is damaged on this node, and asks for a newer snapshot. */
   #giveUp(to: string, index: number): void {
     const { onUnreadable, step } = this.#modules;
     step({ type: 'snapshotSent', to, index, ok: false });
@@ -322,7 +329,8 @@ export class CatchUp {
     arriving.from = from;
     const missing = incoming.missing().length;
     if (missing === 0) await this.#finish(arriving);
-    // The second answer to a repeated request brings nothing new. Asking after it would double all further requests.
+    // Ask for more only if this answer brought new chunks. A repeated request is answered twice, and asking after both
+    // answers would double all further requests.
     else if (missing < missingBefore) this.#ask(arriving);
   }
 
@@ -340,8 +348,8 @@ export class CatchUp {
   }
 
   /**
-   * Null when the received chunks are not a valid state: they are requested again with the next
-   * offer.
+   * Returns the received state, or null if the chunks do not form a valid state. They are then requested again after
+   * the next offer.
    */
   async #stateOf(arriving: Arriving): Promise<ReceivedSnapshot['state']> {
     try {
@@ -359,7 +367,7 @@ export class CatchUp {
   }
 }
 
-/** A snapshot of an earlier epoch is a part of the history of this cluster. */
+/** Whether a snapshot belongs to this cluster. That includes a snapshot from an earlier epoch of the cluster. */
 function isOurs({ clusterId: its }: Manifest, clusterId: string): boolean {
   return its === clusterId || isLaterEpoch(clusterId, its);
 }

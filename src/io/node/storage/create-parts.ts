@@ -15,12 +15,12 @@ export function createStorage(
     options,
     {
       ...modules,
-      // Retention uses log time, so that a step of the wall clock does not drop history.
+      // Retention uses log time, so that a jump of the wall clock does not drop history.
       clock: logTime.clock,
       view: () => machine.view(),
       configAt: () => cluster.configApplied(),
       onSnapshot: (index, root) => latestSnapshot.taken(index, root),
-      // Members that lack the dropped entries get a snapshot from now on.
+      // From now on, members that lack the dropped entries get a snapshot instead.
       onCut: (index) => step({ type: 'compacted', index }),
       onFailure,
     },

@@ -1,10 +1,8 @@
 /**
- * Recovery after the permanent loss of a majority: the log of one member continues as that of a
- * cluster of one.
+ * Recovers from the permanent loss of a majority, by continuing one member's log as a single-node cluster.
  *
- * Promise: all entries on this disk are kept, also those that were not known to be committed,
- * because some of them may have been acknowledged; members of the old cluster are refused, because
- * the cluster id differs.
+ * All entries on this disk are kept, even entries not known to be committed, because some of them may have been
+ * acknowledged. Members of the old cluster are refused afterwards, because the cluster id has changed.
  */
 
 import { decodeBatch } from '../../../log/codec.ts';
@@ -15,18 +13,18 @@ import { entryTypeOf, toLogEntry } from '../consensus/entries.ts';
 
 export interface ForkedCluster {
   readonly clusterId: string;
-  /** The last entry of the old cluster. */
+  /** The index of the last entry of the old cluster. */
   readonly lastIndex: number;
-  /** Its log time in epoch milliseconds; null when none of the last entries has one. */
+  /** The log time of the last command, in epoch milliseconds. Null if none of the last entries holds a command. */
   readonly lastAt: number | null;
 }
 
-/** How many entries from the end are looked at for the time. */
+/** How many entries at the end of the log are searched for that time. */
 const ENTRIES_READ = 1_000;
 
 /**
- * Makes the log of cluster `before` that of the next epoch, and completes what an earlier process
- * began. Durable when it resolves. The log must then be opened again.
+ * Moves the log of cluster `before` to the next epoch, with this node as the only voter. It also completes a fork that
+ * a crash interrupted. The change is durable when the promise resolves, and the log must then be reopened.
  */
 export async function forkAsSingleNode(log: Log, before: string): Promise<ForkedCluster> {
   const { nodeId } = log.identity;
@@ -35,7 +33,7 @@ export async function forkAsSingleNode(log: Log, before: string): Promise<Forked
   if (log.identity.clusterId !== recovered.clusterId) await log.beginEpoch(recovered.clusterId);
   const term = Math.max(log.hardState.term, log.lastTerm) + 1;
   const index = lastIndex + 1;
-  // Written twice when a process ended right after it, which changes nothing.
+  // If the process crashed right after writing this entry, it is written a second time, which is harmless.
   const confState = { ...EMPTY_CONFIG, voters: [nodeId] };
   const first = { term, index, type: 'config', data: encodeConfState(confState) } as const;
   await log.append({

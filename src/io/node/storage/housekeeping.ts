@@ -1,9 +1,9 @@
 /**
- * Keeps restarts short and limits the disk space: snapshots, compression of closed segments,
+ * Keeps restarts short and limits disk usage. It takes snapshots, compresses closed segments, and enforces the
  * retention of the history that replay reads.
  *
- * Promise: the log is cut only below a snapshot that is durable, and only past the retention; one
- * task runs at a time, and none of them delays an append.
+ * The log is compacted only below a durable snapshot, and only beyond the retention limits. Each kind of task runs at
+ * most once at a time, and no task delays an append.
  */
 
 import { readingsIn, type Batch } from '../../../commands/command.ts';
@@ -20,7 +20,7 @@ import { Retention, type RetentionOptions } from './retention.ts';
 import { droppedFrom, keptOf } from './thinning.ts';
 
 export interface HousekeepingOptions extends RetentionOptions {
-  /** A snapshot is taken at the first entry of each such span of log time, if there is one. */
+  /** Log time is divided into spans of this length, and a snapshot is taken at the first entry of each span. */
   readonly snapshotMs: number;
 }
 
@@ -31,25 +31,24 @@ export interface HousekeepingModules {
   readonly snapshots: SnapshotStore;
   readonly observer: NodeObserver;
   readonly view: () => View;
-  /** The configuration of the cluster as of the view. */
+  /** Returns the Raft configuration at the applied index. */
   readonly configAt: () => ConfigAt;
   readonly onSnapshot: (index: number, root: string) => void;
-  /** Entries up to `index` are about to be dropped. */
+  /** Called before the entries up to `index` are dropped. */
   readonly onCut: (index: number) => void;
   readonly onFailure: (error: Error) => void;
 }
 
-/** The last folded entry when the node starts. */
+/** The position from which the node starts folding. */
 export interface HousekeepingStart {
   readonly snapshotIndex: number;
-  /** Time of the log up to there. */
+  /** The log time at `snapshotIndex`. */
   readonly at: number;
 }
 
-/** An applied entry; `batch` is null for an entry of consensus. */
+/** An applied entry. `batch` is null for an entry that Raft itself has written. */
 export interface Applied {
   readonly index: number;
-  /** Bytes of the entry. */
   readonly bytes: number;
   readonly batch: Batch | null;
 }
@@ -57,41 +56,43 @@ export interface Applied {
 /** A state with the metadata of its snapshot. */
 interface Point extends View {
   readonly config: ConfigAt;
-  /** Readings folded by this process up to here. */
+  /** The number of readings that this process had folded at this point. */
   readonly readings: number;
 }
 
 /** How often retention and compression run if nothing else triggers them. */
 const ROUND_MS = 60_000;
 const FIRST_ROUND_MS = 5_000;
-/** Retention runs after each snapshot, and when this part of the limit was written. */
+/** Retention runs after each snapshot, and whenever this fraction of the retention size has been written. */
 const LOOK_PART = 1 / 16;
-/**
- * The bytes that the log writes in addition to the data of an entry: its frame, its group, and its
- * vote.
- */
+/** The bytes that the log writes for an entry in addition to its data: its frame, its write group, and the vote. */
 const ENTRY_FRAMES_BYTES = 150;
 /**
- * An additional snapshot is taken after this number of readings in a span, because folding them
- * takes seconds.
+ * An additional snapshot is taken after this many readings in one span, because folding them at a restart takes
+ * seconds.
  */
 const READINGS_MAX = 5_000_000;
-/** A change of definitions counts like so many readings, because it copies lists of all checks. */
+/** A change of definitions counts as this many readings, because folding it copies the lists of all checks. */
 const READINGS_PER_DEFINE = 5_000;
 /**
- * An additional snapshot is taken after this part of the limit, so that retention drops small
- * parts.
+ * An additional snapshot is taken after this fraction of the retention size, so that retention can drop history in
+ * small pieces.
  */
 const SNAPSHOT_PART = 1 / 8;
 /**
- * A node that starts with at least this number of entries to fold takes its first snapshot soon. If
- * it were killed repeatedly before it takes one, it would have more to fold each time, and would
- * never finish.
+ * A node that has more entries than this to fold at startup takes its first snapshot soon. Otherwise, if it were killed
+ * repeatedly before a snapshot, it would have more to fold at each start and would never finish.
  */
 const FOLDED_MAX = 1_000;
-/** A tenth of the time. Not for long, because a snapshot keeps an old state in memory. */
+/**
+ * On a busy node, a snapshot gets about a tenth of the time. It is slowed only briefly, because it keeps an old state
+ * in memory.
+ */
 const SNAPSHOT_PAUSES: Pauses = { pauseMs: 45, forMs: 4_000 };
-/** Fast enough for about a million readings a second. What is left when the next round is due goes at full speed. */
+/**
+ * Slowed like this, compression still keeps up with about a million readings a second. Work that remains when the next
+ * round is due runs at full speed.
+ */
 const COMPRESSION_PAUSES: Pauses = { pauseMs: 10, forMs: ROUND_MS };
 
 export class Housekeeping {
@@ -101,16 +102,16 @@ export class Housekeeping {
   readonly #pace: BackgroundPace;
   #isFarBehind: boolean;
   #snapshotIndex: number;
-  /** Time of the last entry. */
+  /** The log time of the latest entry. */
   #at: number;
-  /** Readings folded by this process, up to now and up to the newest snapshot. */
+  /** The number of readings that this process has folded so far, and had folded at the newest snapshot. */
   #readings = 0;
   #readingsSaved = 0;
-  /** Readings and bytes since the span of the log's time began. */
+  /** The readings and bytes since the current span of `snapshotMs` began. */
   #readingsInSpan = 0;
   #bytesInSpan = 0;
   #bytesSinceLook = 0;
-  /** The state of which a snapshot is taken next. */
+  /** The state to save in the next snapshot. */
   #due: Point | null = null;
   #saving: Promise<void> | null = null;
   #looking: Promise<void> | null = null;
@@ -141,9 +142,8 @@ export class Housekeeping {
   }
 
   /**
-   * Called after each applied entry. Snapshots are taken at the same indexes on all members, so
-   * that their root hashes can be compared and all keep the same ones: the condition depends only
-   * on the log.
+   * Called after each applied entry. Whether a snapshot is due depends only on the log, so all members take snapshots
+   * at the same indexes. They can then compare root hashes, and they all keep the same snapshots.
    */
   applied(applied: Applied): void {
     this.#pace.entryApplied();
@@ -153,8 +153,8 @@ export class Housekeeping {
   }
 
   /**
-   * Whether the history exceeds its limit and is being cut: until that ends, offered readings are
-   * refused.
+   * Whether the history exceeds its size limit and old parts are being dropped. Offered readings are refused until that
+   * is done.
    */
   isCutting(): boolean {
     if (!this.#retention.isExceeded()) return false;
@@ -166,7 +166,7 @@ export class Housekeeping {
     const isAtMultiple = index % this.#options.snapshotEntries === 0;
     if (batch === null) return isAtMultiple;
     const { snapshotMs } = this.#options;
-    // The first entry of all has nothing before it.
+    // The very first entry has no previous span, so it triggers no snapshot.
     const beginsSpan =
       this.#at > 0 && Math.floor(batch.at / snapshotMs) > Math.floor(this.#at / snapshotMs);
     this.#at = batch.at;
@@ -181,14 +181,15 @@ export class Housekeeping {
     this.#bytesInSpan = bytesBefore + bytes;
     const part = this.#options.retentionBytes * SNAPSHOT_PART;
     const isLarge = Math.floor(this.#bytesInSpan / part) > Math.floor(bytesBefore / part);
-    // An earlier release refuses a newer snapshot with a message, and crashes on a newer entry.
+    // Take a snapshot when an upgrade is finalized. If an earlier release is started later, it refuses the newer
+    // snapshot with a message, whereas it would crash on a newer entry.
     const isFinalized = batch.commands.some(
       (command) => command.kind === 'admin' && command.action === 'finalizeUpgrade',
     );
     return isAtMultiple || beginsSpan || isMuch || isLarge || isFinalized;
   }
 
-  /** A snapshot of the leader has replaced the state. */
+  /** Called when a snapshot from the leader has replaced the state. */
   installed(index: number, at: number): void {
     this.#snapshotIndex = Math.max(this.#snapshotIndex, index);
     this.#at = at;
@@ -200,13 +201,13 @@ export class Housekeeping {
   }
 
   /**
-   * The snapshot at `index` cannot be read, and another member needs it. If it is the newest,
-   * another one is taken now, which writes the damaged chunks again.
+   * Handles an unreadable snapshot at `index` that another member needs. If it is the newest snapshot, a new snapshot
+   * is taken now, which rewrites the damaged chunks.
    */
   replace(index: number): void {
     if (index !== this.#snapshotIndex) return;
     const point = this.#point();
-    // If one is being taken, the leader will offer it, and the other member asks again.
+    // If a snapshot is already being taken, the leader will offer that one, and the other member will ask again.
     if (point.index === index || this.#saving !== null) return;
     this.#modules.logger.warn('snapshot unreadable', {
       index,
@@ -222,7 +223,7 @@ export class Housekeeping {
     this.#cancelRound();
   }
 
-  /** Takes a last snapshot, so that the next start folds nothing. */
+  /** Waits for running tasks and takes a last snapshot, so that the next start has nothing to fold. */
   async stop(): Promise<void> {
     this.halt();
     await Promise.all([this.#saving, this.#looking, this.#compressing]);
@@ -239,7 +240,9 @@ export class Housekeeping {
     });
   }
 
-  /** Takes a snapshot as soon as the one that is being taken is done; of several the newest. */
+  /**
+   * Takes a snapshot of `point` once the current snapshot is done. If several are waiting, only the newest is taken.
+   */
   #take(point: Point): void {
     if (this.#stopped) return;
     this.#due = point;
@@ -268,7 +271,7 @@ export class Housekeeping {
     return this.#snapshotIndex > before;
   }
 
-  /** Enforces the limits of the history, without waiting for a compression. */
+  /** Enforces the retention limits, without waiting for a running compression. */
   #look(): void {
     if (this.#looking !== null || this.#stopped) return;
     this.#bytesSinceLook = 0;
@@ -280,12 +283,12 @@ export class Housekeeping {
       });
   }
 
-  /** Whether a stop or the limits of the history wait for the running tasks. */
+  /** Whether shutdown or retention is waiting for the running tasks, which should then run at full speed. */
   #isAwaited(): boolean {
     return this.#stopped || this.#looking !== null;
   }
 
-  /** The present state with the metadata of a snapshot. */
+  /** Returns the current state with the metadata for a snapshot. */
   #point(): Point {
     const { configAt, view } = this.#modules;
     return { ...view(), config: configAt(), readings: this.#readings };
@@ -295,7 +298,7 @@ export class Housekeeping {
     const { log, logger, observer, onSnapshot, snapshots } = this.#modules;
     if (index <= this.#snapshotIndex) return;
     const chain = await log.chainAt(index);
-    // The log restarts after a snapshot of the leader, which is about to be installed.
+    // The log has just restarted after a snapshot from the leader, which is about to be installed.
     if (chain === undefined && index < log.firstIndex) return;
     if (chain === undefined) throw new Error(`the log has no chain hash for index ${index}`);
     const { clusterId } = log.identity;
@@ -313,7 +316,7 @@ export class Housekeeping {
       { since: this.#snapshotIndex, count: readings - this.#readingsSaved },
       this.#pace.begin(SNAPSHOT_PAUSES, () => this.#due !== null || this.#isAwaited()),
     );
-    // Meanwhile a newer one may have come from the leader.
+    // A newer snapshot may have arrived from the leader meanwhile.
     if (index > this.#snapshotIndex) {
       this.#snapshotIndex = index;
       this.#readingsSaved = readings;
@@ -330,8 +333,8 @@ export class Housekeeping {
   }
 
   /**
-   * Thins the snapshots; the limits are enforced separately. A received snapshot that is not
-   * installed replaces no other one, and is not dropped either.
+   * Thins out old snapshots. The retention limits are enforced separately. A received snapshot that is not yet
+   * installed is kept, and does not cause any other snapshot to be dropped.
    */
   async #thin(): Promise<void> {
     const { log, snapshots } = this.#modules;
@@ -351,7 +354,10 @@ export class Housekeeping {
       });
   }
 
-  /** A damaged closed segment is reported and not compressed: only a replay would read it again. */
+  /**
+   * Compresses the closed segments. A damaged segment is logged and left uncompressed. The node keeps running, because
+   * only a replay would read that segment again.
+   */
   async #compressClosed(): Promise<void> {
     try {
       await this.#modules.log.compressClosed(

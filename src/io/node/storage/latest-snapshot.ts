@@ -1,9 +1,9 @@
 /**
- * The snapshots that this node took last, and whether the states of the other members agree with them.
+ * Tracks this node's latest snapshot, and checks that the other members computed the same state.
  *
- * Promise: the core may drop entries only before the second newest snapshot, so that a member that
- * is slightly behind gets entries; every member gets the root hash of each snapshot, and a node
- * whose state differs ends.
+ * The Raft core may drop only the entries before the second newest snapshot, so that a member that is slightly behind
+ * still gets entries. The root hash of each snapshot is sent to every member, and a node whose state differs from the
+ * others stops.
  */
 
 import type { Input, NodeId } from '../../../raft/types.ts';
@@ -31,12 +31,12 @@ export class LatestSnapshot {
     this.#modules = modules;
   }
 
-  /** Index 0 and an empty root when there is none. */
+  /** The newest snapshot. The index is 0 and the root is empty if there is none. */
   get newest(): { readonly index: number; readonly root: string } {
     return this.#newest;
   }
 
-  /** A snapshot was installed, and the log begins after it. */
+  /** Called when a snapshot from the leader was installed. The log now begins after it. */
   installed(index: number, root: string): void {
     this.#newest = { index, root };
   }
@@ -45,16 +45,18 @@ export class LatestSnapshot {
     const { leader, others, send, step } = this.#modules;
     const olderIndex = this.#newest.index;
     this.#newest = { index, root };
-    // The core hears of applied entries a group at a time, and the rest of this group may still be folded.
+    // Report this index as applied first. The core normally learns of applied entries one group at a time, and the rest
+    // of this group may still be folding.
     step({ type: 'applied', index });
     step({ type: 'snapshotTaken', index });
-    // Members that are slightly behind get entries, not the whole state.
+    // Compact only up to the previous snapshot, so that members that are slightly behind get entries instead of the
+    // whole state.
     if (olderIndex > 0) step({ type: 'compacted', index: olderIndex });
     for (const to of others()) send(to, { kind: 'root', index, root });
     this.#judge(this.#roots.own(index, root, leader()));
   }
 
-  /** Another member has taken a snapshot at `index`. */
+  /** Compares the root of another member's snapshot at `index` with this node's root. */
   onRoot(from: NodeId, index: number, root: string): void {
     this.#judge(this.#roots.other(from, index, root, this.#modules.leader()));
   }

@@ -1,9 +1,9 @@
 /**
- * Opens the data on a node's disk, with the same steps for the daemon and the simulator: the
- * snapshot, the log, and the state from both.
+ * Opens the snapshot and the log on a node's disk, and restores the state from them. The daemon and the simulator share
+ * this code.
  *
- * Promise: a directory with data never creates a new cluster; inconsistent data is refused with a
- * sentence, or quarantined and healed if the node is a member of a cluster that can restore it.
+ * A directory with data never creates a new cluster. Inconsistent data is refused with an explanation. If other members
+ * can restore the data, it is quarantined and healed instead.
  */
 
 import type { LogModules } from '../../../log/disk.ts';
@@ -18,14 +18,14 @@ import type { Build } from '../../../projections/reducers.ts';
 import { beginCluster, bytesOfHex, restore, START_ANEW, type StartPoint } from './restore.ts';
 
 export interface OpenOptions {
-  /** The identity for a new log if there is none; null refuses to create one. */
+  /** The identity for a new log, if none exists. If null, no log is created. */
   readonly fresh: LogIdentity | null;
-  /** Whether an empty log belongs to a new cluster; otherwise this node waits to be admitted. */
+  /** Whether this node creates a new cluster if its log is empty. Otherwise it waits to be admitted to a cluster. */
   readonly founds: boolean;
-  /** Whether there were other members at the last start: they can restore lost entries. */
+  /** Whether the cluster had other members at the last start. They can restore lost entries. */
   readonly hasOthers: boolean;
   readonly segmentBytesMax?: number;
-  /** The build that continues with this data, if it is not this one. */
+  /** The build that folds this data. Defaults to the current build. */
   readonly build?: Build;
 }
 
@@ -38,7 +38,7 @@ export interface OpenModules {
 export interface OpenedData {
   readonly log: Log;
   readonly start: StartPoint;
-  /** The snapshot that the start is based on; index 0 when there is none. */
+  /** The snapshot that the state was restored from. The index is 0 if there is none. */
   readonly snapshot: { readonly index: number; readonly root: string };
   /** Whether the log was just created. */
   readonly isNew: boolean;
@@ -50,7 +50,10 @@ export type OpenDataResult =
       readonly ok: false;
       readonly code: 'empty' | 'corrupt';
       readonly message: string;
-      /** Other members have the data, but this node has lost its vote: it can only join them as a new node. */
+      /**
+       * Set if other members have the data but this node has lost the record of its vote. It can then only rejoin as a
+       * new node.
+       */
       readonly mustRejoin?: boolean;
     };
 
@@ -73,8 +76,8 @@ export async function openData(
   if (!opened.ok) return salvaged(owner, loaded, opened.refusal.message, options, modules);
   if (opened.cut !== undefined) logger.warn('torn tail cut, as after a crash', { ...opened.cut });
   const { log } = opened;
-  // The process may have ended between the creation of the log and its first entry. A healing log
-  // is empty for another reason.
+  // An existing log can be empty if the process crashed between creating it and writing its first entry. A healing log
+  // is also empty, but must not create a cluster.
   const isBlank = log.lastIndex === 0 && loaded.manifest === null && !log.isHealing;
   if (isBlank && options.founds) await beginCluster(log);
   const restored = await restore(loaded, log, options.build);
@@ -83,7 +86,10 @@ export async function openData(
   return salvaged(owner, loaded, restored.message, options, modules);
 }
 
-/** Continues as a member that has lost entries, if others can restore them. */
+/**
+ * Quarantines a damaged log and continues as a member that has lost entries. Fails if there are no other members to
+ * restore them.
+ */
 async function salvaged(
   owner: LogIdentity,
   loaded: LoadedSnapshot,

@@ -1,10 +1,9 @@
 /**
- * Start-up: creates the projection and the core from the newest valid snapshot and the tail of the
- * log.
+ * Restores the projection and the Raft core at startup, from the newest valid snapshot and the tail of the log.
  *
- * Promise: a snapshot is used only if the log has the same chain hash at its index; a log that ends
- * before its snapshot has lost acknowledged entries and is refused. The only exception is a
- * snapshot from the leader, after which the log was about to begin again.
+ * A snapshot is used only if the log has the same chain hash at the snapshot's index. A log that ends before its
+ * snapshot has lost acknowledged entries, and is refused. The only exception is a snapshot received from the leader, if
+ * the process stopped before it could restart the log after that snapshot.
  */
 
 import { decodeBatch } from '../../../log/codec.ts';
@@ -21,19 +20,19 @@ import { entryTypeOf, toLogEntry } from '../consensus/entries.ts';
 export interface StartPoint {
   readonly projection: Projection;
   readonly restored: Restored;
-  /** Index and time up to which the projection is folded already. */
+  /** The index and log time up to which the projection is already folded. */
   readonly appliedIndex: number;
   readonly appliedAt: number;
   /**
-   * Addresses that members announced, in entries that may not be committed: sufficient to find
-   * them.
+   * The addresses that members announced in the tail of the log. Those entries may be uncommitted, but are good enough
+   * to find the members.
    */
   readonly hints: readonly PeerAddress[];
 }
 
 /**
- * The advice of errors about inconsistent folders. It never suggests to restore single folders,
- * because these would not match the others.
+ * The advice in errors about an inconsistent data directory. It never suggests restoring a single folder, which would
+ * not match the other folders.
  */
 export const START_ANEW =
   'Start with an empty data directory: a member with --join, a node alone with `tocsin restore`.';
@@ -46,7 +45,7 @@ export type RestoreResult =
       readonly message: string;
     };
 
-/** Writes the first configuration of a new cluster, of which this node is the only member. */
+/** Writes the first Raft configuration of a new cluster, with this node as its only member. */
 export async function beginCluster(log: Log): Promise<void> {
   const confState = { ...EMPTY_CONFIG, voters: [log.identity.nodeId] };
   const first = { term: 1, index: 1, type: 'config', data: encodeConfState(confState) } as const;
@@ -54,7 +53,7 @@ export async function beginCluster(log: Log): Promise<void> {
   await log.append({ hardState, entries: [toLogEntry(first)] });
 }
 
-/** Combines the snapshot and the log. */
+/** Checks that `snapshot` and `log` match, and returns the point from which the node starts. */
 export async function restore(
   snapshot: LoadedSnapshot,
   log: Log,
@@ -89,7 +88,7 @@ export async function restore(
   };
 }
 
-/** The process ended after it received the snapshot and before the log began again after it. */
+/** Restarts the log after a received snapshot, if the process stopped before it could do so. */
 async function restartLogAfter(manifest: Manifest, log: Log): Promise<void> {
   const { index, term } = manifest;
   const chain = log.lastIndex >= index ? await log.chainAt(index) : undefined;
@@ -109,7 +108,10 @@ interface TailFacts {
   readonly hints: readonly PeerAddress[];
 }
 
-/** What must be known of the entries after the snapshot before any of them is folded. */
+/**
+ * Reads the Raft configurations and member addresses from the entries after the snapshot. The node needs them before it
+ * folds any entry.
+ */
 async function readTail(log: Log, appliedIndex: number): Promise<TailFacts> {
   const configs: ConfigAt[] = [];
   const addresses = new Map<string, string>();
@@ -128,8 +130,8 @@ async function readTail(log: Log, appliedIndex: number): Promise<TailFacts> {
 }
 
 /**
- * Before the first configuration in the log there is none. A log without any is from a build
- * without clusters.
+ * Returns the Raft configuration that applies before the log's first `config` entry, which is normally empty. A
+ * non-empty log without such an entry was written by a build without clusters, so this node is its only voter.
  */
 function firstConfig(log: Log, { configs }: TailFacts): ConfigAt {
   const isAlone = configs.length === 0 && log.lastIndex > 0;
@@ -179,7 +181,7 @@ async function manifestProblem(
   };
 }
 
-/** The runs of terms over the entries after `index`: none when the snapshot covers the log. */
+/** Returns the runs of terms for the entries after `index`. Empty if the snapshot covers the whole log. */
 function runsAfter(log: Log, index: number): readonly TermRun[] {
   if (log.lastIndex <= index) return [];
   const runs = log.termRuns();

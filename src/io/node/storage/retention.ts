@@ -1,10 +1,12 @@
 /**
- * The limits of the history: log and snapshots together have a limit of age and a limit of bytes.
+ * Enforces the retention of the history: the log and the snapshots together are limited in age and in bytes.
  *
- * Promise: the limit of bytes has priority over every other rule; only the newest snapshot and the
- * log after it are always kept. The oldest snapshot is dropped first, then the log before the next
- * one, so that the rest of the log can be folded. No entry is dropped for its age before it exceeds
- * the limit of age. While input arrives faster than old parts can be dropped, it is refused.
+ * Guarantees:
+ * - The byte limit overrides every other rule. Only the newest snapshot and the log after it are always kept.
+ * - The oldest snapshot is dropped first, then the log up to the next snapshot, so the remaining log can always be
+ *   folded.
+ * - The age limit never drops an entry that is younger than the limit.
+ * - Input is refused while it arrives faster than old history can be dropped.
  */
 
 import type { Log } from '../../../log/log.ts';
@@ -14,11 +16,11 @@ import { WAITING_PART } from '../proposals/proposals.ts';
 import { droppedFrom } from './thinning.ts';
 
 export interface RetentionOptions {
-  /** Entries after which a snapshot is taken. */
+  /** A snapshot is taken whenever the log index is a multiple of this number. */
   readonly snapshotEntries: number;
-  /** The limit of age … */
+  /** The age limit of the history. */
   readonly retentionMs: number;
-  /** … and the limit of bytes of log and snapshots together. */
+  /** The size limit of the log and the snapshots together. */
   readonly retentionBytes: number;
 }
 
@@ -27,39 +29,45 @@ export interface RetentionModules {
   readonly logger: Logger;
   readonly log: Log;
   readonly snapshots: SnapshotStore;
-  /** Index of the newest snapshot that consensus was notified of. */
+  /** Returns the index of the newest snapshot that the Raft core knows of. */
   readonly newest: () => number;
-  /** Takes a snapshot now. False when there would be nothing new in it. */
+  /** Takes a snapshot now. Returns false if nothing was applied since the last snapshot. */
   readonly takeSnapshot: () => Promise<boolean>;
-  /** Entries up to `index` are about to be dropped. Called before they are. */
+  /** Called before the entries up to `index` are dropped. */
   readonly onCut: (index: number) => void;
 }
 
 /**
- * Dropping begins before the limit is reached: more is written until the next check, and a segment
- * exists twice while it is compressed.
+ * Dropping begins this fraction below the limit. More is written before the next check, and a segment exists twice
+ * while it is being compressed.
  */
 const HEADROOM = 1 / 8;
-/** The rest is for proposals that already wait, which are written even at the limit. */
-const TAKEN_UP_TO = 1 - WAITING_PART;
-/** LevelDB holds the files that it rewrites twice: all of a small store, and about so much of a large one. */
-const REWRITTEN_BYTES_MAX = 64 * 1024 * 1024;
-/** Entries that have left the queue and are not written yet. */
-const IN_FLIGHT_BYTES_MAX = 16 * 1024 * 1024;
-/** The most steps of one check; the next check continues. */
-const STEPS_MAX = 500;
 /**
- * The beginning of the log without a snapshot is dropped at once if it can hold at most this
- * number of snapshots.
+ * Input is accepted up to this fraction of the limit. The rest is reserved for queued proposals, which are written even
+ * at the limit.
  */
+const TAKEN_UP_TO = 1 - WAITING_PART;
+/**
+ * Space reserved for LevelDB's compaction, during which the rewritten files exist twice. It rewrites all of a small
+ * store, and about this many bytes of a large store.
+ */
+const REWRITTEN_BYTES_MAX = 64 * 1024 * 1024;
+/** Space reserved for entries that have left the queue but are not yet written. */
+const IN_FLIGHT_BYTES_MAX = 16 * 1024 * 1024;
+/** The most rounds of dropping in one check. The next check continues the work. */
+const STEPS_MAX = 500;
+/** The log before the oldest snapshot is dropped all at once if it spans at most this many snapshot intervals. */
 const SHORT_STRETCH = 5;
 
-/** The log is dropped by whole segments, so a small limit needs small segments. */
+/**
+ * The size of a segment as a fraction of the retention size. The log is dropped in whole segments, so a small limit
+ * needs small segments.
+ */
 const SEGMENT_PART = 1 / 32;
 const SEGMENT_BYTES_MIN = 256 * 1024;
 const SEGMENT_BYTES_MAX = 16 * 1024 * 1024;
 
-/** The size of segments that suits a limit. */
+/** Returns the segment size for a given retention size. */
 export function segmentBytesMaxFor(retentionBytes: number): number {
   const part = Math.floor(retentionBytes * SEGMENT_PART);
   return Math.min(SEGMENT_BYTES_MAX, Math.max(SEGMENT_BYTES_MIN, part));
@@ -69,9 +77,9 @@ export class Retention {
   readonly #options: RetentionOptions;
   readonly #modules: RetentionModules;
   readonly #bytesMax: number;
-  /** As measured last. */
+  /** The size of the snapshot store when it was last measured. */
   #snapshotBytes = 0;
-  /** Whether the rest, which must be kept, exceeds the limit. */
+  /** Whether the history exceeds the limit although nothing more can be dropped. */
   #isOver = false;
   #hasWarned = false;
 
@@ -81,7 +89,7 @@ export class Retention {
     this.#bytesMax = options.retentionBytes * (1 - HEADROOM);
   }
 
-  /** Whether log and snapshots leave no space for more input, and a part of them can be dropped. */
+  /** Whether the log and the snapshots leave no space for more input, and some of them can still be dropped. */
   isExceeded(): boolean {
     const bytes = this.#modules.log.bytes + this.#snapshotBytes + this.#reserved();
     return !this.#isOver && bytes > this.#options.retentionBytes * TAKEN_UP_TO;
@@ -92,7 +100,7 @@ export class Retention {
     await this.#enforceBytes();
   }
 
-  /** Drops the log before the newest snapshot that is older than the limit. */
+  /** Finds the newest snapshot that is older than the age limit, and drops the history before it. */
   async #enforceAge(): Promise<void> {
     const { clock, log } = this.#modules;
     const before = clock.now() - this.#options.retentionMs;
@@ -116,22 +124,22 @@ export class Retention {
         await this.#warnOverLimit();
         return;
       }
-      // More can be dropped: until then no input is accepted.
+      // Dropping still makes progress, so `isExceeded` keeps refusing input until there is space.
       this.#isOver = false;
     }
   }
 
-  /** Drops one part; false when nothing more may be dropped. */
+  /** Frees some disk space. Returns false if nothing more may be dropped. */
   async #giveBack(excess: number): Promise<boolean> {
     const { snapshots, takeSnapshot } = this.#modules;
-    // A snapshot takes time, in which the log grows, so it is taken only if it can free enough.
+    // Try to reclaim space in the snapshot store first only if that can free enough, because the log grows meanwhile.
     if (2 * this.#snapshotBytes > excess && (await snapshots.reclaim())) return true;
     if (await this.#dropOldest(excess)) return true;
     if (this.#canCutMore() && (await takeSnapshot())) return true;
     return snapshots.reclaim();
   }
 
-  /** Space for what is written without a check of the limit. */
+  /** Returns the space reserved for writes that do not check the limit. */
   #reserved(): number {
     const inFlight = Math.min(IN_FLIGHT_BYTES_MAX, this.#options.retentionBytes * WAITING_PART);
     return inFlight + Math.min(REWRITTEN_BYTES_MAX, this.#snapshotBytes);
@@ -142,13 +150,14 @@ export class Retention {
     return this.#modules.log.bytes + this.#snapshotBytes;
   }
 
-  /** False when nothing may be dropped. */
+  /** Drops the oldest part of the history. Returns false if nothing may be dropped. */
   async #dropOldest(excess: number): Promise<boolean> {
     const usable = await this.#usable();
     const [oldest, ...others] = usable;
     if (oldest === undefined) return false;
     if (await this.#cutStretch(oldest)) return true;
-    // Dropping snapshots also frees space; how much is known only afterwards.
+    // Ask less of the log than `excess`, because dropping snapshots also frees space. How much is known only
+    // afterwards.
     const wanted = Math.max(excess - this.#snapshotBytes, excess / 2);
     const next = others.find(({ index }) => this.#logBytesUpTo(index) >= wanted) ?? others.at(-1);
     if (next === undefined) return false;
@@ -156,7 +165,7 @@ export class Retention {
     return true;
   }
 
-  /** The bytes that dropping the log up to `index` would free. */
+  /** Returns the bytes that dropping the log up to `index` would free. */
   #logBytesUpTo(index: number): number {
     const gone = this.#modules.log.segments().filter(({ closed, lastIndex }) => {
       return closed && lastIndex <= index;
@@ -165,9 +174,9 @@ export class Retention {
   }
 
   /**
-   * Cuts the log before the oldest snapshot. This part is short, unless an earlier build kept few
-   * snapshots: then it is dropped segment by segment, so that it can be read for as long as
-   * possible.
+   * Drops log segments before the oldest snapshot, and returns whether any were dropped. That part of the log is
+   * normally short. If an earlier build kept few snapshots it can be long, and is then dropped one segment at a time,
+   * so that it stays readable for as long as possible.
    */
   async #cutStretch({ index }: KeptSnapshot): Promise<boolean> {
     const { log } = this.#modules;
@@ -203,7 +212,10 @@ export class Retention {
     return files;
   }
 
-  /** A snapshot from the leader cannot be the base of the log before it is installed. */
+  /**
+   * Returns the snapshots at which the log may begin. That excludes a snapshot from the leader that is not yet
+   * installed.
+   */
   async #usable(): Promise<readonly KeptSnapshot[]> {
     const newest = this.#modules.newest();
     const { good } = await this.#modules.snapshots.list();

@@ -1,11 +1,13 @@
 /**
- * Compares the states of the members: the same index must give the same root on all of them.
+ * Checks that the members computed the same state: at the same index, all must have the same root hash.
  *
- * Promise: a node whose root differs from those of most members that have sent one, or from that of
- * the leader if only two are known, detects this and stops.
+ * A node stops if more of the reported roots contradict its root than confirm it. In a tie, as between two members, the
+ * node stops if the leader's root differs.
  */
 
-/** This node's state differs from that of the others: it must stop, and never lead. */
+/**
+ * Thrown when this node's state differs from the state of the other members. The node must stop, and must never lead.
+ */
 export class StateDiffers extends Error {
   readonly code = 'state-differs';
 }
@@ -15,15 +17,18 @@ interface Roots {
   readonly others: Map<string, string>;
 }
 
-/** Indexes remembered: members take their snapshots at about the same time. */
+/**
+ * How many snapshot indexes are remembered. A few are enough, because members take their snapshots at about the same
+ * time.
+ */
 const INDEXES_MAX = 16;
 
 export class RootComparison {
   readonly #byIndex = new Map<number, Roots>();
-  /** Roots that others sent for indexes that this node has not reached. */
+  /** The roots that other members sent for indexes that this node has not reached yet. */
   readonly #early = new Map<number, Map<string, string>>();
 
-  /** Records this node's own root; returns the problem if it differs. */
+  /** Records this node's root at `index`. Returns an error message if this node must stop, otherwise null. */
   own(index: number, root: string, leader: string | null): string | null {
     const others = this.#early.get(index) ?? new Map<string, string>();
     this.#early.delete(index);
@@ -32,7 +37,7 @@ export class RootComparison {
     return this.#judge(index, leader);
   }
 
-  /** Records the root of another member; returns the problem if this node differs. */
+  /** Records another member's root at `index`. Returns an error message if this node must stop, otherwise null. */
   other(node: string, index: number, root: string, leader: string | null): string | null {
     const known = this.#byIndex.get(index);
     if (known === undefined) {

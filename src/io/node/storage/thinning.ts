@@ -1,10 +1,10 @@
 /**
- * Which snapshots are kept: fewer with increasing age, so that the state at any time of the log can
- * be computed from the snapshot before it in a short time.
+ * Chooses which snapshots to keep. Older snapshots are kept at wider intervals, but close enough that the state at any
+ * log time can be folded quickly from the preceding snapshot.
  *
- * Promise: a pure function of the list. Time is that of the log, and slots begin at round
- * minutes, hours and quarters of days, so members that took their snapshots at the same indexes keep
- * the same ones. Applied again it drops nothing, and what a later, coarser slot needs is still there.
+ * The result is a pure function of the list of snapshots. It uses log time, divided into slots at whole minutes, hours
+ * and quarter days, so members that took snapshots at the same indexes keep the same snapshots. Thinning twice drops
+ * nothing more, and never drops a snapshot that a coarser slot will need later.
  */
 
 import type { KeptSnapshot, SnapshotStock } from '../../ports/snapshots.ts';
@@ -13,19 +13,19 @@ const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const QUARTER_DAY_MS = 6 * HOUR_MS;
 
-/** Snapshots of the last hour, from the newest back. */
+/** The most snapshots kept from the last hour. */
 export const RECENT_MAX = 60;
 /**
- * After the last hour the first of each hour is kept for this time; then the first of each quarter
- * of a day.
+ * The first snapshot of each hour is kept for this many hours. After that, the first snapshot of each quarter day is
+ * kept.
  */
 export const HOURLY_SLOTS = 24;
-/** Folding so many readings takes a tool about ten seconds. */
+/** The most readings allowed between two kept snapshots. A history tool folds this many in about ten seconds. */
 export const READINGS_BETWEEN_MAX = 10_000_000;
 
 /**
- * The indexes to keep, the oldest first. The newest is always among them, and so is the one at which
- * a log begins that begins with entry `firstIndex`. `snapshots` may come in any order.
+ * Returns the indexes of the snapshots to keep, oldest first. They always include the newest snapshot, and the snapshot
+ * from which a log that starts at `firstIndex` is folded. `snapshots` may be in any order.
  */
 export function keptOf(snapshots: readonly KeptSnapshot[], firstIndex: number): readonly number[] {
   const all = snapshots.toSorted((a, b) => a.index - b.index);
@@ -34,7 +34,8 @@ export function keptOf(snapshots: readonly KeptSnapshot[], firstIndex: number): 
   const kept = new Set<KeptSnapshot>([newest, ...recent(all, newest)]);
   const base = all.findLast(({ index }) => index < firstIndex);
   if (base !== undefined) kept.add(base);
-  // A log that an earlier build has cut begins before its first snapshot.
+  // Also keep the first snapshot inside the log, because a log that an earlier build compacted begins before its first
+  // snapshot.
   const first = all.find(({ index }) => index >= firstIndex - 1);
   if (first !== undefined) kept.add(first);
   for (const each of firstOfSlots(all, HOUR_MS)) {
@@ -45,8 +46,8 @@ export function keptOf(snapshots: readonly KeptSnapshot[], firstIndex: number): 
 }
 
 /**
- * The snapshots to drop when only `kept` should stay. A damaged snapshot is kept as evidence until
- * all kept ones are newer. Throws a RangeError when no valid one would be left.
+ * Returns the indexes of the snapshots to drop so that only `kept` remain. A damaged snapshot is kept as evidence until
+ * it is older than all kept snapshots. Throws a RangeError if no valid snapshot would remain.
  */
 export function droppedFrom(
   { good, damaged }: SnapshotStock,
@@ -61,8 +62,8 @@ export function droppedFrom(
 }
 
 /**
- * Those of the last hour, if there are not too many of them: a busy node takes more than one in a
- * minute. Then the first of each minute goes before the others.
+ * Returns up to {@link RECENT_MAX} snapshots from the last hour. A busy node takes more than one a minute, and then the
+ * first snapshot of each minute is preferred.
  */
 function recent(all: readonly KeptSnapshot[], newest: KeptSnapshot): readonly KeptSnapshot[] {
   const inHour = all.filter((each) => slotsBetween(each, newest, MINUTE_MS) < RECENT_MAX);
@@ -72,8 +73,8 @@ function recent(all: readonly KeptSnapshot[], newest: KeptSnapshot): readonly Ke
 }
 
 /**
- * Adds one wherever two neighbours would have too many readings between them: if possible the first
- * of a minute, which all members have.
+ * Returns `kept` plus a snapshot wherever two neighbours would have too many readings between them. It prefers the
+ * first snapshot of a minute, which all members have.
  */
 function bridged(
   all: readonly KeptSnapshot[],
@@ -88,7 +89,7 @@ function bridged(
   return bridgedBy(all, new Set(some));
 }
 
-/** The same, with the last snapshot of `all` that is near enough. */
+/** Returns `kept` plus, for each gap with too many readings, the last snapshot of `all` that is still near enough. */
 function bridgedBy(
   all: readonly KeptSnapshot[],
   kept: ReadonlySet<KeptSnapshot>,
@@ -99,7 +100,7 @@ function bridgedBy(
   return all.filter((each) => {
     const next = nextOf.get(each) ?? null;
     const isFar = last !== null && next !== null && next - last > READINGS_BETWEEN_MAX;
-    // The last one with a count is kept, because the next run needs it to compute the distance.
+    // Always keep the last snapshot that has a count of readings, because the next run needs it to compute distances.
     if (!kept.has(each) && !isFar && each !== counted.at(-1)) return false;
     last = each.readings ?? last;
     return true;

@@ -1,9 +1,9 @@
 /**
- * A node with a wrong clock must not stamp entries.
+ * Keeps a node with a wrong clock from leading, because the leader puts the timestamps on entries.
  *
- * Promise: it transfers leadership, and does not become a candidate, while its clock differs from
- * those of a majority of the voters by more than the limit; it logs the begin and the end of this.
- * A node that reaches no majority cannot lead anyway.
+ * While the node's clock differs by more than the limit from the clocks of a majority of voters, the node transfers
+ * leadership and does not become a candidate. It logs when this begins and ends. A node that cannot reach a majority is
+ * not checked, because it cannot lead anyway.
  */
 
 import type { Input } from '../../../raft/types.ts';
@@ -14,7 +14,10 @@ export interface ClockCheckModules {
   readonly step: (input: Input) => void;
 }
 
-/** Clocks kept by NTP differ by less than a second; `for` and silences are counted in seconds. */
+/**
+ * The largest tolerated clock difference. Clocks kept by NTP differ by less than a second, while `for` and silences are
+ * measured in seconds.
+ */
 const OFFSET_MS_MAX = 15_000;
 
 export class ClockCheck {
@@ -26,8 +29,8 @@ export class ClockCheck {
   }
 
   /**
-   * Compares the clocks of the other voters, given as differences from this one's; null for those
-   * without a recent frame.
+   * Compares this node's clock with the other voters' clocks. `offsetsMs` has each voter's difference from this clock,
+   * or null if the voter has sent no recent frame.
    */
   check(voters: number, offsetsMs: readonly (number | null)[]): void {
     const far = offsetsMs.filter((offset) => offset !== null && Math.abs(offset) > OFFSET_MS_MAX);

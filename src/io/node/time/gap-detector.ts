@@ -1,9 +1,9 @@
 /**
- * Detects times in which no leader listened: the leader was stopped or suspended, or there was
- * none.
+ * Detects gaps: periods in which no leader was listening, because the leader was stopped or suspended, or there was no
+ * leader.
  *
- * Promise: the first entry after such a gap begins with a record of its start; the first entry
- * after log time was set forward also records by how much.
+ * The first entry after a gap begins with a `lead` command that records when the gap started. If log time jumped
+ * forward, that command also records by how much, in its field `stepMs`.
  */
 
 import type { Command } from '../../../commands/command.ts';
@@ -12,20 +12,20 @@ import type { LogClock } from './log-clock.ts';
 
 export interface GapDetectorModules {
   readonly logClock: LogClock;
-  /** Whether all members can read that log time was set. */
+  /** Whether all members can read the record of a jump in log time. */
   readonly knowsSteps: () => boolean;
 }
 
 export class GapDetector {
   readonly #name: string;
   readonly #modules: GapDetectorModules;
-  /** Log time when this node last led, or last received a frame of the leader. */
+  /** The log time at which this node last led, or last received a frame from the leader. */
   #seenAt: number;
-  /** Set when there may have been a gap, until an entry has recorded it. */
+  /** The start of a possible gap that no entry has recorded yet, or null. */
   #absentSince: number | null = null;
-  /** By how much log time was set forward since then. */
+  /** How far log time has jumped forward since the start of that gap. */
   #stepMs = 0;
-  /** Log time of the first frame of a leader after a silence. */
+  /** The log time of the first frame from a leader after a silence. */
   #heardAgainAt = 0;
 
   constructor(name: string, modules: GapDetectorModules, appliedAt: number) {
@@ -34,7 +34,7 @@ export class GapDetector {
     this.#seenAt = appliedAt;
   }
 
-  /** Called by a leader at least once a tick; returns the log time. */
+  /** Records that this node is leading now, and returns the log time. A leader calls this at least once per tick. */
   noteLeading(): number {
     const now = this.#now();
     if (now - this.#seenAt > GAP_MS) this.#absentSince ??= this.#seenAt;
@@ -42,7 +42,7 @@ export class GapDetector {
     return now;
   }
 
-  /** A leader has just set log time forward by so much. */
+  /** Records that this node, as leader, has just moved log time forward by `ms`. */
   noteStep(ms: number): void {
     this.#absentSince ??= this.#seenAt;
     this.#stepMs += ms;
@@ -50,9 +50,9 @@ export class GapDetector {
   }
 
   /**
-   * Another leader has just sent a frame. After a pause the leader itself may have been stopped:
-   * then it loses leadership within a tick, and the next leader must record the gap. If it
-   * continues to lead, only this node was stopped or disconnected.
+   * Records that a frame from the leader has just arrived. A silence before it has two possible causes. If the leader
+   * was suspended, it loses leadership within a tick, and the next leader must record the gap. If it keeps leading,
+   * only this node was suspended or disconnected, and the gap is forgotten.
    */
   noteLeader(): void {
     const now = this.#now();
@@ -65,12 +65,17 @@ export class GapDetector {
     this.#seenAt = now;
   }
 
-  /** The gap that the next entry of a leader must record first. */
+  /**
+   * Returns the command that records an unrecorded gap, if there is one. It must come first in the leader's next entry.
+   */
   pendingGap(): readonly Command[] {
     return this.#absentSince === null ? [] : [this.#lead(this.#absentSince)];
   }
 
-  /** The first command of a leader. An entry that was applied shows that a leader listened at its time. */
+  /**
+   * Returns the `lead` command for a new leader's first entry. The gap starts no earlier than `appliedAt`, because an
+   * applied entry shows that a leader was listening at its time.
+   */
   leaderStart(appliedAt: number): Command {
     const since = Math.max(appliedAt, this.#absentSince ?? this.#seenAt);
     const lead = this.#lead(appliedAt === 0 ? 0 : since);

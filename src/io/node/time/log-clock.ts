@@ -1,44 +1,50 @@
 /**
- * Log time, which entries carry: it advances with the monotonic clock and follows the wall clock
- * slowly.
+ * The clock for log time, which is the timestamp of entries. It advances with the monotonic clock and follows the wall
+ * clock slowly.
  *
- * Promise: it never goes back, and contains no step of a wall clock. A change of the wall clock is
- * believed once it has lasted for half a minute. Log time is then set forward, or slowed down; the
- * leader that sets it forward must record this in the log, so that nothing becomes due earlier. A
- * follower uses the time of its leader, so that the next leader continues from it.
+ * Log time never goes backward, and does not copy the jumps of a wall clock. A change of the wall clock is believed
+ * only once it has lasted for half a minute. Log time then jumps forward, or slows down. A leader must record a forward
+ * jump in the log, so that no deadline expires early. A follower adopts its leader's time, so that the next leader
+ * continues from it.
  *
- * The wall clock is the median of all voters with a recent frame, so a single wrong clock has no
- * effect. With an even number of clocks the believed clock stays as it is while it is between the
- * two middle ones.
+ * The wall clock here is the median of the clocks of all voters with a recent frame, so a single wrong clock has no
+ * effect. With an even number of clocks, the believed clock stays unchanged while it lies between the two middle
+ * clocks.
  */
 
 import type { Clock } from '../../ports/system.ts';
 import { LOG_TIME_LIMIT } from '../consensus/wire.ts';
 
-/** A change that lasts this long is not a temporary step. */
+/** A change of the wall clock is believed once it has lasted this long. */
 export const BELIEF_MS = 30_000;
-/** Measurements of other clocks contain the network delay. */
+/** Smaller clock differences are ignored, because measurements of other clocks include the network delay. */
 const TOLERANCE_MS = 500;
-/** A leader sends its time once a second, so the next frame confirms one. */
+/**
+ * How long a leader's time must stay behind this node's time before it is adopted. A leader sends its time once a
+ * second, so the next frame confirms it.
+ */
 const CONFIRMED_MS = 500;
 /** How log time approaches the believed wall clock. */
 interface Manner {
-  /** By how much faster it goes while it is behind, and slower while it is ahead. */
+  /** The fraction by which log time runs faster while it is behind, and slower while it is ahead. */
   readonly faster: number;
   readonly slower: number;
-  /** By more than this it is set forward. It is never set back. */
+  /** If log time is behind by more than this, it jumps forward. It never jumps back. */
   readonly slewedMsMax: number;
 }
 
-/** Deadlines move with a step, so it has no effect on them; a slew changes `for` by this amount. */
+/**
+ * The normal correction. A jump is harmless, because deadlines move with it. A slew changes the length of `for` by the
+ * given fraction.
+ */
 const GENTLY: Manner = { faster: 0.01, slower: 0.01, slewedMsMax: 1_000 };
 /**
- * With reducer version 1 deadlines do not move, and times of clients are compared directly with log
- * time, so it must be corrected soon.
+ * The correction for reducer version 1. There, deadlines do not move with a jump, and clients' times are compared
+ * directly with log time, so log time must catch up quickly by slewing.
  */
 const SOON: Manner = { faster: 1, slower: 0.5, slewedMsMax: 600_000 };
 
-/** One clock, or the two middle ones. */
+/** The median of several clocks. For an even number of clocks, `low` and `high` are the two middle clocks. */
 export interface Middle {
   readonly low: number;
   readonly high: number;
@@ -46,19 +52,22 @@ export interface Middle {
 
 export interface LogClockModules {
   readonly clock: Clock;
-  /** How far the median clock of all voters is ahead of this one's. */
+  /** Returns how far the median clock of all voters is ahead of this node's clock. */
   readonly middle: () => Middle;
-  /** Whether all members can read that log time was set. */
+  /** Whether all members can read the record of a jump in log time. */
   readonly knowsSteps: () => boolean;
 }
 
-/** A difference to the monotonic clock, and since when it has held (monotonic milliseconds). */
+/**
+ * A clock that is not believed yet: its difference from the monotonic clock, and the monotonic time since which that
+ * difference has held.
+ */
 interface Candidate {
   readonly difference: number;
   readonly sinceMs: number;
 }
 
-/** The same candidate if `difference` confirms it, and otherwise a new one. */
+/** Returns `before` if `difference` confirms it, and otherwise a new candidate. */
 function candidateAfter(before: Candidate | null, difference: number, nowMs: number): Candidate {
   const holds = before !== null && Math.abs(difference - before.difference) <= TOLERANCE_MS;
   return holds ? before : { difference, sinceMs: nowMs };
@@ -66,19 +75,19 @@ function candidateAfter(before: Candidate | null, difference: number, nowMs: num
 
 export class LogClock implements Clock {
   readonly #modules: LogClockModules;
-  /** With fractions, so that many short steps add up. */
+  /** The current log time. It keeps fractions of a millisecond, so that many small corrections add up. */
   #time: number;
   #readAtMs: number;
   /** The time of the latest applied entry. */
   #floor: number;
-  /** The believed wall clock, as its difference to the monotonic one. */
+  /** The believed wall clock, stored as its difference from the monotonic clock. */
   #believed: number;
-  /** The offset of the wall clock, before it is believed. */
+  /** A changed wall clock that is not believed yet. */
   #candidate: Candidate | null = null;
-  /** The offset of a leader whose time is behind this one, before it is followed. */
+  /** A leader's clock that is behind this node's log time and is not adopted yet. */
   #behind: Candidate | null = null;
   #leads = false;
-  /** Until there is a leader, only the wall clock counts. */
+  /** False until there is a leader. Until then, log time simply follows the wall clock. */
   #isSettled = false;
   #isAccepted = false;
 
@@ -91,7 +100,7 @@ export class LogClock implements Clock {
     this.#time = Math.max(notBefore, clock.now());
   }
 
-  /** Whole epoch milliseconds. */
+  /** Returns the log time in whole epoch milliseconds. */
   now(): number {
     const nowMs = this.monotonicMs();
     const elapsed = nowMs - this.#readAtMs;
@@ -105,7 +114,7 @@ export class LogClock implements Clock {
       if (behind > 0) this.#time += Math.min(behind, elapsed * faster);
       else this.#time += Math.max(behind, -elapsed * slower);
     }
-    // A majority of wrong clocks may show a time that no entry can carry.
+    // Cap the time, because a majority of wrong clocks could show a time that no entry can hold.
     this.#time = Math.min(this.#time, LOG_TIME_LIMIT - 1);
     return Math.floor(this.#time);
   }
@@ -118,20 +127,20 @@ export class LogClock implements Clock {
     return this.#modules.clock.after(delayMs, task);
   }
 
-  /** How far the believed clock is ahead of log time. */
+  /** Returns how far the believed clock is ahead of log time. */
   offsetMs(): number {
     const now = this.now();
     return Math.round(this.#believed + this.#readAtMs - now);
   }
 
-  /** Until there is a leader, log time is the wall clock. */
+  /** False until there is a leader. Until then, log time simply follows the wall clock. */
   get isSettled(): boolean {
     return this.#isSettled;
   }
 
   /**
-   * Compares the clocks: with every tick until the difference is settled, then about once a second.
-   * Returns by how much a leader has set log time forward: 0, or more than it could slew.
+   * Compares the clocks and corrects log time. Called on every tick until the clock is settled, then about once a
+   * second. Returns how far this node, as leader, has jumped log time forward, or 0 if it did not jump.
    */
   tick(leads: boolean): number {
     if (leads) this.settle();
@@ -148,18 +157,19 @@ export class LogClock implements Clock {
   }
 
   /**
-   * Called when a node becomes leader: from now on a change of the wall clock must last before it
-   * is believed.
+   * Settles the clock when this node becomes leader. From then on, a change of the wall clock must last before it is
+   * believed.
    */
   settle(): void {
     if (this.#isSettled) return;
-    // The frames of members that have just voted for it may be the first that it has received.
+    // Take the median again, because the votes may be the first frames that this node has received from the other
+    // members.
     this.#believed = this.#difference();
     this.now();
     this.#isSettled = true;
   }
 
-  /** An entry of this time was applied: none after it may be older. */
+  /** Advances log time to at least `at`, the time of an applied entry. No later entry may be older. */
   advanceTo(at: number): void {
     this.#floor = Math.max(this.#floor, at);
     this.now();
@@ -167,14 +177,15 @@ export class LogClock implements Clock {
   }
 
   /**
-   * A leader sends the time, and how far the clock that it believes is ahead: it has frames of all
-   * voters, a node that follows only of its leader. The frame arrives with a delay.
+   * Adopts the leader's log time `at`, and the offset of its believed clock. Only the leader can compute the median,
+   * because a follower gets frames only from its leader. The frame arrives with some delay.
    */
   follow(at: number, offsetMs: number): void {
     const now = this.now();
     const believed = at + offsetMs - this.#readAtMs;
     const isBehind = now - at > TOLERANCE_MS;
-    // Frames that waited while this process was stopped are behind too, but they arrive all at once.
+    // Wait for a later frame to confirm that the leader is behind. Frames that queued up while this process was
+    // suspended are behind too, but they arrive all at once.
     this.#behind =
       isBehind && this.#isSettled ? candidateAfter(this.#behind, believed, this.#readAtMs) : null;
     if (this.#behind !== null && this.#readAtMs - this.#behind.sinceMs < CONFIRMED_MS) return;
@@ -183,7 +194,10 @@ export class LogClock implements Clock {
     if (Math.abs(believed - this.#believed) > TOLERANCE_MS) this.#believed = believed;
   }
 
-  /** Called when an operator accepts this wall clock. Returns how far it is ahead of log time. */
+  /**
+   * Believes this node's wall clock immediately, at an operator's request. Returns how far that clock is ahead of log
+   * time.
+   */
   accept(): number {
     const { clock } = this.#modules;
     this.#believed = clock.now() - clock.monotonicMs();
@@ -215,17 +229,14 @@ export class LogClock implements Clock {
     const { clock, middle } = this.#modules;
     const own = clock.now() - clock.monotonicMs();
     const { low, high } = middle();
-    // A node that has just started only knows the last time of the log, and chooses the nearest
-    // possible time to it. A step can follow.
+    // A node that has just started knows only the last time in the log, so it picks the candidate time nearest to that.
+    // Log time can still jump forward later.
     const before = this.#isSettled ? this.#believed : this.#floor - clock.monotonicMs();
     return Math.min(Math.max(before, own + low), own + high);
   }
 }
 
-/**
- * The median of several clocks, in milliseconds ahead of this node's clock; the two middle ones of
- * an even number.
- */
+/** Returns the median of several clocks, each given in milliseconds ahead of this node's clock. */
 export function middleOf(aheadMs: readonly number[]): Middle {
   const sorted = aheadMs.toSorted((a, b) => a - b);
   return {

@@ -1,10 +1,9 @@
 /**
- * Log time on this node: the leader keeps it and the others follow it; it is compared with the
- * clocks of the voters.
+ * Keeps log time on this node, and compares it with the clocks of the voters. The leader sets log time, and the other
+ * members follow it.
  *
- * Promise: while this node leads, it sends the time to the others every second, and records in the
- * log by how much log time was set forward; members whose builds cannot read the time do not get
- * it.
+ * While this node leads, it sends log time to the other members every second, and records each forward jump in the log.
+ * The time is not sent to members whose build cannot read it.
  */
 
 import type { Command } from '../../../commands/command.ts';
@@ -22,9 +21,9 @@ import { LogClock, middleOf } from './log-clock.ts';
 import type { Peers } from '../consensus/peers.ts';
 import { FITNESS_LEVEL } from '../consensus/wire.ts';
 
-/** How often clocks are compared, and a leader sends the time. */
+/** How often clocks are compared, and how often a leader sends the time. */
 const TIME_TICKS = 10;
-/** A smaller offset is not sent: clocks of clients differ by more. */
+/** A smaller offset is treated as 0, because the clocks of clients differ by more than this anyway. */
 const OFFSET_MS_MIN = 250;
 
 export interface LogTimeKeeperModules {
@@ -49,7 +48,7 @@ export class LogTimeKeeper {
     this.#modules = modules;
     const knowsSteps = (): boolean => this.#isReadable();
     const { clock } = modules;
-    // How far the median clock of all voters is ahead of this one's.
+    // Returns how far the median clock of all voters is ahead of this node's clock.
     const middle = (): ReturnType<typeof middleOf> =>
       middleOf([0, ...this.#clockOffsets().filter((each) => each !== null)]);
     this.clock = new LogClock({ clock, middle, knowsSteps }, appliedAt);
@@ -57,12 +56,12 @@ export class LogTimeKeeper {
     this.#clockCheck = new ClockCheck(modules);
   }
 
-  /** Log time, and how far the believed clock is ahead of it. */
+  /** Returns log time, and how far the believed clock is ahead of it. */
   time(appliedAt: number): LogTime {
     return { at: Math.max(appliedAt, this.clock.now()), offsetMs: this.clock.offsetMs() };
   }
 
-  /** Keeps time; `ticks` counts those since the start of the node. */
+  /** Called on every tick. `ticks` is the number of ticks since the node started. */
   tick(isLeading: boolean, ticks: number): void {
     if (isLeading) this.gaps.noteLeading();
     const isDue = ticks % TIME_TICKS === 0 || isLeading !== this.#wasLeading;
@@ -81,35 +80,35 @@ export class LogTimeKeeper {
 
   /** Sends log time to the members whose builds can read it. */
   #broadcast(): void {
-    // Not while log time was set forward and the log has not recorded it yet.
+    // Do not send a time that includes a jump which the log has not recorded yet.
     if (this.gaps.pendingGap().length > 0) return;
     const { cluster, peers, transport } = this.#modules;
     const offsetMs = this.clock.offsetMs();
     const at = this.clock.now();
     for (const to of cluster.others()) {
-      // The record of a member that has just gone back to an older build still names the newer one.
+      // Ask the transport too. After a downgrade, a member's record in the log still names the newer build.
       const reads = this.#isReadable() || (transport.framesLevel(to) ?? 0) >= FITNESS_LEVEL;
       if (reads) peers.send(to, { kind: 'time', at, offsetMs }, 'control');
     }
   }
 
-  /** Prevents this node from leading while its clock is far from those of most voters. */
+  /** Prevents this node from leading while its clock is far from the clocks of most voters. */
   checkClock(): void {
     this.#clockCheck.check(this.#modules.cluster.voters().length, this.#clockOffsets());
   }
 
-  /** The clock offset for commands of clients; with reducer version 1 they have none. */
+  /** Returns the clock offset to put on clients' commands. It is always 0 with reducer version 1. */
   clientOffsetMs(): number {
     const offsetMs = this.clock.offsetMs();
     return this.#isReadable() && Math.abs(offsetMs) >= OFFSET_MS_MIN ? offsetMs : 0;
   }
 
-  /** Whether all members can read that log time was set. */
+  /** Whether all members can read clock offsets and the record of a jump in log time. */
   #isReadable(): boolean {
     return hasRule(this.#modules.state(), 'clockOffsets');
   }
 
-  /** The clocks of the other voters, minus this one's; null for those without a recent frame. */
+  /** Returns each other voter's clock minus this node's clock, or null for a voter without a recent frame. */
   #clockOffsets(): readonly (number | null)[] {
     const { cluster, peers } = this.#modules;
     return cluster.otherVoters().map((voter) => peers.clockOffsetMs(voter));

@@ -1,23 +1,19 @@
 /**
- * Numbers and checksums as LevelDB writes them. Every read is checked against the end of the
- * bytes, since the bytes may be damaged.
+ * Reads numbers and checksums in LevelDB's encoding. Every read is bounds-checked, because the bytes may be damaged.
  */
 
-/**
- * Something is wrong with a file of LevelDB. The message is a sentence with the file, and ends in
- * the position where there is one.
- */
+/** Thrown when a LevelDB file is damaged. The message names the file, and the byte offset if it is known. */
 export class LevelDamage extends Error {
-  /** `at` is a byte of the file, or null when it is the file as a whole. */
+  /** `at` is a byte offset in the file, or null if the problem concerns the whole file. */
   constructor(file: string, what: string, at: number | null = null) {
     super(`${file} is damaged: ${what}${at === null ? '' : `, at byte ${at}`}`);
   }
 }
 
-/** The bytes are not what they should be. Whoever knows the file makes it {@link LevelDamage}. */
+/** Thrown when bytes cannot be parsed. A caller that knows the file name converts it to {@link LevelDamage}. */
 export class MalformedBytes extends Error {}
 
-/** Reads one value after the other. Throws {@link MalformedBytes}. */
+/** Reads consecutive values from a buffer. Throws {@link MalformedBytes}. */
 export class Cursor {
   readonly #bytes: Buffer;
   #at = 0;
@@ -26,7 +22,7 @@ export class Cursor {
     this.#bytes = bytes;
   }
 
-  /** How many bytes were read. */
+  /** The number of bytes read so far. */
   get at(): number {
     return this.#at;
   }
@@ -35,7 +31,7 @@ export class Cursor {
     return this.#at >= this.#bytes.length;
   }
 
-  /** A number in groups of seven bits, the lowest first. */
+  /** Reads a number stored in groups of seven bits, lowest group first. */
   varint(): number {
     let value = 0;
     for (let factor = 1; factor <= VARINT_FACTOR_MAX; factor *= 128) {
@@ -47,7 +43,7 @@ export class Cursor {
     throw new MalformedBytes('number too long');
   }
 
-  /** So many bytes, not copied. */
+  /** Reads `length` bytes without copying them. */
   take(length: number): Buffer {
     const end = this.#at + length;
     if (!(end <= this.#bytes.length)) throw new MalformedBytes('truncated value');
@@ -56,16 +52,16 @@ export class Cursor {
     return taken;
   }
 
-  /** Bytes with their length in front. */
+  /** Reads bytes that are prefixed with their length. */
   slice(): Buffer {
     return this.take(this.varint());
   }
 }
 
-/** Ten groups of seven bits hold 64 bits. Numbers above 2^53 lose digits; no length is as large. */
+/** Ten groups of seven bits hold 64 bits. Numbers above 2^53 lose precision, but no length is that large. */
 const VARINT_FACTOR_MAX = 128 ** 9;
 
-/** LevelDB orders keys by their bytes; as Latin-1, text in JavaScript has that order. */
+/** Converts a key to a string. LevelDB orders keys by their bytes, and Latin-1 strings compare in the same order. */
 export function keyText(bytes: Buffer): string {
   return bytes.toString('latin1');
 }
@@ -73,7 +69,7 @@ export function keyText(bytes: Buffer): string {
 /** True when `stored` is LevelDB's masked CRC-32C of `bytes`. */
 export function hasChecksum(bytes: Uint8Array, stored: number): boolean {
   const crc = crc32c(bytes);
-  // A checksum over bytes that hold checksums would be weak, so LevelDB stores another number.
+  // LevelDB stores a masked CRC, because a CRC over data that itself contains CRCs would be weak.
   const masked = (((crc >>> 15) | (crc << 17)) + 0xa282ead8) >>> 0;
   return masked === stored;
 }
@@ -81,7 +77,7 @@ export function hasChecksum(bytes: Uint8Array, stored: number): boolean {
 /** CRC-32C (Castagnoli), which Node's zlib does not have. */
 function crc32c(bytes: Uint8Array): number {
   let crc = 0xffffffff;
-  // A plain loop: an iterator would cost ten times as much for each byte.
+  // Use a plain loop, because an iterator would cost ten times as much per byte.
   for (let i = 0; i < bytes.length; i++) {
     crc = (CRC_TABLE[(crc ^ (bytes[i] as number)) & 0xff] as number) ^ (crc >>> 8);
   }

@@ -1,8 +1,8 @@
 /**
- * The database of the snapshot store on LevelDB, with its note in the file NEWEST.
+ * Implements the snapshot store's database on LevelDB, with the note in the file NEWEST.
  *
- * Promise: a batch is synced. LevelDB syncs a log file that it begins, but not the folder's entry
- * for it; `syncDirectory` does that.
+ * Every batch is synced. When LevelDB starts a new log file, it syncs the file but not its directory entry.
+ * `syncDirectory` does that.
  */
 
 import { open, readFile, rename } from 'node:fs/promises';
@@ -16,7 +16,7 @@ export class LevelKeyValues implements KeyValues {
   readonly place: string;
   readonly #db: LevelFolder;
 
-  /** `folder` is that of the open database. */
+  /** `folder` is the directory of the open database `db`. */
   constructor(db: LevelFolder, folder: string) {
     this.#db = db;
     this.place = folder;
@@ -33,12 +33,15 @@ export class LevelKeyValues implements KeyValues {
   async batch(writes: readonly KeyValueWrite[], note?: string): Promise<void> {
     if (note === undefined) return this.#write(writes);
     const file = path.join(this.place, NOTE);
-    // The disk syncs both at once; only then does the note take the place of the one before.
+    // Sync the batch and the new note in parallel. Only then does the new note replace the old note.
     await Promise.all([this.#write(writes), writeSynced(`${file}.new`, note)]);
     await rename(`${file}.new`, file);
   }
 
-  /** A list of writes would cost the event loop ten times as much: LevelDB's wrapper copies each of them. */
+  /**
+   * Uses a chained batch. Passing an array would take ten times as long on the event loop, because LevelDB's wrapper
+   * copies each write.
+   */
   #write(writes: readonly KeyValueWrite[]): Promise<void> {
     const batch = this.#db.batch();
     for (const write of writes) {
@@ -84,7 +87,10 @@ async function writeSynced(file: string, text: string): Promise<void> {
   }
 }
 
-/** The note of a folder that is open elsewhere, or nowhere. */
+/**
+ * Reads the note in `folder` without opening the database. Returns null if there is none, and an empty string if it
+ * cannot be read.
+ */
 export function readNoteIn(folder: string): Promise<string | null> {
   return readFile(path.join(folder, NOTE), 'utf8').catch((error: NodeJS.ErrnoException) =>
     error.code === 'ENOENT' ? null : '',

@@ -1,14 +1,13 @@
 /**
- * One daemon for each data directory.
+ * Locks a data directory, so that only one daemon uses it. There is at most one holder, `kill -9` leaves no lock
+ * behind, and a refusal names the holder.
  *
- * The lock is the one that LevelDB holds on the LOCK file of an empty database kept for this purpose.
- * Node gives no access to flock or fcntl; among the locks that the kernel itself releases when a
- * process dies, this one comes with a dependency we have anyway, works across containers that share a
- * volume, and on every platform LevelDB runs on. A file with a pid in it would be judged by guessing:
- * pids are used again, mean something else in another container, and two starters can both find a
- * stale one. The pid is nevertheless stored next to the lock, but only for error texts.
+ * Node.js offers neither flock nor fcntl. So we open an empty LevelDB database, and use the lock that LevelDB holds on
+ * its LOCK file. The kernel releases that lock when the process dies. It needs no further dependency, and works across
+ * containers that share a volume and on every platform that LevelDB supports.
  *
- * Promise: at most one holder, no lock left behind by `kill -9`, and a refusal that names the holder.
+ * A pid file would be unreliable: pids are reused, they mean something else in another container, and two starting
+ * processes can both find the file stale. The pid is still stored beside the lock, but only for error messages.
  */
 
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
@@ -24,7 +23,7 @@ export type LockResult =
   | { readonly ok: true; readonly lock: DirectoryLock }
   | { readonly ok: false; readonly code: 'in-use' | 'unusable'; readonly message: string };
 
-/** Takes the lock of a data directory, which is made when it is missing. */
+/** Takes the lock of a data directory, and creates the directory if it is missing. */
 export async function lockDataDirectory(dataDirectory: string): Promise<LockResult> {
   const folder = path.join(path.resolve(dataDirectory), 'lock');
   try {
@@ -50,11 +49,14 @@ export async function lockDataDirectory(dataDirectory: string): Promise<LockResu
   return { ok: false, code: 'unusable', message };
 }
 
-/** LevelDB takes the lock before it reads any other file, so a database that it finds damaged has no holder. */
+/**
+ * Opens the lock database, and recreates it if it is damaged. That is safe: LevelDB takes the lock before it reads any
+ * other file, so no other process held it.
+ */
 async function openLock(folder: string): Promise<OpenedLevel> {
   const opened = await openLevel(folder);
   if (opened.ok || opened.code !== 'damaged') return opened;
-  // LOCK stays, because another process may have taken it meanwhile.
+  // Keep LOCK, because another process may have locked it meanwhile.
   for (const name of await readdir(folder)) {
     if (name !== 'LOCK') await rm(path.join(folder, name), { recursive: true, force: true });
   }
@@ -70,8 +72,8 @@ async function inUse(dataDirectory: string, holder: string): Promise<string> {
 }
 
 /**
- * Makes a folder and those above it. The `recursive` option of Node's `mkdir` never ends below a folder that
- * is there and takes no other, such as /proc.
+ * Creates a folder and its parents. Node's `mkdir` with `recursive` loops forever below a folder that exists but
+ * accepts no subfolders, such as /proc.
  */
 async function makeFolder(folder: string): Promise<void> {
   const make = async (): Promise<string> => {
