@@ -13,6 +13,12 @@ import type { Frame } from '../consensus/wire.ts';
 
 export type Refusal = Extract<Proposed, { ok: false }>;
 
+/** Identifies this node and its current start. */
+export interface Self {
+  readonly nodeId: NodeId;
+  readonly incarnation: number;
+}
+
 /** The current role and phase of this node. */
 export interface LeadershipView {
   /** Returns why the node accepts no proposals, or null if it accepts them. */

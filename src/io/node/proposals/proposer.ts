@@ -32,22 +32,12 @@ import {
   REQUEST_BYTES,
   type ForwardedRequest,
 } from './forwarded-requests.ts';
+import { IN_FLIGHT_MAX, type Pending } from './pending-entry.ts';
 import { settleProposal, type Proposal, type ProposalQueue } from './proposals.ts';
-import type { ProposerModules, Refusal } from './proposer-modules.ts';
+import type { ProposerModules, Refusal, Self } from './proposer-modules.ts';
 import { Requests, type Request } from './requests.ts';
 import type { Frame } from '../consensus/wire.ts';
 
-/** Identifies this node and its current start. */
-export interface Self {
-  readonly nodeId: NodeId;
-  readonly incarnation: number;
-}
-
-/**
- * The most entries that may await their commit, not counting entries with new series names. Inputs get fewer, which
- * leaves a slot for decisions.
- */
-const IN_FLIGHT_MAX = { input: 1, own: 2 } as const;
 /** Each proposal is answered within this time, even if the cluster is unavailable. */
 const PATIENCE_MS = 10_000;
 const QUEUE_FULL: Refusal = {
@@ -56,23 +46,10 @@ const QUEUE_FULL: Refusal = {
   message: 'write queue is full; retry later',
 };
 
-/** An entry that this node has proposed but not yet applied. */
-interface Pending {
-  readonly own: readonly Proposal[];
-  readonly request: Request | null;
-  /**
-   * Whether the entry has a `request` command that identifies `request`. Only then is it safe to propose the request
-   * again.
-   */
-  readonly isNamed: boolean;
-  readonly forwarded: readonly ForwardedRequest[];
-  readonly at: number;
-  readonly pushes?: EntryPushes;
-}
-
 type RequestNumber = Pick<ForwardedRequest, 'from' | 'incarnation' | 'sequence'>;
 type ForwardFrame = Extract<Frame, { kind: 'forward' }>;
 type ForwardedFrame = Extract<Frame, { kind: 'forwarded' }>;
+
 export class Proposer {
   readonly #self: Self;
   readonly #modules: ProposerModules;
