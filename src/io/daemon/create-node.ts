@@ -1,4 +1,4 @@
-/** Opens the data of a cluster, and wires a node to it and to the adapters of the real system. */
+/** Opens the stored data of a cluster, and creates a node on it with the real adapters. */
 
 import { localTimeIn } from '../lib/time/zone.ts';
 import { Node } from '../node/node.ts';
@@ -21,12 +21,9 @@ import { storageError } from './process/failure.ts';
 import { realClock, realRandom } from './process/system-ports.ts';
 import { VERSION } from './version.ts';
 
-/** A tenth of the shortest election timeout. */
+/** The length of a Raft tick: a tenth of the shortest election timeout. */
 const TICK_MS = 100;
-/**
- * A snapshot is taken after this number of entries, or this time, which bounds the work of a
- * restart.
- */
+/** A snapshot is taken after this many entries or after this time, which bounds the work of a restart. */
 const SNAPSHOT_ENTRIES = 20_000;
 const SNAPSHOT_MS = 60_000;
 
@@ -43,7 +40,7 @@ export interface CreateNodeModules {
   readonly transport: Transport;
 }
 
-/** The node is not started. Rejects with a StartupError when the data cannot be opened. */
+/** Creates a node without starting it. Rejects with a StartupError if the data cannot be opened. */
 export async function createNode(
   clusterId: string,
   options: DaemonOptions,
@@ -62,7 +59,7 @@ export async function createNode(
   } = modules;
   const { descriptors, heap, metrics } = instruments;
   const memory = memoryShares(options.memoryLimitBytes);
-  // A segment is read whole, at a start and for a follower that lags.
+  // Limit segments by memory too, because a whole segment is read at startup and for a lagging follower.
   const segmentBytesMax = Math.min(segmentBytesMaxFor(options.retentionBytes), memory.queueBytes);
   const opened = await storage.openData(clusterId, segmentBytesMax);
   if (!opened.ok) throw storageError(opened);
@@ -132,7 +129,7 @@ export async function createNode(
   return node;
 }
 
-/** The other members must be known when the log is damaged. */
+/** Stores the other members in `node.json`, so that they are still known if the log is damaged. */
 function remember({ file }: Storage, others: readonly PeerAddress[], logger: Logger): void {
   file.remember(others).catch((error: unknown) => {
     logger.warn('failed to write node.json', { error: String(error) });

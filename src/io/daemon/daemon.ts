@@ -1,10 +1,9 @@
 /**
- * The daemon: creates a node from ports and adapters, and runs it until it is stopped.
+ * The daemon builds a node from ports and adapters, and runs it until it is stopped. It does not handle signals itself:
+ * `cli` turns them into `stop` and `reload`.
  *
- * Promise: all parts are stopped in the reverse order of their start, also after a failure; the
- * daemon listens without waiting for a quorum; after a disk error the process acknowledges nothing
- * more and ends with its own exit code. It handles no signals: `cli` turns those into `stop` and
- * `reload`.
+ * All parts are stopped in the reverse order of their start, even after a failure. The daemon listens without waiting
+ * for a quorum. After a disk error the process acknowledges nothing more, and exits with a dedicated code.
  */
 
 import { actorOf, type Actor } from '../../commands/actor.ts';
@@ -52,10 +51,10 @@ import { StartupError } from './process/startup-error.ts';
 import { realClock, realRandom, stderrLogger, SYSTEM_PORTS } from './process/system-ports.ts';
 import { VERSION } from './version.ts';
 
-/** How a daemon ends: with an exit code, or with the options of the next one. */
+/** How a daemon ends: with an exit code, or with the options for a restart in the same process. */
 type Ending = ExitCode | { readonly next: DaemonOptions };
 
-/** Runs a node until it is stopped or fails; the result is the exit code. */
+/** Runs a node until it is stopped or fails. Returns the exit code. */
 export async function runDaemon(options: DaemonOptions, signals: DaemonSignals): Promise<ExitCode> {
   const logger = stderrLogger(options.logLevel, options.name);
   let ending = await runOnce(options, signals, logger);
@@ -129,7 +128,8 @@ class Daemon {
   }
 
   async run({ stop, reload }: DaemonSignals): Promise<Ending> {
-    // The signals outlast this daemon if another follows it.
+    // Remove the listeners when this daemon ends, because the same signals are passed to the next daemon after a
+    // restart.
     const untilEnd = { signal: this.#ending.signal };
     this.#cleanups.add('signals', () => this.#ending.abort());
     const ended = new Promise<Ending>((resolve) => {
@@ -155,7 +155,7 @@ class Daemon {
       ...untilEnd,
     });
     const stamp = await fileStamp(this.#options.configFile);
-    // First, so that a typing error has no effect on data.
+    // Read the configuration first, so that a mistake in it stops the start before any data is touched.
     const config = await this.#openConfigFile();
     const othersStamp = await filesStamp(await config.otherFiles());
     const { webConfig } = this.#options;
@@ -177,7 +177,7 @@ class Daemon {
       transport,
       discovery,
       logger: this.#logger,
-      // An address of all interfaces is not replaced: the other side sees the address of the
+      // Without `--advertise`, keep a wildcard address as it is. The peer replaces it with the source address of the
       // connection.
       addresses: () =>
         this.#options.advertise === null ? this.#addresses.bound : this.#addresses.advertised(),
@@ -226,9 +226,11 @@ class Daemon {
       this.#followList(node, peerList, storage);
       this.#keepFindable(node, joiner, clusterId);
       if (hasToTakeOver(storage)) {
-        // An alert that came before the silences and the sent notifications would be notified again.
+        // Hold all proposals until the import is done. An alert that arrived before the silences and sent notifications
+        // were imported would be notified again.
         const held = slot.holdUntil(this.#takeOver(node, storage));
-        // Only a cluster that this node has created is sure to have a leader.
+        // Wait only for an import into a cluster that this node has created, because only that cluster is sure to have
+        // a leader.
         if (storage.file.facts.takesOver === true) await Promise.race([held, ended]);
       }
       return node;
@@ -241,11 +243,10 @@ class Daemon {
       const clusterId = await this.#joinOrCreateCluster(storage, joiner);
       await this.#untilListening(await startNode(clusterId), storage, ended);
     } else {
-      // It may take minutes to find the cluster: until then the node listens and reports that it is
-      // not ready.
+      // Finding the cluster may take minutes. Meanwhile the node listens and reports that it is not ready.
       this.#joinOrCreateCluster(storage, joiner)
         .then((clusterId) => {
-          // After a stop in the meantime nothing may be opened, because nothing would close it.
+          // If the daemon was stopped meanwhile, open nothing more, because nothing would close it.
           this.#ending.signal.throwIfAborted();
           return startNode(clusterId);
         })
@@ -257,7 +258,10 @@ class Daemon {
     return ended;
   }
 
-  /** Surveys the list before a node with data may notify. Null if this daemon ends instead. */
+  /**
+   * Surveys the peer list before a node with data may send notifications. Returns the id of the cluster to start, or
+   * null if this daemon ends instead.
+   */
   async #clusterToStart(
     clusterId: string,
     peerList: PeerList,
@@ -277,7 +281,7 @@ class Daemon {
     return this.#hasVerdict ? null : clusterId;
   }
 
-  /** Reports the last recovery, and surveys the list while the node runs. */
+  /** Reports the last recovery in the metrics and the audit, and surveys the peer list while the node runs. */
   #followList(node: Node, peerList: PeerList, storage: Storage): void {
     const { signal } = this.#ending;
     const fail = (error: Error): void => {
@@ -298,7 +302,10 @@ class Daemon {
     });
   }
 
-  /** Ends this daemon. The next one recovers the cluster, or sets the data aside and joins as a new node. */
+  /**
+   * Restarts the daemon to act on `verdict`. The next daemon recovers the cluster, or sets the data aside and joins as
+   * a new node.
+   */
   #onVerdict(verdict: Verdict, storage: Storage): void {
     if (this.#hasVerdict || this.#ending.signal.aborted) return;
     if (verdict.kind === 'merge' && !canMerge(storage, verdict, this.#options)) return;
@@ -310,7 +317,7 @@ class Daemon {
 
   #openConfigFile(): Promise<ConfigFile> {
     const { classicNames, configFile: file, expandsEnv, externalUrl, shardingFile } = this.#options;
-    // A copy, because another thread reads it.
+    // Copy the environment, because it is sent to another thread.
     const environment = expandsEnv ? { ...process.env } : null;
     return ConfigFile.open(
       { file, shardingFile, externalUrl, classicNames, environment },
@@ -345,7 +352,10 @@ class Daemon {
     return transport;
   }
 
-  /** Waits until a node without data knows its cluster, and stores whether it creates it. */
+  /**
+   * Waits until a node without data has found its cluster, and stores whether this node creates it. Returns the
+   * cluster's id.
+   */
   async #joinOrCreateCluster(storage: Storage, joiner: ClusterJoiner): Promise<string> {
     const { clusterId, founds } = await joiner.find(this.#ending.signal);
     checkShadow(clusterId, this.#options);
@@ -391,7 +401,7 @@ class Daemon {
     });
   }
 
-  /** Lets this node and the other members find each other at their present addresses. */
+  /** Lets this node and the other members find each other at their current addresses. */
   #keepFindable(node: Node, joiner: ClusterJoiner, clusterId: string): void {
     const { signal } = this.#ending;
     const advertised = this.#addresses.advertised();
@@ -406,19 +416,20 @@ class Daemon {
   }
 
   /**
-   * A cluster of one waits for no other node: it logs that it listens once its own log is folded.
+   * Delays the "listening" log line of a single-node cluster until its log is folded. A node with other members does
+   * not wait.
    */
   async #untilListening(node: Node, { file }: Storage, ended: Promise<unknown>): Promise<void> {
     const { members } = node.status();
     const { config, id } = node.raftStatus();
-    // A new node that was killed before it received anything has neither a member in its log nor a
-    // vote.
+    // Check for a vote too. A joining node that was killed before it received anything also knows no other member, but
+    // it is no voter and would wait forever.
     const isVoter = config.confState.voters.includes(id);
     if (file.facts.others.length > 0 || members.length > 1 || !isVoter) return;
     await Promise.race([node.whenLeading(), ended]);
   }
 
-  /** Binds all addresses; inputs stop before the node does. */
+  /** Binds all addresses. The inputs are stopped before the node. */
   async #startInputs(node: NodeProxy, config: ConfigFile): Promise<void> {
     await this.#bindHttp(node, config);
     this.#monitorReports = await startInputs(this.#options, {
@@ -431,7 +442,7 @@ class Daemon {
     });
   }
 
-  /** The link in notifications if neither a flag nor the configuration sets it. */
+  /** Returns the base URL for links in notifications, used if neither a flag nor the configuration sets it. */
   #externalUrl(): string {
     const scheme = (this.#web?.settings.tls ?? null) === null ? 'http' : 'https';
     return `${scheme}://${this.#addresses.advertised().http}${this.#options.httpPrefix}`;

@@ -1,4 +1,4 @@
-/** Logs attempts that failed, or whose outcome is unknown, in the log of the leader. */
+/** Writes a warning to the leader's process log for each attempt that failed or has an unknown outcome. */
 
 import { OWN_FAULT_STATUS } from '../../commands/delivery.ts';
 import { REFUSED_DETAIL } from '../notify/email/recipients.ts';
@@ -6,8 +6,8 @@ import type { AppliedEntry } from '../ports/node.ts';
 import type { Logger } from '../ports/system.ts';
 
 /**
- * A notification that did not arrive must also be visible in the log of the node that sent it. Attempts that an earlier
- * leader left open share one line: there may be thousands, and they have one cause.
+ * Warns about the failed attempts in an entry, so that operators also see them in the log of the sending node. Attempts
+ * that an earlier leader left open share one line, because there may be thousands with the same cause.
  */
 export function warnOfFailedAttempts({ transitions }: AppliedEntry, logger: Logger): void {
   let interrupted = 0;

@@ -1,4 +1,4 @@
-/** Starts the push of metrics to Graphite, where the command line asks for it. */
+/** Starts pushing metrics to Graphite, if the command line asks for it. */
 
 import { startGraphitePush, type GraphitePushModules } from '../metrics/graphite-push.ts';
 import type { Cleanups } from './process/cleanups.ts';
@@ -8,7 +8,7 @@ import { StartupError } from './process/startup-error.ts';
 
 type GraphiteOptions = Pick<DaemonOptions, 'cluster' | 'graphite' | 'graphitePrefix' | 'name'>;
 
-/** Throws a {@link StartupError} when the prefix or the names cannot be part of a metric's path. */
+/** Throws a {@link StartupError} if the prefix, the cluster name or the node name is not valid in a metric path. */
 export function startGraphite(
   { cluster, graphite, graphitePrefix, name }: GraphiteOptions,
   { cleanups, ...modules }: GraphitePushModules & { readonly cleanups: Cleanups },

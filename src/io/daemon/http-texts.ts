@@ -1,6 +1,4 @@
-/**
- * The parsers and renderers that the HTTP routes need; the same for the present and earlier states.
- */
+/** Collects the parsers and renderers that the HTTP routes need, for both the current state and earlier states. */
 
 import { alertmanagerConfig } from '../config/alertmanager-text.ts';
 import { shownDefinition, writtenDefinitions } from '../config/definitions/written.ts';

@@ -1,4 +1,4 @@
-/** Starts the inputs of readings, carbon and the monitors, and the reports of what they lose. */
+/** Starts the sources of readings, which are carbon and the monitors, and the reporting of lost readings. */
 
 import type { NodeHandle } from '../ports/node.ts';
 import type { MonitorReport } from '../ports/status.ts';

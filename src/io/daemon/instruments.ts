@@ -1,4 +1,7 @@
-/** What the daemon measures and counts: its metrics, its process, and what limits have rejected. */
+/**
+ * Holds the daemon's instruments: its metrics, the measurements of its process, and the counts of input that limits
+ * rejected.
+ */
 
 import { CLOSING_REASONS, REFUSAL_REASONS, REFUSING_LIMITS } from '../http/limits.ts';
 import type { ProcessMemory } from '../metrics/memory-gauges.ts';
@@ -24,7 +27,7 @@ export class Instruments {
   readonly metrics: Metrics;
   readonly #limitWarnings: LimitWarnings;
 
-  /** `integrations` are the types of the notifiers. */
+  /** `integrations` lists the integration types that this build can send. */
   constructor(
     integrations: readonly string[],
     { followsCgroup = false, memoryLimitBytes = null }: DaemonOptions,

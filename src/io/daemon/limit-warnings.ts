@@ -1,7 +1,6 @@
 /**
- * Logs what the limits of the state refuse or leave out: senders such as Prometheus do not show the answer to anybody.
- *
- * Promise: the first refusal by a limit is logged at once, and all further ones as a sum once a minute.
+ * Logs input that the state's limits refuse or leave out, because senders such as Prometheus do not show the error to
+ * anyone. The first refusal by a limit is logged immediately, and further refusals as a total once a minute.
  */
 
 import type { OmittingLimit } from '../metrics/state-limits.ts';
@@ -34,7 +33,7 @@ const LINES: Readonly<Record<Limit, readonly [message: string, hint: string]>> =
 };
 
 interface Pause {
-  /** Since the last line. */
+  /** The refusals since the last log line. */
   count: number;
   readonly cancel: () => void;
 }
@@ -67,7 +66,7 @@ export class LimitWarnings {
     this.#pauses.set(limit, pause);
   }
 
-  /** Logs the sums that wait. */
+  /** Logs the totals that have not been logged yet. */
   stop(): void {
     for (const [limit, { cancel, count }] of this.#pauses) {
       cancel();

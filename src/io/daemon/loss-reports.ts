@@ -1,9 +1,9 @@
 /**
- * Records in the log how many readings were lost: once a minute at most, and only if there were
- * any.
+ * Records in the replicated log how many readings were lost. It appends at most one report a minute, and only if
+ * readings were lost.
  *
- * Promise: a report that could not be appended is part of the next one. Nothing is reported while a
- * member runs a build that cannot read it.
+ * If a report cannot be appended, its counts are included in the next report. Nothing is reported while a member runs a
+ * build that cannot read the command.
  */
 
 import { hasRule } from '../../projections/rules.ts';
@@ -15,11 +15,11 @@ const REPORT_EVERY_MS = 60_000;
 interface LossReportModules {
   readonly clock: Clock;
   readonly node: Pick<NodeHandle, 'propose' | 'view'>;
-  /** Readings lost since the start, by reason. */
+  /** Returns the number of readings lost since startup, by reason. */
   readonly dropped: () => Readonly<Record<string, number>>;
 }
 
-/** `name` is that of this member. Returns a function that stops the reports. */
+/** Starts reporting as the member `name`. Returns a function that stops the reports. */
 export function reportLosses(
   name: string,
   { clock, dropped, node }: LossReportModules,

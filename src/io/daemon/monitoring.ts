@@ -1,8 +1,8 @@
 /**
- * Runs this member's share of the monitors of the active configuration.
+ * Runs this member's share of the configured monitors.
  *
- * Promise: a monitor of the leader starts on a new leader after the previous one has stopped it. One with `poll_from`
- * runs on through an election, and stops on a member that has been without a leader for some seconds.
+ * A monitor that runs on the leader starts on a new leader only after the previous leader has stopped it. A monitor
+ * with `poll_from` keeps running through an election, and stops on a member that has had no leader for a few seconds.
  */
 
 import { asyncScheduler } from 'rxjs';
@@ -28,12 +28,14 @@ export interface MonitoringOptions {
   readonly logger: Logger;
 }
 
-/** A member that is cut off applies no entry, so it looks for its leader by a timer. */
+/**
+ * How often a member checks that it has a leader. It needs a timer, because a partitioned member applies no entries.
+ */
 const LOOK_EVERY_MS = 1_000;
-/** Longer than an election takes. */
+/** Polling stops after this many checks without a leader, which is longer than an election takes. */
 const LEADERLESS_LOOKS_MAX = 5;
 
-/** Follows the configuration, the leadership and the pollers until it is stopped. */
+/** Starts and stops monitors as the configuration, the leader and the list of pollers change. */
 export function runMonitors(
   node: NodeHandle,
   { carbon, lateAfterMs, ingestCounters, logger, member, version }: MonitoringOptions,
@@ -53,7 +55,7 @@ export function runMonitors(
     },
   );
   let applied: readonly unknown[] = [];
-  // The state of a node that has just started may be old.
+  // Do not poll before the node is first ready, because its state may be stale.
   let leaderlessLooks = Infinity;
   let cancelLook: (() => void) | null = null;
   const follow = (): void => {
@@ -84,7 +86,7 @@ export function runMonitors(
   };
 }
 
-/** The address to which to connect for a listener on all addresses. */
+/** Returns the host to connect to: loopback for a wildcard address, otherwise `host` itself. */
 function reachable(host: string): string {
   if (host === '0.0.0.0') return '127.0.0.1';
   return host === '::' ? '::1' : host;

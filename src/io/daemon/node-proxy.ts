@@ -1,9 +1,8 @@
 /**
- * Represents the node for parts that are created before it: a node that waits to be admitted to a
- * cluster already listens, and answers that it is not ready.
+ * A proxy for the node, for the parts that are created before it. It lets a process that waits to join a cluster listen
+ * already, and answer that it is not ready.
  *
- * Promise: the proxy forwards to the node as soon as it exists; until then it refuses everything,
- * with the reason.
+ * The proxy forwards all calls to the node once that exists. Until then it refuses everything, with the reason.
  */
 
 import type { Actor } from '../../commands/actor.ts';
@@ -17,16 +16,16 @@ import type { MembershipAnswer, MembershipChange } from '../ports/membership.ts'
 import type { AppliedListener, LogTime, NodeHandle, View } from '../ports/node.ts';
 import type { NodeStatus, RefusedPeer } from '../ports/status.ts';
 
-/** The data of a node that belongs to no cluster yet. */
+/** What is known about a node that does not belong to a cluster yet. */
 export interface PendingNode {
   readonly name: string;
   readonly nodeId: string;
   readonly shadow: boolean;
   readonly startedAt: number;
-  /** The wall clock. */
+  /** Returns the wall clock time. */
   readonly now: () => number;
   readonly addresses: () => { readonly http: string; readonly peer: string };
-  /** Empty for none. */
+  /** The `--cluster.label`, or empty if there is none. */
   readonly clusterLabel: string;
   readonly refusedPeers: () => readonly RefusedPeer[];
 }
@@ -49,7 +48,7 @@ export class NodeProxy implements NodeHandle {
     });
   }
 
-  /** Until `work` is done, proposals wait and the node is not ready. */
+  /** Makes proposals wait, and reports the node as not ready, until `work` is done. */
   holdUntil(work: Promise<void>): Promise<void> {
     this.#held = work.finally(() => {
       this.#held = null;

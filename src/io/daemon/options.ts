@@ -1,4 +1,4 @@
-/** The options of the command line, and the signals for the daemon. */
+/** Declares the daemon's options, which come from the command line, and its signals. */
 
 import type { EtcdTlsFiles } from '../discovery/etcd-connection.ts';
 import type { HttpOptions } from '../http/modules.ts';
@@ -12,23 +12,29 @@ export interface HostPort {
   readonly port: number;
 }
 
-/** What a start does about damage that the daemon before it has met. Every start checks the log. */
+/**
+ * What a restart does about damage that the previous daemon found. `check-log` needs no extra action, because every
+ * start checks the log.
+ */
 export type Remedy = 'check-log' | 'rebuild-snapshots' | 'rejoin';
 
 export interface DaemonOptions {
-  /** Names of the flags in error texts; empty for those of `tocsin start`. */
+  /** The flag names to use in error messages. Empty if the node was started with `tocsin start`. */
   readonly flagNames: FlagNames;
   readonly configFile: string;
-  /** Says which part of the configuration file this cluster applies; absent for the whole file. */
+  /**
+   * The file that says which part of the configuration this cluster applies. If absent, the whole configuration
+   * applies.
+   */
   readonly shardingFile?: string | undefined;
-  /** Whether `${NAME}` in secrets of the configuration is a variable of the environment. */
+  /** Whether `${NAME}` in the configuration's secrets is replaced with an environment variable. */
   readonly expandsEnv: boolean;
   /** Whether a change of the configuration file causes a reload. */
   readonly autoReloads: boolean;
   readonly dataDirectory: string;
-  /** Set for a start that heals damage; `starts` counts such starts of this process. */
+  /** Set for a restart that heals damage. `starts` counts such restarts in this process. */
   readonly healing?: { readonly remedy: Remedy; readonly starts: number } | undefined;
-  /** Whether a new cluster imports the storage of Alertmanager in the data directory. */
+  /** Whether a new cluster imports Alertmanager's storage from the data directory. */
   readonly takesOver: boolean;
   readonly name: string;
   readonly http: HostPort;
@@ -38,46 +44,46 @@ export interface DaemonOptions {
   readonly carbon: HostPort;
   /** Where to listen for carbon's pickle protocol, if at all. */
   readonly pickle?: HostPort | undefined;
-  /** Path under which HTTP is served, without a slash at its end; empty for none. */
+  /** The path prefix of all HTTP routes, without a trailing slash. Empty for none. */
   readonly httpPrefix: string;
   /**
-   * Alertmanager's web configuration file with users and TLS; null for access without
+   * The path of Alertmanager's web configuration file, which has users and TLS settings. Null allows access without
    * authentication.
    */
   readonly webConfig: string | null;
-  /** Further host names of the HTTP port; `*` for all. */
+  /** Additional host names that the HTTP port accepts. `*` accepts all. */
   readonly allowedHosts: readonly string[];
   /** Origins of web pages that may make changes. */
   readonly corsOrigins: readonly string[];
-  /** Addresses and networks of proxies whose `X-Forwarded-For` counts. */
+  /** The addresses and networks of the proxies whose `X-Forwarded-For` is trusted. */
   readonly trustedProxies: NonNullable<HttpOptions['trustedProxies']>;
   readonly classicNames: boolean;
-  /** How notifications link here; null uses the HTTP address. */
+  /** The base URL for links in notifications. If null, the HTTP address is used. */
   readonly externalUrl: string | null;
   readonly startDelayMs: number;
   /** How many notifications are sent to one integration at once. */
   readonly sendConcurrency: number;
-  /** Readings whose own time is further back are counted and not judged; 0 for no limit. */
+  /** A reading whose own timestamp is older than this is counted but not evaluated. 0 means no limit. */
   readonly lateAfterMs: number;
-  /** How long the node runs a new release before it agrees to finalize; null for never. */
+  /** How long the node runs a new release before it agrees to finalize the upgrade. Null means only on request. */
   readonly finalizeAfterMs: number | null;
   readonly retentionMs: number;
   readonly retentionBytes: number;
-  /** The memory that the process may take; null or absent without a limit. */
+  /** The memory limit of the process. Null or absent if there is none. */
   readonly memoryLimitBytes?: number | null;
-  /** Whether that limit is the limit of the cgroup, which may change while the process runs. */
+  /** Whether `memoryLimitBytes` comes from the cgroup, and so may change while the process runs. */
   readonly followsCgroup?: boolean;
   readonly logLevel: LogLevel;
-  /** The programs of the threads that read configurations and the history. */
+  /** The scripts of the configuration thread and the history thread. */
   readonly programs: { readonly config: URL; readonly history: URL };
-  /** Addresses of members, for a node that is to join. */
+  /** The addresses of members that this node asks to join. */
   readonly join: readonly string[];
   /**
-   * How many nodes without data create one cluster together, this one included; `join` names the
-   * others. `listed`: `join` is a list of peers. Null: one node is started without `join`.
+   * How many nodes without data create a cluster together, including this node. `join` names the others. With `listed`,
+   * `join` is a peer list. With null, the operator starts one node without `join`.
    */
   readonly bootstrapExpect: number | 'listed' | null;
-  /** The peer port is disabled and one peer is listed: a member must continue alone. */
+  /** True if the peer port is disabled and exactly one peer is listed. That forces a member to continue alone. */
   readonly listsOnlySelf?: boolean;
   /** Nodes with different labels never join each other. */
   readonly clusterLabel?: string;
@@ -89,15 +95,15 @@ export interface DaemonOptions {
   readonly standalone: boolean;
   /** Whether the node decides everything but sends no notifications. */
   readonly shadow: boolean;
-  /** The host of this node for others; null for the one on which it listens. */
+  /** The host at which other nodes reach this node. If null, the host that it listens on is used. */
   readonly advertise: string | null;
-  /** Null for a peer port without TLS. */
+  /** The TLS files of the peer port, or null if it does not use TLS. */
   readonly peerTls: TlsFiles | null;
   /** The file with the secret of the cluster, or null. */
   readonly clusterSecretFile: string | null;
-  /** Accepts members without authentication. */
+  /** Whether members are accepted without authentication. */
   readonly peerInsecure: boolean;
-  /** Where to push the metrics as carbon lines; null for nowhere. */
+  /** Where to push the metrics as carbon lines. Null disables the push. */
   readonly graphite: HostPort | null;
   readonly graphitePrefix: string;
 }

@@ -1,7 +1,6 @@
 /**
- * The clock with which times of senders are compared: the believed clock of the node, so that a
- * step of this machine's own clock makes no point late. Without a leader the last believed clock
- * continues.
+ * Provides the clock with which senders' timestamps are compared. It is the node's believed clock, so a jump of this
+ * machine's own clock does not make readings late. Without a leader, the last believed clock keeps running.
  */
 
 import { clientTime } from '../http/modules.ts';

@@ -1,4 +1,4 @@
-/** The version of this build, as package.json has it, and its commit. */
+/** Provides the version of this build from package.json, and its commit. */
 
 import { existsSync, readFileSync } from 'node:fs';
 
@@ -7,8 +7,8 @@ const revisionFile = new URL('../../../dist/revision', import.meta.url);
 
 export const VERSION = (JSON.parse(readFileSync(file, 'utf8')) as { version: string }).version;
 
-/** The abbreviated commit, with `.dirty` if files differed from it; empty for a build without git. */
+/** The abbreviated commit, with `.dirty` if there were uncommitted changes. Empty for a build without git. */
 export const REVISION = existsSync(revisionFile) ? readFileSync(revisionFile, 'utf8') : '';
 
-/** The commit is build metadata, so that scripts still read one semantic version. */
+/** The version with the commit appended as build metadata, so that scripts can still parse it as a semantic version. */
 export const FULL_VERSION = REVISION === '' ? VERSION : `${VERSION}+${REVISION}`;

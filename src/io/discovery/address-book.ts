@@ -1,9 +1,8 @@
 /**
- * The nodes that are announced in etcd, as this node reads them.
+ * Reads the nodes that are announced in etcd.
  *
- * Promise: every returned entry is valid; an invalid entry in etcd is skipped and logged once. A
- * missing node is not necessarily down: etcd may have lost its entry, or the node may have lost its
- * connection to etcd.
+ * Every returned entry is valid. An invalid entry is skipped and logged once. A missing node is not necessarily down:
+ * etcd may have lost its entry, or the node may have lost its connection to etcd.
  */
 
 import { z } from 'zod';
@@ -12,7 +11,7 @@ import type { EtcdCalls, Entry } from './etcd-calls.ts';
 import type { Activity } from './outage.ts';
 import { repeat } from './repeat.ts';
 
-/** A node, and where it listens as HOST:PORT. */
+/** A node, and the addresses on which it listens as HOST:PORT. */
 export interface Announced {
   readonly nodeId: string;
   readonly name: string;
@@ -20,7 +19,7 @@ export interface Announced {
   readonly httpAddress: string;
 }
 
-/** More members than any cluster has; further entries are not read. */
+/** The most entries that are read. No cluster has this many members. */
 const ENTRIES_MAX = 1_000;
 
 const ADDRESS = z
@@ -39,12 +38,12 @@ const ANNOUNCED = z.object({
   httpAddress: ADDRESS,
 });
 
-/** A reader of the members under `prefix`. It rejects when etcd does not answer. */
+/** Returns a function that reads the members under `prefix`. That function rejects if etcd does not answer. */
 export function addressBook(
   prefix: string,
   { calls, logger }: { readonly calls: EtcdCalls; readonly logger: Logger },
 ): () => Promise<readonly Announced[]> {
-  /** The value of each invalid key when it was logged. */
+  /** The invalid keys that were already logged, each with its value at that time. */
   let named = new Map<string, string>();
   return async () => {
     const found: Announced[] = [];
@@ -77,16 +76,19 @@ function announcedIn({ key, value }: Entry, prefix: string): Announced | null {
   return success && key === prefix + data.nodeId ? data : null;
 }
 
-/** While a cluster forms, nodes wait for each change; later a change is not urgent. */
+/**
+ * The polling intervals. Polling is fast for a minute after a change, because nodes wait for each change while a
+ * cluster forms.
+ */
 const LOOK_MS = { lively: 500, quiet: 5_000 };
 const LIVELY_MS = 60_000;
 
 /**
- * Calls `listener`, which may not throw, with the announced nodes: at first, and after each change.
- * The returned function ends it.
+ * Calls `listener` with the announced nodes, once at the start and after each change. `listener` must not throw.
+ * Returns a function that stops the calls.
  *
- * It polls instead of keeping a watch open: a stream that breaks without an error would lose all
- * later changes, but a failed read costs only half a second.
+ * It polls instead of keeping a watch open. A stream that broke without an error would lose all later changes, whereas
+ * a failed read costs only half a second.
  */
 export function watchBook(
   read: () => Promise<readonly Announced[]>,

@@ -1,9 +1,8 @@
 /**
- * Keeps this node announced in etcd for as long as it runs.
+ * Keeps this node announced in etcd for as long as it runs. It never throws.
  *
- * Promise: the next round repairs a lost lease, a deleted or changed key, and an outdated address;
- * other nodes see the correct entry or none. It never throws; the entry of a node that has ended
- * disappears when its lease expires.
+ * Each round repairs a lost lease, a deleted or changed key, and an outdated address, so other nodes see the correct
+ * entry or none. The entry of a dead node disappears when its lease expires.
  */
 
 import type { Clock } from '../ports/system.ts';
@@ -14,7 +13,7 @@ import { repeat } from './repeat.ts';
 import { within } from '../lib/time/within.ts';
 
 export interface AnnouncerOptions {
-  /** Keys are this prefix and the node id. */
+  /** A node's key is this prefix followed by the node id. */
   readonly prefix: string;
   readonly leaseSeconds: number;
 }
@@ -22,20 +21,20 @@ export interface AnnouncerOptions {
 export interface AnnouncerModules {
   readonly calls: EtcdCalls;
   readonly clock: Clock;
-  /** A new one each time that announcing begins. */
+  /** Creates the activity that reports outages. Called each time announcing begins. */
   readonly activity: () => Activity;
 }
 
 export interface Announcer {
   announce(self: Announced): void;
-  /** Takes the entry out of etcd. Resolves within a bound, also when etcd does not answer. */
+  /** Removes this node's entry from etcd. Resolves within a bounded time, even if etcd does not answer. */
   withdraw(): Promise<void>;
 }
 
-/** The time from a failure to the next request. */
+/** The pause after a failed request. */
 const RETRY_MS = 1_000;
 
-/** How long a stopping node waits for etcd; otherwise the lease of the entry expires soon. */
+/** How long a stopping node waits for etcd to remove its entry. If that fails, the lease expires soon anyway. */
 const WITHDRAW_MS_MAX = 3_000;
 
 export function createAnnouncer(options: AnnouncerOptions, modules: AnnouncerModules): Announcer {
@@ -68,7 +67,10 @@ function keepAnnounced(
   let self = first;
   let lease: string | null = null;
 
-  /** A lease that cannot be renewed is left to expire; the entry gets a new lease before that. */
+  /**
+   * Returns a live lease. If the old lease cannot be renewed it is left to expire, and the entry moves to a new lease
+   * before that.
+   */
   const liveLease = async (): Promise<string> => {
     const isRenewed = lease !== null && (await settles(calls.renew(lease)));
     if (lease === null || !isRenewed) lease = await calls.grant(leaseSeconds);
@@ -85,7 +87,7 @@ function keepAnnounced(
   const rounds = repeat(
     () =>
       round().catch((error: unknown) => {
-        // A lease that has ended since its renewal is an answer of etcd, and no outage.
+        // If the lease has expired since its renewal, etcd did answer, so this is not an outage.
         if (!/lease not found/.test(String(error))) failed(error);
         return RETRY_MS;
       }),
@@ -105,7 +107,7 @@ function keepAnnounced(
   };
 }
 
-/** Whether the round succeeded. */
+/** Resolves to whether `promise` was fulfilled. */
 function settles(promise: Promise<void>): Promise<boolean> {
   return promise.then(
     () => true,

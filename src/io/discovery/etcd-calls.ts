@@ -1,10 +1,9 @@
 /**
- * The calls to etcd that discovery makes, over the client `etcd3`.
+ * Wraps the calls that discovery makes to etcd. This is the only file that uses the client `etcd3`.
  *
- * Promise: every call ends within a time limit that is set here, with an answer or an error. Etcd
- * may have executed a failed call, so every call is safe to repeat. Boundary: the only file that
- * knows `etcd3`. It uses only single requests of that client, because its leases and watches retry
- * in the background, late and more than once, and keep the process alive.
+ * Every call ends with an answer or an error within a timeout that is set here. etcd may have executed a call that
+ * failed, so every call is safe to repeat. Only the client's single requests are used, because its leases and watches
+ * retry in the background, late and more than once, and keep the process alive.
  */
 
 import type { Etcd3 } from 'etcd3';
@@ -22,20 +21,18 @@ import { within } from '../lib/time/within.ts';
 
 export interface EtcdCalls {
   read(key: string): Promise<string | null>;
-  /** Entries whose keys begin with `prefix`, sorted by key, and at most so many. */
+  /** Returns up to `countMax` entries whose keys begin with `prefix`, sorted by key. */
   list(prefix: string, countMax: number): Promise<readonly Entry[]>;
   /**
-   * Writes `value` if the key has the value `expected` now (null: if there is no such key).
-   * `found` is the value after the call.
+   * Writes `value` if the key currently has the value `expected`, where null means that the key must not exist. `found`
+   * is the value after the call.
    */
   replace(key: string, expected: string | null, value: string): Promise<Replaced>;
-  /** A new lease. Etcd may round its time up. */
+  /** Creates a lease and returns its id. etcd may round the duration up. */
   grant(seconds: number): Promise<string>;
-  /** Also rejects when the lease has expired. */
+  /** Renews a lease. Also rejects if the lease has expired. */
   renew(lease: string): Promise<void>;
-  /**
-   * Ensures that the key has this value and is attached to this lease; writes only if necessary.
-   */
+  /** Ensures that `key` has this value and is attached to this lease. Writes only if necessary. */
   keep(key: string, value: string, lease: string): Promise<void>;
   /** Revokes the lease, which deletes its keys. */
   revoke(lease: string): Promise<void>;
@@ -54,9 +51,11 @@ export interface Replaced {
 
 /** How long one member of etcd may take to answer. */
 export interface AnswerLimits {
-  /** Many round trips and disk syncs. */
+  /** The normal timeout. It allows for many round trips and disk syncs. */
   readonly firstMs: number;
-  /** After a call without an answer: enough for slow look-ups, of which each channel makes its own. */
+  /**
+   * The timeout after a call got no answer. It allows for slow DNS lookups, which each gRPC channel makes separately.
+   */
   readonly slowMs: number;
 }
 
@@ -65,15 +64,16 @@ const ANSWER_LIMITS: AnswerLimits = { firstMs: 1_500, slowMs: 15_000 };
 /** How long `slowMs` applies. */
 const SLOW_FOR_MS = 10 * 60_000;
 
-/**
- * The longest time until a recovered member of etcd is tried again; gRPC itself would wait minutes.
- */
+/** The bounds on the pause before an unreachable etcd member is tried again. By default gRPC would wait for minutes. */
 const RECONNECT_MS = { least: 100, most: 1_000 };
 
-/** Etcd refuses a JWT after any change of users or roles; etcd3 logs in again only for an expired token. */
+/**
+ * Matches etcd's refusal of a JWT after a change of users or roles. We must log in again, because etcd3 does so only
+ * for an expired token.
+ */
 const OUTDATED_LOGIN = /revision (?:of auth store|in header) is old|user name is empty/;
 
-/** Opens the client; connections are made when they are needed. */
+/** Creates the client. It connects only when a call needs it. */
 export async function openEtcdCalls(
   settings: EtcdSettings,
   files: EtcdTlsFiles,
@@ -99,12 +99,12 @@ function callsOver(
 ): EtcdCalls {
   const timeout = new AdaptiveTimeout({ longMs: slowMs, remembersMs: SLOW_FOR_MS });
   const answerMs = (): number => timeout.limitMs('etcd', firstMs, clock);
-  // gRPC compares deadlines with the clock of the machine, not with the injected clock.
+  // gRPC compares deadlines with the machine's clock, not with the injected clock.
   const deadline: Deadline = () => ({ deadline: Date.now() + answerMs() });
   let client = open(deadline);
   let isClosed = false;
   const once = <T>(call: () => Promise<T>): Promise<T> =>
-    // Each member has its own deadline. This one applies if the client loses a call.
+    // Each etcd member gets its own deadline. This outer timeout applies only if the client loses a call.
     within(call(), answerMs() * (hosts.length + 1), clock).catch((error: unknown) => {
       if (/deadline.exceeded|no response within/i.test(String(error)))
         timeout.noteSlow('etcd', clock);
@@ -124,7 +124,8 @@ function callsOver(
     }
   };
   return {
-    // Any member of etcd may answer, so that addresses are there also while etcd has no majority.
+    // Use a serializable read, which any etcd member may answer, so that addresses are available even while etcd has no
+    // majority.
     list: (prefix, countMax) =>
       ask(async () => {
         const range = client.getAll().prefix(prefix).limit(countMax).serializable(true);
@@ -144,9 +145,7 @@ function callsOver(
   };
 }
 
-/**
- * Loads the client only here: it takes 150 ms and 26 MB, which a node without etcd does not need.
- */
+/** Loads the client on demand, because it takes 150 ms and 26 MB that a node without etcd need not spend. */
 async function clientOpener(
   { hosts, auth }: EtcdSettings,
   credentials: EtcdCredentials | null,
@@ -161,7 +160,7 @@ async function clientOpener(
       ...(credentials === null ? {} : { credentials }),
       defaultCallOptions: ({ isStream }) => (isStream ? {} : deadline()),
       faultHandling: {
-        // Callers retry by themselves, so the client never excludes a member for a time.
+        // Disable the circuit breaker, so that the client never excludes a member. The callers do their own retries.
         host: () => noop,
         global: retry(handleWhen(isRecoverableError), {
           maxAttempts: hosts.length - 1,
@@ -169,7 +168,7 @@ async function clientOpener(
         }),
       },
       grpcOptions: {
-        // The back-off belongs to a connection, so connections are not shared with other clients.
+        // Do not share connections with other clients, because the backoff belongs to a connection.
         'grpc.use_local_subchannel_pool': 1,
         'grpc.initial_reconnect_backoff_ms': RECONNECT_MS.least,
         'grpc.max_reconnect_backoff_ms': RECONNECT_MS.most,
@@ -202,9 +201,7 @@ async function keep(client: Etcd3, key: string, value: string, lease: string): P
     .commit();
 }
 
-/**
- * One request and one answer on a separate stream, because etcd renews leases only over streams.
- */
+/** Renews a lease with one request on a new stream, because etcd renews leases only over streams. */
 async function renew(client: Etcd3, lease: string, deadline: Deadline): Promise<void> {
   const stream = await client.leaseClient.leaseKeepAlive(deadline());
   try {
@@ -214,7 +211,7 @@ async function renew(client: Etcd3, lease: string, deadline: Deadline): Promise<
       stream.on('end', () => reject(new Error('etcd closed the stream')));
       stream.write({ ID: lease });
     });
-    // With this etcd reports that the lease does not exist (any more).
+    // A TTL of 0 is how etcd reports that the lease no longer exists.
     if (TTL === '0') throw new Error('lease expired');
   } finally {
     stream.end();

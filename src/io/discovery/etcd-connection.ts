@@ -1,10 +1,12 @@
-/** Connection settings for etcd: its certificates and its proxy, by the rules of all other connections. */
+/**
+ * Prepares the certificates and the proxy for connections to etcd, following the same rules as all other connections.
+ */
 
 import { environmentProxies, proxyFor } from '../lib/net/proxy.ts';
 import { readSecretFile, UnusableSetting } from '../lib/secret-files.ts';
 import { certificatesIn, secureContextOf, trustedRoots } from '../lib/net/trusted-roots.ts';
 
-/** Those of `--etcd-ca`, `--etcd-cert` and `--etcd-key`. */
+/** The paths given with `--etcd-ca`, `--etcd-cert` and `--etcd-key`. */
 export interface EtcdTlsFiles {
   readonly ca?: string | undefined;
   readonly cert?: string | undefined;
@@ -17,7 +19,7 @@ export interface EtcdCredentials {
   readonly privateKey?: Buffer;
 }
 
-/** Null for `http`. Throws {@link UnusableSetting}. */
+/** Reads the TLS credentials. Returns null if etcd is reached over plain `http`. Throws {@link UnusableSetting}. */
 export async function readCredentials(
   hosts: readonly string[],
   files: EtcdTlsFiles,
@@ -51,8 +53,9 @@ async function authorities(file: string | undefined): Promise<readonly string[]>
 }
 
 /**
- * Go's gRPC takes the proxy of an `https` URL for every target. That of Node.js has other rules, and
- * only its own two variables override them for all channels: etcd3 logs in over one without options.
+ * Returns the environment variables that make gRPC choose its proxy as Go's gRPC does, which uses the proxy for `https`
+ * URLs for every target. The Node.js library has different rules. Only these two variables override them for all
+ * channels, including the channel without options over which etcd3 logs in.
  */
 export function grpcProxyVariables(
   hosts: readonly string[],
@@ -67,7 +70,7 @@ export function grpcProxyVariables(
   const direct = ways.filter(({ proxy }) => proxy === null).map(({ name }) => name);
   return {
     grpc_proxy: ways.find(({ proxy }) => proxy !== null)?.proxy?.href ?? '',
-    // With an empty list, `no_proxy` would count; no host has this name.
+    // If this list were empty, gRPC would fall back to `no_proxy`. So name a host that cannot exist.
     no_grpc_proxy: direct.join(',') || 'none.invalid',
   };
 }

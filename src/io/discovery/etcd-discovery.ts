@@ -1,12 +1,12 @@
 /**
- * Finds the other nodes through etcd.
+ * Finds the other nodes through etcd. etcd decides once which node creates a cluster, and stores the nodes' addresses.
+ * This module does not depend on the node: the caller decides how to use an address.
  *
- * Promise: etcd decides once which node creates a cluster, and stores addresses. A cluster that has
- * formed does not need it: when etcd is unreachable, nothing here throws or waits without a limit,
- * except for two calls that only etcd can answer, and their signals end those. Boundary: it does
- * not depend on the node; the caller decides how to use an address.
+ * A cluster that has formed does not need etcd. While etcd is unreachable, nothing here waits without a limit except
+ * `claim` and `restate`, which only etcd can answer and which their signal can abort.
  *
- * Keys, as JSON: `/tocsin/<cluster>/identity` and, each under a lease, `/tocsin/<cluster>/members/<node id>`.
+ * The keys hold JSON. They are `/tocsin/<cluster>/identity`, and `/tocsin/<cluster>/members/<node id>` with a lease
+ * each.
  */
 
 import type { Clock, Logger } from '../ports/system.ts';
@@ -21,7 +21,7 @@ import { parseClusterName, parseEtcdUrls } from './settings.ts';
 export interface EtcdDiscoveryOptions {
   /** `URL[,URL]`, as the user wrote it. */
   readonly urls: string;
-  /** Clusters of different names do not see one another. */
+  /** The name of the cluster. Clusters with different names do not see each other. */
   readonly cluster: string;
   readonly tls?: EtcdTlsFiles | undefined;
   /** How long a dead node stays announced. */
@@ -36,30 +36,27 @@ export interface EtcdDiscoveryModules {
 
 export interface EtcdDiscovery {
   /**
-   * Creates the identity of the cluster with this node as its founder, unless one exists. Tries
-   * until etcd answers; rejects with the reason of `signal` when that is aborted.
+   * Stores the cluster's identity with this node as its founder, unless an identity exists. Retries until etcd answers.
+   * If `signal` aborts, rejects with its reason.
    */
   claim(nodeId: string, freshClusterId: string, signal: AbortSignal): Promise<Claimed>;
-  /** After a recovery: new nodes are to join this node's cluster. Tries as `claim` does. */
+  /** Stores the new cluster id after a recovery, so that new nodes join this node's cluster. Retries like `claim`. */
   restate(
     recovered: { readonly nodeId: string; readonly clusterId: string },
     signal: AbortSignal,
   ): Promise<Restated>;
-  /** Announces this node from now on; call it again when an address has changed. Never throws. */
+  /** Announces this node from now on. Call it again when an address changes. Never throws. */
   announce(self: Announced): void;
-  /**
-   * The announced nodes, including this one, sorted by node id. Rejects when etcd does not answer.
-   */
+  /** Returns the announced nodes, including this node, sorted by node id. Rejects if etcd does not answer. */
   addresses(): Promise<readonly Announced[]>;
   /**
-   * Calls `listener` with the announced nodes, at first and after each change, until the returned
-   * function is called. While etcd is unreachable the listener is not called. The listener may not
-   * throw.
+   * Calls `listener` with the announced nodes, once at the start and after each change, but not while etcd is
+   * unreachable. `listener` must not throw. Returns a function that stops the calls.
    */
   watch(listener: (announced: readonly Announced[]) => void): () => void;
-  /** Deletes this node's entry. Never rejects, and takes seconds at most. */
+  /** Deletes this node's entry. Never rejects, and takes a few seconds at most. */
   withdraw(): Promise<void>;
-  /** Withdraws, and ends everything else, including running requests. */
+  /** Withdraws this node, and stops everything else, including running requests. */
   close(): Promise<void>;
 }
 
@@ -69,7 +66,7 @@ export type EtcdDiscoveryOpened =
 
 const LEASE_SECONDS = 10;
 
-/** Refuses invalid settings; it does not check whether etcd is reachable. */
+/** Creates the discovery, or returns an error for invalid settings. It does not check whether etcd is reachable. */
 export async function openEtcdDiscovery(
   { urls, cluster, tls = {}, leaseSeconds = LEASE_SECONDS, answerLimits }: EtcdDiscoveryOptions,
   { clock, logger }: EtcdDiscoveryModules,

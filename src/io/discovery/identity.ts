@@ -1,9 +1,8 @@
 /**
- * The identity of the cluster with a name, and the node that must create it: one key in etcd,
- * created once.
+ * Manages the etcd key that holds a cluster's id and its founder, which is the node that must create the cluster.
  *
- * Promise: of all nodes that ask, exactly one is the founder, and gets the same answer when it asks
- * again. An existing value that cannot be read is not replaced.
+ * Of all nodes that ask, exactly one becomes the founder, and it gets the same answer if it asks again. An existing
+ * value that cannot be parsed is never replaced.
  */
 
 import { z } from 'zod';
@@ -14,7 +13,7 @@ import { problemOf } from './outage.ts';
 import { pause, unlessAborted } from '../lib/time/within.ts';
 
 export interface Claimed {
-  /** True: bootstrap the cluster. False: join it. */
+  /** True if this node must create the cluster, false if it must join it. */
   readonly founder: boolean;
   readonly clusterId: string;
   /** Node id of the founder. */
@@ -23,7 +22,7 @@ export interface Claimed {
 
 export type Restated =
   | { readonly ok: true }
-  /** Another node has stored another value; nothing was changed. */
+  /** Another node has stored a conflicting value. Nothing was changed. */
   | { readonly ok: false; readonly message: string };
 
 export interface IdentityModules {
@@ -44,7 +43,7 @@ export interface Wish {
   readonly clusterId: string;
 }
 
-/** Creates the identity if none exists, and returns the stored one. Waits until etcd answers. */
+/** Creates the identity if none exists, and returns the stored identity. Waits until etcd answers. */
 export function claim(
   { key, nodeId, clusterId }: Wish,
   signal: AbortSignal,
@@ -64,9 +63,9 @@ export function claim(
 }
 
 /**
- * Stores that the cluster continues under the id of a later epoch, with this node as its founder,
- * so that new nodes join this one. Waits until etcd answers. It does not replace the identity of
- * another cluster, of a later epoch, or one that another node has stored for this epoch.
+ * Stores that the cluster continues under the id of a later epoch, with this node as its founder, so that new nodes
+ * join this node. Waits until etcd answers. It refuses if the stored identity is from another cluster, from a later
+ * epoch, or from another node for the same epoch.
  */
 export function restate(
   { key, nodeId, clusterId }: Wish,

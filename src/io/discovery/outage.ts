@@ -1,6 +1,6 @@
 /**
- * Logs that etcd is unreachable, and that it is reachable again: once each, for all activities and
- * all of their attempts together.
+ * Logs once when etcd becomes unreachable, and once when it is reachable again, however many activities and attempts
+ * are affected.
  */
 
 import type { Clock, Logger } from '../ports/system.ts';
@@ -9,7 +9,7 @@ import type { Clock, Logger } from '../ports/system.ts';
 export interface Activity {
   readonly failed: (error: unknown) => void;
   readonly worked: () => void;
-  /** Results of requests that are still running no longer count. */
+  /** Ends the activity. The results of its running requests are then ignored. */
   readonly ended: () => void;
 }
 
@@ -18,7 +18,10 @@ export interface OutageModules {
   readonly logger: Logger;
 }
 
-/** Creates an activity for each caller; etcd counts as unreachable while any of them fails. */
+/**
+ * Returns a function that creates an activity for each caller. etcd counts as unreachable while any activity is
+ * failing.
+ */
 export function outageLog(
   hosts: readonly string[],
   { clock, logger }: OutageModules,
@@ -52,7 +55,7 @@ export function outageLog(
   };
 }
 
-/** The error text, without the codes and times that gRPC adds. */
+/** Returns an error's message without the codes and timestamps that gRPC adds. */
 export function problemOf(error: unknown): string {
   const message = error instanceof Error ? error.message : String(error);
   return message

@@ -1,20 +1,18 @@
 /**
- * Repeats a task until it is stopped.
- *
- * Promise: two rounds never run at the same time, so a round can repair what it finds missing; only
- * this function starts rounds. This prevents two new leases for one lost lease.
+ * Repeats a task until it is stopped. Two rounds never run at the same time, so a round can safely repair whatever it
+ * finds missing. For example, one lost lease is never replaced by two new leases.
  */
 
 import type { Clock } from '../ports/system.ts';
 
 export interface Repeating {
-  /** Starts the next round now, or when the running one has ended. */
+  /** Starts the next round now, or as soon as the running round has ended. */
   hurry(): void;
   /** Resolves when no round is running and none will start. */
   stop(): Promise<void>;
 }
 
-/** `round` returns the milliseconds to wait until the next one, and must not reject. */
+/** Starts repeating `round`, which returns the milliseconds to wait before the next round and must not reject. */
 export function repeat(round: () => Promise<number>, clock: Clock): Repeating {
   let isStopped = false;
   let isHurried = false;

@@ -1,12 +1,10 @@
 /**
- * The settings of etcd on the command line: its URLs and the name of the cluster.
- *
- * Promise: accepted settings are valid; an error shows the text without its password, and how to
- * write it.
+ * Parses the etcd settings of the command line: the URLs and the cluster name. An error shows the input without its
+ * password, and says how to correct it.
  */
 
 export interface EtcdSettings {
-  /** `http://HOST:PORT` or `https://HOST:PORT`, all of one kind, without credentials. */
+  /** The endpoints as `http://HOST:PORT` or `https://HOST:PORT`, all with the same scheme and without credentials. */
   readonly hosts: readonly string[];
   readonly auth: EtcdAuth | null;
 }
@@ -16,7 +14,7 @@ export interface EtcdAuth {
   readonly password: string;
 }
 
-/** `message` is for the person who wrote it. */
+/** An invalid setting. `message` is written for the operator. */
 export type Refused = { readonly ok: false; readonly message: string };
 
 /** The default port of etcd for clients. */
@@ -47,10 +45,7 @@ export function parseEtcdUrls(
   return { ok: true, settings: { hosts: [...hosts], auth: pairs[0] ?? null } };
 }
 
-/**
- * Checks the name under which the nodes of a cluster find each other; it becomes a part of keys in
- * etcd.
- */
+/** Validates the name under which the nodes of a cluster find each other. It becomes part of the keys in etcd. */
 export function parseClusterName(text: string): { readonly ok: true } | Refused {
   if (/^[\w.-]{1,64}$/.test(text)) return { ok: true };
   return {
@@ -87,7 +82,7 @@ function parseUrl(text: string): ParsedUrl | Refused {
 const EXAMPLE = `write http://HOST:${DEFAULT_PORT} or https://HOST:${DEFAULT_PORT}`;
 const CREDENTIALS_EXAMPLE = 'write USER:PASSWORD@, with special characters percent-encoded as %XX';
 
-/** Undefined when they cannot be read. */
+/** Parses `USER:PASSWORD`. Returns undefined if it is malformed. */
 function parseCredentials(text: string): EtcdAuth | undefined {
   const [, username = '', password = ''] = /^([^:]+):([^:]+)$/.exec(text) ?? [];
   if (username === '') return undefined;

@@ -1,13 +1,14 @@
 /**
- * A backup: the state of one running member at one index, in one file.
+ * Writes and reads backups. A backup is one file with the state of a running member at one index.
  *
- * `TOCSINBK`, the version of the format in four bytes, then frames: kind, length and CRC-32 of kind and
- * payload (1, 4 and 4 bytes), payload. The first frame is the head, then one for each page of the state,
- * and the last one has their number and the SHA-256 of every byte before it. Numbers are big-endian.
+ * The file starts with `TOCSINBK` and the format version in four bytes, followed by frames. A frame has its kind (1
+ * byte), its length (4 bytes), the CRC-32 of kind and payload (4 bytes), and the payload. The first frame is the head,
+ * and then comes one frame for each page of the state. The last frame has the number of pages and the SHA-256 of all
+ * bytes before it. Numbers are big-endian.
  *
- * Promise: writing and reading keep one frame in memory at a time. Reading either returns what was
- * written, or throws a {@link BackupDamaged} that names the byte. The magic and the version keep
- * their positions in every later version.
+ * Writing and reading keep only one frame in memory at a time. Reading either returns what was written, or throws a
+ * {@link BackupDamaged} that names the byte offset. The magic and the version keep their positions in every later
+ * format.
  */
 
 import { createHash, type Hash } from 'node:crypto';
@@ -32,18 +33,18 @@ const MAGIC = Buffer.from('TOCSINBK', 'latin1');
 const FORMAT = 1;
 const START_BYTES = MAGIC.length + 4;
 const FRAME_HEAD_BYTES = 9;
-/** One page can have a notification about all alerts of a storm. */
+/** The limit is high because one page can hold a notification about all alerts of a storm. */
 const PAYLOAD_BYTES_MAX = 2 ** 31 - 1;
-/** In msgpack, data of at least so many bytes has this token and a length of four bytes. */
+/** In msgpack, binary data of at least `bytesMin` bytes starts with `token` and a four-byte length. */
 const LONG_DATA = { bytesMin: 0x1_0000, token: 0xc6 };
 
-/** Numbers are forever. */
+/** The kinds of frames. These numbers must never change. */
 const KIND = { head: 1, page: 2, end: 3 } as const;
 
 const wholeNumber = whole(0, Number.MAX_SAFE_INTEGER);
 const headSchema = record({
   clusterId: text(64),
-  /** The entry up to which everything is in here, and its term and time. */
+  /** The index, term and log time of the last entry that the backup includes. */
   index: wholeNumber,
   term: wholeNumber,
   at: time,
@@ -52,7 +53,7 @@ const headSchema = record({
 
 export type BackupHead = TypeOf<typeof headSchema>;
 
-/** The problem of a file, with its position. */
+/** Thrown when a backup cannot be read. The message names the problem and its byte offset. */
 export class BackupDamaged extends Error {
   readonly code = 'backup-damaged';
 }
@@ -62,8 +63,8 @@ export type BackupPart =
   | { readonly kind: 'page'; readonly page: StatePage };
 
 /**
- * The bytes of a backup of the present state: states are immutable, so it may take any time. After an empty part the caller
- * lets other work run.
+ * Yields the bytes of a backup of the view's state. States are immutable, so this may take any amount of time. An empty
+ * part asks the caller to let other work run.
  */
 export function* backupOf({ state, ...view }: View, clusterId: string): Generator<Uint8Array> {
   const { index, term, at } = view;
@@ -104,7 +105,10 @@ export async function* readBackup(source: AsyncIterable<Uint8Array>): AsyncGener
   }
 }
 
-/** The frame of a page in parts, and nothing after each step of the work on a large one. */
+/**
+ * Yields the frame of a page in parts. For a large page it also yields undefined between pieces of work, so that the
+ * caller can pause.
+ */
 function* pageFrame(page: StatePage): Generator<Uint8Array | void> {
   const parts: Uint8Array[] = [];
   for (const part of encodeCanonicalInParts(yield* storedPageInSteps(page, rowsToEncode))) {
@@ -115,7 +119,8 @@ function* pageFrame(page: StatePage): Generator<Uint8Array | void> {
     yield frame(KIND.page, encodeCanonical([page.path, Buffer.concat(parts)]));
     return;
   }
-  // A number of 32 bits takes as many bytes as the token and the length that replace it.
+  // Encode the length as a placeholder. A 32-bit number takes five bytes, exactly like the header of binary data, so
+  // only its token has to be replaced.
   const start = Buffer.from(encodeCanonical([page.path, length]));
   start[start.length - 5] = LONG_DATA.token;
   let sum = sumOf(KIND.page, start);

@@ -1,8 +1,8 @@
 /**
- * Compression of closed segments: Brotli (RFC 7932), on a worker thread.
+ * Compresses closed segments with Brotli (RFC 7932) on a worker thread.
  *
- * Batches of readings are columns that repeat from one to the next. On them Brotli at this quality
- * packs twice as well as deflate at its fastest, and three times as fast.
+ * Batches of readings consist of columns that repeat from one batch to the next. On such data, Brotli at this quality
+ * compresses twice as well as deflate at its fastest level, and is three times as fast.
  */
 
 import { promisify } from 'node:util';
@@ -14,7 +14,7 @@ const decompress = promisify(brotliDecompress);
 
 const QUALITY = 2;
 
-/** 1 MiB: the log packs blocks of that size, and a larger window would only cost memory. */
+/** A window of 1 MiB. The log compresses blocks of that size, so a larger window would only cost memory. */
 const WINDOW_BITS = 20;
 
 export const brotliCompressor: Compressor = {
@@ -27,7 +27,7 @@ export const brotliCompressor: Compressor = {
     return compress(bytes, { params, chunkSize: chunkOf(bytes.length / 2) });
   },
   decompress: (bytes, sizeMax) => {
-    // Node takes no limit of 0, and an empty result is legal.
+    // Node.js rejects a limit of 0, but an empty result is valid.
     return decompress(bytes, {
       maxOutputLength: Math.max(1, sizeMax),
       chunkSize: chunkOf(sizeMax),
@@ -36,12 +36,13 @@ export const brotliCompressor: Compressor = {
 };
 
 /**
- * Space for the whole result and one byte more, which shows that nothing is left. Node's own 16 KiB take a turn of the
- * worker thread and of the event loop each: with them, to unpack a segment takes twice the processor time.
+ * Returns a buffer size for the whole result plus one byte, which shows that no output is left. With the default of 16
+ * KiB, each chunk costs a round trip between the worker thread and the event loop, which doubles the processor time for
+ * unpacking a segment.
  */
 function chunkOf(bytes: number): number {
   return Math.max(CHUNK_BYTES_MIN, Math.floor(bytes) + 1);
 }
 
-/** The least that Node takes. */
+/** The smallest chunk size that Node.js accepts. */
 const CHUNK_BYTES_MIN = 64;

@@ -1,4 +1,4 @@
-/** The checksums of the log, by Node's own zlib and OpenSSL. */
+/** Implements the log's checksums with the zlib and OpenSSL of Node.js. */
 
 import { createHash, hash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
@@ -9,7 +9,8 @@ export const nodeDigest: Digest = { crc32, sha256 };
 function sha256(...parts: readonly Uint8Array[]): Uint8Array {
   const [only] = parts;
   if (parts.length === 1 && only !== undefined) {
-    // One call in place of three, and text in place of a Buffer: a third of the time for an entry.
+    // One call instead of three, with a hex string instead of a Buffer as its result, takes a third of the time for a
+    // typical entry.
     return Buffer.from(hash('sha256', only, 'hex'), 'hex');
   }
   const whole = createHash('sha256');

@@ -1,57 +1,52 @@
 /**
- * File modes of the data directory: only its owner may read it.
+ * Fixes the file modes of an existing data directory, so that only its owner can read it.
  *
- * New files are private by {@link PRIVATE_UMASK}, which also holds for the files that LevelDB makes.
- * This module handles an existing data directory: of an earlier build, restored from a copy, or
- * created by an installer. A set-group-ID directory is shared with its group on purpose, as Kubernetes does
- * for `fsGroup` at every mount: that group keeps its permissions.
+ * New files, including LevelDB's, are private because of {@link PRIVATE_UMASK}. This module handles a directory that an
+ * earlier build or an installer created, or that was restored from a copy. A set-group-ID directory is shared with its
+ * group on purpose, as Kubernetes does for `fsGroup` at every mount, so that group keeps its permissions.
  *
- * Promise: only files of a node are touched, only permissions of the group and of others are
- * removed, and no link is followed, because in a directory that others could write to a link may
- * lead anywhere.
+ * Only a node's own files are touched, and only permissions of the group and of other users are removed. Links are
+ * never followed, because in a directory that other users could write to, a link may lead anywhere.
  */
 
 import { constants, type Stats } from 'node:fs';
 import { lstat, open, opendir, stat } from 'node:fs/promises';
 import path from 'node:path';
 
-/** For the whole process: files 0600, directories 0700, for every umask of the shell. */
+/** The umask for the whole process. Files get 0600 and directories 0700, whatever the umask of the shell. */
 export const PRIVATE_UMASK = 0o077;
 
-/** Paths that one report names. */
+/** The most paths that one report names. */
 const NAMED_MAX = 10;
 const OTHERS = 0o077;
 const OUTSIDE_GROUP = 0o007;
 const SET_GROUP_ID = 0o2000;
 
-/** What a node, or a tool for it, puts into a data directory. */
+/** Matches the names that a node or its tools create in a data directory. */
 const OWN =
   /^(?:(?:node\.json|backup\.key)(?:\.new)?|lock|log|merged|acknowledged|snapshots(?:\.damaged-\d+)?)$/;
-/** What a file system puts into its root. */
+/** Matches the names that a file system creates in its root. */
 const OF_SYSTEM = /^lost\+found$/;
 
 export interface Narrowed {
-  /** How many files and directories others could read or change until now. */
+  /** How many files and directories were accessible to other users and have now been fixed. */
   readonly count: number;
-  /**
-   * Some that others still can, because they are links, or because this user may not change them.
-   */
+  /** Some paths that other users can still access, because they are links or this user may not change them. */
   readonly left: readonly string[];
 }
 
 /**
- * Removes the permissions of all users except the owner from a data directory. The directory itself
- * keeps its mode when it has other files than those of a node, such as a home directory. Rejects
- * when the directory cannot be listed.
+ * Removes the permissions of all users except the owner from a data directory. The directory itself keeps its mode if
+ * it also holds unrelated files, as a home directory does. Rejects if the directory cannot be listed.
  */
 export async function makePrivate(dataDirectory: string): Promise<Narrowed> {
   const group = await sharedGroupOf(dataDirectory);
   const report: Report = { count: 0, left: [], group };
   const names = await namesIn(dataDirectory);
   const own = names.filter((name) => OWN.test(name));
-  // From the top down, so that other users can no longer insert links below.
+  // Work from the top down, so that other users can no longer insert links further down.
   if (names.every((name) => OWN.test(name) || OF_SYSTEM.test(name))) {
-    // The root of a volume is open to all and belongs to root, which reveals no content.
+    // Do not report the root of a shared volume. It belongs to root and is open to all, which reveals no content.
     const ofRoot = group === null ? report : { count: 0, left: [], group };
     await narrow(dataDirectory, ofRoot, constants.O_DIRECTORY);
   }
@@ -59,13 +54,13 @@ export async function makePrivate(dataDirectory: string): Promise<Narrowed> {
   return { count: report.count, left: report.left };
 }
 
-/** The group of a set-group-ID directory; null for any other. */
+/** Returns the group id of a set-group-ID directory, or null for any other directory. */
 export async function sharedGroupOf(directory: string): Promise<number | null> {
   const found = await stat(directory).catch(() => null);
   return found !== null && (found.mode & SET_GROUP_ID) !== 0 ? found.gid : null;
 }
 
-/** The permissions of a file that must be removed. */
+/** Returns the permission bits that must be removed from a file. */
 function excessOf({ gid, mode }: Stats, { group }: Report): number {
   return mode & (gid === group ? OUTSIDE_GROUP : OTHERS);
 }
@@ -76,7 +71,7 @@ interface Report {
   readonly group: number | null;
 }
 
-/** A path and what is below it. Files that are removed meanwhile are ignored. */
+/** Fixes the modes of a path and everything below it. Files that are removed meanwhile are ignored. */
 async function narrowAll(place: string, report: Report): Promise<void> {
   const found = await lstat(place).catch(() => null);
   if (found === null) return;
@@ -93,15 +88,15 @@ async function narrowAll(place: string, report: Report): Promise<void> {
 }
 
 /**
- * The target of a link is not changed: its modes are the responsibility of the user who made the
- * link.
+ * Reports a link whose target other users can access. The target is not changed, because its mode is up to the user who
+ * made the link.
  */
 async function noteLink(place: string, { left }: Report): Promise<void> {
   const target = await stat(place).catch(() => null);
   if (target !== null && (target.mode & OTHERS) !== 0 && left.length < NAMED_MAX) left.push(place);
 }
 
-/** Through the file handle, so that it is the file that was checked. */
+/** Fixes the mode of one file. It works through a file handle, so that the file it changes is the file it checked. */
 async function narrow(place: string, report: Report, flag: number): Promise<void> {
   try {
     const handle = await open(place, constants.O_RDONLY | constants.O_NONBLOCK | flag);
@@ -112,7 +107,7 @@ async function narrow(place: string, report: Report, flag: number): Promise<void
       await handle.chmod(
         found.mode & ~excess & (report.group === null ? 0o700 : SET_GROUP_ID | 0o770),
       );
-      // Some file systems have no modes, and report no error.
+      // Check the result, because some file systems have no modes and report no error.
       if (excessOf(await handle.stat(), report) !== 0)
         throw new Error('the file mode did not change');
       report.count++;

@@ -1,9 +1,9 @@
 /**
- * The Disk port on a real directory.
+ * Implements the port `Disk` on a real directory.
  *
- * Promise: a write is complete or rejected; `sync` is fdatasync; directories are 0700 and files
- * 0600, because a log contains all notifications. Errors pass through as
- * the system gave them. It does not lock the directory: see src/io/snapshots/leveldb/lock.ts.
+ * A write either completes or rejects, and `sync` is fdatasync. Directories get mode 0700 and files 0600, because a log
+ * contains all notifications. System errors pass through unchanged. The directory is locked elsewhere, in
+ * src/io/snapshots/leveldb/lock.ts.
  */
 
 import { constants } from 'node:fs';
@@ -11,7 +11,7 @@ import { mkdir, open, readdir, rename, rm, type FileHandle } from 'node:fs/promi
 import path from 'node:path';
 import type { Disk, DiskFile, ReadableDisk, ReadableFile } from '../../log/disk.ts';
 
-/** Creates the directory durably when it is missing. */
+/** Opens a directory as a disk, and creates it durably if it is missing. */
 export async function createRealDisk(options: { readonly directory: string }): Promise<Disk> {
   const directory = path.resolve(options.directory);
   await makeDirectory(directory);
@@ -26,7 +26,7 @@ export async function createRealDisk(options: { readonly directory: string }): P
   };
 }
 
-/** A directory that may belong to a running daemon; every file is opened for reading only. */
+/** Opens a directory read-only. It may belong to a running daemon. */
 export function createReadOnlyDisk(options: { readonly directory: string }): ReadableDisk {
   const directory = path.resolve(options.directory);
   return {
@@ -78,7 +78,7 @@ class RealFile implements DiskFile {
 
   async write(offset: number, bytes: Uint8Array): Promise<void> {
     let written = 0;
-    // A full disk may accept a part and report the error only with the next write.
+    // Loop, because a full disk may accept part of the bytes and report the error only on the next write.
     while (written < bytes.length) {
       const rest = bytes.length - written;
       const { bytesWritten } = await this.#handle.write(bytes, written, rest, offset + written);
@@ -102,7 +102,7 @@ class RealFile implements DiskFile {
 async function makeDirectory(directory: string): Promise<void> {
   const first = await mkdir(directory, { recursive: true, mode: DIRECTORY_MODE });
   if (first === undefined) return;
-  // A new directory is on disk only when the one that holds it is.
+  // A new directory is durable only once its parent has been synced.
   for (let made = directory; made.length >= first.length; made = path.dirname(made)) {
     await syncDirectory(path.dirname(made));
   }

@@ -1,4 +1,4 @@
-/** Addresses as users write them, `HOST:PORT`, and as sockets report them. */
+/** Parses and formats addresses, both as users write them (`HOST:PORT`) and as sockets report them. */
 
 import { isIPv4, isIPv6, type AddressInfo } from 'node:net';
 
@@ -7,7 +7,7 @@ export interface HostPort {
   readonly port: number;
 }
 
-/** Null for an invalid address. An IPv6 host is in brackets. */
+/** Parses `HOST:PORT`, with an IPv6 host in brackets. Returns null for an invalid address. */
 export function parseAddress(text: string): HostPort | null {
   const [, bracketed, plain, digits] = /^(?:\[(.+)\]|([\w.-]+)):(\d{1,5})$/.exec(text) ?? [];
   if (bracketed !== undefined && !isIPv6(bracketed)) return null;
@@ -25,9 +25,9 @@ export function boundAddress({ address, port }: AddressInfo): string {
 }
 
 /**
- * The address of a node that reports that it listens at `stated` and connects from `remoteHost`. A
- * node that listens on all its addresses does not know which of them others can reach, so this uses
- * the one that it connected from.
+ * Returns the address of a node that says it listens at `stated` and connects from `remoteHost`. A node that listens on
+ * a wildcard address does not know which of its addresses other nodes can reach, so the host that it connected from is
+ * used.
  */
 export function reachableAt(stated: string, remoteHost: string): string {
   const address = parseAddress(stated);
@@ -39,14 +39,14 @@ function isUnspecified(host: string): boolean {
   return /^[0.]+$/.test(host) || /^[0:]+$/.test(host);
 }
 
-/** Whether only this machine can reach the address. This function does not resolve names. */
+/** Whether only this machine can reach `host`. Names are not resolved. */
 export function isLoopback(host: string): boolean {
   if (isIPv4(host)) return host.startsWith('127.');
   if (isIPv6(host)) return /^(?:::1|(?:0{1,4}:){7}0{0,3}1|::ffff:127\.[\d.]+)$/i.test(host);
   return /^localhost\.?$/i.test(host);
 }
 
-/** A host as a socket gives it; this removes the prefix of IPv4 addresses on IPv6 sockets. */
+/** Returns the remote host of a socket, without the prefix that IPv4 addresses get on IPv6 sockets. */
 export function remoteHostOf(remoteAddress: string | undefined): string {
   return (remoteAddress ?? '').replace(/^::ffff:(?=\d+\.)/, '');
 }

@@ -1,42 +1,44 @@
 /**
- * Decides which nodes may connect to this one, by their hello.
- *
- * Promise: pure; each refusal is a sentence that both sides can use, and states what to do.
+ * Decides from a peer's hello whether the peer may connect to this node. All functions are pure. Each refusal is worded
+ * so that both sides can log it, and says what to do.
  */
 
 import { epochOf } from '../../log/epoch.ts';
 import type { PeerHello } from './hello.ts';
 
-/** The node that checks the hello. */
+/** The local node, which checks the hello. */
 export interface Host {
   readonly clusterId: string;
   readonly nodeId: string;
   readonly name: string;
-  /** The address at which it claims to listen. */
+  /** The address that the local node advertises. */
   readonly address: string;
 }
 
-/** The earlier connections of the member that sends the hello. */
+/** What the local node knows from the peer's earlier connections. */
 export interface Seen {
-  /** The highest incarnation; -1 for none. */
+  /** The peer's highest incarnation so far, or -1 if it has never connected. */
   readonly incarnation: number;
   /**
-   * The nonce of the process with this incarnation, connected or not: two starts never have the
-   * same number.
+   * The nonce of the process that had this incarnation, whether or not it is still connected. Two processes must never
+   * share an incarnation.
    */
   readonly nonce: string | null;
-  /** The host received data from it within the last seconds. */
+  /** Whether the local node has received data from that process in the last few seconds. */
   readonly isAlive: boolean;
 }
 
-/** No node starts this often without being seen: with one start a second this takes twelve days. */
+/** The most starts that a node can plausibly make without being seen. At one start a second, that takes twelve days. */
 const UNSEEN_STARTS_MAX = 1_048_576;
-/** Starts are counted from the milliseconds of the epoch at which the node was made: the year 2248. */
+/**
+ * The highest plausible incarnation of an unknown node. Incarnations start at the node's creation time in epoch
+ * milliseconds, and this is in the year 2248.
+ */
 const FIRST_START_MAX = 0x800_0000_0000;
 
 /**
- * Why the sender of `hello` is refused, or null. `isProven`: TLS or a secret proves that it belongs
- * to the cluster. Without either, the host accepts its start number only within limits, so that a
+ * Returns why the peer that sent `hello` is refused, or null if it may connect. `isProven` means that TLS or a secret
+ * proves that the peer belongs to the cluster. Without proof, its incarnation is accepted only within limits, so that a
  * forged hello cannot lock out the real member.
  */
 export function refusalOf(
@@ -72,8 +74,8 @@ export function refusalOf(
 }
 
 /**
- * Whether a later start of the node was seen than that of `hello`, or another process of the same start:
- * its data directory is a copy, or was put back from one.
+ * Whether a later incarnation of the peer was seen, or another process with the same incarnation. Its data directory is
+ * then a copy, or was restored from a copy.
  */
 export function isOutdated({ incarnation, nonce }: PeerHello, seen: Seen): boolean {
   const isOther = seen.nonce !== null && seen.nonce !== nonce;

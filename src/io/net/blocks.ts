@@ -1,12 +1,10 @@
 /**
- * Blocks: the units in which members exchange bytes. A header of 16 bytes (a tag of 8, the
- * length and the CRC-32 of what follows, both unsigned and with the high byte first), then the
- * payload. With a secret, frames have a message authentication code instead of tag and
- * checksum.
+ * Frames the byte stream between members into blocks, without interpreting them. A block has a 16-byte header followed
+ * by the payload. The header holds an 8-byte tag, and the payload's length and CRC-32 as unsigned big-endian numbers.
+ * With a cluster secret, frames have a message authentication code instead of the tag and the checksum.
  *
- * Promise: a block is delivered complete and intact, or not at all, for every split of the stream
- * into chunks; a length is checked before memory is allocated for it. This module does not
- * interpret blocks.
+ * A block is delivered complete and intact or not at all, however the stream is split into chunks. A length is checked
+ * before memory is allocated for it.
  */
 
 import { crc32 } from 'node:zlib';
@@ -33,7 +31,9 @@ export interface Seals {
   readonly opener: Opener;
 }
 
-/** Protects only against accidental damage: all frames have one tag, and a checksum each. */
+/**
+ * Returns seals that protect only against accidental damage. All frames have the same `tag`, and each has a checksum.
+ */
 export function plainSeals(tag: Uint8Array): Seals {
   return {
     sealer: { headerOf: (payload) => headerOf(tag, payload) },
@@ -45,7 +45,7 @@ export function hasChecksum(header: Uint8Array, payload: Uint8Array): boolean {
   return crc32(payload) === Buffer.from(header.buffer, header.byteOffset).readUInt32BE(AT.crc);
 }
 
-/** The header for `payload`. */
+/** Returns the header for `payload`. */
 export function headerOf(tag: Uint8Array, payload: Uint8Array): Uint8Array {
   const header = Buffer.alloc(HEADER_BYTES);
   header.set(tag);
@@ -54,15 +54,15 @@ export function headerOf(tag: Uint8Array, payload: Uint8Array): Uint8Array {
   return header;
 }
 
-/** A block in one piece, for payloads that are small. */
+/** Returns header and payload as one buffer. Use it only for small payloads, because it copies them. */
 export function blockOf(tag: Uint8Array, payload: Uint8Array): Uint8Array {
   return Buffer.concat([headerOf(tag, payload), payload]);
 }
 
-/** The blocks that are accepted next, and their consumer. */
+/** Says which blocks the reader accepts next, and consumes them. */
 export interface Expected extends Opener {
   readonly sizeBytesMax: number;
-  /** The consumer owns `payload`. */
+  /** Consumes a payload, whose bytes now belong to the consumer. */
   take(payload: Uint8Array): void;
 }
 
@@ -71,10 +71,7 @@ export type BlockProblem =
   | { readonly kind: 'size'; readonly sizeBytes: number; readonly sizeBytesMax: number }
   | { readonly kind: 'checksum' };
 
-/**
- * Reassembles blocks. After a problem it stops reading, because the start of the next block is
- * unknown.
- */
+/** Reassembles blocks from chunks. After an error it stops reading, because the start of the next block is unknown. */
 export class BlockReader {
   #expected: Expected;
   readonly #header = Buffer.alloc(HEADER_BYTES);
@@ -87,7 +84,7 @@ export class BlockReader {
     this.#expected = expected;
   }
 
-  /** Also between two blocks of the same chunk. */
+  /** Changes what is expected. This takes effect even between two blocks of the same chunk. */
   expect(expected: Expected): void {
     this.#expected = expected;
   }
@@ -98,7 +95,7 @@ export class BlockReader {
     this.#payload = null;
   }
 
-  /** Processes received bytes; delivers each complete block. */
+  /** Processes received bytes, and delivers each complete block. Returns the first problem, or null. */
   read(chunk: Uint8Array): BlockProblem | null {
     let rest = chunk;
     while (rest.length > 0 && !this.#stopped) {
@@ -127,7 +124,7 @@ export class BlockReader {
     return bytes.subarray(part.length);
   }
 
-  /** Continues when a header or a payload is complete; an empty payload is complete at once. */
+  /** Handles a header or payload that has just become complete. An empty payload is complete immediately. */
   #advance(): BlockProblem | null {
     if (this.#payload === null && this.#headerBytes === HEADER_BYTES) {
       const problem = this.#headerProblem();

@@ -1,10 +1,10 @@
 /**
- * `--web-config`: reads the file and the files that it names, and applies changes to the HTTP
- * server.
+ * Implements `--web-config`: reads the file and the files that it names, and applies changes to the HTTP server.
  *
- * Promise: an invalid file changes nothing and is reported with the location; a file that is still
- * being written is not used, and a change during a reload causes another one; only a restart, and no
- * change of files, can remove the protection.
+ * Guarantees:
+ * - An invalid file changes nothing, and is reported with the position of the problem.
+ * - A file that is still being written is not used, and a change during a reload causes another reload.
+ * - Removing TLS or authentication requires a restart. A change of the files cannot do it.
  */
 
 import { constants, createHash } from 'node:crypto';
@@ -20,7 +20,7 @@ import { warnOfReaders } from '../cluster/secret-file.ts';
 import { fileStamp } from './auto-reload.ts';
 
 const FLAG = '--web-config';
-/** A change is applied once the files were the same at two successive checks. */
+/** How often the files are polled. A change is applied once they were the same at two consecutive polls. */
 const LOOK_EVERY_MS = 1_000;
 /** Shorter tokens can be guessed. */
 const TOKEN_CHARACTERS_MIN = 16;
@@ -30,7 +30,7 @@ type Read =
       readonly ok: true;
       readonly settings: WebSettings;
       readonly files: readonly string[];
-      /** The stamps of the files from before each was read. */
+      /** The stamps of the files, each taken before its file was read. */
       readonly stamp: string;
       /** The files that only their owner should be able to read. */
       readonly secretFiles: readonly string[];
@@ -47,9 +47,9 @@ export class WebAccess {
   readonly #modules: WebAccessModules;
   #settings: WebSettings;
   #files: readonly string[];
-  /** The stamp of the files that the last reload has read, whether it applied them or not. */
+  /** The stamp of the files that the last reload read, whether or not it applied them. */
   #tried: string;
-  /** Reloads run one after the other, so that the last one to end has read the newest files. */
+  /** Reloads run one after another, so that the reload that finishes last has read the newest files. */
   #lastReload: Promise<unknown> = Promise.resolve();
   #secretFiles: readonly string[];
   #use: (settings: WebSettings) => void = () => undefined;
@@ -70,7 +70,7 @@ export class WebAccess {
     this.#modules = modules;
   }
 
-  /** Rejects with a {@link StartupError} that has every problem of the file. */
+  /** Reads the file. Rejects with a {@link StartupError} that lists all its problems. */
   static async open(file: string, modules: WebAccessModules): Promise<WebAccess> {
     const read = await readWebSettings(file);
     if (!read.ok) throw new StartupError(read.message);
@@ -83,12 +83,12 @@ export class WebAccess {
     return this.#settings;
   }
 
-  /** Null once a later one has succeeded. */
+  /** The latest failed reload, or null if a later reload has succeeded. */
   get failedReload(): FailedReload | null {
     return this.#failedReload;
   }
 
-  /** Calls `use` with the settings, and again after each change. */
+  /** Starts polling the files, and calls `use` with the new settings after each change. */
   async follow(use: (settings: WebSettings) => void): Promise<void> {
     this.#use = use;
     this.#lookLater(await this.#stamp());
@@ -135,7 +135,7 @@ export class WebAccess {
     return warnOfReaders(what, this.#secretFiles, this.#modules.logger);
   }
 
-  /** The protections that a change would remove; null for none. */
+  /** Returns an error message if `next` would remove a protection, otherwise null. */
   #weakness(next: WebSettings): string | null {
     const lost = [
       ...(this.#settings.tls !== null && next.tls === null ? ['TLS'] : []),
@@ -188,7 +188,7 @@ async function readWebSettings(file: string): Promise<Read> {
 class SourceFiles {
   readonly names: string[] = [];
   readonly stamps: string[] = [];
-  /** Those of them that hold keys and tokens. */
+  /** The files in `names` that hold keys or tokens. */
   readonly secrets: string[] = [];
   readonly problems: string[] = [];
 
@@ -279,12 +279,12 @@ async function digestOf(source: WebSource, files: SourceFiles): Promise<string |
   return createHash('sha256').update(token).digest('hex');
 }
 
-/** Whether every client needs a certificate of the client CA. */
+/** Whether every client must present a certificate signed by the client CA. */
 function asksCertificate({ tls }: WebSettings): boolean {
   return tls?.clientAuth === 'RequireAndVerifyClientCert';
 }
 
-/** Warnings about a port that other machines can reach; empty if there are none. */
+/** Returns warnings if other machines can reach the HTTP port without proper protection. */
 export function exposure(host: string, settings: WebSettings | null): string[] {
   if (/^(?:127\.|::1$|\[::1\]$|::ffff:127\.|localhost$)/.test(host)) return [];
   if (settings === null) {

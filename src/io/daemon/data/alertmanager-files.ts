@@ -1,9 +1,8 @@
 /**
- * Reads what Alertmanager stores in its `--storage.path`: the files `silences` and `nflog`, which are
- * length-delimited protocol buffers (`silence/silencepb` and `nflog/nflogpb` of prometheus/alertmanager).
+ * Reads the files `silences` and `nflog` that Alertmanager stores in its `--storage.path`. They hold length-delimited
+ * protocol buffers (`silence/silencepb` and `nflog/nflogpb` of prometheus/alertmanager).
  *
- * Promise: either every record is read, or the file is refused with the location of the first
- * unreadable one.
+ * Either every record is read, or the file is refused with the position of the first unreadable record.
  */
 
 import { readFile } from 'node:fs/promises';
@@ -15,7 +14,7 @@ const timestamp = {
   fields: { seconds: { type: 'int64', id: 1 }, nanos: { type: 'int32', id: 2 } },
 };
 
-/** Only the fields that are used; a reader skips the others. */
+/** The schema has only the fields that Tocsin uses. The decoder skips the other fields. */
 const root = protobuf.Root.fromJSON({
   nested: {
     Timestamp: timestamp,
@@ -98,7 +97,7 @@ interface StoredEntry {
   readonly resolvedAlerts: readonly string[];
 }
 
-/** The types of matchers by their number. */
+/** The matcher types, indexed by their number in the file. */
 const OPERATORS = [
   { isEqual: true, isRegex: false },
   { isEqual: true, isRegex: true },
@@ -107,8 +106,8 @@ const OPERATORS = [
 ] as const;
 
 /**
- * The content of Alertmanager's `--storage.path`; null if both files are missing. Rejects with a
- * sentence.
+ * Reads Alertmanager's `--storage.path`. Returns null if both files are missing. Rejects with a message for the
+ * operator.
  */
 export async function readStorage(folder: string): Promise<ImportRequest | null> {
   const [silences, log] = await Promise.all([read(folder, 'silences'), read(folder, 'nflog')]);
@@ -137,8 +136,8 @@ function parsed<Content>(folder: string, name: string, parse: () => Content): Co
 }
 
 /**
- * The silences of the file. One with several sets of matchers, of which any one silences, becomes one
- * silence for each set. Throws an `Error` with the location.
+ * Returns the silences in the file. A silence with several alternative sets of matchers becomes one silence per set.
+ * Throws an `Error` that names the position of a bad record.
  */
 function readSilences(bytes: Uint8Array): readonly ImportedSilence[] {
   return recordsOf<{ readonly silence: StoredSilence | null }>('MeshSilence', bytes).flatMap(
@@ -147,7 +146,7 @@ function readSilences(bytes: Uint8Array): readonly ImportedSilence[] {
       const { comment, createdBy, endsAt, id, matcherSets, matchers, startsAt } = silence;
       const sets = matcherSets.length > 0 ? matcherSets.map((set) => set.matchers) : [matchers];
       return sets.map((set, index) => ({
-        // The first one keeps the id, since links in messages name it.
+        // The first silence keeps the original id, because links in sent messages refer to it.
         id: index === 0 ? id : `${id.slice(0, 32)}-${index + 1}`,
         matchers: set.map(({ name, pattern, type }) => ({
           name,
@@ -167,7 +166,10 @@ function readSilences(bytes: Uint8Array): readonly ImportedSilence[] {
   );
 }
 
-/** The newest notification of each group and integration. Throws an `Error` with the location. */
+/**
+ * Returns the latest notification for each group and integration. Throws an `Error` that names the position of a bad
+ * record.
+ */
 function readNotificationLog(bytes: Uint8Array): readonly ImportedNotification[] {
   const records = recordsOf<{
     readonly entry: StoredEntry | null;
@@ -218,7 +220,7 @@ function msOf(time: StoredTime | null): number {
   return time === null ? 0 : Number(time.seconds) * 1_000 + Math.floor(time.nanos / 1e6);
 }
 
-/** 16 hexadecimal digits. */
+/** Formats a decimal 64-bit hash as 16 hexadecimal digits. */
 function hashText(hash: string): string {
   return BigInt(hash).toString(16).padStart(16, '0');
 }

@@ -1,4 +1,7 @@
-/** Writes the key that a request for a backup must have, new at each start, for the owner of the data alone. */
+/**
+ * Writes the key that a backup request must present. The key is new at each start, and only the owner of the data
+ * directory can read it.
+ */
 
 import { randomBytes } from 'node:crypto';
 import { open, rename } from 'node:fs/promises';
@@ -6,11 +9,11 @@ import path from 'node:path';
 import { BACKUP_KEY_FILE } from '../../api/backup-key.ts';
 import type { BackupKey } from '../../http/modules.ts';
 
-/** Rejects with the error of the disk. */
+/** Rejects with the file system's error if the key cannot be written. */
 export async function writeBackupKey(dataDirectory: string): Promise<BackupKey> {
   const file = path.resolve(dataDirectory, BACKUP_KEY_FILE);
   const value = randomBytes(32).toString('hex');
-  // A new file has the right mode, whatever mode an older file of the same name has.
+  // Write a new file and rename it, so that it has the right mode whatever the mode of an older key file.
   const next = await open(`${file}.new`, 'w', 0o600);
   try {
     await next.writeFile(`${value}\n`);

@@ -1,8 +1,8 @@
 /**
- * Damage that a daemon heals by starting again in the same process: damage that shows while the node runs, and the loss of
- * its vote.
+ * Heals damaged data by restarting the daemon within the same process. This covers damage that is found while the node
+ * runs, and the loss of the node's vote record.
  *
- * Promise: damaged data is moved aside and never deleted. A node without other members never gives up its data.
+ * Damaged data is moved aside and never deleted. A node without other members never gives up its data.
  */
 
 import { mkdir, rename } from 'node:fs/promises';
@@ -14,13 +14,16 @@ import type { DaemonOptions, Remedy } from '../options.ts';
 import { MustRejoin } from '../process/startup-error.ts';
 import { NodeFile, type NodeFilePaths } from './node-file.ts';
 
-/** A disk that damages data again and again needs a person. */
+/** The most restarts for healing in one process. A disk that keeps damaging data needs an operator. */
 const HEALING_STARTS_MAX = 3;
 
-/** How LevelDB reports a file that is overwritten, cut short or missing. A full or failing disk has other words. */
+/**
+ * Matches LevelDB's errors for a file that is overwritten, truncated or missing. A full or failing disk gives other
+ * messages.
+ */
 const LEVEL_DAMAGE = /Corruption: |\.ldb: (?:No such file|Invalid argument)/;
 
-/** The options of a start that heals this error; null if the process has to end. */
+/** Returns the options for a restart that heals `error`, or null if the process has to exit. */
 export function optionsToHeal(
   error: unknown,
   options: DaemonOptions,
@@ -43,7 +46,10 @@ function remedyFor(error: Error, options: DaemonOptions): Remedy | null {
   return isFolderGone || LEVEL_DAMAGE.test(error.message) ? 'rebuild-snapshots' : null;
 }
 
-/** Such a node would create an empty cluster, or wait for members that are gone. */
+/**
+ * Whether the flags say that this node runs alone. If such a node gave up its data, it would create an empty cluster or
+ * wait for members that are gone.
+ */
 function isMeantToBeAlone({
   bootstrapExpect,
   join,

@@ -1,11 +1,12 @@
 /**
- * `node.json` in the data directory: the identity of this node, outside of its log.
+ * Manages `node.json` in the data directory, which holds the identity of this node outside its log.
  *
- * Promise: a change is on disk when the promise resolves, completely or not at all. The file is
- * written twice, and the copy with more starts counts: with a file from an older copy the node
- * would reuse request numbers, and the cluster would treat new requests as old ones. The file has
- * only what the log cannot have: a node has an id before it belongs to a cluster, and when the log
- * is damaged, the file says whether other members can restore it.
+ * The file has only what the log cannot hold. A node needs an id before it belongs to a cluster, and if the log is
+ * damaged, the file says whether other members can restore it.
+ *
+ * A change is atomic, and is on disk when its promise resolves. The file is stored twice, and the copy with the higher
+ * start count wins. With a file restored from an older backup, the node would reuse request numbers, and the cluster
+ * would treat new requests as already applied.
  */
 
 import { open, readFile, rename } from 'node:fs/promises';
@@ -22,35 +23,30 @@ const round = z.object({ number: z.int().nonnegative(), by: z.string().max(100) 
 const schema = z.object({
   format: z.literal(1),
   nodeId: z.string().min(1).max(100),
-  /** The cluster of its log; null until there is one. */
+  /** The id of the cluster that the log belongs to. Null until there is a log. */
   clusterId: z.string().min(1).max(64).nullable(),
-  /** The number of the present start, or of the last one: it only ever rises. */
+  /** The number of the current or latest start. It only increases. */
   starts: z.int().positive(),
-  /** Whether this node creates the cluster itself. */
+  /** Whether this node creates the cluster, as opposed to joining it. */
   founds: z.boolean(),
-  /**
-   * Whether the cluster that it created still has to import the storage of Alertmanager; absent for
-   * no.
-   */
+  /** Whether the cluster that this node created still has to import Alertmanager's storage. Absent means false. */
   takesOver: z.boolean().optional(),
-  /** The other members with their last addresses; empty for an unknown address. */
+  /** The other members with their last known addresses. An unknown address is empty. */
   others: z.array(z.object({ nodeId: z.string().min(1), address: z.string() })),
-  /** The highest reducer version of its release, and the time of the first start with it. */
+  /** The highest reducer version of the running release, and when the node first started with that version. */
   release: z.object({ reducersMax: z.int(), since: z.number() }).optional(),
-  /** Whether --standalone has taken effect and has been on the command line since. */
+  /** Whether --standalone has taken effect and has been on the command line ever since. */
   isStandalone: z.boolean(),
-  /**
-   * Its vote on which node creates the cluster: see `node/peer-list/bootstrap.ts`; absent without one.
-   */
+  /** This node's vote on which node creates the cluster, if it has voted. See `node/peer-list/bootstrap.ts`. */
   bootstrap: z
     .object({
       promised: round,
       accepted: z.object({ round, creator: z.string().min(1).max(100) }).nullable(),
     })
     .optional(),
-  /** The last list of peers that named other nodes: see `node/peer-list/order.ts`. */
+  /** The latest peer list that named other nodes. See `node/peer-list/forced-recovery.ts`. */
   wantedList: z.array(z.string()).optional(),
-  /** The last recovery that it began: from which cluster, when, why, and whether the audit has it. */
+  /** The latest recovery that this node began: from which cluster, when, why, and whether it is in the audit yet. */
   recovery: z
     .object({ from: z.string(), at: z.number(), reason: z.string(), isRecorded: z.boolean() })
     .optional(),
@@ -61,7 +57,7 @@ export type NodeFacts = Omit<z.infer<typeof schema>, 'format'>;
 export interface NodeFilePaths {
   /** The data directory. */
   readonly directory: string;
-  /** The folder of the copy. */
+  /** The folder that holds the second copy. */
   readonly copies: string;
 }
 
@@ -76,7 +72,7 @@ class InvalidNodeFile extends Error {}
 
 export class NodeFile {
   readonly #places: NodeFilePaths;
-  /** The problem of the file when only the copy was valid; null if there was none. */
+  /** What was wrong with the main file if it had to be replaced, otherwise null. */
   readonly problem: string | null;
   #facts: NodeFacts;
   #writing: Promise<void> = Promise.resolve();
@@ -88,8 +84,8 @@ export class NodeFile {
   }
 
   /**
-   * Reads the file, or creates it from `fresh`; counts this start. `owner` is what the log says, if there is a log. Rejects
-   * with a sentence.
+   * Reads the file, or creates it from `fresh`, and counts this start. `owner` is the identity stored in the log, if
+   * there is a log. Rejects with a message for the operator.
    */
   static async open(
     places: NodeFilePaths,
@@ -107,7 +103,7 @@ export class NodeFile {
     return file;
   }
 
-  /** Rewrites the file for a new node, which joins the same other members. */
+  /** Rewrites the file for a new node id. The new node joins the same other members. */
   static async replace(places: NodeFilePaths, nodeId: string): Promise<void> {
     const { others = [], starts = 1 } = (await readBoth(places, null))?.facts ?? {};
     await write(places.directory, { ...BLANK, nodeId, others, starts });
@@ -117,7 +113,7 @@ export class NodeFile {
     return this.#facts;
   }
 
-  /** Durable when it resolves. Changes are written one after the other. */
+  /** Applies `changes`, which are durable when the promise resolves. Changes are written one after another. */
   change(changes: Partial<NodeFacts>): Promise<void> {
     this.#facts = { ...this.#facts, ...changes };
     const { directory, copies } = this.#places;
@@ -135,7 +131,10 @@ export class NodeFile {
   }
 }
 
-/** Null if both are missing. Rejects with a sentence when neither can be read. */
+/**
+ * Reads the file and its copy, and returns the more trustworthy of the two. Returns null if both are missing. Rejects
+ * if neither can be read.
+ */
 async function readBoth(
   { directory, copies }: NodeFilePaths,
   owner: LogIdentity | null,
@@ -153,7 +152,7 @@ async function readBoth(
   }
   const fitsLog = ({ clusterId, nodeId }: NodeFacts): boolean =>
     clusterId === owner?.clusterId && nodeId === owner.nodeId;
-  // A changed character may leave the file valid.
+  // Compare the ids with the log too, because a corrupted character can leave the file valid JSON.
   if (copied?.starts === own.value.starts && fitsLog(copied) && !fitsLog(own.value)) {
     return { facts: copied, problem: `${file} had other ids than its copy and the log` };
   }

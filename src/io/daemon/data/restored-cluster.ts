@@ -1,9 +1,8 @@
 /**
- * Makes a data directory from a backup: that of a cluster of one, which continues from its state.
+ * Creates the data directory of a single-node cluster from a backup.
  *
- * Promise: the directory is complete or unchanged, because it is written next to its place and
- * moved there when it is synced. The cluster has the next epoch, so that members of the old cluster
- * are refused and cannot continue next to it.
+ * The directory is either complete or unchanged, because it is written under a temporary name and renamed once it is
+ * synced. The cluster gets the next epoch, so members of the old cluster are refused and cannot continue beside it.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -29,7 +28,7 @@ export interface RestoredCluster {
   readonly index: number;
 }
 
-/** `directory` must be empty or missing. Throws {@link BackupDamaged}, or what the file system throws. */
+/** `directory` must be empty or missing. Throws {@link BackupDamaged} or an error of the file system. */
 export async function createRestoredCluster(
   directory: string,
   head: BackupHead,
@@ -41,7 +40,7 @@ export async function createRestoredCluster(
   await mkdir(folder, { mode: 0o700 });
   try {
     const founded = await fill(folder, head, pages);
-    // Replaces an empty directory, or uses a free name.
+    // The rename succeeds only if `target` is missing or an empty directory.
     await rename(folder, target);
     await syncFolder(path.dirname(target));
     return founded;
@@ -60,7 +59,7 @@ async function fill(
   const nodeId = randomUUID();
   const clusterId = nextEpoch(head.clusterId);
   const confState = { ...EMPTY_CONFIG, voters: [nodeId] };
-  // The history before the backup has its own hash chain, which cannot be continued here.
+  // Start a new hash chain, because the backup does not contain the old log's chain.
   const chain = nodeDigest.sha256(new TextEncoder().encode(`${clusterId} ${nodeId} ${index}`));
   const store = await openSnapshotStore({ folder: path.join(folder, 'snapshots') });
   if (!store.ok) throw new Error(store.message);

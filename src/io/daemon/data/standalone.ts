@@ -1,10 +1,10 @@
 /**
- * Recovery after a permanent loss of the majority, by `--standalone` or by a list of peers that names
- * only this node: its data becomes that of a cluster of one. docs/runbooks.md has the procedure.
+ * Recovers from the permanent loss of a majority, by turning this node's data into a single-node cluster. The operator
+ * asks for that with `--standalone`, or with a peer list that names only this node. docs/runbooks.md has the procedure.
  *
- * Promise: `--standalone` is refused while the cluster runs; it takes effect once each time that the
- * flag is added to the command line, however often the process restarts, also during the recovery.
- * Each recovery logs what may be missing, and stays in `node.json` for the audit and the metric.
+ * `--standalone` is refused while the cluster is running. It takes effect once each time the flag is added to the
+ * command line, however often the process restarts, even during the recovery. Each recovery logs what may be missing,
+ * and is kept in `node.json` for the audit and the metric.
  */
 
 import { actorOf } from '../../../commands/actor.ts';
@@ -28,7 +28,7 @@ interface RecoveryModules {
 const BY_LIST = 'the list of peers names only this node';
 const RECORD_RETRY_MS = 5_000;
 
-/** Returns the cluster of one, or null when there was nothing to do. */
+/** Implements `--standalone`. Returns the id of the new single-node cluster, or null if there was nothing to do. */
 export async function forceNewCluster(
   storage: Storage,
   joiner: Pick<ClusterJoiner, 'findReachableMember'>,
@@ -43,7 +43,7 @@ export async function forceNewCluster(
   }
   const { isStandalone, others } = file.facts;
   if (storage.isRecovering) {
-    // The process ended in the middle of it: the cluster id in the log is already final.
+    // The process ended in the middle of a recovery. The log already has the new cluster id, so finish the recovery.
     logger.warn('standalone: completed an interrupted recovery', { clusterId });
   } else if (isStandalone) {
     logger.warn('already standalone: remove the --standalone flag', { clusterId });
@@ -62,7 +62,7 @@ export async function forceNewCluster(
   return recover(storage, clusterId, '', { clock, logger });
 }
 
-/** Carries out the order of a list of peers. Returns the cluster of one. */
+/** Performs a recovery that the peer list has forced. Returns the id of the new single-node cluster. */
 export async function recoverByList(
   storage: Storage,
   clusterId: string,
@@ -104,14 +104,14 @@ async function recover(
   return recovered;
 }
 
-/** The last recovery of this node that took effect. */
+/** Returns the latest recovery of this node, if it has taken effect. */
 export function lastRecovery({ clusterId, recovery }: NodeFacts): NodeFacts['recovery'] {
   return recovery && isLaterEpoch(clusterId ?? '', recovery.from) ? recovery : undefined;
 }
 
 /**
- * Adds the last recovery to the audit, as soon as the reducer version has one. No user is
- * authenticated, so the actor is the node. Rejects with the reason of the signal.
+ * Adds the latest recovery to the audit, as soon as the reducer version supports audit records. No user is
+ * authenticated, so the node is the actor. If `signal` aborts, rejects with its reason.
  */
 export async function recordRecovery(
   node: Pick<Node, 'propose' | 'status' | 'view' | 'whenLeading'>,

@@ -1,10 +1,10 @@
 /**
- * Opens the parts of a data directory in this order: the lock, the data that a merge sets aside, the
- * identity of the node, the snapshots, the log.
+ * Opens a data directory, in this order: takes the lock, sets data aside for a pending merge, and opens the snapshots,
+ * the node's identity and the log.
  *
- * Promise: a directory with data never creates a new cluster; inconsistent data is refused with a
- * sentence that names the location and the fix. A damaged snapshot store is replaced with its intact
- * part. If the node cannot start with that, the damaged store is put back as it was.
+ * A directory with data never creates a new cluster. Inconsistent data is refused with a message that names the
+ * location and the fix. A damaged snapshot store is replaced with its intact part. If the node still cannot start, the
+ * damaged store is put back unchanged.
  */
 
 import { existsSync } from 'node:fs';
@@ -41,7 +41,7 @@ import { EXIT, type ExitCode } from '../process/exit.ts';
 import { setAsideToRejoin } from './healing.ts';
 import { NodeFile } from './node-file.ts';
 
-/** Copies of data that must not be lost, outside of the folders that operators restore. */
+/** The folder for second copies of data that must not be lost. It is outside the folders that operators restore. */
 export const WITNESS_FOLDER = 'acknowledged';
 
 export interface StorageModules {
@@ -60,7 +60,7 @@ export interface StorageRefusal {
 
 export type StorageResult = { readonly ok: true; readonly storage: Storage } | StorageRefusal;
 
-/** Opens a data directory, which is made when it is missing. */
+/** Opens a data directory, and creates it if it is missing. */
 export async function openStorage(
   directory: string,
   modules: StorageModules,
@@ -98,7 +98,7 @@ async function openParts(
     witness: timedDisk(await createRealDisk({ directory: witness }), syncTimes),
     digest: nodeDigest,
     compressor: brotliCompressor,
-    // Checking a long log must not block other work of the process.
+    // Verifying a long log must not block the other work of the process.
     yieldToEventLoop: () => new Promise((resolve) => setImmediate(resolve)),
   };
   const folder = path.join(directory, 'snapshots');
@@ -113,15 +113,15 @@ async function openParts(
   const snapshots = opened.store;
   closers.push(() => snapshots.close());
   const identity = (await readLogIdentity(log)) ?? null;
-  // If the file is missing, earlier starts are unknown: a number from the clock is higher than any
-  // that was counted.
+  // If `node.json` is missing, the earlier start count is unknown. The current time in milliseconds is higher than any
+  // earlier count.
   const fresh = { nodeId: identity?.nodeId ?? random.uuid(), starts: clock.now() };
   const file = await NodeFile.open(places, fresh, identity).catch((error: Error) => error);
   if (file instanceof Error) return corrupt(`${file.message} ${START_ANEW}`);
   if (file.problem !== null) logger.warn('node.json recreated', { problem: file.problem });
   const problem = ownerProblem(directory, file, identity);
   if (problem !== null) return corrupt(problem, identity === null && file.facts.others.length > 0);
-  // The log is ahead by one epoch: a process ended during a recovery with --standalone.
+  // If the log is one epoch ahead of `node.json`, the process ended during a recovery with --standalone.
   const known = file.facts.clusterId;
   const isRecovering =
     identity !== null && known !== null && identity.clusterId === nextEpoch(known);
@@ -168,22 +168,21 @@ export class Storage {
     return this.#parts.file;
   }
 
-  /** The cluster of the log in this directory; null without a log. */
+  /** The id of the cluster that the log belongs to, or null if there is no log. */
   get clusterId(): string | null {
     return this.#parts.file.facts.clusterId;
   }
 
-  /** Whether {@link forkAsSingleNode} was begun by a process that ended before it was complete. */
+  /** Whether an earlier process began {@link forkAsSingleNode} and ended before completing it. */
   get isRecovering(): boolean {
     return this.#parts.isRecovering;
   }
 
-  /** The merges of this directory as they were when it was opened, the oldest first. */
+  /** The merges of this directory at the time it was opened, oldest first. */
   get merges(): readonly Merge[] {
     return this.#parts.merges;
   }
 
-  /** The sync times of the log. */
   get syncTimes(): SyncTimes {
     return this.#parts.syncTimes;
   }
@@ -200,14 +199,14 @@ export class Storage {
     const { closers, file } = this.#parts;
     const opened = await this.#open(clusterId, segmentBytesMax);
     if (!opened.ok) return opened;
-    // A function that uses `opened` would keep its state in memory.
+    // The closer must capture only `log`. Capturing `opened` would keep the initial state in memory.
     const { log } = opened.data;
     closers.push(() => log.close());
     await file.change({ clusterId });
     return opened;
   }
 
-  /** Turns the existing log into that of a cluster of one; completes an interrupted conversion. */
+  /** Turns the existing log into the log of a single-node cluster. Also completes an interrupted conversion. */
   async forkAsSingleNode(
     clusterId: string,
   ): Promise<{ readonly ok: true; readonly recovered: ForkedCluster } | StorageRefusal> {
@@ -220,9 +219,12 @@ export class Storage {
     return { ok: true, recovered };
   }
 
-  /** From now on the data belongs to no node: the next open sets it aside, and finds the directory empty. */
+  /**
+   * Records that this node merges into another cluster. The next time the directory is opened, its data is set aside
+   * and the node starts empty.
+   */
   beginMerge(order: MergeOrder): Promise<Merge> {
-    // A change that is still being written would bring the file back after it has moved.
+    // Wait for pending writes of `node.json` on close. A late write would recreate the file after it was moved.
     this.#parts.closers.push(() => this.file.change({}));
     return beginMerge(this.#directory, order);
   }
@@ -265,7 +267,7 @@ function corrupt(message: string, mustRejoin = false): StorageRefusal {
   return { ok: false, exit: EXIT.corrupt, message, mustRejoin };
 }
 
-/** A sentence when the parts of the directory do not belong together. */
+/** Returns an error message if `node.json` and the log do not belong together, otherwise null. */
 function ownerProblem(
   directory: string,
   { facts }: NodeFile,
@@ -286,8 +288,8 @@ function ownerProblem(
 }
 
 /**
- * A later epoch in the log means an interrupted `--standalone`; everything else is a mix of
- * directories.
+ * Returns an error message if `node.json` and the log name different clusters. A later epoch in the log is allowed,
+ * because it means an interrupted `--standalone`.
  */
 function otherCluster(
   directory: string,
@@ -303,7 +305,9 @@ function otherCluster(
   );
 }
 
-/** A log contains all notifications, and the configuration with its secrets. */
+/**
+ * Makes the data directory private, because the log contains all notifications and the configuration with its secrets.
+ */
 async function closeToOthers(directory: string, logger: Logger): Promise<void> {
   const { count, left } = await makePrivate(directory);
   if (count > 0) {
@@ -321,7 +325,10 @@ async function closeToOthers(directory: string, logger: Logger): Promise<void> {
   });
 }
 
-/** Opens the snapshot store. A damaged store is rebuilt first, and `aside` is then the folder with its files. */
+/**
+ * Opens the snapshot store. A damaged store is rebuilt first, and `aside` is then the folder to which its files were
+ * moved.
+ */
 async function openSnapshots(
   folder: string,
   hasFailed: boolean,

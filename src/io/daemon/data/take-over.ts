@@ -1,9 +1,9 @@
 /**
- * Imports the silences and sent notifications that the data directory had before this node: the
- * storage of Alertmanager into a new cluster, and the data that a merge has set aside.
+ * Imports the silences and sent notifications that were in the data directory before this node existed. There are two
+ * sources: Alertmanager's storage, which goes into a new cluster, and the data that a merge has set aside.
  *
- * Promise: each is imported once, so that a silence that is expired later does not return. The files
- * are only read. Records that cannot be read or stored are logged, and do not prevent the start.
+ * Each source is imported once, so a silence that is expired later does not come back. The files are only read. Records
+ * that cannot be read or stored are logged, and do not prevent the start.
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -25,7 +25,7 @@ export function hasToTakeOver({ file, merges }: Storage): boolean {
   return file.facts.takesOver === true || merges.some(({ step }) => step !== 'done');
 }
 
-/** Resolves when all is committed; rejects when `signal` aborts. */
+/** Runs the pending imports, and resolves when they are committed. Rejects if `signal` aborts. */
 export async function takeOver(
   storage: Storage,
   options: TakeOverOptions,

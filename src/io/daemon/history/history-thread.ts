@@ -1,10 +1,10 @@
 /**
- * The node's side of the history thread, which reads the log and the snapshots and is started by
- * the first query.
+ * Manages the history thread from the node's side. The thread reads the log and the snapshots, and is started by the
+ * first query.
  *
- * Promise: one query at a time, a bounded queue, and a time limit for each; a thread that fails or
- * does not stop is terminated, without an effect on the node. It has its own heap, which is freed
- * after a while without queries. Under a memory limit it runs only while the process has memory to spare.
+ * Queries run one at a time, with a bounded queue and a timeout each. A thread that fails or does not stop is
+ * terminated without affecting the node. The thread has its own heap, which is freed after a while without queries.
+ * Under a memory limit, it runs only while the process has memory to spare.
  */
 
 import { Worker } from 'node:worker_threads';
@@ -13,27 +13,27 @@ import type { Clock, Logger } from '../../ports/system.ts';
 import type { FromThread, HistorySettings, Present, ToThread } from './protocol.ts';
 
 export const HISTORY_LIMITS = {
-  /** The most queries that may wait, and their time limit. */
+  /** The most queries that may wait, and how long each may wait. */
   waiting: 16,
   waitMs: 20_000,
-  /** Time limit of one query, including its answer. */
+  /** The timeout of one query, including the transfer of its answer. */
   queryMs: 300_000,
-  /** A thread that has not stopped after this time is terminated. */
+  /** The thread is terminated if it has not stopped this long after its query was cancelled. */
   cancelMs: 2_000,
   /** The thread and its cached states are dropped after this time without a query. */
   idleMs: 60_000,
-  /** Megabytes of the heap of the thread. */
+  /** The heap limit of the thread in megabytes. */
   heapMb: 1_024,
-  /** What a thread takes before it has loaded a state. */
+  /** The memory that a new thread takes before it has loaded a state. */
   startBytes: 48 * 1024 * 1024,
-  /** How often the free memory is checked while there is a thread. */
+  /** How often the free memory is checked while the thread exists. */
   memoryMs: 10,
 } as const;
 
 interface Job {
   readonly query: HistoryQuery;
   readonly cancelled: Int32Array;
-  /** Null once the answer has begun. */
+  /** Resolves the query's promise. Null once the answer has begun. */
   resolve: ((answer: HistoryAnswer) => void) | null;
   body: ReadableStreamDefaultController<Uint8Array> | null;
   isOver: boolean;
@@ -44,7 +44,7 @@ interface Modules {
   readonly clock: Pick<Clock, 'after'>;
   readonly logger: Logger;
   readonly present: () => Present;
-  /** Only under a memory limit. */
+  /** Set only if the process has a memory limit. */
   readonly memory?: { readonly heapBytes: number; readonly freeBytes: () => number };
   readonly counters: {
     readonly historyAsked: (result: 'answered' | 'refused' | 'given up') => void;
@@ -60,7 +60,7 @@ export class HistoryThread implements History {
   #thread: Worker | null = null;
   #stopIdling: () => void = () => undefined;
 
-  /** `file` is the program of the thread. */
+  /** `file` is the script that the thread runs. */
   constructor(file: URL, settings: HistorySettings, modules: Modules) {
     this.#file = file;
     this.#settings = settings;
@@ -159,7 +159,10 @@ export class HistoryThread implements History {
     return this.#modules.memory?.freeBytes() ?? Infinity;
   }
 
-  /** The limit of its heap does not cover its buffers, and the node may need the memory back. */
+  /**
+   * Terminates the thread if the process runs short of memory. The thread's heap limit does not cover its buffers, and
+   * the node may need the memory.
+   */
   #watchMemory(thread: Worker): void {
     this.#modules.clock.after(HISTORY_LIMITS.memoryMs, () => {
       if (this.#thread !== thread) return;
@@ -206,7 +209,9 @@ export class HistoryThread implements History {
     job.resolve = null;
   }
 
-  /** The job has ended: its answer is complete, refused or cancelled. */
+  /**
+   * Ends a job that is complete, refused or cancelled. `answer` is used only if the job has not been answered in full.
+   */
   #end(job: Job, answer: Refusal): void {
     if (job.isOver) return;
     job.isOver = true;
@@ -216,18 +221,18 @@ export class HistoryThread implements History {
       this.#modules.counters.historyAsked(isWanted ? 'refused' : 'given up');
       job.resolve(answer);
     }
-    // An answer that has begun must not look complete.
+    // Fail the stream, so that a partial answer does not look complete.
     if (isWanted) job.body?.error(new Error(answer.message));
     else closeBody(job);
     this.#waiting = this.#waiting.filter((each) => each !== job);
     if (job !== this.#running) return;
     Atomics.store(job.cancelled, 0, 1);
-    // The thread may be waiting for a request of the next part.
+    // Wake the thread, which may be waiting for a request for the next part.
     this.#send({ kind: 'more' });
     job.cancelTimer = this.#modules.clock.after(HISTORY_LIMITS.cancelMs, () => this.#endThread());
   }
 
-  /** A query that comes before the thread has ended gets another one. */
+  /** Terminates the thread. A query that arrives while the thread is still exiting starts a new thread. */
   #dropThread(): void {
     const thread = this.#thread;
     this.#thread = null;
@@ -257,7 +262,7 @@ function closeBody(job: Job): void {
   try {
     job.body?.close();
   } catch {
-    // Its client has disconnected.
+    // The client has already disconnected.
   }
   job.body = null;
 }

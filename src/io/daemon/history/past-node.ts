@@ -1,6 +1,4 @@
-/**
- * A node at an earlier time: implements what the HTTP routes need of a node, for one earlier state.
- */
+/** A read-only substitute for a node that shows one earlier state, so that the normal HTTP routes can serve it. */
 
 import type { OnReadingsLost, Proposed } from '../../ports/ingest.ts';
 import type { MembershipAnswer } from '../../ports/membership.ts';
@@ -17,7 +15,7 @@ export class PastNode implements NodeHandle {
   #now = 0;
   #present: Present | null = null;
 
-  /** Sets the state that it shows. */
+  /** Sets the state that the routes will see. */
   show(view: View, now: number, present: Present): void {
     this.#view = view;
     this.#now = now;

@@ -1,4 +1,4 @@
-/** The HTTP routes for an earlier state: they parse texts as the node does, and change nothing. */
+/** Creates the HTTP routes for an earlier state. They parse requests as the node does, and change nothing. */
 
 import type { Hono } from 'hono';
 import type { HttpEnv } from '../../http/env.ts';

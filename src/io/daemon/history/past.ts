@@ -1,8 +1,8 @@
 /**
- * Earlier states of a node, read from its own log and snapshots, and the routes that show them.
+ * Answers requests with `at`, by loading an earlier state from the node's own log and snapshots.
  *
- * Promise: no entry after the one that the node had applied at the query is shown; a point whose
- * state is unknown is refused, with the earliest known one.
+ * It never shows entries beyond the node's applied index at the time of the query. If the state at the requested point
+ * is unknown, the error names the earliest known point.
  */
 
 import type { Hono } from 'hono';
@@ -17,7 +17,7 @@ import { pointIn } from '../../replay/recording/written-range.ts';
 import { PastNode } from './past-node.ts';
 import type { Present } from './protocol.ts';
 
-/** Number of cached states: a client usually sends several queries for one point. */
+/** How many states are cached. A client usually sends several queries for the same point. */
 const STATES_MAX = 3;
 
 interface Moment {
@@ -27,7 +27,7 @@ interface Moment {
 
 export interface Asked {
   readonly present: Present;
-  /** Called at intervals; throws when the client has disconnected. */
+  /** Called at intervals. Throws if the client has disconnected. */
   readonly onProgress: () => void;
 }
 
@@ -35,7 +35,7 @@ export class Past {
   readonly #dataDirectory: string;
   readonly #node = new PastNode();
   readonly #routes: Hono<HttpEnv>;
-  /** By the parsed point, the most recently used one last. */
+  /** The cached states by parsed point, the most recently used last. */
   readonly #moments = new Map<string, Moment>();
 
   constructor(dataDirectory: string, routesOver: (node: PastNode) => Hono<HttpEnv>) {
@@ -43,7 +43,7 @@ export class Past {
     this.#routes = routesOver(this.#node);
   }
 
-  /** Answers a route that shows the state, as of its `at`. Rejects only where `onProgress` throws. */
+  /** Answers a request from the state at its `at` parameter. Rejects only if `onProgress` throws. */
   async answer(target: URL, asked: Asked): Promise<Response> {
     const moment = await this.#momentAt(target.searchParams.get('at') ?? '', asked);
     if (moment instanceof Response) return moment;
@@ -60,7 +60,7 @@ export class Past {
     const written = parsePoint(text, { now: now + offsetMs, zone: null });
     if (!written.ok) return refused(400, `at=${text}: ${written.message} (hint: ${written.hint})`);
     const { value } = written;
-    // `now` in the query is the time of the clock, which may be ahead of log time.
+    // `now` in a query means the wall clock, which may be ahead of log time.
     if (value.kind === 'time' && value.at > Math.max(now, now + offsetMs)) {
       return refused(400, `at=${text} is in the future: the current time is ${timeText(now)}`);
     }
@@ -96,7 +96,7 @@ async function momentIn(
   { onProgress, present }: Asked,
 ): Promise<Moment | null> {
   const { appliedAt, appliedIndex } = present;
-  // Later entries may be in the log without being committed.
+  // Stop at the applied index, because later entries in the log may be uncommitted.
   const isApplied = point.kind === 'index' ? point.index <= appliedIndex : point.at < appliedAt;
   const known: Point = isApplied ? point : { kind: 'index', index: appliedIndex };
   const found = await stateAt(recording, known, { onProgress });
@@ -116,7 +116,7 @@ async function unknown(recording: Recording, text: string): Promise<Response> {
   return response;
 }
 
-/** Errors of every route are a sentence as a JSON string. */
+/** Returns an error response. On every route, its body is the message as a JSON string. */
 export function refused(status: number, message: string): Response {
   return Response.json(message, { status });
 }

@@ -1,28 +1,28 @@
-/** The messages between the node and its history thread. */
+/** Declares the messages between the node and its history thread. */
 
 import type { HistoryQuery } from '../../http/history-port.ts';
 import type { NodeStatus } from '../../ports/status.ts';
 
-/** What the thread is given when it starts. */
+/** The settings that the thread gets when it starts. */
 export interface HistorySettings {
   readonly dataDirectory: string;
   readonly classicNames: boolean;
   readonly version: string;
-  /** Where rollups of readings are kept, and how much they may take. */
+  /** The folder for rollups of readings, and their size limit. */
   readonly rollupFolder: string;
   readonly rollupBytesMax: number;
 }
 
-/** The last applied entry at the time of the query: nothing after it is shown. */
+/** The node's position at the time of a query. Nothing after the applied entry is shown. */
 export interface Present {
   readonly appliedIndex: number;
   readonly appliedAt: number;
-  /** Log time. */
+  /** The current log time. */
   readonly now: number;
-  /** How far the believed clock is ahead of it. */
+  /** How far the believed clock is ahead of log time. */
   readonly offsetMs: number;
   readonly status: NodeStatus;
-  /** What notifications link to where the configuration names no external URL. */
+  /** The base URL for links in notifications, used if the configuration sets none. */
   readonly externalUrl: string;
 }
 
@@ -32,7 +32,7 @@ export type ToThread =
       readonly query: HistoryQuery;
       readonly present: Present;
       /**
-       * One shared number, set to 1 when the query is cancelled; the thread can read it during a
+       * A flag in shared memory, set to 1 when the query is cancelled. The thread can read it in the middle of a
        * computation.
        */
       readonly cancelled: Int32Array;

@@ -1,10 +1,9 @@
 /**
- * The queries of a history thread other than for a state: the time line, the history of an alert,
- * the readings of a series, and the preview of a check.
+ * Answers the history thread's queries that do not ask for an earlier state: the timeline, the history of an alert, the
+ * readings of a series, and the preview of a check.
  *
- * Promise: an open recording is kept between queries, because opening a long one takes longer than
- * reading a few minutes of it. Errors are sentences; entries that the node had not applied at the
- * query are not shown.
+ * The recording stays open between queries, because opening a long recording takes longer than reading a few minutes of
+ * it. Entries beyond the node's applied index at the time of the query are not shown.
  */
 
 import {
@@ -35,13 +34,15 @@ import type { HistorySettings } from './protocol.ts';
 import { RollupFiles } from './rollup-files.ts';
 
 const LIMITS = {
-  /** Events in one answer. */
+  /** The default and the maximum number of events in one answer. */
   eventsDefault: 1_000,
   eventsMax: 100_000,
-  /** Steps of a plot; a screen has fewer pixels. */
+  /** The default and the maximum number of steps in a plot. A screen has fewer pixels than the maximum. */
   stepsDefault: 400,
   stepsMax: 5_000,
-  /** An open recording shows new entries of the log, but not that segments were closed. */
+  /**
+   * A recording is reopened after this time. While it is open it sees new entries, but not that segments were closed.
+   */
   recordingMs: 60_000,
 } as const;
 
@@ -56,7 +57,7 @@ export class HistoryQueries {
     [HISTORY_PATHS.timeline, timeline],
     [HISTORY_PATHS.explain, story],
   ]);
-  /** What queries about readings have found out about segments. */
+  /** Caches what earlier queries for readings have learned about each segment. */
   readonly #segments = { begins: new Map(), found: new Map() } satisfies Partial<ReadingsOptions>;
   readonly #recent = new RecentReader();
   readonly #previewer = new Previewer();
@@ -69,8 +70,8 @@ export class HistoryQueries {
   }
 
   /**
-   * Null for a path of another module. Rejects only where `onProgress` throws, or files cannot be
-   * read.
+   * Answers a query, or returns null if `path` is not handled here. Rejects only if `onProgress` throws or files cannot
+   * be read.
    */
   async answer(path: string, query: Query, asked: Asked): Promise<Response | null> {
     const answer = this.#answers.get(path);
@@ -82,7 +83,7 @@ export class HistoryQueries {
     return range instanceof Response ? range : answer(recording, { asked, query, range });
   }
 
-  /** Rejects as {@link answer} does. */
+  /** Previews a check. Rejects in the same cases as {@link answer}. */
   async preview(
     query: NonNullable<HistoryQuery['preview']>,
     { onProgress, present }: Asked,
@@ -106,8 +107,8 @@ export class HistoryQueries {
   }
 
   /**
-   * Makes one of the rollups that queries lacked; false where there is nothing to do. It takes some tenths of a
-   * second, so it is for a time in which nobody asks.
+   * Builds one of the rollups that earlier queries lacked. Returns false if none is wanted. It takes a few tenths of a
+   * second, so call it only while no query is waiting.
    */
   async rollUp(): Promise<boolean> {
     const segment = this.#recording === null ? null : this.#rollups.takeWanted();
@@ -233,7 +234,7 @@ async function* lines(run: Replay, listing: Listing): AsyncGenerator<string> {
     const texts = hasTexts ? { subject: whoText(event), text: detailText(event) } : {};
     return `${JSON.stringify({ ...eventJson(event), ...texts })}\n`;
   };
-  /** A ring: the log is read forwards, so the newest events are known only at its end. */
+  /** A ring buffer. The log is read forward, so the newest events are known only at its end. */
   const newest: TimelineEvent[] = [];
   const unknown: string[] = [];
   let count = 0;
@@ -267,7 +268,7 @@ async function* pieces(texts: AsyncIterable<string>): AsyncGenerator<Uint8Array>
   yield utf8.encode(piece);
 }
 
-/** The requested range, up to the entry that the node had applied. */
+/** Returns the requested range, limited to the entries that the node had applied, or an error response. */
 async function rangeOf(
   recording: Recording,
   query: Query,
@@ -291,7 +292,10 @@ async function timeOf(recording: Recording, point: Point, otherwise: number): Pr
   return (await entryUpTo(recording, point))?.at ?? otherwise;
 }
 
-/** Milliseconds of a step, or what is wrong. Whole minutes are read from rollups, and shorter steps from the log. */
+/**
+ * Returns the step in milliseconds, or an error message. Steps of whole minutes are read from rollups, and shorter
+ * steps from the log.
+ */
 function stepOf(text: string | null, rangeMs: number): number | string {
   if (text === null) {
     return Math.max(1, Math.ceil(rangeMs / LIMITS.stepsDefault / MINUTE_MS)) * MINUTE_MS;

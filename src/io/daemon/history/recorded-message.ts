@@ -1,4 +1,4 @@
-/** The text of a notification, rendered from an earlier state. */
+/** Renders the message of a notification from an earlier state. */
 
 import type { State } from '../../../projections/state.ts';
 import type { MessageAnswer } from '../../api/notifications.ts';
@@ -7,7 +7,7 @@ import { realClock } from '../process/system-ports.ts';
 import { timeZones } from '../../lib/time/template-zones.ts';
 import { VERSION } from '../version.ts';
 
-/** Null where there is no such notification. Never rejects. */
+/** Returns null if there is no such notification. Never rejects. */
 export async function recordedMessage(
   state: State,
   options: PreviewOptions,

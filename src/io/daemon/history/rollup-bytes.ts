@@ -1,4 +1,4 @@
-/** How much of `--retention` rollups of readings may take; the log and the snapshots have the rest. */
+/** Computes the share of `--retention` that rollups of readings may take. The log and the snapshots get the rest. */
 
 const ROLLUP_PART = 1 / 32;
 

@@ -1,10 +1,9 @@
 /**
- * Rollups of readings as files below the data directory: made once for each closed segment of the log that
- * somebody asked for.
+ * Stores rollups of readings as files in the data directory. A rollup is built once for each closed log segment that a
+ * query has needed.
  *
- * Promise: a file is complete or does not exist, and a damaged one is made again. Together they use
- * at most their part of `--retention`; the oldest are removed first, and those whose segment was
- * dropped.
+ * A file is either complete or absent, and a damaged file is rebuilt. Together the files stay within their share of
+ * `--retention`. The oldest are removed first, and a file is also removed when its segment is dropped.
  */
 
 import { mkdir, open, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
@@ -13,9 +12,9 @@ import type { Rollups } from '../../replay/readings/readings.ts';
 import { encodeRollup, Rollup, type SegmentMinutes } from '../../replay/readings/rollup.ts';
 import type { SegmentRange } from '../../replay/readings/segment-readings.ts';
 
-/** Directories of files that are remembered: half a megabyte at most. */
+/** How many rollups keep their directory cached in memory. That takes at most half a megabyte. */
 const OPEN_MAX = 1_024;
-/** Segments that wait for their rollup. A query about more of them is answered without. */
+/** The most segments that may wait for their rollup. Queries over further segments are answered without rollups. */
 const WANTED_MAX = 4_096;
 
 interface File {
@@ -28,10 +27,10 @@ export class RollupFiles implements Rollups {
   readonly #folder: string;
   readonly #bytesMax: number;
   readonly #known = new Map<string, Rollup>();
-  /** All files, once they were listed: to ask for the size of each takes longer than to write one. */
+  /** The cached list of all files, because asking for the size of each takes longer than writing a file. */
   #files: Map<string, File> | null = null;
   readonly #wanted = new Map<number, SegmentRange>();
-  /** The file that is being written, while the next segment is read. */
+  /** Settles when the current file is written. The next segment is read meanwhile. */
   #saving: Promise<void> = Promise.resolve();
 
   constructor(folder: string, bytesMax: number) {
@@ -56,7 +55,7 @@ export class RollupFiles implements Rollups {
     if (this.#wanted.size < WANTED_MAX) this.#wanted.set(segment.firstIndex, segment);
   }
 
-  /** The segment that has waited longest for its rollup, which waits no more. */
+  /** Removes and returns the segment that has waited longest for its rollup, or null if none waits. */
   takeWanted(): SegmentRange | null {
     const [next] = this.#wanted.values();
     if (next === undefined) return null;
@@ -64,7 +63,7 @@ export class RollupFiles implements Rollups {
     return next;
   }
 
-  /** A rollup that cannot be written is made again when it is needed. */
+  /** Writes a rollup in the background. If that fails, it is rebuilt the next time it is needed. */
   async save(segment: SegmentRange, minutes: SegmentMinutes): Promise<void> {
     await this.#saving;
     this.#saving = this.#write(segment, minutes).catch(() => undefined);
@@ -126,7 +125,7 @@ function nameOf({ firstIndex, lastIndex }: SegmentRange): string {
   return `${firstIndex}-${lastIndex}.rollup`;
 }
 
-/** Fewer bytes where the file ends; none where there is no file. */
+/** Reads a part of a file. Returns fewer bytes at the end of the file, and none if the file is missing. */
 async function readPart(file: string, offset: number, length: number): Promise<Uint8Array> {
   const handle = await open(file, 'r').catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return null;

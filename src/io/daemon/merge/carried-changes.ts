@@ -1,8 +1,9 @@
 /**
- * Which definitions, overrides, calendar links and acknowledgements from before a merge are carried over.
+ * Decides which definitions, overrides, calendar links and acknowledgements are carried over from the state before a
+ * merge. All functions are pure.
  *
- * Promise: pure. What the present cluster has stays as it is, and what it has removed does not return. These rows
- * leave nothing behind when they are removed, so the audit is the evidence of that.
+ * Rows of the present cluster stay as they are, and rows that it has removed do not come back. Removing such a row
+ * leaves no trace in its table, so the audit is used as evidence of the removal.
  */
 
 import type { Acknowledge } from '../../../commands/acks.ts';
@@ -33,7 +34,7 @@ import type { Carried, Sides } from './carried-rows.ts';
 
 type OldDefinition = readonly [key: string, row: DefinitionRow, model: Model];
 
-/** Each after those that it names. */
+/** Returns the API definitions of the old state, each after the definitions that it refers to. */
 export function definitionsToCarry({ config, definitions }: State): readonly OldDefinition[] {
   const all = new Map<string, OldDefinition>();
   for (const kind of DEFINITION_KINDS) {
@@ -57,7 +58,10 @@ export function definitionsToCarry({ config, definitions }: State): readonly Old
   return ordered;
 }
 
-/** The change expects a free name, so one that is taken by something else is refused. */
+/**
+ * Returns the change that carries a definition over. It expects the name to be unused, so the fold refuses it if a
+ * different definition has that name.
+ */
 export function carriedDefinition(
   [key, row, model]: OldDefinition,
   sides: Sides,
@@ -78,7 +82,8 @@ export function carriedOverride(
   const { endsAt, id, startsAt } = override;
   const known = overridesOf(sides.present, schedule);
   if (endsAt <= sides.now || known.some((each) => each.id === id)) return 'known';
-  // The last one in the log wins, which must not turn a later decision of this cluster around.
+  // Of overlapping overrides, the last in the log wins. So do not carry an override that would undo a later override of
+  // this cluster.
   const carried = new Set(overridesOf(sides.old, schedule).map((each) => each.id));
   const isOvertaken = known.some(
     (each) =>
@@ -97,14 +102,17 @@ export function carriedCalendarLink(
   return mayBeRemoved([id], at, sides) ? 'stale' : { kind: 'calendarLink', id, ...link, actor };
 }
 
-/** The ids of the calendar links that a cluster has revoked, as far as its audit goes back. */
+/** Returns the ids of the calendar links that a cluster has revoked, as far back as its audit reaches. */
 export function revokedCalendarLinks(state: State): readonly string[] {
   return auditEvents(state, { before: Infinity, limit: LIMITS.auditEvents })
     .filter(({ action }) => action === 'revokeCalendarLink')
     .map(({ subject }) => subject);
 }
 
-/** Only for an alert that has fired here since before it was acknowledged. */
+/**
+ * Carries an acknowledgement over, but only if its alert has been firing in the present cluster since before it was
+ * acknowledged.
+ */
 export function carriedAck(
   [fingerprint, { at, author, comment, expiresAt }]: readonly [string, Ack],
   sides: Sides,
@@ -122,12 +130,18 @@ export function carriedAck(
   return { kind: 'ack', alerts: [fingerprint], author, comment, durationMs, before, actor };
 }
 
-/** Stands for every subject of a request that gave back several alerts, of which the audit names only one. */
+/**
+ * The subject used for any request that unacknowledged several alerts. The audit names only one of them, so it may
+ * concern any alert.
+ */
 const SEVERAL_ALERTS = 'several alerts';
 
 const lastEventsByAudit = new WeakMap<State['audit'], ReadonlyMap<string, number>>();
 
-/** Whether the present cluster, which lacks a row of `changedAt`, may have had it since then. */
+/**
+ * Whether the present cluster may have had a row and removed it since `changedAt`, when the old cluster last changed
+ * it.
+ */
 function mayBeRemoved(subjects: readonly string[], changedAt: number, sides: Sides): boolean {
   const { isRelated, present } = sides;
   const last = lastEventsOf(present);
@@ -137,7 +151,7 @@ function mayBeRemoved(subjects: readonly string[], changedAt: number, sides: Sid
   return isRelated && oldest > 1 && (first?.at ?? 0) > changedAt;
 }
 
-/** The time of the last event of each subject. */
+/** Returns the time of the last audit event for each subject. */
 function lastEventsOf(state: State): ReadonlyMap<string, number> {
   const known = lastEventsByAudit.get(state.audit);
   if (known !== undefined) return known;

@@ -1,10 +1,9 @@
 /**
- * Which rows of the state from before a merge are carried over, and as which commands: those of an
- * import, and pushes.
+ * Decides which silences, alerts and sent notifications are carried over from the state before a merge, and turns them
+ * into import commands and pushes. All functions are pure, and applying the commands twice changes nothing.
  *
- * Promise: pure; applying the commands twice changes nothing. A silence or an alert that the present
- * cluster has ended does not return. That cluster forgets what has ended after a while, so a row
- * that it lacks is carried only if it cannot have been forgotten yet.
+ * A silence that the present cluster has expired, or an alert that it has resolved, must not come back. That cluster
+ * forgets such rows after a while. So a row that it lacks is carried only if it is too recent to have been forgotten.
  */
 
 import type { Actor } from '../../../commands/actor.ts';
@@ -23,25 +22,31 @@ import type { Steps } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
 import { EXPIRED_KEEP_MS } from '../../../projections/suppressors/silences.ts';
 
-/** The two states of a merge. */
+/** The two states of a merge: the node's old state, and the state of the present cluster that it has joined. */
 export interface Sides {
   readonly old: State;
   /** The time of the last entry of the old state. */
   readonly oldAt: number;
   readonly present: State;
-  /** Whether both are epochs of one cluster. */
+  /** Whether both states come from epochs of the same cluster. */
   readonly isRelated: boolean;
-  /** By the clock of clients. */
+  /** The current time on the clients' clock. */
   readonly now: number;
 }
 
-/** `known`: the present state is as new, or nothing is left of the row. `stale`: it may have ended since. */
+/**
+ * The item to carry over, or the reason to skip the row. `known`: the present state already has it or something newer,
+ * or the row is over. `stale`: the row may have ended in the present cluster.
+ */
 export type Carried<Item> = Item | 'known' | 'stale';
 
-/** How long a sent notification waits for the alert of a check, which has to fire again. */
+/**
+ * How long an imported notification is kept. The alert of a check has to fire again in the present cluster within this
+ * time.
+ */
 const NOTIFIED_KEEP_MS = 3_600_000;
 
-/** Of two versions, the one that was updated last wins. */
+/** Returns the command that carries a silence over. If both states have the silence, the version updated last wins. */
 export function carriedSilence(
   [id, silence]: readonly [string, Silence],
   sides: Sides,
@@ -55,7 +60,7 @@ export function carriedSilence(
     if (known !== undefined) {
       return known.endsAt > now ? { kind: 'expireSilence', id, actor } : 'known';
     }
-    // An expired silence is stored too: a member that merges later may not have seen its end.
+    // Carry an expired silence too, because a member that merges later may still have it as active.
     if (endsAt + EXPIRED_KEEP_MS <= now || !hasRule(present, 'importedTimes')) return 'known';
   } else if (known === undefined && mayBeForgotten(updatedAt, EXPIRED_KEEP_MS, sides)) {
     return 'stale';
@@ -64,27 +69,30 @@ export function carriedSilence(
   return { kind: 'silence', id: '', freshId: id, ...content, actor, updatedAt };
 }
 
-/** A resolved alert is carried too, because its end may not be notified yet. */
+/**
+ * Returns the push that carries an alert over. A resolved alert is carried too, because its resolution may not have
+ * been notified yet.
+ */
 export function carriedAlert(
   [fingerprint, alert]: readonly [string, Alert],
   sides: Sides,
 ): Carried<PushedAlert> {
   const { annotations, endsAt, generatorUrl, labels, origin, resolved, startsAt } = alert;
-  // The checks of the present cluster judge for themselves.
+  // Skip alerts that Tocsin raised itself, because the present cluster evaluates its own checks.
   if (origin !== null) return 'known';
   const known = get(sides.present.alerts, fingerprint);
   if (known !== undefined && (resolved || !known.resolved || startsAt <= known.endsAt)) {
     return 'known';
   }
-  // Its sender could not renew it meanwhile, so it is not known to have ended.
+  // The alert has expired, but its sender could not renew it during the merge, so it may still be firing.
   if (!resolved && endsAt <= sides.now) return 'stale';
   if (known === undefined && isStale(alert, sides)) return resolved ? 'known' : 'stale';
   return { labels, annotations, startsAt, endsAt, generatorUrl };
 }
 
 /**
- * What the receivers of a group were told. It names only alerts that still are what was notified,
- * because it would otherwise suppress the notification of their next firing.
+ * Returns the import of what a group's receivers were notified of. It lists only alerts that are still in the episode
+ * that was notified. Otherwise it would suppress the notification of their next firing.
  */
 export function* carriedNotifications(
   [key, group]: readonly [string, Group],
@@ -93,7 +101,7 @@ export function* carriedNotifications(
   const known = get(sides.present.groups, key)?.told;
   const notified: Imported['notified'][number][] = [];
   for (const [integration, told] of Object.entries(group.told)) {
-    // An import does not replace what the present cluster has notified itself.
+    // An import must not replace a notification that the present cluster has sent itself.
     if ((known?.[integration]?.notification ?? NOT_OURS) !== NOT_OURS) continue;
     const firing: string[] = [];
     for (const fingerprint of certainlyNotified(told, group.doubts?.[integration])) {
@@ -120,15 +128,22 @@ function continues(entry: readonly [string, Alert], notifiedAt: number, sides: S
   return known === undefined && !alert.resolved && !isStale(alert, sides);
 }
 
-/** By its start, because `updatedAt` also moves without a push, after a gap. */
+/**
+ * Whether the present cluster may have resolved and forgotten `alert`. This uses `startsAt`, because a gap moves
+ * `updatedAt` even without a push.
+ */
 function isStale(alert: Alert, sides: Sides): boolean {
   return mayBeForgotten(logTimeOf(alert.startsAt, alert), RESOLVED_KEEP_MS, sides);
 }
 
-/** Whether the present cluster may have ended a row of `changedAt` more than `keepMs` ago. */
+/**
+ * Whether the present cluster may have ended a row more than `keepMs` ago, and so forgotten it. `changedAt` is when the
+ * row last changed in the old cluster.
+ */
 function mayBeForgotten(changedAt: number, keepMs: number, sides: Sides): boolean {
   const { isRelated, now, oldAt, present } = sides;
-  // The members of an earlier epoch may have run again, without anything that happened in between.
+  // Do not rely on `oldAt` for an earlier epoch. Its members may have run again later, without knowing what happened in
+  // between.
   if (isRelated) return changedAt + keepMs <= now;
   const [first] = auditEvents(present, { before: 2, limit: 1 });
   return Math.max(oldAt, first?.at ?? 0) + keepMs <= now;

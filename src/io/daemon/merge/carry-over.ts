@@ -1,9 +1,9 @@
 /**
- * Imports the state from before a merge into the present cluster: silences, sent notifications, overrides
- * and calendar links, then the definitions and pushed alerts to which they apply, and last acknowledgements.
+ * Imports the state from before a merge into the present cluster. Silences, sent notifications, overrides and calendar
+ * links come first, then the definitions and pushed alerts that they apply to, and acknowledgements last.
  *
- * Promise: the old data is only read. A carry-over that is interrupted may be repeated. What cannot be
- * read or stored is logged, and does not prevent the start.
+ * The old data is only read. An interrupted carry-over can safely be repeated. Rows that cannot be read or stored are
+ * logged, and do not prevent the start.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -56,12 +56,12 @@ export interface CarryOverModules {
 
 export type OldState = Pick<Sides, 'old' | 'oldAt'>;
 
-/** Numbers of rows. */
+/** Counts the rows of one table by outcome. */
 interface Tally {
   carried: number;
-  /** Left out, because they may have ended since. */
+  /** Rows left out because they may have ended in the present cluster. */
   stale: number;
-  /** Left out, because the cluster has refused them. */
+  /** Rows left out because the cluster refused them. */
   refused: number;
 }
 
@@ -75,11 +75,14 @@ type TableName =
   | 'alerts'
   | 'acknowledgements';
 
-/** The pause before the node is asked again whether it is ready, or a proposal is repeated. */
+/** The pause before checking again whether the node is ready, or before repeating a proposal. */
 const RETRY_MS = 50;
-/** Rows that are judged by one state, so that a change of the present cluster cannot overtake many. */
+/**
+ * The most rows in one batch. A batch is small, so that the present cluster can change little between selecting its
+ * rows and committing them.
+ */
 const ROWS_AT_ONCE = ENTRY_COMMANDS / 4;
-/** Rows of a table that the log names for each reason; the others are only counted. */
+/** The most left-out rows that the process log names per table and reason. Further rows are only counted. */
 const NAMED_MAX = 100;
 
 const TEMPORARY: ReadonlySet<string> = new Set([
@@ -90,12 +93,14 @@ const TEMPORARY: ReadonlySet<string> = new Set([
   'indeterminate',
 ]);
 
-/** Resolves when all is committed and recorded in the audit; rejects when `signal` aborts. */
+/**
+ * Carries the old state over, and resolves when it is committed and recorded in the audit. Rejects if `signal` aborts.
+ */
 export async function carryOver(merge: Merge, modules: CarryOverModules): Promise<void> {
   const { logger, node } = modules;
   const { folder: oldData, from, reason } = merge;
   const { clusterId } = node.status();
-  // Also for the same cluster id: two members may each have been recovered to it.
+  // Carry over even if the cluster id is the same, because two members may have been recovered to that id separately.
   const old = await readOldState(oldData).catch(String);
   const hint = `tocsin replay ${oldData} shows the history from before the merge`;
   const about = { clusterId, before: from, reason, oldData, hint };
@@ -111,9 +116,12 @@ export async function carryOver(merge: Merge, modules: CarryOverModules): Promis
   logger.warn('merged into the cluster', { ...about, ...tallies });
 }
 
-/** The state at the end of the log, with the entries that were not known to be committed. A text is an error. */
+/**
+ * Returns the state at the end of the old log, including entries that were not known to be committed. Returns null if
+ * the log has no state, and a string on an error.
+ */
 async function readOldState(folder: string): Promise<OldState | string | null> {
-  // Loaded here, because few processes ever merge.
+  // Load these modules on demand, because few processes ever merge.
   const { openRecording } = await import('../../replay/recording/recording.ts');
   const { stateAt } = await import('../../replay/recording/state-at.ts');
   const opened = await openRecording(folder);
@@ -128,7 +136,7 @@ async function readOldState(folder: string): Promise<OldState | string | null> {
   }
 }
 
-/** Commits what the state of cluster `from` has and the present one lacks. */
+/** Commits the rows that the state of cluster `from` has and the present state lacks. */
 export async function carryState(
   { old, oldAt }: OldState,
   from: string,
@@ -141,7 +149,7 @@ export async function carryState(
   };
   const actor = actorFor(node);
   const now = clientTime(node);
-  // Expired silences come last, so that they do not take the capacity of the others.
+  // Expired silences come last, so that they do not use up the capacity that active silences need.
   const all = [...entries(old.silences)];
   const ordered = [false, true].flatMap((isExpired) =>
     all.filter(([, { endsAt }]) => endsAt <= now === isExpired),
@@ -233,7 +241,7 @@ export async function carryState(
 interface Table<Row, Item> {
   readonly judge: (row: Row) => Steps<Carried<Item>>;
   readonly commands: (items: readonly Item[]) => readonly Command[];
-  /** Without a refusal the row is stale. */
+  /** Called for a row that is not carried over. If `refusal` is undefined, the row was stale. */
   readonly onLeftOut?: (row: Row, refusal?: string) => void;
 }
 
@@ -258,7 +266,7 @@ async function carryRows<Row, Item extends object>(
       return batch.length > 1 && bytesOf(commands(items)) > ENTRY_BYTES ? null : commands(items);
     });
     if (refusal !== null && batch.length > 1) {
-      // A limit may have admitted a part; single rows show which.
+      // A limit may have admitted part of the batch. Retry the rows one by one to find out which.
       for (const [i, row] of batch.entries()) await carry([row], typeof results[i] !== 'string');
       return;
     }
@@ -279,8 +287,8 @@ async function carryRows<Row, Item extends object>(
 }
 
 /**
- * Proposes the commands of `plan`, which is called again after each temporary refusal, and gives
- * null for commands that are too large. Returns the message of a lasting refusal, or null.
+ * Proposes the commands that `plan` returns, and calls `plan` again after each temporary refusal. `plan` returns null
+ * if its commands are too large. Returns the message of a permanent refusal, or null on success.
  */
 async function commit(
   { clock, node, signal }: CarryOverModules,
@@ -288,7 +296,7 @@ async function commit(
 ): Promise<string | null> {
   for (;;) {
     signal.throwIfAborted();
-    // An old state would lack the ends of silences and alerts.
+    // Wait until the node is ready, because a stale state could lack expired silences and resolved alerts.
     if (node.ready()) {
       const commands = await plan();
       if (commands === null) return 'too large for one entry';
@@ -297,7 +305,7 @@ async function commit(
       if (refusal !== null) return refusal;
       const result: Proposed = await node.propose(commands);
       if (!result.ok && !TEMPORARY.has(result.code)) return result.message;
-      // Another member that merges may have taken one of the names meanwhile.
+      // Another merging member may have defined one of the names meanwhile.
       const { state } = node.view();
       const tookEffect = commands.every(
         (each) => each.kind !== 'define' || wasDefined(state, each),
@@ -308,7 +316,7 @@ async function commit(
   }
 }
 
-/** Why commands would be dropped or ignored, which the result of their proposal does not show. */
+/** Returns why `commands` would be dropped or ignored, or null. The result of a proposal does not show that. */
 function* refusalOfFold(state: State, commands: readonly Command[]): Steps<string | null> {
   if (readableCommands(state, commands).length < commands.length) {
     return 'the upgrade of this cluster is not finalized';
@@ -329,7 +337,7 @@ function* refusalOfFold(state: State, commands: readonly Command[]): Steps<strin
   return null;
 }
 
-/** Once for each merge, also when the carry-over is repeated. */
+/** Records a merge in the audit. It writes one record per merge, even if the carry-over is repeated. */
 async function audit(merge: Merge, outcome: string, modules: CarryOverModules): Promise<void> {
   const { node } = modules;
   const actor = actorFor(node);
@@ -340,7 +348,7 @@ async function audit(merge: Merge, outcome: string, modules: CarryOverModules): 
     if (events.some((each) => each.detail.startsWith(head) && each.actor?.name === actor.name)) {
       return [];
     }
-    // A member of a release cannot read the action of its own.
+    // Use `addMember` until the upgrade is finalized, because earlier releases cannot read the action `mergeCluster`.
     const action = hasRule(state, 'merges') ? 'mergeCluster' : 'addMember';
     const detail = auditText(`${head}; ${outcome}`);
     return [{ kind: 'admin', action, subject: merge.from, detail, actor }];

@@ -1,9 +1,9 @@
 /**
- * `merged/` in the data directory: the data that this node had before it merged into another
- * cluster. Each folder is a data directory for the history tools, with the record of its merge.
+ * Manages `merged/` in the data directory, which holds the data that this node had before it merged into another
+ * cluster. Each subfolder is a data directory that the history tools can read, plus the record of its merge.
  *
- * Promise: a merge that is recorded is completed, however often the process ends in between, and a
- * completed one is not repeated. The caller holds the lock of the data directory.
+ * A recorded merge is always completed, however often the process ends in between, and a completed merge is not
+ * repeated. The caller must hold the lock of the data directory.
  */
 
 import { mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
@@ -13,21 +13,21 @@ import { z } from 'zod';
 const FOLDER = 'merged';
 const RECORD = 'merge.json';
 
-/** Folders of completed merges that are kept, the newest; `--retention` does not count them. */
+/** How many folders of completed merges are kept, newest first. They do not count against `--retention`. */
 export const MERGES_KEPT = 3;
 
-/** What belongs to one node of one cluster. */
+/** The files that belong to one node of one cluster. A merge moves them aside. */
 const MOVED = ['log', 'snapshots', 'acknowledged', 'node.json'];
-/** Derived from the log, and named by its indexes. */
+/** A merge deletes these files, because they are derived from the log and named by its indexes. */
 const REMOVED = ['readings'];
 
 const schema = z.object({
-  /** The cluster of the data. */
+  /** The id of the cluster that the old data belongs to. */
   from: z.string(),
-  /** The cluster that the node was told to join. */
+  /** The id of the cluster that the node merges into. */
   into: z.string(),
   reason: z.string(),
-  /** Epoch milliseconds. */
+  /** When the merge began, in epoch milliseconds. */
   at: z.number(),
   step: z.enum(['moving', 'carrying', 'done']),
 });
@@ -40,7 +40,7 @@ export interface Merge extends MergeRecord {
   readonly folder: string;
 }
 
-/** Durable when it resolves. The data moves at the next {@link setAside}. */
+/** Records a merge durably. The data is moved by the next {@link setAside}. */
 export async function beginMerge(directory: string, record: MergeOrder): Promise<Merge> {
   const name = new Date(record.at).toISOString().replaceAll(':', '-');
   const folder = path.resolve(directory, FOLDER, name);
@@ -50,7 +50,7 @@ export async function beginMerge(directory: string, record: MergeOrder): Promise
   return write({ ...record, folder, step: 'moving' });
 }
 
-/** Moves the data of a recorded merge out of the way, before it is opened. Returns all merges, the oldest first. */
+/** Moves the data of a recorded merge aside. Call it before the data is opened. Returns all merges, oldest first. */
 export async function setAside(directory: string): Promise<readonly Merge[]> {
   const merges: Merge[] = [];
   for (const merge of await readMerges(directory)) {
@@ -66,7 +66,7 @@ export async function completeMerge(directory: string, merge: Merge): Promise<vo
     ({ folder, step }) => step === 'done' && folder !== merge.folder,
   );
   for (const { folder } of others.toReversed().slice(MERGES_KEPT - 1)) {
-    // The record goes last, so that the next merge finds what an interruption has left.
+    // Delete the record last, so that the next merge finds and removes whatever an interruption leaves behind.
     for (const name of [...MOVED, '.']) {
       await rm(path.join(folder, name), { recursive: true, force: true });
     }
@@ -85,7 +85,10 @@ async function move(directory: string, merge: Merge): Promise<Merge> {
   return write({ ...merge, step: 'carrying' });
 }
 
-/** A folder without a valid record is not of a merge, or its process ended before anything happened. */
+/**
+ * Reads the recorded merges. A folder without a valid record is skipped: it is not from a merge, or the process ended
+ * before the merge began.
+ */
 async function readMerges(directory: string): Promise<readonly Merge[]> {
   const parent = path.resolve(directory, FOLDER);
   const merges: Merge[] = [];

@@ -1,4 +1,4 @@
-/** The first step of a merge: the order is stored, and the daemon starts again in the same process. */
+/** Begins a merge: records it on disk, and prepares the daemon to restart within the same process. */
 
 import { parseAddress } from '../../net/addresses.ts';
 import { isShadowCluster } from '../../node/cluster/cluster-id.ts';
@@ -8,7 +8,10 @@ import type { NodeAddresses } from '../addresses.ts';
 import type { Storage } from '../data/storage.ts';
 import type { DaemonOptions, HostPort } from '../options.ts';
 
-/** A shadow would tell production that notifications were sent, and production would send no more. */
+/**
+ * Whether this node may merge into the cluster of a verdict. Shadows and normal clusters never merge: a shadow would
+ * import notifications as sent, and the normal cluster would then not send them.
+ */
 export function canMerge(
   { clusterId }: Pick<Storage, 'clusterId'>,
   { clusterId: into }: MergeVerdict,
@@ -17,7 +20,7 @@ export function canMerge(
   return clusterId !== null && isShadowCluster(into) === shadow;
 }
 
-/** Durable when it resolves. */
+/** Records the merge durably, and logs it. */
 export async function orderMerge(
   storage: Storage,
   { because: reason, clusterId: into }: MergeVerdict,
@@ -33,7 +36,10 @@ export async function orderMerge(
   });
 }
 
-/** Ports that the system has chosen stay the same, because clients know them by now. */
+/**
+ * Returns the options for the restarted daemon. Ports that the system chose stay the same, because clients know them by
+ * now.
+ */
 export function optionsAfterRestart(
   options: DaemonOptions,
   { bound }: NodeAddresses,
@@ -47,7 +53,7 @@ export function optionsAfterRestart(
     peer: same(options.peer, bound.peer),
     carbon: same(options.carbon, bound.carbon),
     pickle: options.pickle && same(options.pickle, bound.pickle ?? ''),
-    // It has taken effect, and an empty directory would refuse it.
+    // `--standalone` has already taken effect, and it would be refused on an empty directory.
     standalone: false,
     healing: undefined,
   };

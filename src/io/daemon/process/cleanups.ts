@@ -1,4 +1,4 @@
-/** Clean-up functions, which run at the end in reverse order. */
+/** Collects cleanup functions, and runs them in reverse order when the daemon ends. */
 
 import type { Logger } from '../../ports/system.ts';
 
@@ -19,7 +19,7 @@ export class Cleanups {
     this.#cleanups.push({ name, run });
   }
 
-  /** Runs all, newest first; a failure is logged and does not prevent the others. */
+  /** Runs all cleanups, newest first. A failure is logged and does not stop the remaining cleanups. */
   async run(): Promise<void> {
     for (const { name, run } of this.#cleanups.splice(0).toReversed()) {
       try {

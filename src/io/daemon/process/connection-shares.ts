@@ -1,6 +1,6 @@
 /**
- * How many connections each part of a node may have, so that all of them together leave descriptors for
- * files: without one a node cannot write its log, and ends.
+ * Divides the file descriptors among the parts of a node that open connections. Enough descriptors are left for files,
+ * because a node that cannot open its log has to exit.
  */
 
 import { CARBON_CONNECTIONS_MAX } from '../../monitors/carbon/carbon.ts';
@@ -15,21 +15,27 @@ export interface ConnectionShares {
     'connections' | 'connectionsPerAddress' | 'reservedConnections'
   >;
   readonly carbon: number;
-  /** Notifications under way. */
+  /** The most notifications in progress at once. */
   readonly sends: number;
 }
 
-/** Files, members and their strangers, and monitors; with a very low limit half of it. */
+/**
+ * The descriptors reserved for files, the peer port and monitors. With a very low limit, half of the limit is reserved
+ * instead.
+ */
 const OWN_DESCRIPTORS = 256;
 
-/** Notifications under way that are usual. */
+/** The descriptors that notifications are expected to need. Carbon may use whatever they leave. */
 const SENDS = 1_024;
 
 export function connectionShares({ moreHttp }: Pick<DaemonOptions, 'moreHttp'>): ConnectionShares {
   return sharesOf(descriptorLimit() ?? Infinity, 1 + moreHttp.length);
 }
 
-/** A third for each; carbon also gets what the others do not need. */
+/**
+ * Gives a third of the remaining descriptors each to HTTP, notifications and carbon. Carbon also gets what the other
+ * two do not need.
+ */
 export function sharesOf(descriptors: number, httpPorts: number): ConnectionShares {
   const { connections, connectionsPerAddress, reservedConnections } = HTTP_LIMITS;
   const rest = descriptors - Math.min(OWN_DESCRIPTORS, descriptors / 2);

@@ -1,9 +1,9 @@
 /**
- * How many file descriptors this process may still open.
+ * Tracks how many more file descriptors this process may open.
  *
- * Promise: the number is read every few seconds; it is 0 when no descriptor is left to read it.
- * Without /proc the number is unknown. The read is synchronous: these files are in memory, and
- * passing the work to another thread would take longer and wake it a dozen times.
+ * The number is read every few seconds. It is 0 if no descriptor is left even to read it, and unknown without /proc.
+ * The read is synchronous: these files are in memory, and handing the work to another thread would take longer and wake
+ * that thread a dozen times.
  */
 
 import { readdirSync, readFileSync } from 'node:fs';
@@ -16,13 +16,13 @@ export class Descriptors {
   #free: number | null = null;
   #cancel: () => void = () => undefined;
 
-  /** Reads the number at intervals until it is stopped. */
+  /** Starts reading the number at intervals, until `stop` is called. */
   constructor(clock: Clock) {
     this.#clock = clock;
     this.#look();
   }
 
-  /** Null if it is unknown. */
+  /** Returns the number of free descriptors, or null if it is unknown. */
   free(): number | null {
     return this.#free;
   }
@@ -33,7 +33,7 @@ export class Descriptors {
 
   #look(): void {
     try {
-      // Others may change the limit of a running process.
+      // Read the limit each time, because it can be changed for a running process.
       const limit = currentLimit();
       const open = readdirSync('/proc/self/fd').length;
       this.#free = limit === null ? null : Math.max(0, limit - open);
@@ -44,7 +44,7 @@ export class Descriptors {
   }
 }
 
-/** How many this process may have; null where the number is unknown. */
+/** Returns how many descriptors this process may have open, or null if that is unknown. */
 export function descriptorLimit(): number | null {
   try {
     return currentLimit();
@@ -53,7 +53,7 @@ export function descriptorLimit(): number | null {
   }
 }
 
-/** The soft limit, which the system enforces; null when there is none. */
+/** Returns the soft limit, which is the limit that the system enforces. Null if there is none. */
 function currentLimit(): number | null {
   const limits = readFileSync('/proc/self/limits', 'utf8');
   const soft = /^Max open files\s+(\d+)/m.exec(limits)?.[1];

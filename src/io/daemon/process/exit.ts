@@ -1,25 +1,25 @@
-/** How the daemon ends, for supervisors and scripts; the table is in docs/runbooks.md. */
+/** Defines the daemon's exit codes, for supervisors and scripts. docs/runbooks.md has the table. */
 
 export const EXIT = {
-  /** Stopped as asked. */
+  /** The daemon was asked to stop. */
   ok: 0,
   /** The configuration is wrong, an address is taken, or the data directory cannot be used. */
   refused: 1,
   /** The command line is wrong. */
   usage: 2,
-  /** The answer of a tool does not cover the whole request: a part is unknown. */
+  /** A tool's answer does not cover the whole request, because part of the history is unknown. */
   unknown: 3,
-  /** No leader, no answer. */
+  /** The cluster has no leader, or did not answer. */
   unavailable: 4,
   /** Stored data is damaged, of a newer format, or of another cluster. */
   corrupt: 5,
-  /** A write or sync failed: nothing was acknowledged since. Fix the disk, then start again. */
+  /** A write or sync failed, and nothing was acknowledged after that. Fix the disk, then start again. */
   disk: 6,
   /** Another process uses the data directory. */
   inUse: 7,
-  /** The leader has other entries where this node has committed ones: see docs/runbooks.md. */
+  /** The leader's entries conflict with entries that this node has committed. See docs/runbooks.md. */
   conflict: 8,
-  /** An internal error of Tocsin; the log has the stack. */
+  /** An internal error of Tocsin. The process log has the stack trace. */
   fault: 70,
 } as const;
 

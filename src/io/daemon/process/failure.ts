@@ -1,4 +1,4 @@
-/** How an error ends the daemon: its exit code, and the sentence that names the location and the fix. */
+/** Turns a fatal error into the daemon's exit code, and into a message that names the location and the fix. */
 
 import path from 'node:path';
 import { LogFailed } from '../../../log/damage.ts';
@@ -15,7 +15,7 @@ const CONFLICT_HINT =
   'the cluster has lost acknowledged entries: keep the data directories of all members, and follow ' +
   '"Committed entries that conflict" in docs/runbooks.md';
 
-/** Logs why the daemon ends: a sentence for an expected error, else the stack. */
+/** Logs why the daemon exits: the message of an expected error, or the stack trace of any other error. */
 export function logFailure(error: Error, logger: Logger): void {
   const isConflict = error instanceof CommittedConflict;
   const isSentence = isConflict || error instanceof StartupError;
@@ -34,11 +34,17 @@ export function exitOf(error: Error): ExitCode {
 }
 
 const DISK_CODES: readonly unknown[] = ['ENOSPC', 'EDQUOT', 'EIO', 'EROFS'];
-/** How Node.js, LevelDB and the log describe them. A bare code is not enough, because a path may contain it. */
+/**
+ * Matches disk errors as Node.js, LevelDB and the log word them. Matching a bare code is not enough, because a path may
+ * contain it.
+ */
 const DISK_TEXT =
   /no space left on device|quota exceeded|read-only file system|input\/output error|EIO: i\/o error|\(EIO\)/i;
 
-/** The refusal of a data directory, which has only the text of the system's error. */
+/**
+ * Turns the refusal of a data directory into an error. A disk fault is recognized by the message, because the refusal
+ * has no error code.
+ */
 export function storageError(refusal: {
   readonly message: string;
   readonly exit: ExitCode;
@@ -49,7 +55,7 @@ export function storageError(refusal: {
   return mustRejoin ? new MustRejoin(message, exit) : new StartupError(message, exit);
 }
 
-/** The refusal for an error of the start; null for what no file is the reason of. */
+/** Turns an error during startup into a StartupError. Returns null if the error is unexpected and no file caused it. */
 export function diskStartupError(error: unknown, directory: string): StartupError | null {
   if (!(error instanceof Error)) return null;
   if (error instanceof StartupError) return error;
@@ -58,7 +64,10 @@ export function diskStartupError(error: unknown, directory: string): StartupErro
   return new StartupError(`${reason} Free disk space or repair the disk, then restart.`, EXIT.disk);
 }
 
-/** A file where a folder belongs, or one that may not be read: the system names the location. */
+/**
+ * Returns a StartupError if `error` names a path in the data directory, for example a file where a folder belongs, or
+ * an unreadable file. Otherwise null.
+ */
 function strangeFileError(error: NodeJS.ErrnoException, directory: string): StartupError | null {
   const { message, path: place, syscall } = error;
   if (syscall === undefined || place === undefined) return null;
@@ -77,7 +86,7 @@ function isDiskFault(error: NodeJS.ErrnoException): boolean {
 
 export function listenError(flag: string, address: HostPort): (error: unknown) => never {
   return (error) => {
-    // Errors of the system have a code; all others have a complete sentence.
+    // System errors have a code. All other errors already have a complete message.
     if ((error as NodeJS.ErrnoException).code === undefined) {
       throw new StartupError(`${flag}: ${(error as Error).message}.`);
     }

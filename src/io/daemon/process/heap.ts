@@ -1,15 +1,15 @@
 /**
- * How full the heap of this process is.
+ * Measures how full the heap of this process is.
  *
- * Promise: the figure is the memory in use after a full garbage collection, so uncollected garbage
- * causes no alarm. Only the old generation counts, because the process ends when that is full. A
- * measurement takes microseconds, and is made after each full collection and every few seconds.
+ * The value is the memory in use after a full garbage collection, so uncollected garbage causes no alarm. Only the old
+ * generation counts, because the process dies when that is full. A measurement takes microseconds, and is made after
+ * each full collection and every few seconds.
  *
- * V8 itself collects only when half of the free space is used again: the figure would jump from 79 %
- * to 89 %, and stay there while input is refused. So near the limit collections are requested.
+ * On its own, V8 collects only when half of the free space has been used. The value would then jump from 79 % to 89 %,
+ * and stay there while input is refused. So near the limit, this module requests collections.
  *
- * Under a memory limit of the process the heap's limit is its share of that. V8 does not know the
- * share, so its collections are paced here, also by the memory of the whole process.
+ * If the process has a memory limit, the heap's limit is a share of it. V8 does not know that share, so this module
+ * paces the collections, taking the memory of the whole process into account.
  */
 
 import { PerformanceObserver, constants } from 'node:perf_hooks';
@@ -20,39 +20,58 @@ import { anonymousBytes } from './memory-limit.ts';
 import { memoryShares } from './memory-shares.ts';
 
 const LOOK_EVERY_MS = 2_000;
-/** How often, and for how long, a measurement looks whether its collection has ended. */
+/** How often, and for how long, `measure` checks whether its collection has finished. */
 const MEASURE_MS = { every: 20, max: 5_000 };
 const MIB = 1024 * 1024;
-/** The default heap of machines with up to 512 MiB of memory. */
+/** V8's default heap size on machines with up to 512 MiB of memory. */
 const SMALL_HEAP_MIB = 259;
 const YOUNG_SPACES: ReadonlySet<string> = new Set(['new_space', 'new_large_object_space']);
 
-/** Not part of the limit: the bodies of requests can take so much between two measurements. */
+/** Subtracted from the limit, because request bodies can take this much memory between two measurements. */
 const RESERVE_BYTES = 32 * MIB;
-/** Below this part of the limit, V8 collects before the heap is near the limit. */
+/**
+ * Below this fraction of the limit, no collection is requested, because V8 collects before the heap gets near the
+ * limit.
+ */
 const WATCHED_FROM = 0.5;
-/** From this part on, a collection is requested after some growth, and after some time. */
+/**
+ * Above this fraction of the limit, a collection is requested after the heap has grown by `GROWTH_MAX`, or after some
+ * time.
+ */
 const NEAR_FROM = 0.77;
 const GROWTH_MAX = 0.02;
-/** Twice the time between the last two collections: after a busy time the figure includes work in progress. */
+/**
+ * The bounds on how old a measurement may get near the limit. The age is twice the time between the last two
+ * collections, because a measurement from a busy period includes work in progress.
+ */
 const AGE_MS = { min: 1_000, max: 30_000 };
-/** V8 begins an incremental collection when buffers have grown by 64 MiB. */
+/**
+ * Allocating a buffer of this size triggers a collection: V8 starts an incremental collection when buffers have grown
+ * by 64 MiB.
+ */
 const TRIGGER_BYTES = 72 * MIB;
 
 /**
- * V8 lets a small heap grow by as little as 30 MiB between full collections, and counts against that the buffers that the next
- * scavenge frees. Under load these alone are as much, so one full collection followed the other. A heap of up to `liveBytesMax`
- * may grow by `percent`. V8 still collects halfway to its limit, and when the process is idle.
+ * A heap with up to `liveBytesMax` of live data may grow by `percent` between full collections. By default V8 allows a
+ * small heap as little as 30 MiB, and that includes buffers which the next scavenge would free. Under load those
+ * buffers alone use it up, so full collections would run back to back. V8 still collects halfway to its limit, and when
+ * the process is idle.
  */
 const GROWING = { liveBytesMax: 192 * MIB, percent: 250 };
 
-/** A share of the memory limit counts if V8's own limit leaves this much room above it. */
+/** The heap's share of the memory limit applies only if it is at most this fraction of V8's own limit. */
 const SHARE_OF_V8_MAX = 0.9;
-/** Refreshed alerts alone would keep a small heap collecting, above all one that accepts no new rows. */
+/**
+ * The growth that triggers a collection when the limit is a share. It is larger, because otherwise refreshed alerts
+ * alone would keep a small heap collecting, especially a full heap that accepts no new rows.
+ */
 const SHARE_GROWTH = { bytesMin: 2 * MIB, fullFrom: 0.85, whenFull: 0.08 };
-/** With less, V8 would collect without a pause. */
+/** The least growth allowed between collections. With less, V8 would collect constantly. */
 const GROWING_PERCENT_MIN = 10;
-/** From this part of the memory limit on, each such growth of the process is followed by a collection. */
+/**
+ * Once the process uses `nearFrom` of its memory limit, a collection is requested whenever it grows by another
+ * `growthMax`.
+ */
 const PROCESS = { nearFrom: 0.75, growthMax: 0.03 };
 
 interface HeapLimits {
@@ -61,7 +80,7 @@ interface HeapLimits {
   readonly processBytes?: number | null;
 }
 
-/** An entry of the type `gc`, whose detail the types of Node.js leave out. */
+/** A performance entry of type `gc`. The Node.js type definitions omit its `detail`. */
 interface GcEntry {
   readonly detail?: { readonly kind?: number };
 }
@@ -70,19 +89,19 @@ export class Heap {
   readonly #clock: Clock;
   readonly #oldGenerationBytes: number;
   #limit = 0;
-  /** Null unless it decides the limit of the heap. */
+  /** The memory limit of the process if it determines the heap's limit, otherwise null. */
   #processLimit: number | null = null;
-  /** Bytes of the process after the last full collection. */
+  /** The memory of the process after the last full collection, in bytes. */
   #processBytes = 0;
   readonly #observer: PerformanceObserver;
-  /** Bytes after the last full collection. */
+  /** The bytes in use in the old generation after the last full collection. */
   #live = 0;
   #collectedAtMs = 0;
   #ageMsMax = AGE_MS.min;
   #isRequested = false;
   #cancel: () => void = () => undefined;
 
-  /** Watches until it is stopped. */
+  /** Starts watching the heap, until `stop` is called. */
   constructor(
     clock: Clock,
     { oldGenerationBytes = oldGenerationLimit(), processBytes = null }: HeapLimits = {},
@@ -90,10 +109,10 @@ export class Heap {
     this.#clock = clock;
     this.#oldGenerationBytes = oldGenerationBytes;
     this.setProcessLimit(processBytes);
-    // Otherwise V8 ends a busy process from 80 % on, where a node only begins to refuse input.
+    // Without this flag, V8 kills a busy process from 80 % on, which is where a node only begins to refuse input.
     setFlagsFromString('--no-detect-ineffective-gcs-near-heap-limit');
-    // One decoder makes lasting rows and short-lived frames. After many rows V8 would put all its objects into the old
-    // generation, where dead frames keep their buffers until a full collection.
+    // The same decoder creates long-lived rows and short-lived frames. After many rows, V8 would allocate all its
+    // objects in the old generation, where dead frames keep their buffers until a full collection.
     setFlagsFromString('--no-allocation-site-pretenuring');
     this.#observer = new PerformanceObserver((list) => {
       const entries = list.getEntries() as readonly GcEntry[];
@@ -113,7 +132,7 @@ export class Heap {
     this.#look();
   }
 
-  /** Derives the limit of the heap from the memory limit of the process. V8's own limit cannot change. */
+  /** Derives the heap's limit from the memory limit of the process. V8's own limit cannot be changed. */
   setProcessLimit(processBytes: number | null): void {
     const oldGenerationBytes = this.#oldGenerationBytes;
     const { heapBytes } = memoryShares(processBytes);
@@ -125,35 +144,38 @@ export class Heap {
     this.#setGrowing();
   }
 
-  /** The bytes of which {@link usedPercent} is a part. */
+  /** The heap limit in bytes. {@link usedPercent} is relative to it. */
   get limitBytes(): number {
     return this.#limit;
   }
 
-  /** Whether the limit is a share of the process's, so that the heap can exceed it for a while. */
+  /** Whether the limit is a share of the process's memory limit. The heap can then exceed it for a while. */
   get isShare(): boolean {
     return this.#processLimit !== null;
   }
 
-  /** Percent of the limit, from 0 to 100. Requests a collection if the figure may be outdated. */
+  /** Returns the used percentage of the limit, from 0 to 100. Requests a collection if the value may be outdated. */
   usedPercent(): number {
     if (!this.#isRequested && this.#isOutdated()) this.#requestCollection();
     return Math.min(100, Math.floor((100 * this.#live) / this.#limit));
   }
 
-  /** Whether the heap may be full, which a collection in progress will show. */
+  /** Whether a collection is running to find out if the heap is full. */
   isMeasuring(): boolean {
     return this.#isRequested && usedOfOldGeneration() / this.#limit >= SHARE_GROWTH.fullFrom;
   }
 
-  /** Far from the limit {@link usedPercent} may be half of the truth. Without a collection, garbage counts. */
+  /**
+   * Measures the heap afresh, because far from the limit {@link usedPercent} may be half of the true value. With `now`,
+   * the result includes garbage.
+   */
   async measure(when: HeapMoment): Promise<HeapUse> {
     const isCollected = when === 'collected' && (await this.#collect());
     const used = isCollected ? this.#live : usedOfOldGeneration();
     return { usedPercent: (100 * used) / this.#limit, limitBytes: this.#limit };
   }
 
-  /** Resolves to whether a full collection has ended in time. */
+  /** Requests a full collection. Resolves to whether it finished in time. */
   async #collect(): Promise<boolean> {
     const before = this.#collectedAtMs;
     this.#requestCollection();
@@ -169,11 +191,11 @@ export class Heap {
     this.#cancel();
   }
 
-  /** With 0, V8 chooses. */
+  /** Sets how much the heap may grow before the next full collection. With 0, V8 chooses. */
   #setGrowing(): void {
     let percent = this.#live <= GROWING.liveBytesMax ? GROWING.percent : 0;
     if (this.isShare) {
-      // Halfway to the limit, as V8 does with its own.
+      // Allow growth halfway to the limit, as V8 does with its own limit.
       const halfway = Math.round(50 * (this.#limit / (this.#live || usedOfOldGeneration()) - 1));
       percent = Math.min(GROWING.percent, Math.max(GROWING_PERCENT_MIN, halfway));
     }
@@ -195,7 +217,10 @@ export class Heap {
     return live >= fullFrom ? whenFull : Math.max(GROWTH_MAX, bytesMin / this.#limit);
   }
 
-  /** Dead buffers are outside of the heap, and V8 tolerates 64 MiB of them. */
+  /**
+   * Whether the process has grown enough to justify a collection. Dead buffers are outside the heap, and V8 tolerates
+   * 64 MiB of them.
+   */
   #hasProcessGrown(): boolean {
     const limit = this.#processLimit;
     if (limit === null) return false;
@@ -206,14 +231,17 @@ export class Heap {
     );
   }
 
-  /** `gc()` would stop the event loop for seconds. The buffer is never written, so it takes no memory. */
+  /**
+   * Triggers an incremental collection by allocating a large buffer. The buffer is never written, so it takes no
+   * memory. Calling `gc()` would block the event loop for seconds.
+   */
   #requestCollection(): void {
     this.#isRequested = true;
     Buffer.allocUnsafeSlow(TRIGGER_BYTES);
   }
 
   /**
-   * Memory that was freed since then counts at once; newly allocated memory does not, because it
+   * Lowers the measurement if memory was freed since the last collection. New allocations do not raise it, because they
    * may be garbage.
    */
   #look(): void {
@@ -229,18 +257,19 @@ function usedOfOldGeneration(): number {
     .reduce((sum, { space_used_size: used }) => sum + used, 0);
 }
 
-/** The parts of `process` that decide the size of the heap. */
+/** The fields of `process` that determine the size of the heap. */
 interface Started extends Pick<NodeJS.Process, 'env' | 'execArgv'> {
   readonly versions: { readonly v8: string };
 }
 
-/** In bytes. V8 reports only the limit of both generations together. */
+/** Returns the limit of the old generation in bytes. V8 reports only the limit of both generations together. */
 export function oldGenerationLimit(
   { env, execArgv, versions }: Started = process,
   heapBytes = getHeapStatistics().heap_size_limit,
 ): number {
   const options = [env['NODE_OPTIONS'] ?? '', ...execArgv].join(' ');
-  // The last option counts. It is exact, whereas the young generation differs between versions of V8.
+  // Prefer the last `--max-old-space-size` option. It is exact, whereas the size of the young generation differs
+  // between V8 versions.
   const given = Number(/.*--max[-_]old[-_]space[-_]size[= ](\d+)/.exec(options)?.[1]);
   if (given > 0) return given * MIB;
   const semiSpace = /.*--max[-_]semi[-_]space[-_]size[= ](\d+)/.exec(options)?.[1];
@@ -250,7 +279,10 @@ export function oldGenerationLimit(
   return Math.max(MIB, heapBytes - young);
 }
 
-/** A fixed part of the old generation, up to a limit; both are larger since Node.js 24. */
+/**
+ * Returns V8's default semi-space size: a fixed fraction of the old generation, up to a cap. Both are larger since
+ * Node.js 24.
+ */
 function defaultSemiSpaceMib(heapMib: number, v8: string): number {
   if (heapMib <= SMALL_HEAP_MIB) return 1;
   const [ratio, mibMax] = Number.parseInt(v8, 10) >= 13 ? [32, 64] : [128, 16];

@@ -1,8 +1,8 @@
 /**
- * The memory limit of the process as the kernel enforces it, and the memory that counts against it.
+ * Reads the memory limit that the kernel enforces on this process, and the memory that counts against it.
  *
- * `process.constrainedMemory()` reads only the group of the process: it misses the limit of a pod or
- * of a systemd slice, and reports no limit as 2^64.
+ * `process.constrainedMemory()` is not enough. It reads only the process's own cgroup, so it misses the limit of a pod
+ * or a systemd slice, and it reports "no limit" as 2^64.
  */
 
 import { readFileSync } from 'node:fs';
@@ -10,32 +10,35 @@ import { totalmem } from 'node:os';
 import path from 'node:path';
 import type { Clock } from '../../ports/system.ts';
 
-/** Returns an empty text for a file that cannot be read. */
+/** Reads a file. Returns an empty string if it cannot be read. */
 type ReadText = (file: string) => string;
 
-/** Above `memory.high` the kernel stalls the process, which is as bad as ending it. */
+/** `memory.high` counts as a limit, because above it the kernel stalls the process, which is as bad as killing it. */
 const LIMIT_FILES = ['memory.max', 'memory.high', 'memory.limit_in_bytes'];
-/** Containers show their own group here. */
+/** A container sees its own cgroup in these folders. */
 const USUAL_FOLDERS = ['/sys/fs/cgroup', '/sys/fs/cgroup/memory'];
 
-/** The lowest limit, in bytes, of this process's cgroup and those above it; null without one. */
+/** Returns the lowest memory limit of this process's cgroup and its ancestors, in bytes. Null if there is none. */
 export function cgroupMemoryLimit(
   read: ReadText = readText,
   machineBytes = totalmem(),
 ): number | null {
   const limits = [...USUAL_FOLDERS, ...groupFolders(read)].flatMap((folder) => [
     ...LIMIT_FILES.map((name) => Number(read(path.posix.join(folder, name)))),
-    // Version 1 also reports the limits of groups above the mount.
+    // cgroup v1 also reports the limits of groups above the mount point.
     Number(/^hierarchical_memory_limit (\d+)$/m.exec(read(`${folder}/memory.stat`))?.[1]),
   ]);
   const lowest = Math.min(...limits.filter((bytes) => bytes > 0));
   return lowest < machineBytes ? lowest : null;
 }
 
-/** A pod can be resized in place, and `systemctl set-property` changes the limit of a running service. */
+/**
+ * How often the limit is read. A pod can be resized in place, and `systemctl set-property` changes the limit of a
+ * running service.
+ */
 const LOOK_EVERY_MS = 10_000;
 
-/** Calls `onChange` whenever `limitNow` gives another limit than before. Returns a function that ends this. */
+/** Polls `limitNow`, and calls `onChange` whenever the limit changes. Returns a function that stops the polling. */
 export function followMemoryLimit(
   limitBytes: number | null,
   {
@@ -55,7 +58,7 @@ export function followMemoryLimit(
   return () => cancel();
 }
 
-/** The folders of the process's group and its ancestors, in each mounted hierarchy with memory limits. */
+/** Returns the folders of the process's cgroup and its ancestors, in each mounted hierarchy that has memory limits. */
 function groupFolders(read: ReadText): readonly string[] {
   const groups = read('/proc/self/cgroup');
   const groupOf: Readonly<Record<string, string | undefined>> = {
@@ -83,13 +86,19 @@ function unescaped(text: string): string {
   );
 }
 
-/** Resident bytes that the kernel cannot reclaim: the pages of files, such as the program, are left out. */
+/**
+ * Returns the resident bytes that the kernel cannot reclaim. File-backed memory, such as the program itself, is not
+ * included.
+ */
 export function anonymousBytes(): number {
   const kibibytes = /^RssAnon:\s*(\d+)/m.exec(readText('/proc/self/status'))?.[1];
   return kibibytes === undefined ? process.memoryUsage.rss() : Number(kibibytes) * 1024;
 }
 
-/** As {@link cgroupMemoryLimit}, but a process that has run out of file descriptors keeps the limit that it knows. */
+/**
+ * Like {@link cgroupMemoryLimit}, but returns `known` if /proc cannot be read, for example because the process has run
+ * out of file descriptors.
+ */
 export function cgroupMemoryLimitOr(known: number | null): number | null {
   return readText('/proc/self/cgroup') === '' ? known : cgroupMemoryLimit();
 }

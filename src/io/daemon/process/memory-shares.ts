@@ -1,30 +1,36 @@
 /**
- * How a node divides the memory limit of its process. Each part also has a fixed limit, and keeps the
- * lower one; without a memory limit every share is infinite.
+ * Divides the memory limit of the process among the parts of a node. Each part also has a fixed limit, and uses the
+ * lower of the two. Without a memory limit, every share is infinite.
  */
 
 import { setFlagsFromString } from 'node:v8';
 
 const MIB = 1024 * 1024;
 
-/** Below this limit the program itself leaves no memory for a state. */
+/** Below this limit, the program itself leaves no memory for the state. */
 export const MEMORY_LIMIT_MIN = 80 * MIB;
 
-/** The optimizing compiler saves a fifth of the processor time, and its threads and code take 12 MiB. */
+/**
+ * The optimizing compiler is disabled below this limit. It saves a fifth of the processor time, but its threads and
+ * code take 12 MiB.
+ */
 const OPTIMIZING_FROM_BYTES = 160 * MIB;
 
 export interface MemoryShares {
-  /** Live bytes of the heap. The rest of the limit is for garbage, Node.js itself and the shares below. */
+  /** The limit on live data in the heap. The rest of the memory is for garbage, Node.js itself and the shares below. */
   readonly heapBytes: number;
-  /** Bytes of each queue of input, of one request body and of a log segment. Decoded, they take several times as much. */
+  /**
+   * The size limit of each input queue, of one request body, and of a log segment. Decoded, they take several times as
+   * much.
+   */
   readonly queueBytes: number;
-  /** Bytes of the bodies of large notifications together. */
+  /** The limit on the total size of the bodies of large notifications. */
   readonly notificationBytes: number;
-  /** Notifications under way: each has a connection and a body. */
+  /** The most notifications in progress at once. Each holds a connection and a body. */
   readonly sends: number;
-  /** The heap of the history thread. */
+  /** The heap limit of the history thread. */
   readonly historyHeapBytes: number;
-  /** The history thread is ended when the process takes more. */
+  /** The history thread is terminated if the process uses more memory than this. */
   readonly historyUntilBytes: number;
   /** Whether configurations are read in a thread, which takes 25 MiB. */
   readonly hasConfigThread: boolean;

@@ -1,4 +1,4 @@
-/** A reason for which the daemon does not start, as a sentence for the operator. */
+/** The error for a daemon that cannot start. Its message is written for the operator. */
 
 import { EXIT, type ExitCode } from './exit.ts';
 
@@ -11,5 +11,5 @@ export class StartupError extends Error {
   }
 }
 
-/** The data cannot be used, but other members have it: this node can join them as a new node. */
+/** The local data is unusable, but other members have the data, so this node can join them as a new node. */
 export class MustRejoin extends StartupError {}

@@ -1,8 +1,8 @@
 /**
- * The system ports: the clock, randomness, and the log of the process.
+ * Implements the system ports on Node.js: the clock, randomness and the process log. The simulator has its own
+ * versions.
  *
- * Boundary: the only file that binds the ports of the node to Node.js itself; the simulator has its
- * own. Results go to stdout, so the log goes to stderr, one JSON line each.
+ * The log goes to stderr, one JSON object per line, because stdout is for results.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -27,13 +27,13 @@ export const realRandom: Random = {
 export const LOG_LEVELS = ['debug', 'info', 'warn', 'error'] as const;
 export type LogLevel = (typeof LOG_LEVELS)[number];
 
-/** The most bytes that wait for a reader of stderr; about a thousand lines. */
+/** The most bytes that may wait for a reader of stderr, which is about a thousand lines. */
 const LOG_WAITING_BYTES_MAX = 256 * 1024;
 
 /**
- * Lines are written to stderr at once while it is read, so that the last lines of a failing process
- * are not lost. If the pipe is not read, lines wait up to a limit, and further ones are dropped:
- * the node continues, and logs the number of missing lines once the pipe is read again.
+ * Returns a logger that writes each line to stderr immediately, so that the last lines of a failing process are not
+ * lost. If nothing reads the pipe, lines are buffered up to a limit and then dropped. The node keeps running, and logs
+ * the number of dropped lines once the pipe is read again.
  */
 export function stderrLogger(level: LogLevel, node: string): Logger {
   const out = pino(
@@ -53,7 +53,7 @@ export function stderrLogger(level: LogLevel, node: string): Logger {
   };
 }
 
-/** Never blocks and never fails, unlike a synchronous write to a pipe that is full or closed. */
+/** A stream that never blocks and never fails, unlike a synchronous write to a full or closed pipe. */
 class BoundedLogStream {
   readonly #stream: NodeJS.WriteStream;
   readonly #onResumed: (dropped: number) => void;
@@ -62,7 +62,7 @@ class BoundedLogStream {
   constructor(stream: NodeJS.WriteStream, onResumed: (dropped: number) => void) {
     this.#stream = stream;
     this.#onResumed = onResumed;
-    // A closed pipe must not end the node.
+    // A closed pipe must not crash the node.
     stream.on('error', () => undefined);
     stream.on('drain', () => this.#resume());
   }
@@ -82,5 +82,5 @@ class BoundedLogStream {
   }
 }
 
-/** The ports of the system that most parts of the daemon take together. */
+/** The clock and the source of randomness, which most parts of the daemon need together. */
 export const SYSTEM_PORTS = { clock: realClock, random: realRandom } as const;
