@@ -9,18 +9,18 @@ import { EXIT } from '../../src/io/daemon/process/exit.ts';
 import { code, codes, filledPage, prose, table } from './markdown.ts';
 
 const EXITS: Readonly<Record<keyof typeof EXIT, string>> = {
-  ok: 'Done, or the node stopped on request.',
+  ok: 'The command succeeded, or the node stopped on request.',
   refused:
-    'Rejected, or a check failed. For a node: the configuration is invalid, an address is in use, or the data directory is unusable.',
+    'The request was rejected, or a validation or test failed. A node exits with 1 if its configuration is invalid, an address is in use, or its data directory is unusable.',
   usage: 'The command line is invalid.',
   unknown: 'The result is incomplete: part of the requested history is not known.',
   unavailable: 'The node is unreachable or knows no leader; retry later.',
-  corrupt: 'Stored data is damaged, of a newer format, or of another cluster.',
+  corrupt: 'Stored data is damaged, has a newer format, or belongs to another cluster.',
   disk: 'A write or sync failed, for example on a full disk. A node recovers at its next start.',
   inUse: 'Another process uses the data directory.',
   conflict:
     "Committed entries of this node conflict with the leader's. Keep all data directories, and see the [runbook](runbooks.md#committed-entries-that-conflict).",
-  fault: 'An internal error. The log has the stack; please report it.',
+  fault: 'An internal error occurred. The log has the stack trace; please report it.',
 };
 
 /** Defaults that differ between machines. */
@@ -64,7 +64,7 @@ export async function cliPage(): Promise<string> {
     String(exit),
     EXITS[name as keyof typeof EXIT],
   ]);
-  const remote = `${codes([...NODE_TOOLS.keys()])} take \`--url\` and \`--web-client-config\` instead of a data directory; a running node then reads its own log.`;
+  const remote = `${codes([...NODE_TOOLS.keys()])} accept \`--url\` instead of a data directory. The node at that URL then answers from its own log. If the node needs credentials or TLS settings, add \`--web-client-config\`.`;
   return filledPage('cli.md', {
     'exit codes': table(['code', 'meaning'], exits),
     shared: `${[...shared.values()].map((entry) => `- ${textOf(entry)}`).join('\n')}\n\n${remote}`,

@@ -23,7 +23,7 @@ interface ListedCommand {
 /** The commands by name, in the order of the help. */
 export const COMMANDS: Readonly<Record<string, ListedCommand>> = {
   init: {
-    description: 'write a starter configuration',
+    description: 'write a starter configuration file',
     usage: '[file]',
     load: async (io) => (await import('./run/init.ts')).initCommand(io),
   },
@@ -58,7 +58,7 @@ export const COMMANDS: Readonly<Record<string, ListedCommand>> = {
     load: async (io) => (await import('./client/silence.ts')).silenceCommand(io),
   },
   oncall: {
-    description: 'show who is on call, override schedules, and create links to their calendars',
+    description: 'show who is on call, override schedules, and create calendar links',
     usage: '',
     load: async (io) => (await import('./client/oncall.ts')).oncallCommand(io),
   },
@@ -68,62 +68,62 @@ export const COMMANDS: Readonly<Record<string, ListedCommand>> = {
     load: async (io) => (await import('./client/definition.ts')).definitionCommand(io),
   },
   check: {
-    description: 'check files before they are used',
+    description: 'validate a configuration, and check its routes, shards and receivers',
     usage: '',
     load: async (io) => (await import('./check/check.ts')).checkCommand(io),
   },
   test: {
-    description: 'test a configuration: given inputs, and the expected notifications',
+    description: 'run test files that check which notifications a configuration sends',
     usage: '[options] <files...>',
     load: async (io) => (await import('./check/test.ts')).testCommand(io),
   },
   template: {
-    description: 'test templates',
+    description: 'render notification templates, to test them',
     usage: '',
     load: async (io) => (await import('./check/template.ts')).templateCommand(io),
   },
   config: {
-    description: 'show the configuration history from the recorded log',
+    description: 'show past configurations and what changed between them',
     usage: '',
     load: async (io) => (await import('./history/config.ts')).configCommand(io),
   },
   explain: {
-    description: 'explain an alert: who was notified, when, and why others were not',
+    description: 'explain who was notified of an alert, when, and why others were not',
     usage: '[options] <data-dir> <alert>',
     load: async (io) => (await import('./history/explain.ts')).explainCommand(io),
   },
   message: {
-    description: 'show the text of a notification',
+    description: 'show the text of a past notification',
     usage: '[options] <data-dir> <notification>',
     load: async (io) => (await import('./history/message.ts')).messageCommand(io),
   },
   noise: {
-    description: 'count firings, flaps and notifications',
+    description: 'find noisy alerts: count firings, flaps and notifications',
     usage: '[options] <data-dir>',
     load: async (io) => (await import('./history/noise.ts')).noiseCommand(io),
   },
   replay: {
-    description: 'show the timeline of the recorded log, and verify it against the snapshots',
+    description: 'show a timeline of past alerts and notifications, or simulate a change',
     usage: '[options] <data-dir>',
     load: async (io) => (await import('./history/replay.ts')).replayCommand(io),
   },
   tune: {
-    description: 'show what a check would have done with other values',
+    description: 'show how a check would have behaved with other thresholds or durations',
     usage: '[options] <data-dir>',
     load: async (io) => (await import('./what-if/tune.ts')).tuneCommand(io),
   },
   bisect: {
-    description: 'find the edit of a configuration that decides who is notified',
+    description: 'find the change between two configurations that adds or loses a notification',
     usage: '[options] <data-dir> <a-file> <b-file>',
     load: async (io) => (await import('./what-if/bisect.ts')).bisectCommand(io),
   },
   report: {
-    description: 'write an incident report as one document',
+    description: 'write an incident report about a time range',
     usage: '[options] <data-dir>',
     load: async (io) => (await import('./history/report.ts')).reportCommand(io),
   },
   export: {
-    description: 'export a time range as a small data directory that every tool can read',
+    description: 'copy a time range of the history into a small data directory',
     usage: '[options] <data-dir>',
     load: async (io) => (await import('./history/export.ts')).exportCommand(io),
   },
@@ -138,7 +138,7 @@ export const COMMANDS: Readonly<Record<string, ListedCommand>> = {
     load: async (io) => (await import('./snapshot/snapshot.ts')).snapshotCommand(io),
   },
   backup: {
-    description: 'write the state of a running node to one file',
+    description: 'save the state of a running node to a backup file',
     usage: '[options] <file>',
     load: async (io) => (await import('./client/backup.ts')).backupCommand(io),
   },
@@ -148,17 +148,17 @@ export const COMMANDS: Readonly<Record<string, ListedCommand>> = {
     load: async (io) => (await import('./client/restore.ts')).restoreCommand(io),
   },
   import: {
-    description: 'import the state of another alerter',
+    description: 'import silences and sent notifications from Alertmanager',
     usage: '',
     load: async (io) => (await import('./client/import.ts')).importCommand(io),
   },
   chaos: {
-    description: 'put a local cluster under load, inject faults, and report the result',
+    description: 'test a local cluster under load with injected faults',
     usage: '[options]',
     load: async (io) => (await import('./chaos/chaos.ts')).chaosCommand(io),
   },
   alertmanager: {
-    description: "run a node with Alertmanager's flags",
+    description: "run a node with Alertmanager's command-line flags",
     usage: '[options] [@file...]',
     load: async (_, exit) => (await import('./run/alertmanager.ts')).alertmanagerCommand(exit),
   },

@@ -27,8 +27,8 @@ const exit = (code: number): never => process.exit(code);
 const LOADERS = commandList(io, exit);
 
 const NODE_HELP = `
-With --url URL instead of a data directory, a running node answers from its own log;
---web-client-config FILE has credentials and TLS.`;
+To read the history of a running node from any machine, give --url URL instead of the data directory. If the node needs
+credentials or TLS settings, add --web-client-config FILE.`;
 
 /** The subcommands that take points as arguments. There, an age such as `-2h` would be mistaken for a flag. */
 const TAKE_POINTS: ReadonlySet<string> = new Set(['config', 'snapshot']);

@@ -45,12 +45,12 @@ const SEED_MAX = 2 ** 31 - 1;
 export function chaosCommand(io: CommandIo): Command {
   return new Command('chaos')
     .addOption(
-      env(new Option('--nodes <count>', 'members of the cluster'))
+      env(new Option('--nodes <count>', 'number of members in the cluster'))
         .default(3)
         .argParser((text) => wholeNumber(text, 1, NODES_MAX)),
     )
     .addOption(
-      env(new Option('--for <duration>', 'duration of the run'))
+      env(new Option('--for <duration>', 'how long to apply load and faults'))
         .default(60_000, '1m')
         .argParser(duration),
     )
@@ -60,12 +60,22 @@ export function chaosCommand(io: CommandIo): Command {
         .argParser(duration),
     )
     .addOption(
-      env(new Option('--faults <kinds>', `some of ${FAULT_KINDS.join(',')}, or none`))
+      env(
+        new Option(
+          '--faults <kinds>',
+          `kinds of faults to inject, separated by commas: any of ${FAULT_KINDS.join(', ')}; or none`,
+        ),
+      )
         .default(FAULT_KINDS, 'all')
         .argParser(faultKinds),
     )
     .addOption(
-      env(new Option('--seed <number>', 'seed of another run, to repeat its faults'))
+      env(
+        new Option(
+          '--seed <number>',
+          'random seed; give the seed of an earlier run to repeat its faults',
+        ),
+      )
         .default(undefined, 'random')
         .argParser((text) => wholeNumber(text, 0, SEED_MAX)),
     )
@@ -74,7 +84,11 @@ export function chaosCommand(io: CommandIo): Command {
         .default(undefined, 'a new temporary directory')
         .argParser(notEmpty),
     )
-    .addOption(env(new Option('--keep', 'keep the data even after a clean run')).default(false))
+    .addOption(
+      env(
+        new Option('--keep', 'keep the data of the members even if the run finds no problem'),
+      ).default(false),
+    )
     .addOption(
       env(new Option('--alerts <rate>', 'new alerts pushed per second'))
         .default(20)
@@ -100,22 +114,25 @@ export function chaosCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-Every flag but -o has an environment variable: --for is TOCSIN_FOR.
+The command starts a cluster on this machine, and pushes alerts to random members. It retries each push until a member
+acknowledges it with 200. Each alert must then cause one notification to a built-in receiver. Meanwhile, members are
+killed, frozen, restarted and cut off from each other.
 
-Alerts are pushed to random members until one answers 200, and each must be notified once, to a
-built-in receiver. Meanwhile members are killed, frozen, restarted and cut off from each other.
-At the end all faults are healed, and the report says what was lost, what was notified twice, how long notifications
-took, and whether the replays of all logs reach the same state.
+At the end, all faults are healed. The report says which alerts were lost, which were notified twice, how long
+notifications took, and whether the logs of all members replay to the same state.
 
-Without faults no election is allowed, so any delay is caused by the load.
+With --faults none, a change of leader counts as a failure, because only the load can have caused it.
+Partitions need no privileges, but they need the address 127.0.0.2. Linux has it; on other systems, add it first.
+Ctrl-C ends the run early and still prints the report. A second Ctrl-C ends it at once.
+The data of the members is removed if the run finds no problem, and is otherwise kept for inspection.
+Every flag except -o can be set by an environment variable, such as TOCSIN_FOR for --for.
 
-Partitions need no privileges, but the address 127.0.0.2: Linux has it, elsewhere it must be added.
-Ctrl-C ends the run early, with a verdict; a second one ends it at once. The data is removed after a
-clean run and kept for inspection otherwise.
-
-Exit codes: 0 nothing acknowledged was lost, nothing was notified twice without a mark, no process exited
-unexpectedly, and all replays agree; 1 one of these checks failed; 2 wrong usage; 4 the cluster did not start
-or converge in time, or elected a leader without a fault, and nothing worse was seen.
+Exit codes:
+  0  all guarantees held
+  1  an acknowledged alert was lost, a repeated notification was not marked as a possible duplicate,
+     a process exited unexpectedly, or the replays of the logs disagree
+  2  invalid command line
+  4  no guarantee was broken, but the cluster did not start or converge in time, or changed its leader without a fault
 
 Examples:
   tocsin chaos

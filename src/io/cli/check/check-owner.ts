@@ -20,8 +20,15 @@ export function checkOwnerCommand(io: CommandIo): Command {
   return new Command('owner')
     .description('show which shard owns a series or a heartbeat')
     .argument('<file>', 'the configuration file or the sharding file of any shard')
-    .argument('<names...>', 'names of series, without a metric_prefix, or of heartbeats')
-    .addOption(toggle(new Option('--classic-names', 'accept only classic label names')))
+    .argument('<names...>', 'series names (without the metric_prefix) or heartbeat names')
+    .addOption(
+      toggle(
+        new Option(
+          '--classic-names',
+          "accept only label names of ASCII letters, digits and underscores, as Alertmanager's classic mode does",
+        ),
+      ),
+    )
     .addHelpText('after', HELP)
     .action(async (file: string, names: readonly string[], flags: Flags) =>
       io.finish(await checkOwner(file, names, flags, io)),
@@ -29,8 +36,12 @@ export function checkOwnerCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-Prints one line for each name: its shard, a space, and the name.
-Exit codes: 0 shown; 1 the file cannot be used, or has no shard; 2 wrong usage.
+The output has one line for each name, in the form SHARD NAME.
+
+Exit codes:
+  0  success
+  1  the file is invalid, or has no shard section
+  2  invalid command line
 
 Examples:
   tocsin check owner tocsin.yml servers.web1.cpu 'disk.used;host=db1'`;

@@ -37,20 +37,29 @@ interface Flags {
 
 export function checkRoutesCommand(io: CommandIo): Command {
   return new Command('routes')
-    .description('show which receivers an alert is routed to, or the routing tree')
+    .description(
+      'show which receivers an alert is routed to; without labels, show the routing tree',
+    )
     .argument('<file>', 'a configuration file')
     .argument('[labels...]', 'labels of an alert, such as alertname=Down team=web', collectLabels)
     .option(
       '--alerts <file>',
-      'count notifications for a JSON list of alerts, as GET /api/v2/alerts returns it, if all fire now',
+      'JSON file with alerts, as GET /api/v2/alerts returns them; counts the notifications that they would cause if all fired now',
     )
     .option(
       '--expect <receivers>',
-      'fail unless the alert is routed to exactly these receivers',
+      'fail unless the alert is routed to exactly these receivers, in this order, separated by commas',
       (text) => text.split(','),
     )
     .addOption(outputOption())
-    .addOption(toggle(new Option('--classic-names', 'accept only classic label names')))
+    .addOption(
+      toggle(
+        new Option(
+          '--classic-names',
+          "accept only label names of ASCII letters, digits and underscores, as Alertmanager's classic mode does",
+        ),
+      ),
+    )
     .addHelpText('after', HELP)
     .action(async (file: string, labels: LabelPairs = [], flags: Flags) =>
       io.finish(await checkRoutes(file, labels, flags, io)),
@@ -58,7 +67,10 @@ export function checkRoutesCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-Exit codes: 0 shown, and as expected; 1 not as expected, or a file cannot be used; 2 wrong usage.
+Exit codes:
+  0  success
+  1  the receivers differ from --expect, or a file is invalid
+  2  invalid command line
 
 Examples:
   tocsin check routes alertmanager.yml

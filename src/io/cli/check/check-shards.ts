@@ -23,21 +23,30 @@ interface Flags {
 
 export function checkShardsCommand(io: CommandIo): Command {
   return new Command('shards')
-    .description('show whether the shards or the notifying cluster evaluate each check')
+    .description('show for each check whether the shards or the notifying cluster evaluate it')
     .argument('<file>', 'the configuration file that all clusters share')
-    .option('--sharding-config <file>', 'the sharding file of any cluster, for its keep_checks')
+    .option(
+      '--sharding-config <file>',
+      'sharding file of any of the clusters; its keep_checks setting is applied',
+    )
     .option(
       '--relay-rules <file>',
-      'write the rules with which carbon-c-relay copies series to the notifying cluster',
+      'write carbon-c-relay rules to this file; they copy the series that the notifying cluster needs',
     )
     .addHelpText('after', HELP)
     .action(async (file: string, flags: Flags) => io.finish(await checkShards(file, flags, io)));
 }
 
 const HELP = `
-Prints one line for each check: "shards NAME", or "notifier NAME: REASON".
-The rules name the relay's clusters "notifier" and "shards". Include them before the relay's "match *".
-Exit codes: 0 shown; 1 the file cannot be divided, or the rules cannot be written; 2 wrong usage.
+The output has one line for each check: "shards NAME" if the shards evaluate it, or "notifier NAME: REASON" if the
+notifying cluster does.
+The file of --relay-rules expects carbon-c-relay to have clusters named "notifier" and "shards". Include it in the
+relay's configuration before the "match *" rule.
+
+Exit codes:
+  0  success
+  1  the configuration cannot be divided among the clusters, or the relay rules cannot be written
+  2  invalid command line
 
 Examples:
   tocsin check shards tocsin.yml

@@ -40,13 +40,30 @@ interface Flags {
 export function checkCommand(io: CommandIo): Command {
   const config = new Command('config')
     .description('validate a configuration file and report all problems')
-    .argument('<file>', 'configuration file (an Alertmanager file is accepted)')
+    .argument('<file>', 'configuration file, in the format of Tocsin or of Alertmanager')
     .addOption(
       new Option('-o, --output <format>', 'output format').choices(CHECK_FORMATS).default('text'),
     )
-    .addOption(toggle(new Option('--classic-names', 'accept only classic label names')))
-    .addOption(toggle(new Option('--config-expand-env', 'expand ${NAME} in secrets')))
-    .option('--sharding-config <file>', 'validate the part of the cluster that this file describes')
+    .addOption(
+      toggle(
+        new Option(
+          '--classic-names',
+          "accept only label names of ASCII letters, digits and underscores, as Alertmanager's classic mode does",
+        ),
+      ),
+    )
+    .addOption(
+      toggle(
+        new Option(
+          '--config-expand-env',
+          'replace ${NAME} in secrets with the environment variable NAME',
+        ),
+      ),
+    )
+    .option(
+      '--sharding-config <file>',
+      'sharding file of a shard or notifying cluster; validates the part of the configuration that this cluster would apply',
+    )
     .showHelpAfterError('(add --help for the flags)')
     .exitOverride()
     .addHelpText('after', HELP)
@@ -74,8 +91,12 @@ export function checkCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-Problems are one line each on stderr: FILE:LINE:COLUMN: where: what (hint: how to fix it).
-Exit codes: 0 the file can be used, perhaps with warnings; 1 it cannot; 2 wrong usage.
+Each problem is one line on stderr, in the form FILE:LINE:COLUMN: KEY: PROBLEM (hint: HOW TO FIX IT).
+
+Exit codes:
+  0  the file is valid, although it may have warnings
+  1  the file is invalid
+  2  invalid command line
 
 Examples:
   tocsin check config tocsin.yml

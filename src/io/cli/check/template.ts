@@ -41,15 +41,31 @@ interface Flags {
 
 export function templateCommand(io: CommandIo): Command {
   const render = new Command('render')
-    .description('render a template as in a notification')
-    .addOption(new Option('--template.glob <pattern...>', 'template files').default([], 'none'))
-    .addOption(new Option('--template.text <template>', 'template to render').makeOptionMandatory())
+    .description('render a template as a notification would')
     .addOption(
-      new Option('--template.type <type>', 'how to escape values')
+      new Option('--template.glob <pattern...>', 'glob patterns of template files to load').default(
+        [],
+        'none',
+      ),
+    )
+    .addOption(
+      new Option(
+        '--template.text <template>',
+        'text of the template to render',
+      ).makeOptionMandatory(),
+    )
+    .addOption(
+      new Option(
+        '--template.type <type>',
+        'html escapes values for HTML; text leaves them as they are',
+      )
         .choices(['text', 'html'])
         .default('text'),
     )
-    .option('--template.data <file>', 'JSON with the data of a notification (default: an example)')
+    .option(
+      '--template.data <file>',
+      'JSON file with the data of a notification (default: example data)',
+    )
     .addHelpText('after', HELP)
     .action(async (flags: Flags) => {
       const args = {
@@ -64,8 +80,12 @@ export function templateCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-The default templates are built in; a file overrides templates of the same name.
-Exit codes: 0 rendered; 1 a file, the data or a template is invalid; 2 wrong usage.
+The default templates are built in. A template in a loaded file replaces the default template of the same name.
+
+Exit codes:
+  0  success
+  1  a file, the data or a template is invalid
+  2  invalid command line
 
 Examples:
   tocsin template render --template.text '{{ template "slack.default.title" . }}'

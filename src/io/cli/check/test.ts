@@ -29,20 +29,23 @@ interface Flags extends RangeFlags {
 
 export function testCommand(io: CommandIo): Command {
   const command: Command = new Command('test')
-    .argument('<files...>', 'test files')
+    .argument('<files...>', 'test files to run; with --record, the file to write')
     .addOption(
       new Option(
         '--run <name>',
         'run only tests whose name matches this regular expression',
       ).argParser(expression),
     )
-    .option('--config <file>', 'test this configuration instead of the one that the files name')
+    .option(
+      '--config <file>',
+      'test this configuration instead of the configuration that the test files name',
+    )
     .addOption(
       new Option('-o, --output <format>', 'output format').choices(TEST_FORMATS).default('text'),
     )
     .option(
       '--record <data-dir>',
-      'write a test of the events in this data directory to the named file',
+      'instead of running tests, write a new test file from the history in this data directory',
     )
     .addHelpText('after', HELP);
   for (const option of rangeOptions()) command.addOption(option);
@@ -64,15 +67,18 @@ export function testCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-A test lists readings, pushed alerts, user actions and which receivers fail, each with its time, and
-what is expected. docs/testing.md describes the file.
+A test lists its inputs with their times: readings, pushed alerts, actions of users, and failures of receivers. It
+also lists the expected results. docs/testing.md describes the format.
 
-With --record, the file is written: a test of what happened in a range of the recorded log. It names a
-configuration that is written beside it, without secrets, or the one of --config.
+With --record, the command writes a new test from a range of the recorded history. It also writes the recorded
+configuration, without secrets, next to the test. With --config, the test refers to that file instead.
 ${POINT_HELP}
 
-Exit codes: 0 all passed; 1 a test failed; 2 wrong usage, or an invalid file; 3 with --record, part of the
-range is not known.
+Exit codes:
+  0  all tests passed
+  1  a test failed, or --record could not write the test
+  2  invalid command line, or an invalid file
+  3  with --record, part of the range is not known
 
 Examples:
   tocsin test examples/tests.yml

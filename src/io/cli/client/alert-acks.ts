@@ -31,21 +31,31 @@ interface AckFlags extends NodeFlags {
 
 export function ackCommands(io: CommandIo): readonly Command[] {
   const ack = new Command('ack')
-    .description('acknowledge the matching alerts that fire now; prints their fingerprints')
-    .argument('<matchers...>', 'such as alertname=Down host=~"web.*"', collectMatchers)
-    .option('-a, --author <name>', 'who takes the alerts', userName())
-    .option('-c, --comment <text>', 'why')
+    .description('acknowledge the firing alerts that match, and print their fingerprints')
+    .argument(
+      '<matchers...>',
+      'label matchers that select alerts, such as alertname=Down host=~"web.*"',
+      collectMatchers,
+    )
+    .option('-a, --author <name>', 'name of the person who acknowledges the alerts', userName())
+    .option('-c, --comment <text>', 'comment that gives the reason')
     .option(
       '-d, --duration <duration>',
-      'how long it lasts (default: ack_timeout, or until the alert resolves)',
+      'how long the acknowledgement lasts (default: ack_timeout, or until the alert resolves)',
       durationOf,
     )
     .action(async (matchers: readonly Matcher[], flags: AckFlags) =>
       io.finish(await acknowledge(matchers, flags, io)),
     );
   const unack = new Command('unack')
-    .description('end the acknowledgements of the matching alerts; prints their fingerprints')
-    .argument('<matchers...>', 'such as alertname=Down host=~"web.*"', collectMatchers)
+    .description(
+      'remove the acknowledgements of the alerts that match, and print their fingerprints',
+    )
+    .argument(
+      '<matchers...>',
+      'label matchers that select alerts, such as alertname=Down host=~"web.*"',
+      collectMatchers,
+    )
     .action(async (matchers: readonly Matcher[], flags: NodeFlags) =>
       io.finish(await unacknowledge(matchers, flags, io)),
     );

@@ -46,13 +46,17 @@ interface AddFlags extends NodeFlags {
 export function alertCommand(io: CommandIo): Command {
   const list = new Command('ls')
     .alias('query')
-    .description('list alerts; by default only those that are not muted')
-    .argument('[matchers...]', 'such as severity=critical or team=~"web|db"', collectMatchers)
+    .description('list alerts; muted alerts are hidden by default')
+    .argument(
+      '[matchers...]',
+      'show only alerts that match, such as severity=critical or team=~"web|db"',
+      collectMatchers,
+    )
     .option('-a, --active', 'show alerts that are not muted')
     .option('-s, --silenced', 'show silenced alerts')
     .option('-i, --inhibited', 'show inhibited alerts')
     .option('-u, --unprocessed', 'show alerts that are not routed yet')
-    .option('--acked', 'show only acknowledged alerts, muted or not, and who has them')
+    .option('--acked', 'show only acknowledged alerts, muted or not, and who acknowledged them')
     .option(
       '-r, --receiver <expression>',
       'show alerts whose receiver matches this regular expression',
@@ -63,7 +67,7 @@ export function alertCommand(io: CommandIo): Command {
     );
   const add = new Command('add')
     .description('push an alert, as Prometheus does')
-    .argument('<labels...>', 'such as alertname=Down host=h1', collectLabels)
+    .argument('<labels...>', 'labels of the alert, such as alertname=Down host=h1', collectLabels)
     .addOption(
       new Option('--annotation <name=value>', 'annotation of the alert; may be repeated')
         .default([], 'none')
@@ -84,8 +88,13 @@ export function alertCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-A first word without an operator is the value of alertname.
-Exit codes: 0 done; 1 rejected; 2 wrong usage; 4 node unreachable or unavailable: retry later.
+If the first matcher or label has no operator, it is the alert name: Down means alertname=Down.
+
+Exit codes:
+  0  success
+  1  the request was rejected
+  2  invalid command line
+  4  the node is unreachable or unavailable; retry later
 
 Examples:
   tocsin alert ls severity=critical

@@ -34,7 +34,7 @@ interface Flags {
 export function backupCommand(io: CommandIo): Command {
   const [url, timeout, web] = nodeOptions();
   return new Command('backup')
-    .argument('<file>', 'output file, which must not exist; - for stdout')
+    .argument('<file>', 'backup file to create, which must not exist yet, or - for stdout')
     .addOption(url)
     .addOption(timeout)
     .addOption(web)
@@ -43,9 +43,16 @@ export function backupCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-The file contains the secrets of the configuration. Run this on the machine of the node, as the user of the node.
---timeout limits the time without progress. tocsin restore creates a data directory from the file.
-Exit codes: 0 done, 1 rejected, 2 wrong usage, 4 no response or an interrupted one, 6 the file cannot be written.
+Run this command on the node's machine, as the user that runs the node. Protect the file, because it contains the
+secrets of the configuration. --timeout applies to each pause in the transfer, not to the whole backup.
+tocsin restore creates a data directory from the file.
+
+Exit codes:
+  0  success
+  1  the request was rejected, or the file exists
+  2  invalid command line
+  4  the node did not respond, or its response was interrupted
+  6  the file cannot be written
 
 Examples:
   tocsin backup --url http://127.0.0.1:9093 /var/backups/tocsin-monday

@@ -27,7 +27,7 @@ const ANSWER_MS = 65_000;
 export function checkReceiverCommand(io: CommandIo): Command {
   const command = new Command('receiver')
     .description('send a test notification to a receiver through a running node')
-    .argument('<name>', 'a receiver of the applied configuration')
+    .argument('<name>', "name of a receiver in the node's current configuration")
     .addOption(
       new Option('--label <name=value>', 'label of the test alert; may be repeated')
         .default([], 'none')
@@ -41,9 +41,15 @@ export function checkReceiverCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-Each integration is notified that an alert named TocsinTest fires, and that it is resolved if send_resolved is set.
-An SMS or a call is unconfirmed if Twilio accepts it and does not report its end within 15 seconds.
-Exit codes: 0 all were delivered or are unconfirmed; 1 one has failed; 2 wrong usage; 4 no response from the node.
+Each integration of the receiver gets a notification that an alert named TocsinTest is firing. If the integration has
+send_resolved, it also gets the resolution.
+An SMS or a call is shown as unconfirmed if Twilio accepts it but reports no result within 15 seconds.
+
+Exit codes:
+  0  every notification was delivered or is unconfirmed
+  1  a notification failed, or the request was rejected
+  2  invalid command line
+  4  the node did not respond
 
 Examples:
   tocsin check receiver team-web

@@ -39,23 +39,30 @@ export function definitionCommand(io: CommandIo): Command {
     .action(async (kind: DefinitionKind | undefined, flags: ListFlags) =>
       io.finish(await listDefinitions(kind === undefined ? DEFINITION_KINDS : [kind], flags, io)),
     );
-  sub('apply', 'create or change the definitions of a file; deletes nothing')
-    .argument('<file>', 'YAML with sections of the configuration; - for stdin')
+  sub('apply', 'create or update the definitions in a file; never deletes a definition')
+    .argument(
+      '<file>',
+      'YAML file with sections of the configuration, such as checks, or - for stdin',
+    )
     .action(async (file: string, flags: NodeFlags) =>
       io.finish(await applyDefinitions(file, flags, io)),
     );
-  sub('rm', 'delete a definition that the API owns')
-    .addArgument(new Argument('<kind>', 'its section').choices(DEFINITION_KINDS))
-    .argument('<name>')
+  sub('rm', 'delete a definition that was created through the API')
+    .addArgument(new Argument('<kind>', 'kind of the definition').choices(DEFINITION_KINDS))
+    .argument('<name>', 'name of the definition')
     .action(async (kind: DefinitionKind, name: string, flags: NodeFlags) =>
       io.finish(await removeDefinition(kind, name, flags, io)),
     );
-  sub('export', 'print all that the API owns as YAML, without secrets').action(
-    async (flags: NodeFlags) => io.finish(await exportDefinitions(flags, io)),
-  );
-  const preview = sub('preview', 'show what the checks of a file would have done; changes nothing')
-    .argument('<file>', 'YAML with the section checks; - for stdin')
-    .addOption(new Option('--from <point>', 'beginning of the range').default('-24h'))
+  sub(
+    'export',
+    'print all definitions that were created through the API as YAML, without secrets',
+  ).action(async (flags: NodeFlags) => io.finish(await exportDefinitions(flags, io)));
+  const preview = sub(
+    'preview',
+    'show which alerts the checks in a file would have fired, without applying them',
+  )
+    .argument('<file>', 'YAML file with a checks section, or - for stdin')
+    .addOption(new Option('--from <point>', 'start of the range').default('-24h'))
     .option('--to <point>', 'end of the range (default: now)')
     .addOption(outputOption())
     .action(async (file: string, flags: PreviewFlags) =>
@@ -74,10 +81,20 @@ export function definitionCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-A state in capitals needs attention: a check that MATCHES NOTHING or is UNKNOWN in all instances,
-a monitor that is FAILING, a heartbeat that is DOWN. What the configuration file owns
-is changed only there.
-Exit codes: 0 done; 1 rejected; 2 wrong usage; 4 node unreachable or unavailable: retry later.
+A definition is one check, heartbeat, monitor, receiver or time interval. Its owner is either the configuration file or
+the API. These commands change only definitions that the API owns; change the others in the file.
+
+In the output of ls, a state in capitals needs attention:
+  MATCHES NOTHING  no series matches the check
+  UNKNOWN          no instance of the check has a value
+  FAILING          the polls of the monitor fail
+  DOWN             the heartbeat is down
+
+Exit codes:
+  0  success
+  1  the request was rejected
+  2  invalid command line
+  4  the node is unreachable or unavailable; retry later
 
 Examples:
   tocsin definition ls checks -o json

@@ -16,7 +16,10 @@ import { Output } from '../shared/render-output.ts';
 export function importCommand(io: CommandIo): Command {
   const alertmanager = new Command('alertmanager')
     .description("import Alertmanager's silences and notification log")
-    .argument('<storage-dir>', "Alertmanager's --storage.path, with the files silences and nflog")
+    .argument(
+      '<storage-dir>',
+      "Alertmanager's --storage.path, the directory with the files silences and nflog",
+    )
     .addHelpText('after', HELP)
     .action(async (folder: string, flags: NodeFlags) =>
       io.finish(await importAlertmanager(folder, flags, io)),
@@ -26,9 +29,14 @@ export function importCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-Stop Alertmanager first: it writes its files on shutdown. Import before alerts reach the new cluster, or with
---start-delay, so that nobody is notified twice.
-Exit codes: 0 all imported, 1 partly imported, 2 wrong usage, 4 node unreachable or unavailable: retry later.
+Stop Alertmanager first, because it writes its files when it shuts down. To avoid repeated notifications, import before
+alerts reach the new cluster, or start the cluster with --start-delay and import during the delay.
+
+Exit codes:
+  0  everything was imported
+  1  something could not be read or was rejected; the rest may have been imported
+  2  invalid command line
+  4  the node is unreachable or unavailable; retry later
 
 Example:
   tocsin import alertmanager /var/lib/alertmanager --url http://127.0.0.1:9093`;

@@ -29,7 +29,7 @@ const FINALIZE_PATH = '/tocsin/v1/finalize';
 
 export function membersCommand(io: CommandIo): Command {
   const command = new Command('members').addHelpText('after', HELP);
-  sub('list', 'list the members')
+  sub('list', 'list the members of the cluster')
     .addOption(
       new Option('-o, --output <format>', 'output format').choices(FORMATS).default('table'),
     )
@@ -43,19 +43,25 @@ export function membersCommand(io: CommandIo): Command {
       const path = `/tocsin/v1/members/${encodeURIComponent(node)}`;
       io.finish(await change({ method: 'DELETE', path }, flags, io));
     });
-  sub('forget-sender', 'forget a shard or cluster that forwarded alerts here; they then expire')
-    .argument('<name>', 'its name, as `tocsin status` lists it')
+  sub(
+    'forget-sender',
+    'forget a shard or cluster that used to forward alerts to this cluster, so that its alerts can expire',
+  )
+    .argument('<name>', 'name of the shard or cluster, as `tocsin status` lists it')
     .action(async (name: string, flags: Flags) => {
       const path = `/tocsin/v1/senders/${encodeURIComponent(name)}`;
       io.finish(await change({ method: 'DELETE', path }, flags, io));
     });
-  sub('transfer', 'transfer leadership')
-    .argument('[node]', 'the new leader; the leader chooses one if none is named')
+  sub('transfer', 'make another member the leader')
+    .argument('[node]', 'name of the new leader (default: the current leader chooses)')
     .action(async (node: string | undefined, flags: Flags) => {
       const body: TransferRequest = { to: node ?? null };
       io.finish(await change({ method: 'POST', path: '/tocsin/v1/leader', body }, flags, io));
     });
-  sub('finalize', 'finalize an upgrade now; members can then no longer go back')
+  sub(
+    'finalize',
+    'finalize an upgrade now; after that, members cannot return to the earlier release',
+  )
     .addOption(
       new Option('-o, --output <format>', 'output format')
         .choices(['table', 'json'])
@@ -74,7 +80,11 @@ export function membersCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-Exit codes: 0 done; 1 rejected; 2 wrong usage; 4 node unreachable or unavailable: retry later.
+Exit codes:
+  0  success
+  1  the request was rejected
+  2  invalid command line
+  4  the node is unreachable or unavailable; retry later
 
 Examples:
   tocsin members list

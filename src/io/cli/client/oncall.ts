@@ -64,18 +64,21 @@ export function oncallCommand(io: CommandIo): Command {
     .option('--from <time>', 'start of the range (default: now)', parseTime)
     .option('--to <time>', 'end of the range (default: 4 weeks later)', parseTime)
     .action((name: string, flags: ListFlags) => print(shifts(name, flags)));
-  sub('override', 'put a person on call for a time; prints the id')
+  sub('override', 'put a person on call for a period, and print the id of the override')
     .argument('<schedule>', 'name of the schedule')
     .argument('<person>', 'name of the person')
     .option('--start <time>', 'start time (default: now)', parseTime)
     .option('--end <time>', 'end time', parseTime)
     .addOption(
-      new Option('-d, --duration <duration>', 'duration, instead of an end time')
+      new Option(
+        '-d, --duration <duration>',
+        'how long the override lasts; use it instead of --end',
+      )
         .argParser(durationOf)
         .conflicts('end'),
     )
     .option('-a, --author <name>', 'author of the override', userName())
-    .option('-c, --comment <text>', 'why')
+    .option('-c, --comment <text>', 'comment that gives the reason')
     .action((name: string, person: string, flags: OverrideFlags, self: Command) => {
       if ((flags.end ?? flags.duration) === undefined) {
         self.error('error: give --end TIME or --duration DURATION');
@@ -91,12 +94,12 @@ export function oncallCommand(io: CommandIo): Command {
     });
   sub(
     'link',
-    'create a secret link to the calendar of a schedule; prints the URL, which is not shown again',
+    'create a secret link to the calendar of a schedule, and print its URL; the URL cannot be shown again',
   )
     .argument('<schedule>', 'name of the schedule')
-    .argument('[person]', 'show only the shifts of this person')
+    .argument('[person]', 'include only the shifts of this person in the calendar')
     .option('-a, --author <name>', 'author of the link', userName())
-    .option('-c, --comment <text>', 'where the link is used')
+    .option('-c, --comment <text>', 'comment, such as where the link is used')
     .action((name: string, person: string | undefined, flags: LinkFlags) =>
       print(createLink(name, person, flags)),
     );
@@ -116,7 +119,10 @@ export function oncallCommand(io: CommandIo): Command {
 
   function listing(name: string, description: string): Command {
     return sub(name, description)
-      .option('--config <file>', 'read this configuration instead of a node; it has no overrides')
+      .option(
+        '--config <file>',
+        'read the schedules from this configuration file instead of asking a node; overrides are then not shown',
+      )
       .addOption(outputOption());
   }
 
@@ -128,9 +134,14 @@ export function oncallCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-A time is 2027-01-05T09:00:00+01:00, now, +2h or -1d. Without a zone (2027-01-05T09:00, 2027-01-05, or the next 09:00)
-it is a local time of the schedule.
-Exit codes: 0 done; 1 rejected; 2 wrong usage; 4 node unreachable or unavailable: retry later.
+Write a time as 2027-01-05T09:00:00+01:00, now, +2h or -1d. A time without a zone, such as 2027-01-05T09:00 or
+2027-01-05, is in the time zone of the schedule. A time of day, such as 09:00, means its next occurrence.
+
+Exit codes:
+  0  success
+  1  the request was rejected
+  2  invalid command line
+  4  the node is unreachable or unavailable; retry later
 
 Examples:
   tocsin oncall who

@@ -17,8 +17,8 @@ import { Output } from '../shared/render-output.ts';
 
 export function restoreCommand(io: CommandIo): Command {
   return new Command('restore')
-    .argument('<file>', 'file written by tocsin backup; - for stdin')
-    .argument('<data-dir>', 'the new data directory; it must be empty or missing')
+    .argument('<file>', 'file that tocsin backup wrote, or - for stdin')
+    .argument('<data-dir>', 'data directory to create; it must be empty or not exist')
     .addHelpText('after', HELP)
     .action(async (file: string, directory: string) => {
       io.finish(await restore(file, directory, io));
@@ -26,9 +26,16 @@ export function restoreCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-The cluster starts a new epoch of the backed-up cluster: its other members join with empty data directories.
-What was delivered before the backup is not sent again. What happened after it is not known.
-Exit codes: 0 done, 1 rejected, 2 wrong usage, 5 the file is damaged or truncated, 6 the disk failed.
+The node that starts on the restored directory continues the backed-up cluster under a new epoch. All other members
+must join it with empty data directories.
+Notifications that were delivered before the backup are not sent again. Everything that happened after the backup is lost.
+
+Exit codes:
+  0  success
+  1  the directory is not empty, or a path cannot be used
+  2  invalid command line
+  5  the backup is damaged or truncated
+  6  the disk is full or failed
 
 Examples:
   tocsin restore /var/backups/tocsin-monday /var/lib/tocsin && tocsin start --data-dir /var/lib/tocsin …

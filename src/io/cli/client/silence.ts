@@ -55,30 +55,34 @@ export function silenceCommand(io: CommandIo): Command {
   sub('ls', 'list active and pending silences')
     .alias('query')
     .argument('[matchers...]', 'show only silences with these matchers', collectMatchers)
-    .option('--expired', 'show expired silences')
+    .option('--expired', 'show expired silences instead')
     .option(
       '--within <duration>',
-      'show silences that expire, or have expired, within this duration',
+      'show only silences that end within this duration from now; with --expired, that ended within it',
       durationOf,
     )
-    .option('--created-by <name>', 'show silences of this author')
+    .option('--created-by <name>', 'show only silences that this author created')
     .option('-q, --quiet', 'print only the ids')
     .addOption(outputOption())
     .action(async (matchers: readonly Matcher[], flags: ListFlags) =>
       io.finish(await listSilences(matchers, flags, io)),
     );
-  timed(sub('add', 'mute all alerts that match; prints the id'))
-    .argument('<matchers...>', 'such as alertname=Down host=~"web.*"', collectMatchers)
+  timed(sub('add', 'add a silence that mutes all matching alerts, and print its id'))
+    .argument(
+      '<matchers...>',
+      'label matchers that select alerts, such as alertname=Down host=~"web.*"',
+      collectMatchers,
+    )
     .option('-a, --author <name>', 'author of the silence', userName())
     .addOption(
-      new Option('--annotation <name=value>', 'annotation of the alert; may be repeated')
+      new Option('--annotation <name=value>', 'annotation of the silence; may be repeated')
         .default([], 'none')
         .argParser(collectPairs),
     )
     .action(async (matchers: readonly Matcher[], flags: AddFlags) =>
       io.finish(await addSilence(matchers, flags, io)),
     );
-  timed(sub('update', 'change the start, end or comment of silences; prints their ids'))
+  timed(sub('update', 'change the start, end or comment of silences, and print their ids'))
     .argument('<ids...>', 'silence ids')
     .action(async (ids: readonly string[], flags: TimeFlags) =>
       io.finish(await each(ids, io, (id) => updateSilence(id, flags, io))),
@@ -94,7 +98,7 @@ export function silenceCommand(io: CommandIo): Command {
   sub('import', 'import silences from JSON, keeping their ids; existing silences are not changed')
     .argument(
       '[file]',
-      'output of tocsin silence export or amtool silence query -o json (default: stdin)',
+      'file with the output of tocsin silence export or amtool silence query -o json (default: stdin)',
     )
     .action(async (file: string | undefined, flags: NodeFlags) =>
       io.finish(await importSilences(file, flags, io)),
@@ -108,8 +112,13 @@ export function silenceCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-A first word without an operator is the value of alertname.
-Exit codes: 0 done; 1 rejected; 2 wrong usage; 4 node unreachable or unavailable: retry later.
+If the first matcher or label has no operator, it is the alert name: Down means alertname=Down.
+
+Exit codes:
+  0  success
+  1  the request was rejected
+  2  invalid command line
+  4  the node is unreachable or unavailable; retry later
 
 Examples:
   tocsin silence add Down host=h1 --duration 2h --comment "new disk"
@@ -119,10 +128,14 @@ Examples:
 
 function timed(command: Command): Command {
   return command
-    .option('-d, --duration <duration>', 'duration of the silence (default: 1h)', durationOf)
+    .option(
+      '-d, --duration <duration>',
+      'how long the silence lasts (default for a new silence: 1h)',
+      durationOf,
+    )
     .option('--start <time>', 'start time (default: now)', parseInstant)
-    .option('--end <time>', 'end time, instead of a duration', parseInstant)
-    .option('-c, --comment <text>', 'why');
+    .option('--end <time>', 'end time; use it instead of --duration', parseInstant)
+    .option('-c, --comment <text>', 'comment that gives the reason');
 }
 
 const COLUMNS: readonly Column<SilenceAnswer>[] = [

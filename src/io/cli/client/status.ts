@@ -62,13 +62,22 @@ export function statusCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-One row for each member: LAG is its replication lag in entries, CLOCK how far its clock is ahead
-of the leader's, DISK the size of its log, ALERTS the firing alerts, SILENCES the active silences.
-A shadow decides notifications but sends none. A second table lists
-the integrations that cannot be notified. Members whose last reload failed follow, with the reason,
-and then an upgrade that is not finalized. Warnings name checks that match nothing, monitors
-and rules that fail, and peers that were refused.
-Exit codes: 0 the node responded and has a leader; 2 wrong usage; 4 no leader, or no response.
+The table has one row for each member. Some of its columns:
+  ROLE      the member's Raft role; "shadow" means that it decides on notifications but sends none
+  LAG       how many log entries the member is behind the leader
+  DISK      the size of the member's log
+  CLOCK     how far the member's clock is ahead of the leader's clock
+  ALERTS    the number of firing alerts
+  SILENCES  the number of active silences
+
+Below the table, the command lists integrations whose notifications fail, members whose last reload failed, and an
+upgrade that is not yet finalized. It also warns of checks that match no series, failing monitors, failing Prometheus
+rules, and peers that were refused.
+
+Exit codes:
+  0  the node responded and knows a leader
+  2  invalid command line
+  4  the node did not respond, or knows no leader
 
 Examples:
   tocsin status

@@ -56,7 +56,9 @@ export function configCommand(io: CommandIo): Command {
   command
     .command('log')
     .alias('ls')
-    .description('list the configurations and the changes of definitions, with what each changed')
+    .description(
+      'list every configuration and every change of a definition, with a summary of what changed',
+    )
     .argument('<data-dir>', DATA_DIR)
     .addOption(outputOption())
     .action(async (directory: string, { output }: Flags) =>
@@ -64,7 +66,7 @@ export function configCommand(io: CommandIo): Command {
     );
   command
     .command('show')
-    .description('print the configuration that was active at a point')
+    .description('print the configuration that was active at a point in the history')
     .argument('<data-dir>', DATA_DIR)
     .argument('[point]', POINT, 'latest')
     .addOption(zoneOption())
@@ -73,7 +75,9 @@ export function configCommand(io: CommandIo): Command {
     );
   command
     .command('diff')
-    .description('show what changed, as text and by its effect on the alerts firing at that time')
+    .description(
+      'compare two configurations, and show how the change rerouted the alerts that were firing',
+    )
     .argument('<data-dir>', DATA_DIR)
     .argument('[from]', POINT, 'previous')
     .argument('[to]', POINT, 'latest')
@@ -84,14 +88,21 @@ export function configCommand(io: CommandIo): Command {
   return command;
 }
 
-const DATA_DIR = 'data directory of a node; opened read-only, even while the node runs';
-const POINT = 'config:N, any other point, latest or previous';
+const DATA_DIR = 'data directory of a node; it is only read, so the node may be running';
+const POINT = 'which configuration: latest, previous, config:N, or any other point in the history';
 
 const HELP = `${POINT_HELP}
-A point in time stands for the configuration that was active then, with the definitions of the API. latest and
-previous count reloads and changes of definitions alike. Secrets are redacted.
-Exit codes: 0 done; 1 there is no such configuration; 2 wrong usage; 3 log: the beginning is no longer in the log;
-5 part of the log is damaged.
+
+Here a point selects the configuration that was active at that moment, together with the definitions that had been
+created through the API. "latest" and "previous" select the last change and the change before it, whether it was a
+reload or a change of a definition. Secrets are redacted.
+
+Exit codes:
+  0  success
+  1  there is no such configuration
+  2  invalid command line
+  3  for config log, the list may be incomplete because the beginning of the log is gone
+  5  part of the log is damaged
 
 Examples:
   tocsin config log /var/lib/tocsin

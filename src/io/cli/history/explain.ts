@@ -40,14 +40,14 @@ interface Flags extends RangeFlags {
 
 export function explainCommand(io: CommandIo): Command {
   const command: Command = new Command('explain')
-    .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
+    .argument('<data-dir>', 'data directory of a node; it is only read, so the node may be running')
     .argument(
       '<alert>',
-      'alert name, matchers such as alertname=HighCpu,host=~"web-.*", or a fingerprint',
+      'the alert to explain: its name, its fingerprint, or matchers such as alertname=HighCpu,host=~"web-.*"',
     )
-    .option('--receiver <name>', 'show only this receiver')
+    .option('--receiver <name>', 'show only the notifications to this receiver')
     .option('--why-not <receiver>', 'explain why this receiver was not notified')
-    .option('--full', 'do not shorten the output')
+    .option('--full', 'do not shorten the output, and explain every matching alert in full')
     .addOption(
       new Option('-o, --output <format>', 'output format').choices(EXPLAIN_FORMATS).default('text'),
     )
@@ -68,9 +68,15 @@ export function explainCommand(io: CommandIo): Command {
 
 const HELP = `${POINT_HELP}
 
-Without --from the whole log is read. Several alerts that match get a line each; --full tells every story.
-Exit codes: 0 done; 1 no such alert fired, or the replay differs from a snapshot; 2 wrong usage; 3 part of the
-range is not known; 5 stored data is damaged.
+Without --from, the whole log is read. If more than three alerts match, each gets only a summary line; add --full to
+explain them all.
+
+Exit codes:
+  0  success
+  1  no such alert fired, or the replayed state differs from a snapshot
+  2  invalid command line, or too many alerts match
+  3  part of the range is not known
+  5  stored data is damaged
 
 Examples:
   tocsin explain /var/lib/tocsin HighCpu --from -2h

@@ -35,17 +35,20 @@ interface Flags extends RangeFlags {
 
 export function exportCommand(io: CommandIo): Command {
   const command: Command = new Command('export')
-    .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
+    .argument('<data-dir>', 'data directory of a node; it is only read, so the node may be running')
     .addOption(
-      new Option('--out <folder>', 'output directory; must be missing or empty')
+      new Option('--out <folder>', 'directory to create; it must be empty or not exist')
         .argParser(notEmpty)
         .makeOptionMandatory(),
     )
-    .option('--redact', 'pseudonymize labels, names and series, and omit texts and settings')
+    .option(
+      '--redact',
+      'replace label values, names and series with pseudonyms, and omit free text and settings',
+    )
     .addOption(
       new Option(
         '--keep <labels>',
-        'with --redact: labels whose values are kept, such as alertname,severity',
+        'with --redact, keep the values of these labels, such as alertname,severity',
       ).argParser((text) => text.split(',').map((each) => each.trim())),
     )
     .addHelpText('after', HELP);
@@ -62,12 +65,21 @@ export function exportCommand(io: CommandIo): Command {
 
 const HELP = `${POINT_HELP}
 
-The folder has the state before the range and the log of it. tocsin replay, explain, report, config, snapshot and verify
-read it as the directory of a node. It has the secrets of the configuration and the key that signs links, unless
---redact is given: then each label value, name and part of a series name is the same pseudonym everywhere, and texts,
-addresses and the settings of integrations are left out. Label names, times, values and the types of integrations stay.
-Exit codes: 0 done; 1 refused; 2 wrong usage; 3 part of the range is not known; 5 the format is newer; 6 the
-folder cannot be written.
+The export contains the state at the start of the range, and the log entries of the range. tocsin replay, explain,
+report, config, snapshot and verify read it like the data directory of a node.
+
+Without --redact, the export contains the secrets of the configuration and the key that signs links.
+With --redact, each label value, each name and each part of a series name is replaced with a pseudonym, which is the
+same throughout the export. Free text, addresses and the settings of integrations are omitted. Label names, times,
+the values of readings and the types of integrations are kept.
+
+Exit codes:
+  0  success
+  1  a directory cannot be used, or the replayed state differs from a snapshot
+  2  invalid command line
+  3  part of the range is not known
+  5  the data has a newer format than this build can read
+  6  the output directory cannot be written
 
 Examples:
   tocsin export /var/lib/tocsin --around 03:12 --within 30m --out incident-42

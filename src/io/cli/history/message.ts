@@ -30,10 +30,10 @@ interface Flags {
 
 export function messageCommand(io: CommandIo): Command {
   return new Command('message')
-    .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
+    .argument('<data-dir>', 'data directory of a node; it is only read, so the node may be running')
     .argument(
       '<notification>',
-      'notification id, such as 45.0, or the index of a related entry',
+      'notification id, such as 45.0, or the index of a log entry about the notification',
       parseId,
     )
     .addOption(
@@ -50,10 +50,15 @@ export function messageCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-The index of an entry is what tocsin explain shows as #47. The text is made of the alerts, the templates and the
-configuration of the moment in which the notification was decided. Secrets are hidden, and long texts are cut.
-Exit codes: 0 done; 1 there is no such notification, or no text of it; 2 wrong usage; 3 the state of that moment
-is not known; 5 stored data is damaged.
+tocsin explain shows the index of a log entry as #47. The command renders the text again, from the alerts, templates
+and configuration at the time when the notification was decided. Secrets are hidden, and long texts are shortened.
+
+Exit codes:
+  0  success
+  1  there is no such notification, or its text cannot be rendered
+  2  invalid command line
+  3  the state at that time is not known
+  5  stored data is damaged
 
 Examples:
   tocsin message /var/lib/tocsin 45.0

@@ -28,7 +28,7 @@ interface Flags extends RangeFlags {
 
 export function noiseCommand(io: CommandIo): Command {
   const command: Command = new Command('noise')
-    .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
+    .argument('<data-dir>', 'data directory of a node; it is only read, so the node may be running')
     .addOption(
       new Option(
         '--by <what>',
@@ -51,13 +51,23 @@ export function noiseCommand(io: CommandIo): Command {
 
 const HELP = `${POINT_HELP}
 
-FLAPS are firings soon after the previous one; QUIET-FOR is the \`for\` that would have prevented them.
-STALE notifications were delivered after all their firing alerts had resolved; AT-NIGHT ones between 22:00
-and 7:00 in --tz. An event that concerns several receivers, hosts or teams counts for each.
-PAGES told a person of a firing alert; TO-ACK is the median time from firing to the acknowledgement. Without --tz, the
-night of a person is that of their schedule.
-Exit codes: 0 done; 1 the replay differs from a snapshot; 2 wrong usage; 3 part of the range is not known;
-5 stored data is damaged.
+Some of the columns:
+  FLAPS      firings that began soon after the same alert resolved
+  QUIET-FOR  the value of \`for\` that would have prevented those flaps
+  STALE      notifications that were delivered after all of their firing alerts had resolved
+  AT-NIGHT   notifications that were delivered between 22:00 and 07:00 in the zone of --tz
+  PAGES      notifications to a person about a firing alert
+  TO-ACK     the median time from the firing of an alert to its acknowledgement
+
+Without --tz, a person's night is measured in the time zone of their schedule.
+An event that concerns several receivers, hosts or teams is counted once for each of them.
+
+Exit codes:
+  0  success
+  1  the replayed state differs from a snapshot
+  2  invalid command line
+  3  part of the range is not known
+  5  stored data is damaged
 
 Examples:
   tocsin noise /var/lib/tocsin --from -7d

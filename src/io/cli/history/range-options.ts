@@ -26,18 +26,25 @@ export interface ZoneFlag {
 
 /** The paragraph of help that explains points, for every command that accepts them. */
 export const POINT_HELP = `
-A point is an index (1200), a time (2026-01-05T03:00:00Z; 03:00 for today), @1767582000 in seconds or
-@1767582000123ms in milliseconds since 1970, -2h, now, config:3 (where the third configuration was
-applied) or silence:ID (where it was made). Times without a zone are UTC, or those of --tz.`;
+A point is a moment in the history. Write it in one of these forms:
+  now, -2h                       now, or that long ago
+  2026-01-05T03:00:00Z, 03:00    a time; a time without a date is today, and without a zone is in UTC or in --tz
+  @1767582000, @1767582000123ms  seconds or milliseconds since 1970
+  1200                           the index of a log entry
+  config:3                       when the third configuration was applied
+  silence:ID                     when that silence was created`;
 
 export function rangeOptions(): readonly Option[] {
   return [
-    new Option('--from <point>', 'start of the range: an index, a time, -2h, config:N, …'),
-    new Option('--to <point>', 'end of the range'),
-    new Option('--around <point>', 'center of the range, instead of --from and --to'),
+    new Option(
+      '--from <point>',
+      'start of the range, such as -2h, a time, a log index or config:N',
+    ),
+    new Option('--to <point>', 'end of the range, in the same forms as --from'),
+    new Option('--around <point>', 'middle of the range; use it instead of --from and --to'),
     new Option(
       '--within <duration>',
-      'with --around: time on each side of the point (default: 5m)',
+      'how far the range extends on each side of --around (default: 5m)',
     ).argParser(durationFlag),
     zoneOption(),
   ];
@@ -46,7 +53,7 @@ export function rangeOptions(): readonly Option[] {
 export function zoneOption(): Option {
   const option = new Option(
     '--tz <zone>',
-    'time zone of local times, such as Europe/Berlin, or local',
+    'time zone for reading and printing times, such as Europe/Berlin, or "local" for the zone of this machine',
   );
   return env(option).argParser((text) => {
     const zone = zoneNamed(text);

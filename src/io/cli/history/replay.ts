@@ -75,24 +75,24 @@ interface Flags extends RangeFlags, WhatIfFlags {
 
 export function replayCommand(io: CommandIo): Command {
   const command: Command = new Command('replay')
-    .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
+    .argument('<data-dir>', 'data directory of a node; it is only read, so the node may be running')
     .addOption(
       new Option(
         '--alert <alert>',
-        'show only one alert: its name, matchers or fingerprint',
+        'show only the alerts with this name or fingerprint, or that match these matchers',
       ).argParser((text) => valueOf(parseAlertQuery(text))),
     )
     .option(
       '--against <other-data-dir>',
-      'show only decisions that differ from those in another data directory',
+      'compare with another data directory, and show only the notifications that differ',
     )
     .addOption(
       new Option(
         '--tolerance <duration>',
-        'time difference that counts as equal: 30s with --against, 1s in a what-if',
+        'treat notifications as simultaneous if their times differ by at most this (default: 30s with --against, 1s in a what-if)',
       ).argParser((text) => valueOf(parseDuration(text))),
     )
-    .option('--other-cluster', 'with --against: allow logs of unrelated clusters')
+    .option('--other-cluster', 'with --against, allow comparing the logs of unrelated clusters')
     .addOption(
       new Option('-o, --output <format>', 'output format').choices(FORMATS).default('table'),
     )
@@ -105,14 +105,17 @@ export function replayCommand(io: CommandIo): Command {
     )
     .option(
       '--by <cause>',
-      'show only events with this cause: silence, silence:ID, inhibited, interval:NAME, reload, …',
+      'show only events with this cause, such as silence, silence:ID, inhibited, interval:NAME or reload',
       (text) => valueOf(parseCause(text)),
     )
     .option('--text <word>', 'show only events with this word in a label, a name or a detail')
     .option('--failed', 'show only failed attempts and abandoned notifications')
-    .option('--uncertain', 'show only deliveries with an unknown outcome or a possible duplicate')
+    .option(
+      '--uncertain',
+      'show only notifications whose delivery is unknown, or that may be duplicates',
+    )
     .option('--full', 'do not shorten lines or collapse repetitions; same as -o wide')
-    .option('--no-color', 'disable colours; same as NO_COLOR')
+    .option('--no-color', 'disable colours; same as setting NO_COLOR')
     .addHelpText('after', HELP);
   for (const option of [...rangeOptions(), ...whatIfOptions()]) command.addOption(option);
   return command.action(async (directory: string, flags: Flags) => {
@@ -200,25 +203,29 @@ function timesOf({
 
 const HELP = `${POINT_HELP}
 
-Without --from everything is replayed and proved; with it, the replay begins at the newest snapshot
-before that point.
+The command replays the log and checks the result against the snapshots. Without --from, it replays the whole log.
+With --from, it starts at the newest snapshot before that point.
 
-Readings that cross a condition are shown, all others only counted. For each integration of a group
-there is a line "notify" or "withhold" with the reason. JSON has more fields than the table:
-docs/schema/replay-1.json lists them.
+The timeline shows a reading only if it starts or ends a breach; other readings are just counted. Each decision about
+a group gives one line for each integration, "notify" or "withhold", with the reason. JSON output has more fields than
+the table; docs/schema/replay-1.json lists them.
 
-With --against both logs are folded, and there is a line for each notification that only one of them sent,
-with what the other decided instead, and for each that came later than the tolerance. DATA-DIR is A,
-the other is B.
+With --against, the command compares two logs: A is the data-dir argument, and B is the other directory. It prints a
+line for each notification that only one side sent, with what the other side decided instead. It also prints a line
+for each notification whose times differ by more than --tolerance.
 
---what-if, --set, --without, --with-silence and --outcomes ask what would have happened (B) beside what did
-(A), and print who would have been notified otherwise, with the reason. --tolerance is 1s there.
+--what-if, --set, --without, --with-silence and --outcomes start a what-if. A what-if compares what happened (A) with
+a simulation of what would have happened (B), and prints each notification that would differ, with the reason.
 
-Exit codes, the first that applies: 2 wrong usage; 70 the proof of a what-if failed; 5 stored data is damaged; 1 the replay differs from
-a snapshot, or cannot be done; 3 part of the range is not known, because entries are not in the log
-and no snapshot covers them; 1 with --against or a what-if: both are known, and decided differently;
-3 with a what-if: one side still waits at the end for a notification that the other has sent;
-0 the replay is what happened, and with --against or a what-if both decided the same.
+Exit codes (the first that applies):
+  2  invalid command line
+  70 internal error: the simulation could not reproduce the recorded history
+  5  stored data is damaged
+  1  the replay failed, or the replayed state differs from a snapshot
+  3  part of the range is not known, because its entries are not in the log and no snapshot covers them
+  1  with --against or a what-if, the notifications of A and B differ
+  3  in a what-if, one side has sent a notification that the other side is still waiting to send at the end
+  0  the replay matches the snapshots; with --against or a what-if, A and B also have the same notifications
 
 Examples:
   tocsin replay /var/lib/tocsin --from -2h

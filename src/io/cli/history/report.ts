@@ -46,25 +46,27 @@ interface Flags extends RangeFlags {
 
 export function reportCommand(io: CommandIo): Command {
   const command: Command = new Command('report')
-    .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
+    .argument('<data-dir>', 'data directory of a node; it is only read, so the node may be running')
     .addOption(
       new Option(
         '-o, --output <format>',
-        'html is one file without scripts (default: html)',
+        'output format; html is a single file without scripts (default: the extension of --out, or else html)',
       ).choices(REPORT_FORMATS),
     )
     .addOption(
-      new Option('--out <file>', 'write to a file; its extension selects the format').argParser(
-        notEmpty,
-      ),
+      new Option('--out <file>', 'write to this file instead of stdout').argParser(notEmpty),
     )
     .addOption(new Option('--title <text>', 'the title of the document'))
     .addOption(
-      new Option('--incident <file>', 'notes about the incident, shown at the top').argParser(
-        notEmpty,
-      ),
+      new Option(
+        '--incident <file>',
+        'text or Markdown file with notes about the incident, to show at the top',
+      ).argParser(notEmpty),
     )
-    .option('--what-if', 'include the outcome without each silence and each reload')
+    .option(
+      '--what-if',
+      'also show what would have happened without each silence and without each reload',
+    )
     .addHelpText('after', HELP);
   for (const option of rangeOptions()) command.addOption(option);
   return command.action(async (directory: string, flags: Flags) => {
@@ -76,10 +78,13 @@ export function reportCommand(io: CommandIo): Command {
 
 const HELP = `${POINT_HELP}
 
---incident takes a text or Markdown file of up to 64 KiB: what people saw and did. It is shown as it is written.
-Without a range the whole log is reported. The report has no secrets of the configuration; it has labels, names and
-comments. Every member gives the same document, which names the command that reproduces it.
-Exit codes: as those of tocsin replay; 6 the file cannot be written.
+Without a range, the report covers the whole log. It contains labels, names and comments, but no secrets of the
+configuration. The data directories of all members give the same report, and the report includes the command that
+reproduces it.
+
+The file of --incident can describe what people saw and did. It may have up to 64 KiB, and is shown as it is written.
+
+The exit codes are the same as for tocsin replay. In addition, 6 means that the file cannot be written.
 
 Examples:
   tocsin report /var/lib/tocsin --from 03:00 --to 04:30 --title 'Database outage' --out outage.html

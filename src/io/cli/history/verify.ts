@@ -33,7 +33,7 @@ export function verifyCommand(io: CommandIo): Command {
   return new Command('verify')
     .argument(
       '<data-dir...>',
-      'data directories of nodes; opened read-only, even while the nodes run',
+      'data directories of the members; they are only read, so the nodes may be running',
     )
     .addOption(outputOption())
     .addHelpText('after', HELP)
@@ -43,12 +43,18 @@ export function verifyCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-Reads every entry, compares the hash chains of the logs at the last index that all have, finds the first entry
-that differs, and compares the root hashes of the snapshots. A member that was cut off may end in entries that
-were never committed: they are named, and do not count as a difference. One directory is checked by itself.
+The command reads every log entry, and compares the hash chains of the logs at the last index that all of them have.
+If they differ, it finds the first entry that differs. It also compares the root hashes of the snapshots.
 
-Exit codes, the first that applies: 2 wrong usage; 5 stored data is damaged or missing; 1 the records differ,
-or a directory cannot be read; 3 the logs have no entry in common; 0 one record.
+The log of a member that was cut off may end with entries that were never committed. Such entries are reported, but do
+not count as a difference. With a single directory, the command checks only that directory for damage.
+
+Exit codes (the first that applies):
+  2  invalid command line
+  5  stored data is damaged or missing
+  1  the histories differ, or a directory cannot be read
+  3  the logs have no entry in common, or belong to different clusters
+  0  the directories contain the same history
 
 Examples:
   tocsin verify /backup/n1 /backup/n2 /backup/n3

@@ -59,12 +59,16 @@ export function addAlertmanagerFlags(command: Command): void {
         .argParser(notEmpty),
     )
     .addOption(
-      new Option('--data.retention <duration>', 'history kept for replay (default: 14d)').argParser(
-        goDurationFlag,
-      ),
+      new Option(
+        '--data.retention <duration>',
+        'how long history is kept (default: 14d)',
+      ).argParser(goDurationFlag),
     )
     .addOption(
-      new Option('--dispatch.start-delay <duration>', 'delay notifications after startup')
+      new Option(
+        '--dispatch.start-delay <duration>',
+        'how long to hold back notifications after the node starts',
+      )
         .default(0, '0s')
         .argParser(goDurationFlag),
     )
@@ -77,13 +81,21 @@ export function addAlertmanagerFlags(command: Command): void {
         parseWebAddress(text),
       ]),
     )
-    .addOption(new Option('--web.systemd-socket', 'not supported'))
+    .addOption(
+      new Option('--web.systemd-socket', 'not supported: the node does not start with this flag'),
+    )
     .addOption(new Option('--no-web.systemd-socket').hideHelp())
     .addOption(
-      new Option('--web.config.file <file>', 'TLS, users and tokens of the HTTP port').default(''),
+      new Option(
+        '--web.config.file <file>',
+        'file with the TLS settings, users and tokens of the HTTP port',
+      ).default(''),
     )
     .addOption(
-      new Option('--web.external-url <url>', 'external URL used in the links of notifications')
+      new Option(
+        '--web.external-url <url>',
+        'URL at which users reach Tocsin; links in notifications use it',
+      )
         .default('')
         .argParser(orEmpty(parseExternalUrl)),
     )
@@ -99,7 +111,7 @@ export function addAlertmanagerFlags(command: Command): void {
     .addOption(
       new Option(
         '--cluster.listen-address <host:port>',
-        'listen address for peer traffic; empty disables it',
+        'listen address for traffic between members; an empty value disables clustering',
       )
         .default(parseAddress(CLUSTER_ADDRESS), CLUSTER_ADDRESS)
         .argParser(orEmpty(parseAddress)),
@@ -107,18 +119,21 @@ export function addAlertmanagerFlags(command: Command): void {
     .addOption(
       new Option(
         '--cluster.advertise-address <host:port>',
-        'address advertised to other members',
+        'address at which other members reach this node',
       ).default(''),
     )
     .addOption(
-      new Option('--cluster.peer <host:port>', 'peer address of a member; repeat it for all')
+      new Option(
+        '--cluster.peer <host:port>',
+        'peer address of a member; repeat the flag for each member',
+      )
         .default([], 'none')
         .argParser((text, before: readonly string[]) => [...before, text]),
     )
     .addOption(
       new Option(
         '--cluster.label <text>',
-        'nodes with different labels never join each other',
+        'label of the cluster; nodes with different labels never join each other',
       ).default(''),
     )
     .addOption(
@@ -128,7 +143,10 @@ export function addAlertmanagerFlags(command: Command): void {
       ).default(''),
     )
     .addOption(
-      new Option('--cluster.tls-config <file>', 'TLS configuration for peer traffic').default(''),
+      new Option(
+        '--cluster.tls-config <file>',
+        'file with the TLS settings for traffic between members',
+      ).default(''),
     )
     .addOption(
       new Option('--log.level <level>', 'minimum log level')
@@ -136,9 +154,17 @@ export function addAlertmanagerFlags(command: Command): void {
         .default('info')
         .argParser(parseLevel),
     )
-    .addOption(new Option('--log.format <format>', 'log lines are always JSON').choices(FORMATS))
     .addOption(
-      new Option('--enable-feature <names>', `any of ${FEATURES.join(', ')}`)
+      new Option(
+        '--log.format <format>',
+        'accepted but ignored: log lines are always JSON',
+      ).choices(FORMATS),
+    )
+    .addOption(
+      new Option(
+        '--enable-feature <names>',
+        `Alertmanager features, separated by commas; only classic-mode has an effect. Accepted: ${FEATURES.join(', ')}`,
+      )
         .default([], 'none')
         .argParser(parseFeatures),
     );

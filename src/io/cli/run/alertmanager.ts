@@ -56,7 +56,7 @@ const FLAG_NAMES: FlagNames = {
 /** Builds the subcommand. `finish` is called with the exit code when the node has stopped. */
 export function alertmanagerCommand(finish: (code: ExitCode) => void): Command {
   const command = new Command('alertmanager')
-    .argument('[@file...]', 'files with more flags, one per line')
+    .argument('[@file...]', 'files with more flags, one flag per line')
     .addHelpText('after', HELP);
   addAlertmanagerFlags(command);
   // Carbon listens on a free port by default. A fixed port would prevent a second node on the same machine from
@@ -86,15 +86,22 @@ async function readFlagFile(command: Command, argument: string): Promise<void> {
 }
 
 const HELP = `
-The other flags of Alertmanager 0.34 are accepted, and named in the log if they have no effect here.
-A node without --cluster.peer creates a cluster. Nodes that name one another with --cluster.peer create one
-together once more than half of them run, and keep its members as listed. A member with a single --cluster.peer
-and an empty --cluster.listen-address continues alone, once the others have stopped.
-As Alertmanager does, it accepts every member that reaches --cluster.listen-address, unless there are
-certificates or TOCSIN_CLUSTER_SECRET_FILE, and accepts every host name unless there is --allowed-host.
-The flags from --carbon on are those of tocsin start, with their variables: TOCSIN_CARBON=:2003 opens the
-carbon port, and TOCSIN_RETENTION=2GB limits the size of the history.
-A new cluster imports the silences and sent notifications that Alertmanager has stored in --storage.path.
+All other flags of Alertmanager 0.34 are accepted too. At startup, a note names each given flag that has no effect.
+The flags from --carbon onwards come from tocsin start, and can also be set by environment variables. For example,
+TOCSIN_CARBON=:2003 opens the carbon port, and TOCSIN_RETENTION=2GB limits the size of the history.
+
+Clusters:
+  A node without --cluster.peer creates a cluster by itself.
+  Nodes that list each other in --cluster.peer create a cluster together, once more than half of them are running.
+  The cluster then adds and removes members to match the list.
+  A member with a single --cluster.peer and an empty --cluster.listen-address continues alone, once the other members
+  have stopped.
+  A new cluster imports the silences and sent notifications that Alertmanager stored in --storage.path.
+
+Security (the defaults are as open as Alertmanager's):
+  Any node that reaches --cluster.listen-address can join, unless you set --cluster.tls-config or
+  TOCSIN_CLUSTER_SECRET_FILE.
+  HTTP requests may use any host name, unless you set --allowed-host.
 
 Example:
   tocsin alertmanager --config.file=/etc/alertmanager/alertmanager.yml --storage.path=/alertmanager`;

@@ -81,7 +81,12 @@ export function addCommonFlags(command: Command, carbon: string): void {
       ).argParser(parseAddress),
     )
     .addOption(
-      env(new Option('--retention <limits>', 'history kept for replay: 14d, 20GB or both'))
+      env(
+        new Option(
+          '--retention <limits>',
+          'how much history is kept: an age such as 14d, a size such as 20GB, or both separated by a comma',
+        ),
+      )
         .default(DEFAULT_RETENTION, '14d,20GB')
         .argParser(parseRetention),
     )
@@ -89,12 +94,17 @@ export function addCommonFlags(command: Command, carbon: string): void {
       env(
         new Option(
           '--memory-limit <size>',
-          'memory that the process may take, such as 256Mi (default: the limit of its cgroup)',
+          'how much memory the process may use, such as 256Mi (default: the limit of its cgroup)',
         ),
       ).argParser(parseMemoryLimit),
     )
     .addOption(
-      env(new Option('--allowed-host <names>', 'additional host names of this server, NAME[,NAME]'))
+      env(
+        new Option(
+          '--allowed-host <names>',
+          'additional host names that HTTP requests may use for this node, separated by commas',
+        ),
+      )
         .default([], 'none')
         .argParser(parseHostNames),
     )
@@ -102,7 +112,7 @@ export function addCommonFlags(command: Command, carbon: string): void {
       env(
         new Option(
           '--cors-origin <origins>',
-          'origins allowed to make cross-origin writes, ORIGIN[,ORIGIN]',
+          'origins of web pages that may make changes through the API, separated by commas',
         ),
       )
         .default([], 'none')
@@ -122,7 +132,7 @@ export function addCommonFlags(command: Command, carbon: string): void {
       env(
         new Option(
           '--send-concurrency <count>',
-          'maximum concurrent notifications per integration',
+          'maximum number of notifications sent to one integration at the same time',
         ),
       )
         .default(SENDS_PER_INTEGRATION)
@@ -132,7 +142,7 @@ export function addCommonFlags(command: Command, carbon: string): void {
       env(
         new Option(
           '--late-after <duration>',
-          'readings older than this are counted but not evaluated; 0s evaluates all',
+          'readings with a timestamp older than this are counted but not evaluated; 0s evaluates all readings',
         ),
       )
         .default(0, '0s')
@@ -142,14 +152,19 @@ export function addCommonFlags(command: Command, carbon: string): void {
       env(
         new Option(
           '--finalize-after <duration>',
-          'finalize an upgrade once all members have run it this long; never waits for tocsin members finalize',
+          'finalize an upgrade automatically once all members have run the new release for this long; with the value "never", only tocsin members finalize does it',
         ),
       )
         .default(24 * 3_600_000, '24h')
         .argParser(parseFinalizeAfter),
     )
     .addOption(
-      toggle(new Option('--config-expand-env', 'expand ${NAME} in secrets of the configuration')),
+      toggle(
+        new Option(
+          '--config-expand-env',
+          'replace ${NAME} in the secrets of the configuration with the environment variable NAME',
+        ),
+      ),
     )
     .addOption(
       toggle(new Option('--config-auto-reload', 'reload the configuration when its file changes')),
@@ -163,22 +178,33 @@ export function addCommonFlags(command: Command, carbon: string): void {
       toggle(
         new Option(
           '--standalone',
-          'the majority is permanently lost: continue as a cluster of one',
+          'continue as a cluster of one member; use it only if the majority of the members is permanently lost',
         ),
       ),
     )
-    .addOption(toggle(new Option('--shadow', 'decide notifications but do not send them')))
+    .addOption(
+      toggle(
+        new Option('--shadow', 'run as a shadow, which decides on notifications but sends none'),
+      ),
+    )
     .addOption(
       env(
-        new Option('--cluster-secret-file <file>', 'file with the shared cluster secret'),
+        new Option(
+          '--cluster-secret-file <file>',
+          'file with the secret that members use to authenticate each other',
+        ),
       ).argParser(notEmpty),
     )
     .addOption(
-      env(new Option('--graphite <host:port>', 'push metrics to this carbon address')).argParser(
-        parseAddress,
-      ),
+      env(
+        new Option('--graphite <host:port>', "push Tocsin's own metrics to this carbon address"),
+      ).argParser(parseAddress),
     )
-    .addOption(env(new Option('--graphite-prefix <path>', 'metric path prefix')).default('tocsin'));
+    .addOption(
+      env(
+        new Option('--graphite-prefix <path>', 'prefix of the metric paths that --graphite pushes'),
+      ).default('tocsin'),
+    );
 }
 
 export function commonOptions(flags: CommonFlags): CommonOptions {

@@ -41,9 +41,12 @@ interface LogLine {
 
 export function demoCommand(io: Terminals, finish: (code: number) => void): Command {
   return new Command('demo')
-    .argument('[flags...]', 'flags of tocsin start, such as --http 127.0.0.1:9193')
+    .argument('[flags...]', 'flags to pass on to tocsin start, such as --http 127.0.0.1:9193')
     .allowUnknownOption()
-    .addHelpText('after', `\nData goes to ${DATA} in the current directory. Ctrl-C stops it.`)
+    .addHelpText(
+      'after',
+      `\nThe node keeps its data in ${DATA}, under the current directory. Press Ctrl-C to stop it.`,
+    )
     .action(async (flags: readonly string[]) => finish(await demo(flags, io)));
 }
 

@@ -57,13 +57,18 @@ interface Flags extends CommonFlags {
 export function startCommand(finish: (code: ExitCode) => void): Command {
   const command = new Command('start')
     .addOption(
-      env(new Option('--config <file>', 'configuration file (an Alertmanager file is accepted)')),
+      env(
+        new Option(
+          '--config <file>',
+          'configuration file, in the format of Tocsin or of Alertmanager',
+        ),
+      ),
     )
     .addOption(
       env(
         new Option(
           '--sharding-config <file>',
-          'apply only the part of --config that belongs to this shard or notifying cluster',
+          "file that makes this cluster a shard or the notifying cluster; only that cluster's part of --config is applied",
         ),
       ).argParser(notEmpty),
     )
@@ -80,7 +85,7 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
     .addOption(
       address('--http', 'listen address of the HTTP API and web interface', '127.0.0.1:9093'),
     )
-    .addOption(address('--peer', 'listen address for peer traffic', '127.0.0.1:9094'))
+    .addOption(address('--peer', 'listen address for traffic between members', '127.0.0.1:9094'))
     .addOption(
       env(new Option('--http-prefix <path>', 'path prefix of all HTTP routes'))
         .default('')
@@ -88,20 +93,35 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
     )
     .addOption(
       env(
-        new Option('--web-config <file>', "TLS, users and tokens: Alertmanager's web.config.file"),
+        new Option(
+          '--web-config <file>',
+          "file with the TLS settings, users and tokens of the HTTP port, in the format of Alertmanager's web.config.file",
+        ),
       ),
     )
     .addOption(
-      env(new Option('--start-delay <duration>', 'delay notifications after startup'))
+      env(
+        new Option(
+          '--start-delay <duration>',
+          'how long to hold back notifications after the node starts',
+        ),
+      )
         .default(0, '0s')
         .argParser(durationFlag),
     )
-    .addOption(toggle(new Option('--classic-names', 'accept only classic label names')))
+    .addOption(
+      toggle(
+        new Option(
+          '--classic-names',
+          "accept only label names of ASCII letters, digits and underscores, as Alertmanager's classic mode does",
+        ),
+      ),
+    )
     .addOption(
       env(
         new Option(
           '--external-url <url>',
-          'external URL used in the links of notifications',
+          'URL at which users reach Tocsin; links in notifications use it',
         ).argParser(parseExternalUrl),
       ),
     )
@@ -112,49 +132,87 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
     )
     .addOption(
       env(
-        new Option('--cluster.label <text>', 'nodes with different labels never join each other'),
+        new Option(
+          '--cluster.label <text>',
+          'label of the cluster; nodes with different labels never join each other',
+        ),
       ).argParser(parseLabel),
     )
     .addOption(
       env(
         new Option(
           '--peers <addresses>',
-          'peer addresses of all members, this node included, HOST:PORT[,HOST:PORT]; the cluster follows this list',
+          'peer addresses of all members including this node, as HOST:PORT,HOST:PORT; the cluster adds and removes members to match this list',
         ),
       ).argParser(parseJoin),
     )
     .addOption(
-      env(new Option('--join <addresses>', 'peer addresses of members, HOST:PORT[,HOST:PORT]'))
-        .default([], 'none: a node without data creates a cluster')
+      env(
+        new Option(
+          '--join <addresses>',
+          'peer addresses of members of the cluster to join, as HOST:PORT,HOST:PORT',
+        ),
+      )
+        .default([], 'none, so a node without data creates a new cluster')
         .argParser(parseJoin),
     )
     .addOption(
       env(
         new Option(
           '--bootstrap-expect <nodes>',
-          'create a cluster from this many empty nodes: this one and those of --join',
+          'create one new cluster of this many nodes: this node and the nodes in --join',
         ),
       ).argParser(parseExpected),
     )
-    .addOption(env(new Option('--etcd <urls>', 'discover members through etcd, URL[,URL]')))
-    .addOption(
-      env(new Option('--etcd-ca <file>', 'CA certificate for etcd, instead of the system roots')),
-    )
-    .addOption(env(new Option('--etcd-cert <file>', 'client certificate for etcd')))
-    .addOption(env(new Option('--etcd-key <file>', 'key of --etcd-cert')))
     .addOption(
       env(
-        new Option('--advertise <host>', 'host advertised to other members').argParser(parseHost),
+        new Option(
+          '--etcd <urls>',
+          'discover members through the etcd servers at these URLs, separated by commas',
+        ),
       ),
     )
-    .addOption(env(new Option('--peer-cert <file>', 'certificate of this node for peer traffic')))
-    .addOption(env(new Option('--peer-key <file>', 'key of --peer-cert')))
     .addOption(
-      env(new Option('--peer-ca <file>', 'CA that signed the certificates of all members')),
+      env(
+        new Option(
+          '--etcd-ca <file>',
+          'CA certificate for verifying etcd, instead of the CAs of the system',
+        ),
+      ),
+    )
+    .addOption(env(new Option('--etcd-cert <file>', 'client certificate for etcd')))
+    .addOption(env(new Option('--etcd-key <file>', 'private key of --etcd-cert')))
+    .addOption(
+      env(
+        new Option(
+          '--advertise <host>',
+          'host name or IP address at which other members reach this node',
+        ).argParser(parseHost),
+      ),
+    )
+    .addOption(
+      env(
+        new Option(
+          '--peer-cert <file>',
+          'TLS certificate of this node for traffic between members',
+        ),
+      ),
+    )
+    .addOption(env(new Option('--peer-key <file>', 'private key of --peer-cert')))
+    .addOption(
+      env(
+        new Option(
+          '--peer-ca <file>',
+          'certificate of the CA that signed the certificates of all members',
+        ),
+      ),
     )
     .addOption(
       toggle(
-        new Option('--peer-insecure', 'accept peers without authentication: see docs/security.md'),
+        new Option(
+          '--peer-insecure',
+          'accept other members without authentication; see docs/security.md',
+        ),
       ),
     )
     .addHelpText('after', HELP);
@@ -170,17 +228,24 @@ const NO_CONFIG = `error: required option '--config <file>' not specified
   tocsin demo    runs a node with an example configuration and prints its notifications`;
 
 const HELP = `
-Every flag has an environment variable: --data-dir is TOCSIN_DATA_DIR. An empty variable is not set.
-Port 0 selects a free port.
-When ready, one JSON line with "msg":"listening" on stderr names the addresses.
-A node with an empty data directory creates a cluster; others --join it. The same command line
-starts a node again: existing data is never replaced.
-With the same --peers on all nodes, they create a cluster together and keep its members as listed. A member whose
-list is changed to name only itself continues alone, once the others have stopped.
-A --shadow takes the same input as another cluster, and every notification ends as withheld;
-tocsin replay --against compares what both decided. A cluster has only shadows or none.
-SIGHUP reloads the configuration, the web configuration and the secret. SIGUSR2 accepts the wall clock at once, after
-it was corrected: the node does not wait for half a minute. SIGTERM stops gracefully, a second one at once.
+Every flag can be set by an environment variable, such as TOCSIN_DATA_DIR for --data-dir. An empty variable is ignored.
+Port 0 selects a free port. Once the node listens, it logs its addresses to stderr in a JSON line with "msg":"listening".
+
+Clusters:
+  A node with an empty data directory creates a cluster. Other nodes join that cluster with --join.
+  To restart a node, use the same command line. Existing data is never replaced.
+  Alternatively, give all nodes the same --peers. They then create a cluster together, which adds and removes members
+  to match the list. If you change a member's list to name only that member, it continues alone once the others have
+  stopped.
+
+Shadows:
+  A cluster of --shadow nodes is given the same input as another cluster, and withholds every notification.
+  tocsin replay --against compares the decisions of the two. Either all members of a cluster are shadows, or none is.
+
+Signals:
+  SIGHUP   reloads the configuration, the web configuration and the cluster secret
+  SIGUSR2  accepts a corrected wall clock at once, instead of after 30 seconds
+  SIGTERM  stops the node gracefully; a second SIGTERM stops it at once
 
 Examples:
   tocsin start --config tocsin.yml --data-dir /var/lib/tocsin

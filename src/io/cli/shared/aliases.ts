@@ -29,7 +29,10 @@ export function withDataFlags(command: Command): Command {
 
 function addDataFlag(command: Command, position: number): void {
   const isVariadic = command.registeredArguments[position]?.variadic === true;
-  const option = new Option('--data, --data-dir <dir>', 'alternative to the data-dir argument');
+  const option = new Option(
+    '--data, --data-dir <dir>',
+    'the data directory, as a flag instead of an argument',
+  );
   command.addOption(
     option.argParser((dir, earlier?: readonly string[]) =>
       isVariadic ? [...(earlier ?? []), dir] : [dir],

@@ -116,11 +116,14 @@ export function nodeOptions(): readonly [url: Option, timeout: Option, web: Opti
     env(new Option('--url <url>', 'HTTP address of the node'))
       .default('http://127.0.0.1:9093')
       .argParser(parseUrl),
-    env(new Option('--timeout <duration>', 'request timeout'))
+    env(new Option('--timeout <duration>', "how long to wait for the node's answer"))
       .default(5_000, '5s')
       .argParser(parseTimeout),
     env(
-      new Option('--web-client-config <file>', "credentials and TLS: amtool's http.config.file"),
+      new Option(
+        '--web-client-config <file>',
+        "file with credentials and TLS settings for the node, in the format of amtool's http.config.file",
+      ),
     ).argParser(parseWebClient),
   ];
 }

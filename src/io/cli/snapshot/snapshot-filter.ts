@@ -61,12 +61,12 @@ export interface FilterFlags {
 
 export function filterOptions(): readonly Option[] {
   return [
-    new Option('--table <names>', 'only these tables, such as alerts,groups').argParser(
+    new Option('--table <names>', 'show only these tables, such as alerts,groups').argParser(
       parseTables,
     ),
     new Option(
       '--where <alert>',
-      'only rows about some alerts: a name, matchers, or a fingerprint',
+      'show only the rows that concern the alerts with this name or fingerprint, or that match these matchers',
     ).argParser((text) => valueOf(parseAlertQuery(text))),
   ];
 }

@@ -34,7 +34,12 @@ export function snapshotCommand({ finish, lastIndex, stderr, stdout }: CommandIo
   )
     .argument('<data-dir>', DATA_DIR)
     .argument('[point]', WHICH, 'latest')
-    .addOption(new Option('--path <page>', 'show one page, such as alerts/3/17').conflicts(FILTERS))
+    .addOption(
+      new Option(
+        '--path <page>',
+        'show only this page (a stored block of rows), such as alerts/3/17',
+      ).conflicts(FILTERS),
+    )
     .addOption(zoneOption())
     .action(async (dataDir: string, index: string, flags: Flags) => {
       const { output: format, path = null } = flags;
@@ -43,7 +48,7 @@ export function snapshotCommand({ finish, lastIndex, stderr, stdout }: CommandIo
     });
   const diff: Command = sub(
     'diff',
-    'list the rows that differ between two snapshots, or two points',
+    'list the rows that differ between two snapshots, or between two points of the log',
   )
     .argument('<data-dir>', DATA_DIR)
     .argument('[from]', WHICH, 'previous')
@@ -55,7 +60,7 @@ export function snapshotCommand({ finish, lastIndex, stderr, stdout }: CommandIo
       finish(await diffCommand({ dataDir, from, to, filter, format, clock }, io));
     });
   for (const option of filterOptions()) for (const each of [show, diff]) each.addOption(option);
-  const verify = sub('verify', 'read every chunk and report damage')
+  const verify = sub('verify', 'read every snapshot completely, and report any damage')
     .argument('<data-dir>', DATA_DIR)
     .action(async (dataDir: string, { output }: Flags) =>
       finish(await verifyCommand({ dataDir, format: output }, io)),
@@ -66,20 +71,26 @@ export function snapshotCommand({ finish, lastIndex, stderr, stdout }: CommandIo
   );
 }
 
-const DATA_DIR = 'the data directory, or the snapshot store in it';
+const DATA_DIR = 'data directory of a node, or the snapshot store inside it';
 /** Commander's names for the flags `--table` and `--where`, which conflict with `--path`. */
 const FILTERS = ['table', 'where'];
-const WHICH = 'latest, previous, the index of a snapshot, or any point of the log';
+const WHICH = 'which state: latest, previous, the index of a snapshot, or any point of the log';
 
 const HELP = `${POINT_HELP}
 
---where shows what concerns the alerts that match, and takes a name (HighCpu), matchers (team="db",host=~"web.*") or a
-fingerprint: the alerts, breaches of their checks, their groups and notifications, and the silences that match one of
-them or have these matchers. Other tables are not about alerts, and are left out.
+--where selects alerts by a name (HighCpu), by matchers (team="db",host=~"web.*") or by a fingerprint. The output then
+has those alerts, the breaches of their checks, their groups and their notifications. It also has the silences that
+match one of the alerts or that have the given matchers. Tables that do not concern alerts are omitted.
 
-The store is only read, also while it is in use. Secrets of the configuration are hidden.
-Damage is shown in the row of each snapshot, and on stderr with a line for each cause.
-Exit codes: 0 done, 1 failed, 2 wrong usage, 3 the state of a point is not known, 5 damage was found.
+The store is only read, so the node may be running. Secrets of the configuration are hidden.
+Damage is shown in the row of each affected snapshot, and on stderr with one line for each cause.
+
+Exit codes:
+  0  success
+  1  the command failed, for example because the snapshot does not exist
+  2  invalid command line
+  3  the state at a given point is not known
+  5  damage was found
 
 Examples:
   tocsin snapshot ls data

@@ -55,10 +55,13 @@ interface Flags extends RangeFlags {
 
 export function bisectCommand(io: CommandIo): Command {
   const command: Command = new Command('bisect')
-    .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
-    .argument('<a-file>', 'a configuration')
-    .argument('<b-file>', 'another one')
-    .requiredOption('--expect <notification>', "such as 'to=db-pager alertname=DiskLow'")
+    .argument('<data-dir>', 'data directory of a node; it is only read, so the node may be running')
+    .argument('<a-file>', 'first configuration file')
+    .argument('<b-file>', 'second configuration file')
+    .requiredOption(
+      '--expect <notification>',
+      "the notification to look for, by receiver and labels, such as 'to=db-pager alertname=DiskLow'",
+    )
     .addHelpText('after', HELP);
   for (const option of rangeOptions()) command.addOption(option);
   return command.action(async (directory: string, a: string, b: string, flags: Flags) => {
@@ -80,12 +83,16 @@ export function bisectCommand(io: CommandIo): Command {
 
 const HELP = `${POINT_HELP}
 
-Both files are tried on the range. Where only one of them leads to such a notification, parts of their
-differences are tried, until the smallest is found that decides it.
+The command simulates both configurations on the range. If only one of them sends the expected notification, it tries
+subsets of their differences until it finds the smallest subset that decides whether the notification is sent.
 
-Exit codes: 0 found; 1 both files lead to it, or neither does, or they say the same; 2 wrong
-usage; 3 part of the range is not known, or the notification still waits at its end; 5 stored data is
-damaged; 70 the proof of a what-if failed.
+Exit codes:
+  0  the deciding differences were found
+  1  both configurations send the notification, neither sends it, or they do not differ
+  2  invalid command line
+  3  part of the range is not known, or the notification is still waiting to be sent when the range ends
+  5  stored data is damaged
+  70 internal error: the simulation could not reproduce the recorded history
 
 Example:
   tocsin bisect /var/lib/tocsin before.yml after.yml --expect 'to=db-pager alertname=DiskLow' --from -2h`;

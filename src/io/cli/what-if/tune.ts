@@ -129,16 +129,19 @@ interface Flags extends RangeFlags {
 
 export function tuneCommand(io: CommandIo): Command {
   const command: Command = new Command('tune')
-    .argument('<data-dir>', 'data directory of a node; opened read-only, even while the node runs')
+    .argument('<data-dir>', 'data directory of a node; it is only read, so the node may be running')
     .requiredOption(
       '--check <name>',
-      'the check, heartbeat or Prometheus rule whose alerts are counted',
+      'name of the check, heartbeat or Prometheus rule whose alerts are counted',
     )
-    .option('--level <name>', 'the level whose threshold is tried, in a check with levels')
+    .option('--level <name>', 'for a check with levels, the level whose threshold is changed')
     .addOption(outputOption())
     .addHelpText('after', HELP);
   for (const { flag } of KNOBS) {
-    const list = new Option(`--${flag} <values>`, `values to try, separated by commas`);
+    const list = new Option(
+      `--${flag} <values>`,
+      'values to try for the setting that the flag is named after, separated by commas',
+    );
     command.addOption(list.argParser((text) => text.split(',').filter((each) => each !== '')));
   }
   for (const option of rangeOptions()) command.addOption(option);
@@ -174,13 +177,24 @@ export function tuneCommand(io: CommandIo): Command {
 
 const HELP = `${POINT_HELP}
 
-Each value is one what-if over the range (tocsin replay --set). NOT-FIRED counts breaches that ended before
-they had lasted for \`for\`, and LONGEST is the longest of them. DELAY is the median time from a breach to the
-first notification of it. Breaches that had lasted and ended while their alerts were deferred are counted in a
-note, and as endedDeferred in JSON.
+Give exactly one flag with values to try, such as --for or --above. The command simulates the range once for each
+value, as tocsin replay --set does. The first row shows what really happened.
 
-Exit codes: 0 shown; 2 wrong usage; 1 the directory cannot be used; 3 part of the range is not known, or a
-notification still waits at its end; 5 stored data is damaged; 70 the proof of a what-if failed.
+Some of the columns:
+  DELAY      the median time from the start of a breach to its first notification
+  NOT-FIRED  the number of breaches that ended before they had lasted for \`for\`
+  LONGEST    the duration of the longest of those breaches
+
+A breach that lasted long enough can still end without firing, if its alert was deferred for lack of capacity. A note
+counts such breaches; in JSON they are in endedDeferred.
+
+Exit codes:
+  0  success
+  1  the data directory cannot be used
+  2  invalid command line
+  3  part of the range is not known, or a notification is still waiting to be sent when the range ends
+  5  stored data is damaged
+  70 internal error: the simulation could not reproduce the recorded history
 
 Examples:
   tocsin tune /var/lib/tocsin --check Latency --for 5s,10s,15s,30s --from -1d

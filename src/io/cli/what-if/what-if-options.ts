@@ -49,28 +49,36 @@ export function whatIfOptions(): readonly Option[] {
   return [
     new Option(
       '--what-if <file[@point]>',
-      'compare with what another configuration would have done',
+      'simulate this configuration file, optionally only from a point on, and compare it with what happened',
     ),
     new Option(
       '--set <path=value>',
-      'what if: one value, such as checks.HighCpu.for=30s',
+      'simulate one changed setting, such as checks.HighCpu.for=30s; may be repeated',
     ).argParser(several),
     new Option(
       '--without <thing>',
-      'what if: without silence:ID, config:N, inhibition:N, interval:NAME, …',
+      'simulate the history without something, such as silence:ID, config:N, inhibition:N or interval:NAME; may be repeated',
     ).argParser(several),
-    new Option('--with-silence <matchers@from..to>', 'what if: with one silence more').argParser(
-      several,
-    ),
-    new Option('--outcomes <model>', 'what if: recorded, ideal, or down:RECEIVER@FROM..TO'),
-    new Option('--warm-up <duration>', 'what if: begin so long before the range').argParser(
-      durationFlag,
+    new Option(
+      '--with-silence <matchers@from..to>',
+      'simulate an additional silence, such as team=db@12:00..12:30; may be repeated',
+    ).argParser(several),
+    new Option(
+      '--outcomes <model>',
+      'simulate how receivers respond: recorded (as they did), ideal (every attempt succeeds), or down:RECEIVER@FROM..TO (one receiver fails in that period)',
     ),
     new Option(
+      '--warm-up <duration>',
+      'in a what-if, start the simulation this long before the range (default: derived from the configuration)',
+    ).argParser(durationFlag),
+    new Option(
       '--senders <all>',
-      'what if: count integrations that this build cannot send',
+      'in a what-if, also count notifications to integration types that this build does not support',
     ).choices(['all']),
-    new Option('--fail-if-lost', 'what if: exit 1 only when an alert would reach nobody any more'),
+    new Option(
+      '--fail-if-lost',
+      'in a what-if, exit with 1 only if an alert that was notified would reach nobody, and not for every difference',
+    ),
   ];
 }
 
