@@ -50,7 +50,7 @@ describe('a long outage', () => {
     const about = { notification: '1.0', integration: 'a', firing: [], resolved: [], detail: '' };
     for (let at = 1; at <= 200_005; at++) {
       const event = { ...about, at, index: at, status: 503, result: 'retry' };
-      notifications.answered(event as unknown as EventOf<'outcome'>, null);
+      notifications.onOutcome(event as unknown as EventOf<'outcome'>, null);
     }
     const [only] = notifications.all;
     expect([only?.moreAttempts, only?.attempts.at(-1)?.at]).toEqual([5, 200_005]);

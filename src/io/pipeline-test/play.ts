@@ -19,7 +19,7 @@ import type { Transition } from '../../projections/transitions.ts';
 import {
   delivering,
   downDuring,
-  type ModelledTry,
+  type ModelledAttempt,
   type Outcomes,
 } from '../replay/what-if/outcome-models.ts';
 import { VirtualLeader, type VirtualLog } from '../replay/what-if/virtual-leader.ts';
@@ -214,7 +214,7 @@ class RecordedLog implements VirtualLog {
     };
   }
 
-  #notificationOf({ id, notification }: ModelledTry, at: number): SentNotification {
+  #notificationOf({ id, notification }: ModelledAttempt, at: number): SentNotification {
     const { alerts, integration, reason, receiver } = notification;
     const labelsOf = (isResolved: boolean): readonly Labels[] =>
       alerts.filter(({ resolved }) => resolved === isResolved).map(({ labels }) => labels);

@@ -49,7 +49,7 @@ import { labelsObject } from '../../projections/views.ts';
 import type { EvaluationAnswer, InstanceState } from '../api/evaluations.ts';
 import { timeOrNull } from '../lib/time/time-text.ts';
 import { callsIn, limitsOf, termText, thresholdText } from './formula-text.ts';
-import { levelReason, reasonsOf, type LevelFacts } from './level-reasons.ts';
+import { levelReason, reasonsOf, type LevelContext } from './level-reasons.ts';
 import { seriesIdIn } from './series-search.ts';
 import { notEvaluatedText } from './unknown-reasons.ts';
 
@@ -149,8 +149,8 @@ export class Evaluator {
     );
     const isEvaluated = yield* this.#isEvaluated(view);
     const verdicts = levelVerdicts({ compiled, instance, evaluation, isEvaluated });
-    const facts = verdicts.map((each, level) =>
-      this.#facts(view, level, each, {
+    const contexts = verdicts.map((each, level) =>
+      this.#contextOf(view, level, each, {
         inputs,
         value,
         when,
@@ -163,7 +163,9 @@ export class Evaluator {
         ),
       }),
     );
-    const levels = facts.map((each, level) => this.#level(view, each, verdicts[level] as Verdict));
+    const levels = contexts.map((each, level) =>
+      this.#level(view, each, verdicts[level] as Verdict),
+    );
     const verdict = mostUrgent(verdicts);
     // Show the highest level that has an alert. If no level has an alert, show the lowest, which would be reached
     // first.
@@ -177,7 +179,7 @@ export class Evaluator {
       state,
       text,
       ...(isUnknown(verdict) && {
-        unknown: { cause: verdict, reason: reasonsOf(facts[shown] as LevelFacts) },
+        unknown: { cause: verdict, reason: reasonsOf(contexts[shown] as LevelContext) },
       }),
       value: numberOrNull(value),
       readAt: times.sort().at(-1) ?? null,
@@ -228,12 +230,12 @@ export class Evaluator {
     return answer;
   }
 
-  #facts(
+  #contextOf(
     { compiled, instance }: InstanceView,
     level: number,
     verdict: Verdict,
-    results: Pick<LevelFacts, 'inputs' | 'value' | 'when' | 'heldInputs' | 'isOpen'>,
-  ): LevelFacts {
+    results: Pick<LevelContext, 'inputs' | 'value' | 'when' | 'heldInputs' | 'isOpen'>,
+  ): LevelContext {
     return {
       check: compiled.check,
       level,
@@ -246,8 +248,8 @@ export class Evaluator {
     };
   }
 
-  #level({ compiled, values }: InstanceView, facts: LevelFacts, verdict: Verdict): LevelAnswer {
-    const { alert, check, level } = facts;
+  #level({ compiled, values }: InstanceView, context: LevelContext, verdict: Verdict): LevelAnswer {
+    const { alert, check, level } = context;
     const { severity = null, threshold = null } = check.levels[level] ?? {};
     const labels = labelsOfLevel(compiled, values, level);
     const phase = alert?.phase ?? 'clear';
@@ -261,7 +263,7 @@ export class Evaluator {
       state: stateOf(verdict),
       since: phase === 'clear' ? null : timeOrNull(alert?.since ?? 0),
       firesAt: timeOrNull(firesAt ?? 0),
-      text: levelReason(facts),
+      text: levelReason(context),
     };
   }
 }

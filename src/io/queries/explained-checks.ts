@@ -23,7 +23,7 @@ const CHECKS_MAX = 10;
 const INSTANCES_MAX = 10;
 const EXCLUSIONS_SHOWN = 10;
 /** The number of names that are compared with an unknown name between two yields. */
-const NAMES_PER_STEP = 64;
+const NAMES_PER_YIELD = 64;
 
 export interface ExplainedChecks {
   readonly checks: NonNullable<ExplanationAnswer['checks']>;
@@ -127,8 +127,8 @@ function* unknownText(state: State, name: string): Steps<string> {
   const rules = Array.from(ruleIndexOf(state).rules.values(), ({ rule }) => rule.name);
   const known = [...checksByName(state).keys(), ...heartbeatsOf(state).keys(), ...rules];
   const candidates: string[] = [];
-  for (let i = 0; i < known.length; i += NAMES_PER_STEP) {
-    const near = nearestName(name, known.slice(i, i + NAMES_PER_STEP));
+  for (let i = 0; i < known.length; i += NAMES_PER_YIELD) {
+    const near = nearestName(name, known.slice(i, i + NAMES_PER_YIELD));
     if (near !== null) candidates.push(near);
     yield;
   }

@@ -9,10 +9,10 @@ import { timeOrNull } from '../lib/time/time-text.ts';
 
 /** Yields a row for each integration of the applied configuration. Failing integrations come first. */
 export function* integrationRows(state: State): Generator<IntegrationAnswer | void> {
-  const ended = yield* endedBy(state);
+  const finished = yield* finishedByIntegration(state);
   for (const view of yield* deliveriesInSteps(state)) {
     const { delivered, rejected, tookMs, uncertain, unconfirmed } =
-      ended.get(view.integration) ?? new Ended();
+      finished.get(view.integration) ?? new FinishedCounts();
     tookMs.sort((a, b) => a - b);
     yield {
       integration: view.integration,
@@ -34,7 +34,7 @@ export function* integrationRows(state: State): Generator<IntegrationAnswer | vo
 }
 
 /** Counts the finished notifications of one integration. */
-class Ended {
+class FinishedCounts {
   delivered = 0;
   rejected = 0;
   uncertain = 0;
@@ -53,14 +53,14 @@ class Ended {
   }
 }
 
-function* endedBy(state: State): Steps<ReadonlyMap<string, Ended>> {
-  const all = new Map<string, Ended>();
+function* finishedByIntegration(state: State): Steps<ReadonlyMap<string, FinishedCounts>> {
+  const all = new Map<string, FinishedCounts>();
   for (const [, row] of entries(state.notifications)) {
     yield;
-    const ended = all.get(row.integration);
-    if (ended !== undefined) ended.add(row);
+    const finished = all.get(row.integration);
+    if (finished !== undefined) finished.add(row);
     else {
-      const first = new Ended();
+      const first = new FinishedCounts();
       first.add(row);
       all.set(row.integration, first);
     }

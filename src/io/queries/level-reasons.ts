@@ -12,7 +12,7 @@ import { waitingText } from './wording/waiting.ts';
 import { thresholdText } from './formula-text.ts';
 import { staleText } from './unknown-reasons.ts';
 
-export interface LevelFacts {
+export interface LevelContext {
   readonly check: ExpressionCheck;
   readonly level: number;
   readonly alert: LevelAlert | undefined;
@@ -36,41 +36,41 @@ export interface LevelFacts {
 }
 
 /** Returns whether the condition has no value, in which case the check's `no_data` setting applies. */
-function hasNoValue({ alert, check, level, value, when }: LevelFacts): boolean {
+function hasNoValue({ alert, check, level, value, when }: LevelContext): boolean {
   return Number.isNaN(resultOfLevel(check, level, value, when, alert));
 }
 
-function isWithinThreshold({ alert, check, level, value }: LevelFacts): boolean {
+function isWithinThreshold({ alert, check, level, value }: LevelContext): boolean {
   const threshold = check.levels[level]?.threshold ?? null;
   if (threshold === null || Number.isNaN(value)) return false;
   const was = check.among === null ? alert?.isInBreach === true : (alert?.recent ?? 0) % 2 === 1;
   return !inBreach(threshold, value, was);
 }
 
-export function levelReason(facts: LevelFacts): string {
-  const reasons = reasonsOf(facts);
-  const phase = facts.alert?.phase ?? 'clear';
+export function levelReason(context: LevelContext): string {
+  const reasons = reasonsOf(context);
+  const phase = context.alert?.phase ?? 'clear';
   if (phase === 'firing') return `firing: ${reasons}`;
   if (phase === 'clear') return `does not fire: ${reasons}`;
-  return `${waitingLevelText(facts)}: ${reasons}`;
+  return `${waitingLevelText(context)}: ${reasons}`;
 }
 
 /** Returns the reasons for a level's state, without naming the state. */
-export function reasonsOf(facts: LevelFacts): string {
+export function reasonsOf(context: LevelContext): string {
   return [
-    facts.notEvaluated ?? [],
-    conditionText(facts),
-    waitTexts(facts),
-    inheritedText(facts),
-    policyTexts(facts),
+    context.notEvaluated ?? [],
+    conditionText(context),
+    waitTexts(context),
+    inheritedText(context),
+    policyTexts(context),
   ]
     .flat()
     .join('; ');
 }
 
 /** Explains why the result neither fires nor resolves an alert, although it appears that it should. */
-function waitTexts(facts: LevelFacts): readonly string[] {
-  const { alert, check, heldInputs, isOpen, level, value, when } = facts;
+function waitTexts(context: LevelContext): readonly string[] {
+  const { alert, check, heldInputs, isOpen, level, value, when } = context;
   const texts: string[] = [];
   const result = resultOfLevel(check, level, value, when, alert);
   if (Number.isNaN(result) && alert?.phase === 'firing' && check.noData === 'keep') {
@@ -94,34 +94,34 @@ function waitTexts(facts: LevelFacts): readonly string[] {
  * Explains an alert that is still recorded as in breach although the result is now false. No evaluation has resolved
  * that alert yet.
  */
-function inheritedText({ alert, check, level, value, when }: LevelFacts): readonly string[] {
+function inheritedText({ alert, check, level, value, when }: LevelContext): readonly string[] {
   if (alert?.phase !== 'firing' || !alert.isInBreach || check.among !== null) return [];
   if (resultOfLevel(check, level, value, when, alert) !== 0) return [];
   return ['it goes on until an evaluation of complete data finds no breach'];
 }
 
-function waitingLevelText({ alert, check, gapsMs, limit }: LevelFacts): string {
+function waitingLevelText({ alert, check, gapsMs, limit }: LevelContext): string {
   if (alert?.phase === 'deferred') return waitingText(null, limit);
   if (alert?.isInBreach !== true) return 'pending';
   const firesAt = Math.max(alert.changedAt + check.forMs, alert.coolsUntil) + gapsMs;
   return waitingText(timeText(firesAt), null);
 }
 
-function conditionText(facts: LevelFacts): string {
-  const { check, level, value, when } = facts;
-  if (hasNoValue(facts)) return `${noValueText(facts)} (no_data: ${check.noData})`;
+function conditionText(context: LevelContext): string {
+  const { check, level, value, when } = context;
+  if (hasNoValue(context)) return `${noValueText(context)} (no_data: ${check.noData})`;
   const threshold = check.levels[level]?.threshold ?? null;
   const ofWhen = `\`${check.when ?? ''}\` is ${when === 0 ? 'false' : 'true'}`;
   if (threshold === null || Number.isNaN(value)) return ofWhen;
   const [shown, words] = [numberText(value), thresholdText(threshold)];
-  if (isWithinThreshold(facts)) return `${shown} is not ${words}`;
+  if (isWithinThreshold(context)) return `${shown} is not ${words}`;
   const breach = inBreach(threshold, value, false)
     ? `${shown} is ${words}`
     : `${shown} has not passed the threshold of \`recover\``;
   return when === 0 ? `${breach}, but ${ofWhen}` : breach;
 }
 
-function noValueText({ check, inputs }: LevelFacts): string {
+function noValueText({ check, inputs }: LevelContext): string {
   const causes = inputs.flatMap(({ name, readings, series }) => {
     if (series === 0) return `${name} has no series`;
     // The readings are sorted newest first.
@@ -139,7 +139,7 @@ function noValueText({ check, inputs }: LevelFacts): string {
   return `no value, because ${causes.length === 0 ? other : causes.join(' and ')}`;
 }
 
-function policyTexts({ alert, check, gapsMs, now }: LevelFacts): readonly string[] {
+function policyTexts({ alert, check, gapsMs, now }: LevelContext): readonly string[] {
   if (alert === undefined) return [];
   const { changedAt, coolsUntil, isInBreach, phase, recent } = alert;
   const texts: string[] = [];

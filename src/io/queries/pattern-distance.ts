@@ -22,7 +22,7 @@ const REMEMBERED_MAX = 4_096;
 /** The most alternatives in braces that are checked for a typing error. */
 const ALTERNATIVES_MAX = 16;
 
-interface Judge {
+interface PartScorer {
   /** Whether the part accepts only some strings. A match with a bare `*` says nothing about similarity. */
   readonly isSpecific: boolean;
   readonly costOf: (text: string) => number;
@@ -32,36 +32,36 @@ interface Judge {
  * Returns a function that gives the distance from a series name to the pattern, or Infinity if the name is not similar.
  */
 export function distanceTo({ parts, tags }: Glob): (series: string) => number {
-  const judges = parts.map(judgeOf);
-  const ofTags = tags.map(({ name, value }) => ({ name, judge: judgeOf(value) }));
+  const scorers = parts.map(scorerOf);
+  const ofTags = tags.map(({ name, value }) => ({ name, judge: scorerOf(value) }));
   const tagCost = (text: string | null): number => {
     if (text === null || ofTags.length === 0) {
       return text === null && ofTags.length === 0 ? 0 : COSTS.tags;
     }
     const values = tagValues(text);
-    return ofTags.reduce((sum, { judge, name }) => {
+    return ofTags.reduce((sum, { judge: scorer, name }) => {
       const value = values.get(name);
-      if (value !== undefined) return sum + Math.min(judge.costOf(value), COSTS.absentPart);
+      if (value !== undefined) return sum + Math.min(scorer.costOf(value), COSTS.absentPart);
       const isMistyped = [...values.keys()].some((each) => isTypingError(name, each));
       return sum + (isMistyped ? COSTS.typingError : COSTS.absentPart);
     }, 0);
   };
   return (series) => {
     const tagsAt = series.indexOf(';');
-    const path = pathCost(judges, (tagsAt < 0 ? series : series.slice(0, tagsAt)).split('.'));
+    const path = pathCost(scorers, (tagsAt < 0 ? series : series.slice(0, tagsAt)).split('.'));
     if (path > DISTANCE_MAX) return Infinity;
     const distance = path + tagCost(tagsAt < 0 ? null : series.slice(tagsAt + 1));
     return distance > DISTANCE_MAX ? Infinity : distance;
   };
 }
 
-function pathCost(judges: readonly Judge[], texts: readonly string[]): number {
-  const surplus = texts.length - judges.length;
-  if (surplus === 0) return alignedCost(judges, texts, texts.length);
+function pathCost(scorers: readonly PartScorer[], texts: readonly string[]): number {
+  const surplus = texts.length - scorers.length;
+  if (surplus === 0) return alignedCost(scorers, texts, texts.length);
   if (Math.abs(surplus) > 1) return Infinity;
   let best = Infinity;
-  for (let skipped = 0; skipped < Math.max(judges.length, texts.length); skipped++) {
-    best = Math.min(best, alignedCost(judges, texts, skipped));
+  for (let skipped = 0; skipped < Math.max(scorers.length, texts.length); skipped++) {
+    best = Math.min(best, alignedCost(scorers, texts, skipped));
   }
   return best;
 }
@@ -70,14 +70,18 @@ function pathCost(judges: readonly Judge[], texts: readonly string[]): number {
  * Compares pattern and name part by part. If one has an extra part, the part at `skipped` is left out. Returns Infinity
  * if the cost is too high, or if only wildcards match.
  */
-function alignedCost(judges: readonly Judge[], texts: readonly string[], skipped: number): number {
-  const length = Math.min(judges.length, texts.length);
-  let sum = judges.length === texts.length ? 0 : COSTS.absentPart;
+function alignedCost(
+  scorers: readonly PartScorer[],
+  texts: readonly string[],
+  skipped: number,
+): number {
+  const length = Math.min(scorers.length, texts.length);
+  let sum = scorers.length === texts.length ? 0 : COSTS.absentPart;
   let hasCommonPart = false;
   // Start at the end, where names differ most, so that most comparisons stop after one part.
   for (let i = length - 1; i >= 0; i--) {
     const shifted = i < skipped ? i : i + 1;
-    const { costOf, isSpecific } = judges[judges.length > length ? shifted : i] as Judge;
+    const { costOf, isSpecific } = scorers[scorers.length > length ? shifted : i] as PartScorer;
     const cost = costOf(texts[texts.length > length ? shifted : i] as string);
     sum += cost;
     if (sum > DISTANCE_MAX) return Infinity;
@@ -86,7 +90,7 @@ function alignedCost(judges: readonly Judge[], texts: readonly string[], skipped
   return hasCommonPart ? sum : Infinity;
 }
 
-function judgeOf(part: Part): Judge {
+function scorerOf(part: Part): PartScorer {
   if (/^\*+$/.test(part.text)) return { isSpecific: false, costOf: () => 0 };
   const remembered = new Map<string, number>();
   // For an alternative with a wildcard, only the characters before the first wildcard are compared.
@@ -94,7 +98,7 @@ function judgeOf(part: Part): Judge {
     const end = steps.findIndex(({ kind }) => kind !== 'char');
     return { text: literalSteps(end < 0 ? steps : steps.slice(0, end)) ?? '', isWhole: end < 0 };
   });
-  const judged = (text: string): number => {
+  const computeCost = (text: string): number => {
     if (partMatches(part, text, 0, text.length)) return 0;
     const isMistyped = starts.some((start) =>
       isTypingError(start.text, start.isWhole ? text : text.slice(0, start.text.length)),
@@ -104,7 +108,7 @@ function judgeOf(part: Part): Judge {
   return {
     isSpecific: true,
     costOf: (text) => {
-      const cost = remembered.get(text) ?? judged(text);
+      const cost = remembered.get(text) ?? computeCost(text);
       if (remembered.size < REMEMBERED_MAX) remembered.set(text, cost);
       return cost;
     },

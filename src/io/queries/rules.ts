@@ -45,7 +45,7 @@ export function* rulesText(state: State, now: number, query: RulesQuery): Genera
       if (!selects(query.groups, group.name) || !selects(query.files, group.file)) continue;
       const rules = group.rules.filter(({ name }) => selects(query.names, name));
       if (rules.length === 0) continue;
-      yield `${comma(count++)}${unclosed(groupJson(state, monitor, group))},"rules":[`;
+      yield `${comma(count++)}${openJsonObject(groupJson(state, monitor, group))},"rules":[`;
       for (const [i, rule] of rules.entries()) {
         yield comma(i);
         yield* ruleText(state, now, rule, query.wantsAlerts);
@@ -98,7 +98,7 @@ function* ruleText(
     ...staleness,
     ...(failingReplicas === undefined ? {} : { failingReplicas }),
   };
-  yield `${unclosed(head)},"alerts":[`;
+  yield `${openJsonObject(head)},"alerts":[`;
   let highest: RuleAnswer['state'] = 'inactive';
   let count = 0;
   for (const set of activeSets(state, rule.id)) {
@@ -140,7 +140,7 @@ function withExponent(value: string): string {
   return Number.isFinite(number) ? number.toExponential().replace(/e([+-])(\d)$/, 'e$10$2') : value;
 }
 
-function unclosed(value: object): string {
+function openJsonObject(value: object): string {
   return JSON.stringify(value).slice(0, -1);
 }
 

@@ -25,7 +25,7 @@ export interface FoundSeries {
 }
 
 /** A cache of the most recent searches. Each search has one result for each page of names. */
-class Searches<Result> {
+class SearchCache<Result> {
   readonly #byKey = new Map<string, WeakMap<Page<string>, Result>>();
   readonly #countMax: number;
 
@@ -46,15 +46,15 @@ class Searches<Result> {
 /**
  * For each page, the indexes of the matching rows, sorted by name. One search takes at most 2 MB for a million series.
  */
-const matching = new Searches<Uint16Array>(8);
+const matching = new SearchCache<Uint16Array>(8);
 
 /** The number of names matched between two yields, for a pattern of the usual length. */
-const NAMES_PER_STEP = 64;
+const NAMES_PER_YIELD = 64;
 const USUAL_PATTERN_MAX = 128;
 
 /** Returns how many names to match between two yields. A long pattern can take milliseconds for a single name. */
-function namesPerStep(glob: Glob | null): number {
-  return (glob?.key.length ?? 0) > USUAL_PATTERN_MAX ? 1 : NAMES_PER_STEP;
+function namesPerYield(glob: Glob | null): number {
+  return (glob?.key.length ?? 0) > USUAL_PATTERN_MAX ? 1 : NAMES_PER_YIELD;
 }
 
 export function isSelected({ glob, text }: SeriesSelector, name: string): boolean {
@@ -94,7 +94,7 @@ function* selectedRows({ rows }: Page<string>, selector: SeriesSelector): Steps<
   const selected: number[] = [];
   for (const [row, name] of rows.entries()) {
     if (isSelected(selector, name)) selected.push(row);
-    if (row % namesPerStep(selector.glob) === 0) yield;
+    if (row % namesPerYield(selector.glob) === 0) yield;
   }
   return Uint16Array.from(
     selected.sort((a, b) => compareStrings(rows[a] as string, rows[b] as string)),
@@ -107,7 +107,7 @@ interface Near {
 }
 
 const NEAREST_MAX = 3;
-const similar = new Searches<readonly Near[]>(32);
+const similar = new SearchCache<readonly Near[]>(32);
 
 function nearest(all: readonly Near[]): readonly Near[] {
   return all
@@ -130,7 +130,7 @@ export function* nearestSeries({ series }: State, glob: Glob): Steps<readonly st
       for (const [row, name] of page.rows.entries()) {
         const distance = distanceOf(name);
         if (distance < Infinity) found.push({ name, distance });
-        if (row % namesPerStep(glob) === 0) yield;
+        if (row % namesPerYield(glob) === 0) yield;
       }
       known.set(page, (own = nearest(found)));
     }

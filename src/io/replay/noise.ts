@@ -72,7 +72,7 @@ const ROWS_MAX = 10_000;
  * integrations of one decision deliver close together.
  */
 const PAGED_MAX = 100_000;
-const FLAP_LIVES = 3;
+const FLAP_DURATION_FACTOR = 3;
 const HOUR_MS = 3_600_000;
 
 type EventOf<What extends TimelineEvent['what']> = Extract<TimelineEvent, { readonly what: What }>;
@@ -88,9 +88,9 @@ interface Episode {
   isAcknowledged?: boolean;
 }
 
-interface Kept {
+interface RowTotals {
   readonly row: NoiseRow;
-  readonly lives: Sample;
+  readonly durations: Sample;
   readonly people: Pick<PeopleCounts, 'acks' | 'nightPages' | 'pages'>;
   readonly untilAck: Sample;
 }
@@ -98,9 +98,9 @@ interface Kept {
 export class Noise {
   readonly #dimensions: readonly Dimension[];
   readonly #zone: string | null;
-  readonly #rows = new Map<string, Kept>();
+  readonly #rows = new Map<string, RowTotals>();
   /** The latest episode of each alert that may still flap, by fingerprint. */
-  readonly #lives = new Map<string, Episode>();
+  readonly #episodes = new Map<string, Episode>();
   /** For each integration of a group, the content of the message that it has failed to deliver so far. */
   readonly #failing = new Map<string, string>();
 
@@ -119,16 +119,16 @@ export class Noise {
 
   /** The rows of the answer, with the most firings first. */
   get rows(): readonly NoiseRow[] {
-    const rows = [...this.#rows.values()].map(({ lives, people, row, untilAck }) => ({
+    const rows = [...this.#rows.values()].map(({ durations, people, row, untilAck }) => ({
       ...row,
-      medianMs: lives.median,
+      medianMs: durations.median,
       ...(this.#hasPeople && { ...people, ackMedianMs: untilAck.median }),
     }));
     // When grouping by person, drop the row that collects everything that concerns no person.
     const isOfPeople = this.#hasPeople && this.#dimensions.includes('person');
     return rows
       .filter(({ by }) => !isOfPeople || by['person'] !== '')
-      .sort((a, b) => b.firings - a.firings || b.notified - a.notified || byText(a, b));
+      .sort((a, b) => b.firings - a.firings || b.notified - a.notified || compareDimensions(a, b));
   }
 
   /**
@@ -138,9 +138,9 @@ export class Noise {
   begin(state: State): void {
     for (const [key, { endsAt, replacedBy, resolved, startsAt }] of entries(state.alerts)) {
       if (replacedBy !== undefined) continue;
-      const life = { firedAt: startsAt, endedAt: resolved ? endsAt : 0 };
+      const episode = { firedAt: startsAt, endedAt: resolved ? endsAt : 0 };
       const isAcknowledged = get(state.acks, key) !== undefined;
-      this.#lives.set(key, { ...life, isFlap: false, isCarried: true, isAcknowledged });
+      this.#episodes.set(key, { ...episode, isFlap: false, isCarried: true, isAcknowledged });
     }
   }
 
@@ -148,71 +148,78 @@ export class Noise {
     const { state } = run;
     switch (event.what) {
       case 'firing':
-        this.#fired(event, state);
+        this.#onFiring(event, state);
         return;
       case 'resolved':
-        this.#ended(event, state);
+        this.#onResolved(event, state);
         return;
       case 'ack':
-        this.#acknowledged(event, state);
+        this.#onAck(event, state);
         return;
       case 'outcome':
-        if (event.integration !== '') this.#answered(event, run);
+        if (event.integration !== '') this.#onOutcome(event, run);
         return;
       case 'withhold':
-        this.#failing.delete(placeOf(event));
+        this.#failing.delete(destinationKey(event));
         return;
       case 'replaced':
-        if (event.replacedBy === null) this.#failing.delete(placeOf(event));
+        if (event.replacedBy === null) this.#failing.delete(destinationKey(event));
         return;
       default:
     }
   }
 
-  #fired({ at, fingerprint, labels, replaces = [] }: EventOf<'firing'>, state: State | null): void {
+  #onFiring(
+    { at, fingerprint, labels, replaces = [] }: EventOf<'firing'>,
+    state: State | null,
+  ): void {
     // If an edit replaced a firing alert with this alert, the episode continues and no new firing is counted.
     const continued = replaces
-      .map((key) => this.#lives.get(key))
-      .find((life) => life?.endedAt === 0);
+      .map((key) => this.#episodes.get(key))
+      .find((episode) => episode?.endedAt === 0);
     if (continued !== undefined) {
       const isAcknowledged = state !== null && get(state.acks, fingerprint) !== undefined;
-      this.#lives.set(fingerprint, { ...continued, isAcknowledged });
+      this.#episodes.set(fingerprint, { ...continued, isAcknowledged });
       return;
     }
-    const before = this.#lives.get(fingerprint);
+    const before = this.#episodes.get(fingerprint);
     const lastedMs = before === undefined ? 0 : before.endedAt - before.firedAt;
-    const soonMs = Math.max(FLAP_LIVES * lastedMs, intervalOf(labels, state));
+    const soonMs = Math.max(FLAP_DURATION_FACTOR * lastedMs, intervalOf(labels, state));
     const isFlap = before !== undefined && at - before.endedAt <= soonMs;
-    this.#lives.set(fingerprint, { firedAt: at, endedAt: 0, isFlap, isCarried: false });
+    this.#episodes.set(fingerprint, { firedAt: at, endedAt: 0, isFlap, isCarried: false });
     for (const { row } of this.#rowsOf([labels], receiversOf(labels, state), at)) {
       row.firings++;
       if (isFlap) row.flaps++;
     }
   }
 
-  #ended({ at, cause, fingerprint, labels }: EventOf<'resolved'>, state: State | null): void {
-    if (cause === 'replaced') this.#lives.delete(fingerprint);
-    const life = this.#lives.get(fingerprint);
-    if (life === undefined) return;
-    life.endedAt = at;
-    if (life.isCarried) return;
-    const lastedMs = at - life.firedAt;
+  #onResolved({ at, cause, fingerprint, labels }: EventOf<'resolved'>, state: State | null): void {
+    if (cause === 'replaced') this.#episodes.delete(fingerprint);
+    const episode = this.#episodes.get(fingerprint);
+    if (episode === undefined) return;
+    episode.endedAt = at;
+    if (episode.isCarried) return;
+    const lastedMs = at - episode.firedAt;
     const forMs = forOf(labels, state);
-    for (const { lives, row } of this.#rowsOf([labels], receiversOf(labels, state), life.firedAt)) {
-      lives.add(lastedMs);
-      if (!life.isFlap || forMs === undefined) continue;
+    for (const { durations, row } of this.#rowsOf(
+      [labels],
+      receiversOf(labels, state),
+      episode.firedAt,
+    )) {
+      durations.add(lastedMs);
+      if (!episode.isFlap || forMs === undefined) continue;
       // A breach that ends before `for` has elapsed never fires.
       const quietMs = Math.ceil((forMs + lastedMs + 1) / 1_000) * 1_000;
       row.quietForMs = Math.max(row.quietForMs ?? 0, quietMs);
     }
-    if (this.#lives.size > ROWS_MAX) this.#forget(at);
+    if (this.#episodes.size > ROWS_MAX) this.#forget(at);
   }
 
-  #acknowledged(event: EventOf<'ack'>, state: State | null): void {
+  #onAck(event: EventOf<'ack'>, state: State | null): void {
     const { at, author, fingerprint, isRestored, labels } = event;
-    const life = this.#lives.get(fingerprint);
-    if (state === null || life === undefined || life.isAcknowledged === true) return;
-    life.isAcknowledged = true;
+    const episode = this.#episodes.get(fingerprint);
+    if (state === null || episode === undefined || episode.isAcknowledged === true) return;
+    episode.isAcknowledged = true;
     if (isRestored === true) return;
     this.#hasPeople = true;
     for (const { people, untilAck } of this.#rowsOf(
@@ -222,7 +229,7 @@ export class Noise {
       author,
     )) {
       people.acks++;
-      untilAck.add(Math.max(0, at - life.firedAt));
+      untilAck.add(Math.max(0, at - episode.firedAt));
     }
   }
 
@@ -237,19 +244,19 @@ export class Noise {
 
   /** Forgets the episodes that ended over an hour ago, because their alerts are unlikely to flap. */
   #forget(at: number): void {
-    for (const [fingerprint, { endedAt }] of this.#lives) {
-      if (endedAt !== 0 && endedAt < at - HOUR_MS) this.#lives.delete(fingerprint);
+    for (const [fingerprint, { endedAt }] of this.#episodes) {
+      if (endedAt !== 0 && endedAt < at - HOUR_MS) this.#episodes.delete(fingerprint);
     }
   }
 
-  #answered(event: EventOf<'outcome'>, run: Replay): void {
+  #onOutcome(event: EventOf<'outcome'>, run: Replay): void {
     const { at, firing, group, integration, resolved, result } = event;
-    const place = placeOf(event);
+    const destination = destinationKey(event);
     const content =
       result === 'delivered' ? null : `${firing.toSorted().join()} ${resolved.toSorted().join()}`;
-    const isFirstFailure = content !== null && this.#failing.get(place) !== content;
-    if (content === null) this.#failing.delete(place);
-    else this.#failing.set(place, content);
+    const isFirstFailure = content !== null && this.#failing.get(destination) !== content;
+    if (content === null) this.#failing.delete(destination);
+    else this.#failing.set(destination, content);
     // Return early for repeated failures, which no row counts. A receiver may be down for thousands of attempts.
     if (!isFirstFailure && result !== 'delivered' && result !== 'unknown') return;
     const labels = [...firing, ...resolved].flatMap((fingerprint) => {
@@ -258,7 +265,7 @@ export class Noise {
     });
     if (labels.length === 0) labels.push(labelsInKey(group));
     const isNeedless =
-      firing.length > 0 && firing.every((each) => (this.#lives.get(each)?.endedAt ?? 0) !== 0);
+      firing.length > 0 && firing.every((each) => (this.#episodes.get(each)?.endedAt ?? 0) !== 0);
     const { state } = run;
     const { person, schedule } =
       (state && get(state.notifications, event.notification)?.onCall) ?? {};
@@ -290,8 +297,8 @@ export class Noise {
     receivers: readonly string[],
     at: number,
     person?: string,
-  ): readonly Kept[] {
-    const found = new Map<string, Kept>();
+  ): readonly RowTotals[] {
+    const found = new Map<string, RowTotals>();
     for (const labels of all) {
       for (const receiver of this.#dimensions.includes('receiver') ? receivers : ['']) {
         const values = this.#dimensions.map(
@@ -321,7 +328,7 @@ export class Noise {
     }
   }
 
-  #rowOf(key: string, values: readonly string[]): Kept {
+  #rowOf(key: string, values: readonly string[]): RowTotals {
     const known = this.#rows.get(key);
     if (known !== undefined) return known;
     if (this.#rows.size >= ROWS_MAX && !values.includes('…')) {
@@ -340,7 +347,7 @@ export class Noise {
     };
     const kept = {
       row: { by, ...counts, medianMs: null, quietForMs: null },
-      lives: new Sample(),
+      durations: new Sample(),
       people: { pages: 0, nightPages: 0, acks: 0 },
       untilAck: new Sample(),
     };
@@ -349,14 +356,14 @@ export class Noise {
   }
 }
 
-function placeOf({
+function destinationKey({
   group,
   integration,
 }: Pick<EventOf<'outcome'>, 'group' | 'integration'>): string {
   return `${integration} ${group}`;
 }
 
-function byText(a: NoiseRow, b: NoiseRow): number {
+function compareDimensions(a: NoiseRow, b: NoiseRow): number {
   return compareStrings(JSON.stringify(a.by), JSON.stringify(b.by));
 }
 

@@ -284,7 +284,7 @@ async function choose(
   names: readonly string[],
 ): Promise<readonly Revision[] | ExitCode> {
   const { read, recording, diagnostics } = session;
-  const wanted: Wanted[] = [];
+  const wanted: RequestedChange[] = [];
   for (const name of names) {
     const point = await wantedBy(name, session);
     if (!point.ok) {
@@ -311,9 +311,12 @@ async function choose(
   return EXIT.refused;
 }
 
-type Wanted = Point | { readonly kind: 'number'; readonly number: number };
+type RequestedChange = Point | { readonly kind: 'number'; readonly number: number };
 
-async function wantedBy(name: string, { clock, recording }: Session): Promise<Parsed<Wanted>> {
+async function wantedBy(
+  name: string,
+  { clock, recording }: Session,
+): Promise<Parsed<RequestedChange>> {
   // No configuration has the number 0. `choose` resolves these two names itself, from the end of the log.
   if (name === 'latest' || name === 'previous') return good({ kind: 'number', number: 0 });
   const parsed = parsePoint(name, clock);
@@ -328,7 +331,7 @@ async function wantedBy(name: string, { clock, recording }: Session): Promise<Pa
  * Returns whether a revision is a candidate for `want`. Revisions are tested in log order, and the last candidate is
  * chosen.
  */
-function isInForce(want: Wanted, { at, file, index, isReload }: Revision): boolean {
+function isInForce(want: RequestedChange, { at, file, index, isReload }: Revision): boolean {
   if (want.kind === 'number') return isReload && want.number === file.number;
   return want.kind === 'index' ? index <= want.index : at <= want.at;
 }

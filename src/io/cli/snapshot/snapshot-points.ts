@@ -5,7 +5,7 @@
 
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { assumptionOf, parsePoint, type Clock } from '../../replay/recording/point.ts';
-import { provedBehind } from '../../replay/recording/proof-behind.ts';
+import { proveByNextSnapshot } from '../../replay/recording/next-snapshot-proof.ts';
 import { limitedTo, openRecording, type Recording } from '../../replay/recording/recording.ts';
 import { stateAt, whyUnknown, type StateAt } from '../../replay/recording/state-at.ts';
 import { pointIn } from '../../replay/recording/written-range.ts';
@@ -80,7 +80,7 @@ async function proved(
   recording: Recording,
   { index, replay, state }: FoldedPoint,
 ): Promise<ExitCode> {
-  const { result, snapshot } = await provedBehind(recording, { index, state });
+  const { result, snapshot } = await proveByNextSnapshot(recording, { index, state });
   const [before] = replay.resumedAt;
   const next = `the snapshot at ${snapshot}`;
   if (result === 'differs') {

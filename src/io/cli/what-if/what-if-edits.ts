@@ -7,13 +7,13 @@ import { problemText } from '../../config/problems.ts';
 import { readConfig } from '../../config/read.ts';
 import { withRuleGroupsOf } from '../../config/rule-files/rule-files.ts';
 import { allChecks } from '../../../projections/conditions/check-of-alert.ts';
-import { ChangeRefused, type Wanted } from '../../replay/what-if/changes.ts';
+import { ChangeRefused, type RequestedChange } from '../../replay/what-if/changes.ts';
 import type { DefinitionEdit } from '../../replay/what-if/definitions.ts';
 import { withEditsInDefinition, withoutInDefinitions } from './definition-edits.ts';
 import { ruleSettingOf, withoutRule } from '../../replay/what-if/rule-edits.ts';
 
 export interface WantedEdit {
-  readonly wanted: Wanted;
+  readonly wanted: RequestedChange;
   /** Returns whether the edit has found its target in any configuration so far. */
   readonly hasApplied: () => boolean;
 }
@@ -101,7 +101,7 @@ function editingModel(
   ofDefinition: DefinitionEdit | null = null,
 ): WantedEdit {
   let hasApplied = false;
-  const wanted: Wanted = {
+  const wanted: RequestedChange = {
     kind: 'edit',
     text,
     edit: (command) => {

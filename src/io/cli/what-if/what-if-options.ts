@@ -16,7 +16,7 @@ import { PageHashes } from '../../snapshots/root.ts';
 import { fileCommandOf } from '../../../projections/definitions/lists.ts';
 import { entries } from '../../../projections/store/table.ts';
 import { pointIn } from '../../replay/recording/written-range.ts';
-import type { Wanted } from '../../replay/what-if/changes.ts';
+import type { RequestedChange } from '../../replay/what-if/changes.ts';
 import type { OutcomeModel } from '../../replay/what-if/receivers.ts';
 import { durationFlag } from '../shared/flag-values.ts';
 import type { WantedEdit } from './what-if-edits.ts';
@@ -101,7 +101,7 @@ export function isWhatIf(flags: WhatIfFlags, command: Command): boolean {
 }
 
 export interface WhatIfQuery {
-  readonly wanted: readonly Wanted[];
+  readonly wanted: readonly RequestedChange[];
   readonly edits: readonly WantedEdit[];
   readonly model: OutcomeModel;
   readonly outages: readonly Outage[];
@@ -116,7 +116,7 @@ export async function queryOf(
   // Import the configuration reader only now. Every `tocsin replay` loads this file for its flags, and most run no
   // what-if.
   const { leavingOut, settingsOf } = await import('./what-if-edits.ts');
-  const wanted: Wanted[] = [];
+  const wanted: RequestedChange[] = [];
   const settings = settingsOf(flags.set ?? []);
   if (!settings.ok) return settings;
   const edits = [...settings.value];
@@ -150,7 +150,11 @@ export async function queryOf(
  * Reads the configuration that `--what-if FILE` or `--what-if FILE@POINT` names. If a file exists under the whole
  * string, the @ is part of its name.
  */
-async function fileOf(recording: Recording, text: string, clock: Clock): Promise<Parsed<Wanted>> {
+async function fileOf(
+  recording: Recording,
+  text: string,
+  clock: Clock,
+): Promise<Parsed<RequestedChange>> {
   const [, before = '', point] = /^(.+?)@(@?[^@]+)$/.exec(text) ?? [];
   const isWhole = point === undefined || existsSync(text);
   const file = isWhole ? text : before;
@@ -168,7 +172,7 @@ async function recordedThing(
   recording: Recording,
   text: string,
   clock: Clock,
-): Promise<Parsed<Wanted>> {
+): Promise<Parsed<RequestedChange>> {
   if (text.startsWith('config:')) return configurationOf(recording, text);
   const written = parsePoint(text, clock);
   if (!written.ok) return written;
@@ -194,13 +198,16 @@ async function isOneBeforeLog(recording: Recording, id: string): Promise<boolean
 /**
  * Resolves `config:N` to the Nth configuration. If there are fewer than N, resolves it to the configuration in entry N.
  */
-async function configurationOf(recording: Recording, text: string): Promise<Parsed<Wanted>> {
+async function configurationOf(
+  recording: Recording,
+  text: string,
+): Promise<Parsed<RequestedChange>> {
   const wanted = Number(text.slice('config:'.length));
   let before: ApplyConfig | null = null;
-  let byIndex: Parsed<Wanted> | null = null;
+  let byIndex: Parsed<RequestedChange> | null = null;
   let count = 0;
   for await (const { command, index, number } of configurationsOf(recording, { damages: [] })) {
-    const found: Parsed<Wanted> =
+    const found: Parsed<RequestedChange> =
       before === null && (recording.segments[0] ?? 1) > 1
         ? bad(`the configuration before ${text} is not in this log`, 'name its file with --what-if')
         : good({ kind: 'without config', index, before });
@@ -220,7 +227,7 @@ async function silenceOf(
   recording: Recording,
   text: string,
   clock: Clock,
-): Promise<Parsed<Wanted>> {
+): Promise<Parsed<RequestedChange>> {
   const span = await spanOf(recording, text, clock);
   if (!span.ok) return span;
   const matchers = parseMatchers(span.value.before, false);

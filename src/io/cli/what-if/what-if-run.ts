@@ -7,7 +7,7 @@ import { localTimeIn } from '../../lib/time/zone.ts';
 import type { AlertFilter } from '../../replay/timeline/alert-filter.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import { touches } from '../../replay/recording/unknown.ts';
-import type { Wanted } from '../../replay/what-if/changes.ts';
+import type { RequestedChange } from '../../replay/what-if/changes.ts';
 import type { Differences } from '../../replay/what-if/results/differences.ts';
 import { IdealReceivers, RecordedReceivers } from '../../replay/what-if/receivers.ts';
 import { warmUpOf } from '../../replay/what-if/warm-up.ts';
@@ -22,8 +22,8 @@ export interface Span {
   readonly end: number;
 }
 
-export interface WhatIfRun extends Span, Pick<WhatIfModules, 'onBegin' | 'onFacts'> {
-  readonly wanted: readonly Wanted[];
+export interface WhatIfRun extends Span, Pick<WhatIfModules, 'onBegin' | 'onTransitions'> {
+  readonly wanted: readonly RequestedChange[];
   /** How receivers respond in the simulation. By default they respond as recorded. */
   readonly outcomes?: Pick<WhatIfQuery, 'model' | 'outages'>;
   /**
@@ -46,7 +46,7 @@ export interface WhatIfResult {
 }
 
 export async function whatIfOver(recording: Recording, options: WhatIfRun): Promise<WhatIfResult> {
-  const { end, onBegin, onFacts, onProgress, outcomes, start, toleranceMs, wanted } = options;
+  const { end, onBegin, onTransitions, onProgress, outcomes, start, toleranceMs, wanted } = options;
   const receivers =
     outcomes?.model === 'ideal' ? new IdealReceivers() : new RecordedReceivers(outcomes?.outages);
   const run = new WhatIf(
@@ -62,7 +62,7 @@ export async function whatIfOver(recording: Recording, options: WhatIfRun): Prom
       alertFilter: options.alertFilter,
       onProgress,
     },
-    { localTimeIn, receivers, onBegin, onFacts },
+    { localTimeIn, receivers, onBegin, onTransitions },
   );
   return { run, differences: await run.run(), receivers };
 }

@@ -116,28 +116,28 @@ export class Decisions {
         return;
       case 'notify':
       case 'withhold':
-        this.#decided(event, run);
+        this.#onDecision(event, run);
         return;
       case 'replaced':
         this.#owed.delete(event.notification);
         return;
       case 'accepted':
-        this.#delivered(event.notification);
+        this.#onDelivered(event.notification);
         return;
       case 'outcome':
-        if (event.result === 'delivered') this.#delivered(event.notification);
+        if (event.result === 'delivered') this.#onDelivered(event.notification);
         return;
       default:
     }
   }
 
-  #delivered(notification: string): void {
+  #onDelivered(notification: string): void {
     const key = this.#owed.get(notification);
     if (key !== undefined) this.#undelivered.delete(key);
     this.#owed.delete(notification);
   }
 
-  #decided(event: DecisionEvent, run: Replay): void {
+  #onDecision(event: DecisionEvent, run: Replay): void {
     const { what, index, at, integration, reason, firing, resolved, muted } = event;
     const group = this.#groupLabels(event.group, run);
     // Use the group's key and not its labels: two routes may have groups with the same labels, and each group notifies

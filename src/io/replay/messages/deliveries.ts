@@ -39,13 +39,13 @@ export class Deliveries<M extends Delivery> {
   }
 
   /** Marks a message as accepted by a service. It stays in `#waiting`, because its outcome may still arrive. */
-  accepted(id: string, at: number): void {
+  onAccepted(id: string, at: number): void {
     const message = this.#waiting.get(id);
     if (message !== undefined) Object.assign(message, { result: 'unconfirmed', endedAt: at });
   }
 
   /** Records the outcome of an attempt. The message keeps waiting if another attempt will follow. */
-  answered(id: string, result: FinalOutcome['result'], at: number): void {
+  onOutcome(id: string, result: FinalOutcome['result'], at: number): void {
     const message = this.#waiting.get(id);
     if (result === 'unknown' && message?.result === 'unconfirmed') this.#waiting.delete(id);
     else if (result === 'unknown' && message !== undefined) message.isUncertain = true;
@@ -53,7 +53,7 @@ export class Deliveries<M extends Delivery> {
     if (result === 'rejected') this.#end(id, 'refused', at);
   }
 
-  givenUp(id: string, at: number): void {
+  onGivenUp(id: string, at: number): void {
     this.#end(id, 'given up', at);
   }
 

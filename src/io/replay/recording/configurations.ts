@@ -85,7 +85,7 @@ export async function* configuringIn(
     const { data, index, type } = item.entry;
     if (index > next) {
       const gap = { from: next, to: index - 1 };
-      yield gapOf(gap, await stateBehind(recording, gap, read));
+      yield gapOf(gap, await stateAfterGap(recording, gap, read));
     }
     next = index + 1;
     if (type !== COMMANDS) continue;
@@ -100,19 +100,19 @@ export async function* configuringIn(
     }
   }
   const rest = { from: next, to: Infinity };
-  const state = await stateBehind(recording, rest, read);
+  const state = await stateAfterGap(recording, rest, read);
   if (state !== null) yield gapOf(rest, state);
 }
 
-async function stateBehind(
+async function stateAfterGap(
   recording: Recording,
   { from, to }: Gap,
   { damages }: ConfigurationsRead,
 ): Promise<State | null> {
   const { manifests } = recording;
-  const behind = manifests.find(({ index }) => index >= to) ?? manifests.at(-1);
-  if (behind === undefined || behind.index < from) return null;
-  const state = await recordedState(recording, behind, new PageHashes());
+  const following = manifests.find(({ index }) => index >= to) ?? manifests.at(-1);
+  if (following === undefined || following.index < from) return null;
+  const state = await recordedState(recording, following, new PageHashes());
   if (typeof state !== 'string') return state;
   damages.push(state);
   return null;

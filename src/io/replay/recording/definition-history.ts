@@ -122,8 +122,8 @@ class DefinitionsFold {
     if (waiting !== null)
       projection.apply(waiting.index, { at: waiting.at, commands: [waiting.command] });
     const before = projection.state;
-    const facts = projection.apply(index, batch).filter(({ kind }) => kind === 'definition');
+    const transitions = projection.apply(index, batch).filter(({ kind }) => kind === 'definition');
     const states = { term: 0, before, after: projection.state };
-    return facts.flatMap((fact) => eventsOf(fact, { index, at }, states));
+    return transitions.flatMap((transition) => eventsOf(transition, { index, at }, states));
   }
 }

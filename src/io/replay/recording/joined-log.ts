@@ -48,9 +48,9 @@ export async function* readJoined(
   }
   const hole = { from: next, to: range.to ?? 0 };
   if (hole.from <= hole.to) {
-    const behind = await firstEntryOf({ from: hole.to + 1 }, first);
-    if (behind !== null) {
-      next = yield* fill(hole, behind, { first, others, problems, healed });
+    const later = await firstEntryOf({ from: hole.to + 1 }, first);
+    if (later !== null) {
+      next = yield* fill(hole, later, { first, others, problems, healed });
       if (next > hole.to) {
         noteHealed(problems, first, healed);
         return;
@@ -73,16 +73,16 @@ interface Hole {
 }
 
 /**
- * Yields the entries of a hole that the other logs have. `behind` is an entry of the first log after the hole. Returns
+ * Yields the entries of a hole that the other logs have. `later` is an entry of the first log after the hole. Returns
  * the index of the next entry that is needed.
  */
 async function* fill(
   { from, to }: Hole,
-  behind: EntryItem,
+  later: EntryItem,
   { first, healed, others }: Sources,
 ): AsyncGenerator<LogItem, number, undefined> {
   const same: ReadModules[] = [];
-  for (const other of others) if (await holds(other, behind)) same.push(other);
+  for (const other of others) if (await holds(other, later)) same.push(other);
   let next = from;
   let before: Uint8Array | null = null;
   for await (const item of readJoined({ from, to }, same, healed)) {

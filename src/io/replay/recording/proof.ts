@@ -114,7 +114,8 @@ export class Proof {
   async #compare(manifest: ManifestHead, { chain, proven, state }: Replayed): Promise<void> {
     const { index } = manifest;
     const replayedChain = Buffer.from(chain).toString('hex');
-    if (replayedChain !== manifest.chain) this.#differs(manifest, 'chain', replayedChain, null);
+    if (replayedChain !== manifest.chain)
+      this.#noteDifference(manifest, 'chain', replayedChain, null);
     if (state === null || proven === null || proven.index === index) return;
     this.compared++;
     const replayed = rootOf(state, this.#hashes, manifest.reducerVersion);
@@ -125,10 +126,10 @@ export class Proof {
     }
     const isFirst = !this.differences.some(({ what }) => what === 'root');
     const origin = isFirst ? await this.#originOf(manifest, state, proven) : null;
-    this.#differs(manifest, 'root', replayed, origin);
+    this.#noteDifference(manifest, 'root', replayed, origin);
   }
 
-  #differs(
+  #noteDifference(
     manifest: ManifestHead,
     what: Difference['what'],
     replayed: string,
@@ -150,7 +151,7 @@ export class Proof {
       firstWriter: await this.#firstWriter(manifest.index, proven, paths, differing),
       rows: differing
         .slice(0, ROWS_SHOWN)
-        .map((id) => shown(id, recorded.get(id), replayed.get(id))),
+        .map((id) => rowDifference(id, recorded.get(id), replayed.get(id))),
       rowCount: differing.length,
     };
   }
@@ -225,10 +226,10 @@ function samePages(a: State, b: State, paths: ReadonlySet<string>): boolean {
 
 /** Returns the page at a path as `snapshot-pages.ts` writes it, such as `alerts/3/17`, `foldTimers/29` or `facts`. */
 function pageAt(state: State, path: string): object | undefined {
-  const [name = '', ...steps] = path.split('/');
+  const [name = '', ...keys] = path.split('/');
   const part = (state as unknown as Tree)[name] as Tree | undefined;
   const top = (part?.['directories'] as Tree | undefined) ?? part;
-  return steps.reduce((level, step) => level?.[step] as Tree | undefined, top);
+  return keys.reduce((level, step) => level?.[step] as Tree | undefined, top);
 }
 
 type Tree = Readonly<Record<string, unknown>>;
@@ -238,7 +239,7 @@ function addRows(rows: Map<string, unknown>, path: string, page: object): void {
 }
 
 /** Returns a differing row for display. The content of a table that may hold secrets is hidden. */
-function shown(id: string, recorded: unknown, replayed: unknown): RowDifference {
+function rowDifference(id: string, recorded: unknown, replayed: unknown): RowDifference {
   const [table = '', ...key] = id.split(' ');
   const hidden = (row: unknown): unknown =>
     row === undefined

@@ -15,7 +15,7 @@ import type { Recording } from './recording.ts';
  * Returns the range, with an open end if `to` is an index beyond the log. Returns an error if `from` is beyond the log,
  * or if the range is reversed.
  */
-export async function clamped(recording: Recording, range: Range): Promise<Parsed<Range>> {
+export async function clampRange(recording: Recording, range: Range): Promise<Parsed<Range>> {
   const { from, to } = range;
   if (from?.kind !== 'index' && to?.kind !== 'index') return good(range);
   const end = await endOf(recording);

@@ -111,7 +111,7 @@ export async function openRecording(given: string): Promise<OpenedRecording> {
   const [first, ...others] = parts;
   if (first === undefined) return { ok: false, code: 'refused', message: 'no directory is named' };
   const opened: OpenedRecording =
-    others.length === 0 ? { ok: true, recording: first } : await joined(parts);
+    others.length === 0 ? { ok: true, recording: first } : await joinParts(parts);
   return opened.ok ? { ok: true, recording: withFixedEnd(opened.recording) } : opened;
 }
 
@@ -153,7 +153,7 @@ export function limitedTo(recording: Recording, last: number): Recording {
   };
 }
 
-async function joined(parts: readonly Part[]): Promise<OpenedRecording> {
+async function joinParts(parts: readonly Part[]): Promise<OpenedRecording> {
   const ids = new Set(parts.flatMap(({ clusterId }) => (clusterId === null ? [] : [clusterId])));
   const message = clustersProblem(ids);
   if (message !== null) {

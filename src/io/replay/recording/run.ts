@@ -102,7 +102,7 @@ export class Replay {
     const from = exportedFrom === null ? null : ({ kind: 'index', index: exportedFrom } as const);
     const range = { ...options.range, from: options.range.from ?? from };
     this.#options = { ...options, range };
-    this.#range = widened(range, options.marginMs ?? 0);
+    this.#range = widenRange(range, options.marginMs ?? 0);
     this.damages = [...recording.problems];
     this.proof = new Proof(recording, this.#hashes, { index: 0, state: INITIAL_STATE });
   }
@@ -187,7 +187,7 @@ export class Replay {
 
   /** Yields the timeline events of the range, in order. Call it only once. */
   async *events(): AsyncGenerator<TimelineEvent, void, undefined> {
-    yield* this.#wanted(await this.#begin());
+    yield* this.#filter(await this.#begin());
     const { to } = this.#range;
     const range = {
       from: Math.max(1, this.#fold.nextIndex - 1),
@@ -195,12 +195,12 @@ export class Replay {
     };
     for await (const item of this.#recording.read(range)) {
       if (this.#isOver()) break;
-      yield* this.#wanted(await this.#eventsOf(item));
+      yield* this.#filter(await this.#eventsOf(item));
     }
-    yield* this.#wanted(this.#isOver() ? this.#beforeAll() : this.#end());
+    yield* this.#filter(this.#isOver() ? this.#beforeAll() : this.#end());
   }
 
-  *#wanted(events: readonly TimelineEvent[]): Generator<TimelineEvent> {
+  *#filter(events: readonly TimelineEvent[]): Generator<TimelineEvent> {
     for (const event of events) if (this.#isWanted(event)) yield event;
   }
 
@@ -222,7 +222,7 @@ export class Replay {
       this.#resumeFrom(manifest, state);
       return NONE;
     }
-    return this.logFrom > 1 ? this.#missing(this.logFrom, 'before the log') : NONE;
+    return this.logFrom > 1 ? this.#onMissing(this.logFrom, 'before the log') : NONE;
   }
 
   /**
@@ -233,25 +233,25 @@ export class Replay {
     const { from } = this.#options.range;
     const { to } = this.#range;
     const last = this.#fold.nextIndex - 1;
-    const behind = { from: last + 1, fromAt: this.endedAt };
+    const afterLast = { from: last + 1, fromAt: this.endedAt };
     if (to?.kind === 'index') {
       // The log has the last index of the range, but reading stopped before it. So entries are missing.
       const hole = { to: null, toAt: 0, missingFrom: last + 1, missingTo: to.index };
-      return this.#invalidates({ ...behind, cause: 'entries missing', ...hole });
+      return this.#markUnknown({ ...afterLast, cause: 'entries missing', ...hole });
     }
     const newest = this.#recording.manifests.at(-1);
     if (newest !== undefined && newest.index > last) {
       const { index, at } = newest;
       const lost = { to: index, toAt: at, missingFrom: last + 1, missingTo: index };
-      return this.#invalidates({ ...behind, cause: 'entries missing', ...lost });
+      return this.#markUnknown({ ...afterLast, cause: 'entries missing', ...lost });
     }
     if (this.#damagedAt !== null && this.#damagedAt > last) {
       const lost = { to: null, toAt: 0, missingFrom: last + 1, missingTo: null };
-      return this.#invalidates({ ...behind, cause: 'entries missing', ...lost });
+      return this.#markUnknown({ ...afterLast, cause: 'entries missing', ...lost });
     }
     if (from === null || !isAfter(from, last, this.endedAt)) return NONE;
     const nothing = { to: null, toAt: 0, missingFrom: 0, missingTo: 0 };
-    return this.#invalidates({ ...behind, cause: 'after the log', ...nothing });
+    return this.#markUnknown({ ...afterLast, cause: 'after the log', ...nothing });
   }
 
   /** Returns a gap event if the range ends before the first entry of the cluster. */
@@ -261,10 +261,10 @@ export class Replay {
     if (this.logFrom > 1 || to?.kind !== 'time' || to.at >= firstAt) return NONE;
     if (this.#resumedAt !== null) return NONE;
     const nothing = { from: 0, fromAt: 0, missingFrom: 0, missingTo: 0 };
-    return this.#invalidates({ cause: 'before the log', ...nothing, to: 0, toAt: firstAt - 1 });
+    return this.#markUnknown({ cause: 'before the log', ...nothing, to: 0, toAt: firstAt - 1 });
   }
 
-  #invalidates(unknown: Unknown): readonly TimelineEvent[] {
+  #markUnknown(unknown: Unknown): readonly TimelineEvent[] {
     this.#unknown.push(unknown);
     if (!touches(this.#options.range, unknown)) return NONE;
     const { cause, from, fromAt, to, toAt, missingFrom, missingTo } = unknown;
@@ -335,8 +335,8 @@ export class Replay {
     if (index % PROGRESS_ENTRIES === 0) this.#options.onProgress(index);
     const isFolded = index < this.#fold.nextIndex;
     const before =
-      index > this.#fold.nextIndex ? await this.#missing(index, 'entries missing') : NONE;
-    const events = isFolded ? NONE : await this.#folded(entry);
+      index > this.#fold.nextIndex ? await this.#onMissing(index, 'entries missing') : NONE;
+    const events = isFolded ? NONE : await this.#foldEntry(entry);
     if (isInRange(this.#options.range, index, this.tally.lastAt)) this.entriesInRange++;
     if (index >= this.proof.nextIndex) {
       await this.proof.check(index, isFolded ? null : this.#fold.state, chain);
@@ -345,12 +345,12 @@ export class Replay {
     return before === NONE && after === NONE ? events : [...before, ...events, ...after];
   }
 
-  async #folded(entry: LogEntry): Promise<readonly TimelineEvent[]> {
+  async #foldEntry(entry: LogEntry): Promise<readonly TimelineEvent[]> {
     let folded: Folded | null;
     try {
       folded = this.#fold.entry(entry);
     } catch (error) {
-      return this.#unreadable(entry, (error as Error).message);
+      return this.#onUnreadable(entry, (error as Error).message);
     }
     if (folded === null) return NONE;
     const { follower, hasEvents = true, onStart } = this.#options;
@@ -376,7 +376,7 @@ export class Replay {
     return this.#options.alertFilter === null && from !== null && isAfter(from, index, batch.at);
   }
 
-  async #unreadable({ index }: LogEntry, problem: string): Promise<readonly TimelineEvent[]> {
+  async #onUnreadable({ index }: LogEntry, problem: string): Promise<readonly TimelineEvent[]> {
     this.unreadable.push(`entry ${index} cannot be folded: ${problem}`);
     this.#invalidate(index);
     await this.#lookAhead(index + 1);
@@ -384,12 +384,12 @@ export class Replay {
     const nothing = { missingFrom: 0, missingTo: 0 };
     return [
       { ...position, what: 'unreadable', problem },
-      ...this.#invalidates({ ...this.#until(index), cause: 'entry unreadable', ...nothing }),
+      ...this.#markUnknown({ ...this.#until(index), cause: 'entry unreadable', ...nothing }),
     ];
   }
 
   /** Handles missing entries before `index`. The state is unknown until the next snapshot. */
-  async #missing(
+  async #onMissing(
     index: number,
     cause: 'before the log' | 'entries missing',
   ): Promise<readonly TimelineEvent[]> {
@@ -397,7 +397,7 @@ export class Replay {
     this.#invalidate(index - 1);
     await this.#lookAhead(index - 1);
     const missing = { missingFrom: nextIndex, missingTo: index - 1 };
-    const gap = this.#invalidates({ ...this.#until(nextIndex), cause, ...missing });
+    const gap = this.#markUnknown({ ...this.#until(nextIndex), cause, ...missing });
     const taken = this.#ahead?.manifest.index === index - 1 ? this.#resume(this.#ahead) : NONE;
     return [...gap, ...taken];
   }
@@ -445,7 +445,7 @@ export function isInRange({ from, to }: Range, index: number, at: number): boole
   return to === null || !isBefore(to, index, at);
 }
 
-function widened({ from, to }: Range, marginMs: number): Range {
+function widenRange({ from, to }: Range, marginMs: number): Range {
   return {
     from: from?.kind === 'time' ? { ...from, at: from.at - marginMs } : from,
     to: to?.kind === 'time' ? { ...to, at: to.at + marginMs } : to,

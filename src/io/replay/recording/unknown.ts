@@ -37,14 +37,14 @@ export interface Unknown {
 
 /** Returns whether a range overlaps an unknown part. */
 export function touches({ from, to }: Range, unknown: Unknown): boolean {
-  return !beginsBehind(from, unknown) && !endsBefore(to, unknown);
+  return !beginsAfter(from, unknown) && !endsBefore(to, unknown);
 }
 
 /**
  * Returns whether the range begins after the unknown part. An equal time counts as overlap, because entries can share a
  * millisecond.
  */
-function beginsBehind(from: Point | null, unknown: Unknown): boolean {
+function beginsAfter(from: Point | null, unknown: Unknown): boolean {
   if (from === null || unknown.to === null) return false;
   return from.kind === 'index' ? from.index > unknown.to : from.at > unknown.toAt;
 }

@@ -18,7 +18,7 @@ import {
   type Range,
   type WrittenPoint,
 } from './point.ts';
-import { clamped, entryUpTo, pointProblem } from './range.ts';
+import { clampRange, entryUpTo, pointProblem } from './range.ts';
 import type { Recording } from './recording.ts';
 
 /** The range as the user wrote it. An absent end means the start or the end of the log. */
@@ -98,14 +98,14 @@ export async function rangeIn(recording: Recording, written: WrittenRange): Prom
   }
   const ends: (Point | null)[] = [];
   for (const point of [written.from, written.to]) {
-    const found = point === null ? good(null) : await placeOf(recording, point);
+    const found = point === null ? good(null) : await resolvePoint(recording, point);
     if (!found.ok) return found;
     ends.push(found.value);
   }
   const [from = null, to = null] = ends;
   const range = { from, to };
   if (isReversed(range)) return bad('--from is after --to', 'swap them');
-  return clamped(recording, range);
+  return clampRange(recording, range);
 }
 
 /**
@@ -119,7 +119,7 @@ export function clampNotes({ to }: WrittenRange, found: Range): readonly string[
 
 /** Resolves a point against this log. */
 export async function pointIn(recording: Recording, written: WrittenPoint): Promise<Parsed<Point>> {
-  const found = await placeOf(recording, written);
+  const found = await resolvePoint(recording, written);
   if (!found.ok) return found;
   const problem = await pointProblem(recording, found.value);
   return problem === null ? found : bad(problem);
@@ -136,7 +136,7 @@ async function timeIn(recording: Recording, written: WrittenPoint): Promise<Pars
     : good(entry.at);
 }
 
-async function placeOf(recording: Recording, written: WrittenPoint): Promise<Parsed<Point>> {
+async function resolvePoint(recording: Recording, written: WrittenPoint): Promise<Parsed<Point>> {
   switch (written.kind) {
     case 'index':
     case 'time':

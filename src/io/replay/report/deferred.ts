@@ -39,15 +39,15 @@ export class Deferrals {
     this.#at = at;
     if (after === null) return;
     const isReload = transitions.some(({ kind }) => kind === 'config' || kind === 'definition');
-    for (const fact of transitions) {
-      const change = pendingChangeOf(fact);
+    for (const transition of transitions) {
+      const change = pendingChangeOf(transition);
       if (change?.kind === 'alertDeferred') {
         this.#add(change.labels, { from: at, limit: change.limit, isCarried: false });
       } else if (change !== null && this.#open.size > 0) {
         const isRecovery = change.kind === 'alertCleared' && !isReload;
         this.#end(labelsText(change.labels), isRecovery ? 'recovered' : 'check changed');
-      } else if (fact.kind === 'firing' && fact.check !== null && this.#open.size > 0) {
-        this.#end(labelsText(fact.labels), 'fired');
+      } else if (transition.kind === 'firing' && transition.check !== null && this.#open.size > 0) {
+        this.#end(labelsText(transition.labels), 'fired');
       }
     }
     if (this.#open.size === 0 || !isReload) return;

@@ -12,7 +12,7 @@ import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
 import { countedWithCommas } from '../../lib/text/counted.ts';
 import type { ReportedAlert, Span } from './alerts.ts';
 import { ReceiverAttempts, type Burst } from './attempts.ts';
-import type { Facts } from './facts.ts';
+import type { ReportData } from './report-data.ts';
 import type { ReportTimes } from './times.ts';
 
 export type BarTone =
@@ -61,7 +61,7 @@ export interface LaneGroup {
 }
 
 /** The number of distinct positions in a lane. At a width of 1,000 pixels, marks at neighbouring positions touch. */
-const STEPS = 110;
+const POSITIONS = 110;
 const LANES_MAX = { silences: 8, intervals: 6, receivers: 16, alerts: 14 } as const;
 /** The relative height of the bar for withheld notifications, a thin line below the marks of sent notifications. */
 const HELD_HEIGHT = 0.2;
@@ -73,7 +73,10 @@ export interface LaneOptions {
   readonly localTimeIn: LocalTimeIn;
 }
 
-export function lanesOf(facts: Facts, { localTimeIn, times }: LaneOptions): readonly LaneGroup[] {
+export function lanesOf(
+  facts: ReportData,
+  { localTimeIn, times }: LaneOptions,
+): readonly LaneGroup[] {
   const scale = new Scale(facts.beganAt, facts.endedAt, times);
   const silences = [...facts.silences.values()].filter((each) => scale.touches(each));
   const intervals = [...facts.intervals(localTimeIn)];
@@ -140,10 +143,10 @@ class Scale {
 
   /** Returns a bar for each span. If there are too many spans, spans that begin at the same position share a bar. */
   bars<Item extends Span>(spans: readonly Item[], barOf: (span: Item) => Bar): readonly Bar[] {
-    if (spans.length <= STEPS) return spans.map((span) => barOf(span));
+    if (spans.length <= POSITIONS) return spans.map((span) => barOf(span));
     const positions = new Map<number, { readonly first: Item; to: number; more: number }>();
     for (const span of spans) {
-      const position = Math.floor(this.at(span.from) * STEPS);
+      const position = Math.floor(this.at(span.from) * POSITIONS);
       const known = positions.get(position);
       if (known === undefined) positions.set(position, { first: span, to: span.to, more: 0 });
       else Object.assign(known, { to: Math.max(known.to, span.to), more: known.more + 1 });
@@ -160,7 +163,7 @@ class Scale {
   marks(bursts: readonly Burst[], tone: MarkTone, what: string): readonly Mark[] {
     const positions = new Map<number, { from: number; to: number; count: number }>();
     for (const { count, from, to } of bursts) {
-      const position = Math.floor(this.at(from) * STEPS);
+      const position = Math.floor(this.at(from) * POSITIONS);
       const known = positions.get(position);
       if (known === undefined) positions.set(position, { from, to, count });
       else {
@@ -178,7 +181,7 @@ class Scale {
 }
 
 function clusterLanes(
-  { configurations, definitions, gaps, leaderless, leaders, lost, moreLost }: Facts,
+  { configurations, definitions, gaps, leaderless, leaders, lost, moreLost }: ReportData,
   scale: Scale,
 ): Lane[] {
   const nodes = [...new Set(leaders.map(({ node }) => node))];
@@ -220,8 +223,8 @@ function clusterLanes(
 }
 
 /** Returns one lane for each integration that was notified, or for which a notification was attempted or withheld. */
-function receiverLanes({ notifications, withheld }: Facts, scale: Scale): Lane[] {
-  const held = grouped(withheld.all);
+function receiverLanes({ notifications, withheld }: ReportData, scale: Scale): Lane[] {
+  const held = groupByReceiver(withheld.all);
   const names = new Set([
     ...notifications.all.map(({ receiver }) => receiver),
     ...notifications.byReceiver.keys(),
@@ -255,7 +258,7 @@ function receiverLanes({ notifications, withheld }: Facts, scale: Scale): Lane[]
     .sort((a, b) => compareStrings(a.name, b.name));
 }
 
-function grouped<Row extends { readonly receiver: string }>(
+function groupByReceiver<Row extends { readonly receiver: string }>(
   rows: readonly Row[],
 ): ReadonlyMap<string, readonly Row[]> {
   const groups = new Map<string, Row[]>();
@@ -290,12 +293,12 @@ function alertLanes(alerts: readonly ReportedAlert[], scale: Scale): Lane[] {
       name: name === '' ? 'without a name' : name,
       note: `${countedWithCommas(all.length, 'alert')}, fired ${countedWithCommas(firings, 'time')}`,
       bars: [
-        ...heights(
+        ...heightBars(
           all.flatMap(({ pending }) => pending),
           scale,
           { tone: 'pending', what: 'pending' },
         ),
-        ...heights(
+        ...heightBars(
           all.flatMap(({ firing }) => firing),
           scale,
           { tone: 'firing', what: 'firing' },
@@ -306,17 +309,19 @@ function alertLanes(alerts: readonly ReportedAlert[], scale: Scale): Lane[] {
 }
 
 /** Returns bars whose height shows how many of the spans are active at each position of the range. */
-function heights(
+function heightBars(
   spans: readonly Span[],
   scale: Scale,
   { tone, what }: { readonly tone: BarTone; readonly what: string },
 ): readonly Bar[] {
   if (spans.length === 0) return [];
-  if (spans.length <= 3 && !overlap(spans))
+  if (spans.length <= 3 && !hasOverlap(spans))
     return spans.map((span) => scale.bar(span, tone, what, ''));
-  const changes = Array.from({ length: HEIGHT_STEPS + 2 }, () => 0);
+  const changes = Array.from({ length: HEIGHT_POSITIONS + 2 }, () => 0);
   for (const { from, to } of spans) {
-    const [first, last] = [scale.at(from), scale.at(to)].map((at) => Math.floor(at * HEIGHT_STEPS));
+    const [first, last] = [scale.at(from), scale.at(to)].map((at) =>
+      Math.floor(at * HEIGHT_POSITIONS),
+    );
     changes[first ?? 0] = (changes[first ?? 0] ?? 0) + 1;
     changes[(last ?? 0) + 1] = (changes[(last ?? 0) + 1] ?? 0) - 1;
   }
@@ -324,12 +329,12 @@ function heights(
   for (const change of changes) counts.push((counts.at(-1) ?? 0) + change);
   const most = counts.reduce((max, count) => Math.max(max, count), 1);
   const bars: Bar[] = [];
-  for (let from = 0; from < HEIGHT_STEPS;) {
+  for (let from = 0; from < HEIGHT_POSITIONS;) {
     const count = counts[from] ?? 0;
     let to = from + 1;
-    while (to < HEIGHT_STEPS && counts[to] === count) to++;
+    while (to < HEIGHT_POSITIONS && counts[to] === count) to++;
     if (count > 0) {
-      const position = { from: from / HEIGHT_STEPS, to: to / HEIGHT_STEPS };
+      const position = { from: from / HEIGHT_POSITIONS, to: to / HEIGHT_POSITIONS };
       // Start at a quarter of the height, so that a single alert stays visible beside hundreds.
       const height = 0.25 + 0.75 * (count / most);
       bars.push({ ...position, tone, height, title: `${count} ${what}`, label: '' });
@@ -343,9 +348,9 @@ function heights(
  * The number of positions for the bars of alerts. It is higher than for marks, because the edge of a bar shows when
  * something began.
  */
-const HEIGHT_STEPS = 240;
+const HEIGHT_POSITIONS = 240;
 
-function overlap(spans: readonly Span[]): boolean {
+function hasOverlap(spans: readonly Span[]): boolean {
   const sorted = spans.toSorted((a, b) => a.from - b.from);
   return sorted.some(({ from }, i) => i > 0 && from < (sorted[i - 1]?.to ?? 0));
 }

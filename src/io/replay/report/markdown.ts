@@ -4,12 +4,12 @@ import type { Block, Cell, Sheet } from './blocks.ts';
 
 export function markdownOf({ figures, footer, sections, subtitle, title }: Sheet): string {
   const summary = figures.map(
-    ({ name, note, value }) => `| ${name} | ${escaped(value)} | ${escaped(note)} |`,
+    ({ name, note, value }) => `| ${name} | ${escapeMarkdown(value)} | ${escapeMarkdown(note)} |`,
   );
   const lines = [
-    `# ${escaped(title)}`,
+    `# ${escapeMarkdown(title)}`,
     '',
-    escaped(subtitle),
+    escapeMarkdown(subtitle),
     '',
     '| | | |',
     '|---|---|---|',
@@ -20,7 +20,7 @@ export function markdownOf({ figures, footer, sections, subtitle, title }: Sheet
       ...section.blocks.flatMap((block) => ['', ...linesOf(block)]),
     ]),
     '',
-    escaped(footer),
+    escapeMarkdown(footer),
   ];
   return `${lines.join('\n')}\n`;
 }
@@ -28,39 +28,39 @@ export function markdownOf({ figures, footer, sections, subtitle, title }: Sheet
 function linesOf(block: Block): readonly string[] {
   switch (block.kind) {
     case 'text':
-      return [escaped(block.text)];
+      return [escapeMarkdown(block.text)];
     case 'notes':
       // Two trailing spaces make a line break in Markdown. A list in the notes remains a list.
-      return block.text.split('\n').map((line) => `> ${escaped(line)}  `.trimStart());
+      return block.text.split('\n').map((line) => `> ${escapeMarkdown(line)}  `.trimStart());
     case 'code':
-      return fenced('', block.text.split('\n'));
+      return codeBlock('', block.text.split('\n'));
     case 'diff':
-      return fenced('diff', block.lines);
+      return codeBlock('diff', block.lines);
     case 'details':
       return [
-        `**${escaped(block.title)}**`,
+        `**${escapeMarkdown(block.title)}**`,
         ...block.blocks.flatMap((each) => ['', ...linesOf(each)]),
       ];
     case 'table': {
       const { columns, more, rows } = block;
       const row = (cells: readonly Cell[]): string => `| ${cells.map(cellText).join(' | ')} |`;
       const head = [row(columns), `|${columns.map(() => '---').join('|')}|`];
-      return [...head, ...rows.map(row), ...(more === '' ? [] : ['', escaped(more)])];
+      return [...head, ...rows.map(row), ...(more === '' ? [] : ['', escapeMarkdown(more)])];
     }
   }
 }
 
 function cellText(cell: Cell): string {
-  return escaped(typeof cell === 'string' ? cell : cell.text);
+  return escapeMarkdown(typeof cell === 'string' ? cell : cell.text);
 }
 
 /** Escapes a string, so that nothing in a label becomes a heading, a link, a table cell or HTML. */
-function escaped(text: string): string {
+function escapeMarkdown(text: string): string {
   return text.replace(/[\\`*_[\]<>|#~&!]/g, '\\$&').replace(/\s+/g, ' ');
 }
 
 /** Wraps lines in a code fence that is longer than any fence inside them. */
-function fenced(language: string, lines: readonly string[]): readonly string[] {
+function codeBlock(language: string, lines: readonly string[]): readonly string[] {
   const longest = lines.reduce(
     (max, line) => Math.max(max, /`{3,}/.exec(line)?.[0].length ?? 0),
     2,

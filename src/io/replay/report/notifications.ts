@@ -96,20 +96,20 @@ export class Notifications {
     }
   }
 
-  decided(event: EventOf<'notify' | 'withhold'>, state: State | null): void {
+  onDecision(event: EventOf<'notify' | 'withhold'>, state: State | null): void {
     if (event.notification === null) return;
     // A notification whose attempt began before the decision was committed stays as it is.
     if (this.#deliveries.waiting(event.notification) !== undefined) return;
-    // If this decision replaces an earlier notification, a `replaced` event follows, and `givenUp` merges the two.
+    // If this decision replaces an earlier notification, a `replaced` event follows, and `onGivenUp` merges the two.
     this.#add(event.notification, { ...event, decidedAt: event.at }, state);
   }
 
-  accepted(event: EventOf<'accepted'>, state: State | null): void {
+  onAccepted(event: EventOf<'accepted'>, state: State | null): void {
     this.#messageOf(event, state).detail = event.detail;
-    this.#deliveries.accepted(event.notification, event.at);
+    this.#deliveries.onAccepted(event.notification, event.at);
   }
 
-  answered(event: EventOf<'outcome'>, state: State | null): void {
+  onOutcome(event: EventOf<'outcome'>, state: State | null): void {
     const { at, notification, result, status } = event;
     const message = this.#messageOf(event, state);
     const detail = [status === 0 ? '' : String(status), event.detail].filter(Boolean).join(': ');
@@ -123,14 +123,14 @@ export class Notifications {
     this.byReceiver.set(message.receiver, ofReceiver);
     ofReceiver.take(result, at);
     message.detail = detail;
-    this.#deliveries.answered(notification, result, at);
+    this.#deliveries.onOutcome(notification, result, at);
   }
 
-  givenUp(event: EventOf<'replaced'>, state: State | null): void {
+  onGivenUp(event: EventOf<'replaced'>, state: State | null): void {
     const { at, cause, notification, replacedBy } = event;
     const message = this.#messageOf(event, state);
     const newer = replacedBy === null ? undefined : this.#deliveries.waiting(replacedBy);
-    this.#deliveries.givenUp(notification, at);
+    this.#deliveries.onGivenUp(notification, at);
     if (replacedBy === null || newer === undefined) {
       message.detail = GIVEN_UP[cause];
       return;

@@ -48,7 +48,7 @@ export class OnCallRows {
   readonly #steps = new Map<string, OnCallRow>();
 
   /** Called when a notification was delivered. */
-  delivered(notification: Notification | undefined): void {
+  onDelivered(notification: Notification | undefined): void {
     if (notification === undefined) return;
     const { decidedAt, firing, group, onCall, receiver } = notification;
     const row = onCall && this.#steps.get(stepKey(group, onCall));

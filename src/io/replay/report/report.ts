@@ -20,8 +20,8 @@ import type { Recording } from '../recording/recording.ts';
 import type { Folded } from '../recording/fold.ts';
 import { isInRange, Replay } from '../recording/run.ts';
 import { StoryCollector } from '../story/stories.ts';
-import { Facts, type AppliedConfiguration } from './facts.ts';
-import { changesBeyondLimit, withoutEach, type Without } from './without.ts';
+import { ReportData, type AppliedConfiguration } from './report-data.ts';
+import { changesBeyondLimit, runWithoutEachChange, type Without } from './without.ts';
 
 export interface ReportOptions {
   readonly range: Range;
@@ -58,7 +58,7 @@ export interface Report extends Pick<
   'title' | 'notes' | 'zone' | 'build' | 'localTimeIn'
 > {
   readonly clusterId: string;
-  readonly facts: Facts;
+  readonly facts: ReportData;
   readonly stories: Stories['stories'];
   /** The number of alerts that have no history because `STORIES_MAX` was reached. */
   readonly moreStories: number;
@@ -86,7 +86,7 @@ export async function reportOf(
   options: ReportOptions,
 ): Promise<{ readonly report: Report; readonly run: Replay }> {
   const { build, localTimeIn, notes, onProgress, range, redact, senders, title, zone } = options;
-  const facts = new Facts();
+  const facts = new ReportData();
   const every = new AlertFilter({ kind: 'matchers', matchers: [] });
   const collector = new StoryCollector(every);
   const noise = new Noise(['alertname'], zone);
@@ -124,7 +124,7 @@ export async function reportOf(
     collector.take(event, run);
   }
   if (facts.lacksFirstLeader)
-    facts.ledFirst(leader ?? (await leaderAt(recording, facts.firstIndex)));
+    facts.addFirstLeader(leader ?? (await leaderAt(recording, facts.firstIndex)));
   const { more: moreStories, stories } = collector.finish(null, last, facts.endedAt);
   const report = {
     title,
@@ -141,7 +141,7 @@ export async function reportOf(
     without:
       senders === null
         ? null
-        : await withoutEach(recording, facts, { localTimeIn, senders, onProgress }),
+        : await runWithoutEachChange(recording, facts, { localTimeIn, senders, onProgress }),
     configurations: facts.configurations.map((each) => changeOf(each, redact)),
     entries,
     readings,

@@ -303,7 +303,7 @@ function onCallSection({ names, report, times }: SectionContext): readonly Secti
 const STORIES_SHOWN = 30;
 const STORY_LINES_SHOWN = 40;
 
-function notified({ lines }: Report['stories'][number]): number {
+function notifiedCount({ lines }: Report['stories'][number]): number {
   return lines.filter(({ what }) => what === 'notified').length;
 }
 
@@ -311,7 +311,7 @@ function notified({ lines }: Report['stories'][number]): number {
 function storySection({ names, report, times }: SectionContext): readonly Section[] {
   const fired = report.stories.filter(({ firings, lines }) => firings > 0 && lines.length > 0);
   const stories = fired
-    .toSorted((a, b) => notified(b) - notified(a) || b.lines.length - a.lines.length)
+    .toSorted((a, b) => notifiedCount(b) - notifiedCount(a) || b.lines.length - a.lines.length)
     .slice(0, STORIES_SHOWN);
   if (stories.length === 0) return [];
   const blocks = stories.map(({ fingerprint, lines, replacedBy, resolvedAt, whenFired }): Block => {
@@ -481,7 +481,7 @@ function proofSection({ report }: SectionContext): Section {
       { kind: 'table', columns: ['', ''], rows, more: '' },
       {
         kind: 'code',
-        text: `tocsin report DATA-DIR ${range}${tz}${whatIf}${notes} --title ${quoted(title)}\ntocsin verify DATA-DIR-1 DATA-DIR-2`,
+        text: `tocsin report DATA-DIR ${range}${tz}${whatIf}${notes} --title ${shellQuote(title)}\ntocsin verify DATA-DIR-1 DATA-DIR-2`,
       },
     ],
   };
@@ -491,6 +491,6 @@ const PROOF =
   'The state follows from the log alone. The directory of every member gives this report, to the byte, and has ' +
   'these hashes after the last entry.';
 
-function quoted(text: string): string {
+function shellQuote(text: string): string {
   return `'${text.replaceAll("'", "'\\''")}'`;
 }

@@ -54,7 +54,7 @@ export class WithheldNotifications {
     }));
   }
 
-  decided(event: Decision, state: State | null): void {
+  onDecision(event: Decision, state: State | null): void {
     const causes = new Map<string, string[]>();
     for (const { by, fingerprint } of event.muted) {
       for (const cause of by) {
@@ -78,7 +78,7 @@ export class WithheldNotifications {
     const key = JSON.stringify([integration, group, cause]);
     const known = this.#rows.get(key);
     if (known !== undefined) {
-      count(known, { event, alerts }, state);
+      countIfDue(known, { event, alerts }, state);
       known.until = at;
       known.times++;
       for (const alert of alerts) known.named.add(alert);
@@ -94,20 +94,20 @@ export class WithheldNotifications {
     const named = new Set(alerts);
     const about = { integration, receiver, cause, why, alerts: [], index };
     const row: Open = { ...about, ...times, notifications: 0, named, last: null };
-    count(row, { event, alerts }, state);
+    countIfDue(row, { event, alerts }, state);
     this.#rows.set(key, row);
   }
 }
 
 /** Counts the decision in `notifications` if it would have notified the integration of the muted alerts. */
-function count(
+function countIfDue(
   row: Open,
   { alerts, event }: { readonly event: Decision; readonly alerts: readonly string[] },
   state: State | null,
 ): void {
   const group = state === null ? undefined : get(state.groups, event.group);
-  const told = group?.told[event.integration];
-  const last = row.last ?? { alerts: new Set(told?.firing), at: told?.at ?? event.at };
+  const notified = group?.told[event.integration];
+  const last = row.last ?? { alerts: new Set(notified?.firing), at: notified?.at ?? event.at };
   const repeatMs =
     state === null || group === undefined
       ? Infinity

@@ -9,12 +9,12 @@
 import { fileCommandOf } from '../../../projections/definitions/lists.ts';
 import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
 import type { Recording } from '../recording/recording.ts';
-import { ChangeRefused, type Wanted } from '../what-if/changes.ts';
+import { ChangeRefused, type RequestedChange } from '../what-if/changes.ts';
 import { deferredSentence, lacksMemory } from '../what-if/results/deferrals.ts';
 import { TooManyMessages } from '../what-if/results/messages.ts';
 import { RecordedReceivers } from '../what-if/receivers.ts';
 import { WhatIf } from '../what-if/what-if.ts';
-import type { Facts } from './facts.ts';
+import type { ReportData } from './report-data.ts';
 
 export interface WithoutOptions {
   readonly localTimeIn: LocalTimeIn;
@@ -50,9 +50,9 @@ const QUERIES_MAX = 12;
 /** Notifications that are no further apart than this count as simultaneous. */
 const TOLERANCE_MS = 1_000;
 
-export async function withoutEach(
+export async function runWithoutEachChange(
   recording: Recording,
-  facts: Facts,
+  facts: ReportData,
   options: WithoutOptions,
 ): Promise<readonly Without[]> {
   const answers: Without[] = [];
@@ -63,13 +63,13 @@ export async function withoutEach(
 }
 
 /** Returns the number of changes that get no what-if because of `QUERIES_MAX`. */
-export function changesBeyondLimit(facts: Facts): number {
+export function changesBeyondLimit(facts: ReportData): number {
   return Math.max(0, queriesIn(facts).length - QUERIES_MAX);
 }
 
-type Query = Pick<Without, 'kind' | 'target' | 'at'> & { readonly wanted: Wanted };
+type Query = Pick<Without, 'kind' | 'target' | 'at'> & { readonly wanted: RequestedChange };
 
-function queriesIn({ beganAt, configurations, silences }: Facts): readonly Query[] {
+function queriesIn({ beganAt, configurations, silences }: ReportData): readonly Query[] {
   const queries: Query[] = [];
   for (const { from, id } of silences.values()) {
     if (from <= beganAt) continue;
@@ -95,7 +95,7 @@ function queriesIn({ beganAt, configurations, silences }: Facts): readonly Query
 
 interface Context {
   readonly recording: Recording;
-  readonly facts: Facts;
+  readonly facts: ReportData;
   readonly options: WithoutOptions;
 }
 

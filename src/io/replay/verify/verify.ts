@@ -44,21 +44,21 @@ export interface Verification {
 export async function verify(stores: readonly NamedRecording[]): Promise<Verification> {
   const surveyed: Surveyed[] = [];
   for (const store of stores) surveyed.push({ ...store, survey: await surveyOf(store.recording) });
-  const reference = surveyed.toSorted((a, b) => newest(b.survey, a.survey))[0];
+  const reference = surveyed.toSorted((a, b) => compareLogs(b.survey, a.survey))[0];
   if (reference === undefined) return { clusterIds: [], stores: [], common: null, snapshots: [] };
-  const partings = new Map<Surveyed, number | null>();
+  const divergences = new Map<Surveyed, number | null>();
   for (const store of surveyed) {
-    partings.set(store, store === reference ? null : await partingOf(reference, store));
+    divergences.set(store, store === reference ? null : await divergenceOf(reference, store));
   }
   const good = (store: Surveyed): number => {
-    const parting = partings.get(store) ?? null;
-    return parting === null ? store.survey.lastIndex : parting - 1;
+    const divergence = divergences.get(store) ?? null;
+    return divergence === null ? store.survey.lastIndex : divergence - 1;
   };
   const from = Math.max(...surveyed.map(({ survey }) => survey.firstIndex));
   const to = Math.min(...surveyed.map(good));
   const reports: StoreReport[] = [];
   for (const store of surveyed) {
-    const partsAt = partings.get(store) ?? null;
+    const partsAt = divergences.get(store) ?? null;
     const { marks: _marks, ...survey } = store.survey;
     reports.push({
       ...survey,
@@ -84,7 +84,7 @@ interface Surveyed extends NamedRecording {
 }
 
 /** Compares two logs by last term, then by last index. The greater log has all committed entries. */
-function newest(a: Survey, b: Survey): number {
+function compareLogs(a: Survey, b: Survey): number {
   return a.lastTerm - b.lastTerm || a.lastIndex - b.lastIndex;
 }
 
@@ -96,7 +96,7 @@ function isUncommitted({ recording, survey }: Surveyed, partsAt: number): boolea
 /**
  * Returns the first index at which two stores have different entries, or null if all entries that both have are equal.
  */
-async function partingOf(a: Surveyed, b: Surveyed): Promise<number | null> {
+async function divergenceOf(a: Surveyed, b: Surveyed): Promise<number | null> {
   const from = Math.max(a.survey.firstIndex, b.survey.firstIndex);
   const to = Math.min(a.survey.lastIndex, b.survey.lastIndex);
   if (from === 0 || to < from) return null;

@@ -19,7 +19,7 @@ import type { Addition, Change, LogPosition } from './change.ts';
 import { defineInB, defineOf, editedDefinitions, type DefinitionEdit } from './definitions.ts';
 
 /** A change that the user requests. `kind` appears as the kind of `change` in the JSON document. */
-export type Wanted =
+export type RequestedChange =
   /**
    * Use this configuration in place of all recorded configurations, or only from the time `from` on (epoch
    * milliseconds).
@@ -55,7 +55,7 @@ export class ChangeRefused extends Error {
   override readonly name = 'ChangeRefused';
 }
 
-export function textOfWanted(wanted: Wanted): string {
+export function requestedChangeText(wanted: RequestedChange): string {
   switch (wanted.kind) {
     case 'config':
       return wanted.from === null
@@ -76,7 +76,7 @@ export function textOfWanted(wanted: Wanted): string {
 
 /** Returns the change for a second fold that starts from the state in `begins`. */
 export function changeOf(
-  wanted: readonly Wanted[],
+  wanted: readonly RequestedChange[],
   begins: LogPosition & { readonly state: State },
 ): Change {
   const configurations = new Configurations(wanted);
@@ -102,26 +102,27 @@ export function changeOf(
   };
 }
 
-export function definitionEdits(wanted: readonly Wanted[]): readonly DefinitionEdit[] {
+export function definitionEdits(wanted: readonly RequestedChange[]): readonly DefinitionEdit[] {
   return wanted.flatMap((each) => (each.kind === 'edit' ? (each.editDefinition ?? []) : []));
 }
 
 function requireApplied(b: readonly Transition[], a: readonly Transition[], at: number): void {
-  for (const fact of b) {
-    if (fact.kind !== 'ignored' || !['config', 'define'].includes(fact.command)) continue;
-    if (a.some((each) => each.kind === 'ignored' && each.why === fact.why)) continue;
+  for (const transition of b) {
+    if (transition.kind !== 'ignored' || !['config', 'define'].includes(transition.command))
+      continue;
+    if (a.some((each) => each.kind === 'ignored' && each.why === transition.why)) continue;
     throw new ChangeRefused(
-      `the change does not fit the definitions of the API at ${timeText(at)}: ${fact.why}`,
+      `the change does not fit the definitions of the API at ${timeText(at)}: ${transition.why}`,
     );
   }
 }
 
 class Configurations {
-  readonly #wanted: readonly Wanted[];
+  readonly #wanted: readonly RequestedChange[];
   /** Whether B has already applied the configuration that replaces all recorded configurations. */
   #hasFile = false;
 
-  constructor(wanted: readonly Wanted[]) {
+  constructor(wanted: readonly RequestedChange[]) {
     this.#wanted = wanted;
   }
 
@@ -148,7 +149,7 @@ class Configurations {
   later(beganAt: number): readonly Addition[] {
     return this.#wanted.flatMap((each): Addition[] => {
       if (each.kind !== 'config' || each.from === null) return [];
-      const command = this.#edited(each.command);
+      const command = this.#applyEdits(each.command);
       return [
         { at: Math.max(each.from, beganAt), commands: [command], keepsTicks: each.from < beganAt },
       ];
@@ -165,27 +166,27 @@ class Configurations {
       }
       if (this.#hasFile) return null;
       this.#hasFile = true;
-      return this.#edited(each.command);
+      return this.#applyEdits(each.command);
     }
-    return this.#edited(command);
+    return this.#applyEdits(command);
   }
 
   #before(index: number): ApplyConfig | null {
     for (const each of this.#wanted) {
       if (each.kind === 'without config' && each.index === index && each.before !== null) {
-        return this.#edited(each.before);
+        return this.#applyEdits(each.before);
       }
     }
     return null;
   }
 
-  #edited(command: ApplyConfig): ApplyConfig {
-    return edited(command, this.#wanted);
+  #applyEdits(command: ApplyConfig): ApplyConfig {
+    return applyEdits(command, this.#wanted);
   }
 }
 
 /** Returns a configuration with all requested edits applied. Throws {@link ChangeRefused} if an edit is invalid. */
-export function edited(command: ApplyConfig, wanted: readonly Wanted[]): ApplyConfig {
+export function applyEdits(command: ApplyConfig, wanted: readonly RequestedChange[]): ApplyConfig {
   return wanted.reduce(
     (before, each) => (each.kind === 'edit' ? each.edit(before) : before),
     command,
@@ -198,9 +199,9 @@ class Silences {
    */
   readonly #leftOut: readonly string[];
   readonly #replacements = new Set<string>();
-  readonly #wanted: readonly Wanted[];
+  readonly #wanted: readonly RequestedChange[];
 
-  constructor(wanted: readonly Wanted[]) {
+  constructor(wanted: readonly RequestedChange[]) {
     this.#wanted = wanted;
     this.#leftOut = wanted.flatMap((each) => (each.kind === 'without silence' ? [each.id] : []));
   }

@@ -37,7 +37,9 @@ export function editedDefinitions(
   if (edits.length === 0 || state.config === null) return [];
   const applied = { ...file, config: withRemaining(file.config, state.config.command.config) };
   return definitionsIn(state).flatMap((put) => {
-    const own = isInFile(file.config, put.kind, put.name) ? put : edited(put, applied, edits);
+    const own = isInFile(file.config, put.kind, put.name)
+      ? put
+      : editDefinition(put, applied, edits);
     return own === put ? [] : [own];
   });
 }
@@ -61,7 +63,7 @@ export function defineInB(
   const { command: applied } = b.config;
   const changes = recorded.changes.flatMap((change) => {
     if (isInFile(fileConfigOf(applied.config), change.kind, change.name)) return [];
-    const own = edited(change, applied, edits);
+    const own = editDefinition(change, applied, edits);
     if (own.definition !== null) return [{ ...own, expected: null }];
     const has = ({ definitions }: State): boolean =>
       get(definitions, definitionKey(own.kind, own.name)) !== undefined;
@@ -72,7 +74,7 @@ export function defineInB(
   return { ...recorded, readWith: null, changes };
 }
 
-function edited(
+function editDefinition(
   change: DefinitionChange,
   applied: Applied,
   edits: readonly DefinitionEdit[],

@@ -6,7 +6,7 @@ import type { Outage } from './outcome-models.ts';
 import { alertName, contextText } from '../../queries/wording/names.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import { timeText } from '../../lib/time/time-text.ts';
-import { textOfWanted, type Wanted } from './changes.ts';
+import { requestedChangeText, type RequestedChange } from './changes.ts';
 import type { Differences, MessageDifference } from './results/differences.ts';
 import { isCarried, nameOf, type WhatIfMessage } from './results/messages.ts';
 import { peopleOf } from './results/people.ts';
@@ -23,7 +23,7 @@ export interface About {
   readonly clusterId: string | null;
   readonly from: number;
   readonly to: number;
-  readonly wanted: readonly Wanted[];
+  readonly wanted: readonly RequestedChange[];
   readonly model: OutcomeModel;
   readonly outages: readonly Outage[];
   readonly modelled: number;
@@ -64,7 +64,7 @@ export function documentOf(
       ...wanted.map((each) => ({
         kind: each.kind,
         target: targetOf(each),
-        text: textOfWanted(each),
+        text: requestedChangeText(each),
       })),
       ...outcomesOf(about),
     ],
@@ -105,7 +105,7 @@ function outcomesOf({ model, outages }: About): WhatIfDocument['change'] {
   }));
 }
 
-function targetOf(wanted: Wanted): string {
+function targetOf(wanted: RequestedChange): string {
   switch (wanted.kind) {
     case 'config':
     case 'edit':

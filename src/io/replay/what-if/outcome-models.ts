@@ -9,7 +9,7 @@ import type { Outcome } from '../../../commands/delivery.ts';
 import type { Notification } from '../../../projections/state.ts';
 
 /** An attempt that has begun. */
-export interface ModelledTry {
+export interface ModelledAttempt {
   /** The id of the notification. */
   readonly id: string;
   /** The notification's row. Its `tries` is the number of this attempt. */
@@ -21,7 +21,7 @@ export interface ModelledTry {
 /** The outcome of an attempt. It arrives `tookMs` after the attempt began. */
 export type ModelledOutcome = Omit<Outcome, 'kind' | 'notification' | 'try'>;
 
-export type Outcomes = (attempt: ModelledTry) => ModelledOutcome;
+export type Outcomes = (attempt: ModelledAttempt) => ModelledOutcome;
 
 /** Returns a model in which every receiver accepts every notification after `tookMs`. */
 export function delivering(tookMs = 0): Outcomes {

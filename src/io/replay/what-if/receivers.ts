@@ -14,7 +14,7 @@ import {
   delivering,
   downDuring,
   type ModelledOutcome,
-  type ModelledTry,
+  type ModelledAttempt,
   type Outage,
 } from './outcome-models.ts';
 import type { ReceiversOfB } from './second-fold/second-fold.ts';
@@ -22,7 +22,7 @@ import type { ReceiversOfB } from './second-fold/second-fold.ts';
 export type OutcomeModel = 'recorded' | 'ideal' | 'down';
 
 /** What the record has shown about one integration so far. */
-interface Known {
+interface IntegrationRecord {
   /** The outcome of the last attempt, or null if that attempt delivered. */
   failure: ModelledOutcome | null;
   /** When an attempt last failed, in epoch milliseconds; 0 if none has. */
@@ -38,7 +38,7 @@ const DELIVERIES_KEPT = 101;
 const ASSUMED_MS = 100;
 
 export class RecordedReceivers implements ReceiversOfB {
-  readonly #known = new Map<string, Known>();
+  readonly #known = new Map<string, IntegrationRecord>();
   readonly #outages: readonly Outage[];
   /** The number of attempts that this model has answered. */
   modelled = 0;
@@ -68,33 +68,33 @@ export class RecordedReceivers implements ReceiversOfB {
       if (row.tries === 0) continue;
       const known = this.#of(row.integration);
       const tookMs = row.attempts?.at(-1)?.tookMs ?? ASSUMED_MS;
-      if (row.status === 'delivered') delivered(known, tookMs);
-      else if (row.status === 'unconfirmed') known.failure = unconfirmed(tookMs);
+      if (row.status === 'delivered') noteDelivered(known, tookMs);
+      else if (row.status === 'unconfirmed') known.failure = unconfirmedOutcome(tookMs);
       else if (row.status !== 'rejected' && row.lastResult !== '') {
-        failed(known, row.lastAt, { status: 0, detail: row.lastResult, tookMs });
+        noteFailed(known, row.lastAt, { status: 0, detail: row.lastResult, tookMs });
       }
     }
     // Also read the table of failures, because the notifications of a failing integration may have been removed.
     for (const [key, { count, isDown, lastAt, lastResult: detail }] of entries(failures)) {
       const known = this.#of(key);
       if (count === 0 || !isDown || known.failure !== null) continue;
-      failed(known, lastAt, { status: 0, detail, tookMs: ASSUMED_MS });
+      noteFailed(known, lastAt, { status: 0, detail, tookMs: ASSUMED_MS });
     }
   }
 
   /** Learns from the outcomes of recorded attempts. */
   take(at: number, transitions: readonly Transition[]): void {
-    for (const fact of transitions) {
-      if (fact.kind !== 'notification') continue;
-      const outcome = fact.outcome ?? fact.acceptance;
+    for (const transition of transitions) {
+      if (transition.kind !== 'notification') continue;
+      const outcome = transition.outcome ?? transition.acceptance;
       if (outcome === undefined) continue;
       const { detail, result, status, tookMs } = outcome;
-      const known = this.#of(fact.row.integration);
-      if (result === 'accepted') accepted(known, tookMs);
-      else if (fact.wasAccepted === true) followed(known, fact.row);
-      else if (result === 'delivered') delivered(known, tookMs);
+      const known = this.#of(transition.row.integration);
+      if (result === 'accepted') noteAccepted(known, tookMs);
+      else if (transition.wasAccepted === true) noteFinalResult(known, transition.row);
+      else if (result === 'delivered') noteDelivered(known, tookMs);
       // A rejection concerns only that message, so it does not mark the integration as failing.
-      else if (result !== 'rejected') failed(known, at, { status, detail, tookMs });
+      else if (result !== 'rejected') noteFailed(known, at, { status, detail, tookMs });
     }
   }
 
@@ -113,12 +113,12 @@ export class RecordedReceivers implements ReceiversOfB {
     });
   }
 
-  outcomes = (attempt: ModelledTry): ModelledOutcome => {
+  outcomes = (attempt: ModelledAttempt): ModelledOutcome => {
     this.modelled++;
     return downDuring(this.#outages, (each) => this.#recorded(each))(attempt);
   };
 
-  #recorded({ notification: { integration } }: ModelledTry): ModelledOutcome {
+  #recorded({ notification: { integration } }: ModelledAttempt): ModelledOutcome {
     const known = this.#known.get(integration);
     if (known?.failure !== null && known !== undefined) return known.failure;
     const times = known?.tookMs.toSorted((a, b) => a - b) ?? [];
@@ -129,7 +129,7 @@ export class RecordedReceivers implements ReceiversOfB {
     return { result: 'delivered', status: 0, detail: '', tookMs: tookMs ?? ASSUMED_MS };
   }
 
-  #of(integration: string): Known {
+  #of(integration: string): IntegrationRecord {
     let known = this.#known.get(integration);
     if (known === undefined) {
       known = { failure: null, failedAt: 0, tookMs: [], next: 0 };
@@ -139,13 +139,13 @@ export class RecordedReceivers implements ReceiversOfB {
   }
 }
 
-function delivered(known: Known, tookMs: number): void {
+function noteDelivered(known: IntegrationRecord, tookMs: number): void {
   known.failure = null;
   known.tookMs[known.next] = tookMs;
   known.next = (known.next + 1) % DELIVERIES_KEPT;
 }
 
-function unconfirmed(tookMs: number): ModelledOutcome {
+function unconfirmedOutcome(tookMs: number): ModelledOutcome {
   return { result: 'accepted', status: 0, detail: '', tookMs };
 }
 
@@ -153,21 +153,28 @@ function unconfirmed(tookMs: number): ModelledOutcome {
  * Handles a message that a service has accepted. Until its final result is known, B's attempts end like the previous
  * message, or stay unconfirmed if that gives no model.
  */
-function accepted(known: Known, tookMs: number): void {
+function noteAccepted(known: IntegrationRecord, tookMs: number): void {
   const hasModel =
     known.failure === null ? known.tookMs.length > 0 : known.failure.result !== 'retry';
-  if (!hasModel) known.failure = unconfirmed(tookMs);
+  if (!hasModel) known.failure = unconfirmedOutcome(tookMs);
 }
 
 /** Handles the final result of an accepted message. From now on, B's own attempts end the same way. */
-function followed(known: Known, { attempts, lastResult, status }: Notification): void {
+function noteFinalResult(
+  known: IntegrationRecord,
+  { attempts, lastResult, status }: Notification,
+): void {
   const tookMs = attempts?.at(-1)?.tookMs ?? ASSUMED_MS;
-  if (status === 'delivered') delivered(known, tookMs);
-  else if (status === 'unconfirmed') known.failure = unconfirmed(tookMs);
+  if (status === 'delivered') noteDelivered(known, tookMs);
+  else if (status === 'unconfirmed') known.failure = unconfirmedOutcome(tookMs);
   else known.failure = { result: 'rejected', status: 0, detail: lastResult, tookMs };
 }
 
-function failed(known: Known, at: number, answer: Omit<ModelledOutcome, 'result'>): void {
+function noteFailed(
+  known: IntegrationRecord,
+  at: number,
+  answer: Omit<ModelledOutcome, 'result'>,
+): void {
   known.failure = { result: 'retry', ...answer };
   known.failedAt = at;
 }
@@ -182,7 +189,7 @@ export class IdealReceivers extends RecordedReceivers {
     return false;
   }
 
-  override outcomes = (attempt: ModelledTry): ModelledOutcome => {
+  override outcomes = (attempt: ModelledAttempt): ModelledOutcome => {
     this.modelled++;
     return delivering()(attempt);
   };

@@ -44,7 +44,7 @@ export interface TuneCallbacks {
   /** Runs a what-if with one setting, such as `checks.Latency.for=5s`, or with no change if `setting` is null. */
   readonly runWhatIf: (
     setting: string | null,
-    hooks: Pick<WhatIfModules, 'onBegin' | 'onFacts'>,
+    hooks: Pick<WhatIfModules, 'onBegin' | 'onTransitions'>,
   ) => Promise<{ readonly run: WhatIf; readonly differences: Differences }>;
   /** Receives remarks for the user that do not belong in a row. */
   readonly onNotes: (notes: readonly string[]) => Promise<void>;
@@ -104,7 +104,7 @@ export async function tryValues(
         const first = state.config?.command.config;
         if (first !== undefined) recordedValues.add(knob.valueOf(first, check, level));
       },
-      onFacts: (at, transitions, after) => {
+      onTransitions: (at, transitions, after) => {
         if (at > end) return;
         counts.take(at, transitions);
         if (value !== null || after.config === null) return;

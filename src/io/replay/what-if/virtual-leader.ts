@@ -35,7 +35,7 @@ import {
 } from '../../../projections/store/timers.ts';
 import { openAttempts } from '../../../projections/views.ts';
 import { nextCronTime } from '../../lib/time/cron.ts';
-import type { ModelledTry, Outcomes } from './outcome-models.ts';
+import type { ModelledAttempt, Outcomes } from './outcome-models.ts';
 
 /** The log that the leader appends to, together with its folded state. */
 export interface VirtualLog {
@@ -108,7 +108,7 @@ export class EntryLimitReached extends Error {
   }
 }
 
-interface Under {
+interface OpenAttempt {
   readonly outcome: Outcome;
   readonly integration: string;
   /** When the attempt's entry is committed and the sending begins. */
@@ -129,7 +129,7 @@ export class VirtualLeader {
   /** When the leader will act on the oldest entry that it has not seen yet. */
   #actsAt = -Infinity;
   /** The attempts in progress, in the order in which they will end. */
-  #underWay: readonly Under[] = [];
+  #underWay: readonly OpenAttempt[] = [];
   /** The outcomes that have not been appended yet; `#endedSince` is when the first of them arrived. */
   #ended: readonly Outcome[] = [];
   #endedSince = Infinity;
@@ -241,7 +241,7 @@ export class VirtualLeader {
     const { log } = this.#modules;
     this.#settled = null;
     this.#actsAt = at + (this.#options.commitMs ?? 0);
-    const begun: Under[] = [];
+    const begun: OpenAttempt[] = [];
     for (const entry of inEntries(readableCommands(log.state, commands))) {
       log.append(at, entry);
       for (const command of entry) {
@@ -256,11 +256,11 @@ export class VirtualLeader {
    * Returns the attempt with its modelled outcome. Returns nothing if the fold ignored the attempt, because a decision
    * in the same entry replaced its notification.
    */
-  #begin({ notification: id, try: tries }: Attempt): readonly Under[] {
+  #begin({ notification: id, try: tries }: Attempt): readonly OpenAttempt[] {
     const { log, outcomes } = this.#modules;
     const notification = get(log.state.notifications, id);
     if (notification?.status !== 'trying' || notification.tries !== tries) return [];
-    const begun: ModelledTry = { id, notification, at: this.#actsAt };
+    const begun: ModelledAttempt = { id, notification, at: this.#actsAt };
     const outcome: Outcome = { ...triedBy(id, tries), ...outcomes(begun) };
     const [beginsAt, endsAt] = [this.#actsAt, this.#actsAt + outcome.tookMs];
     return [{ outcome, integration: notification.integration, beginsAt, endsAt }];

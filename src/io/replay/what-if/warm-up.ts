@@ -16,7 +16,7 @@ import { indexRules } from '../../../projections/prometheus/definitions.ts';
 import { PageHashes } from '../../snapshots/root.ts';
 import { recordedState, type Recording } from '../recording/recording.ts';
 import { stateAt } from '../recording/state-at.ts';
-import { definitionEdits, edited, type Wanted } from './changes.ts';
+import { definitionEdits, applyEdits, type RequestedChange } from './changes.ts';
 import { editedDefinitions } from './definitions.ts';
 
 const WARM_UP_MS_MAX = 4 * 3_600_000;
@@ -35,7 +35,7 @@ const WARM_UP_MS = 30 * 60_000;
 export async function warmUpOf(
   recording: Recording,
   from: number,
-  wanted: readonly Wanted[],
+  wanted: readonly RequestedChange[],
 ): Promise<number> {
   if (from === -Infinity) return 0;
   const manifest = recording.manifests.findLast(({ at }) => at <= from);
@@ -49,25 +49,25 @@ export async function warmUpOf(
     null;
   const applied = inForce?.config?.command.config;
   const files = wanted.flatMap((each) => (each.kind === 'config' ? [each.command] : []));
-  const ofFiles = files.map((command) => edited(command, wanted).config);
+  const ofFiles = files.map((command) => applyEdits(command, wanted).config);
   const ofRecord = inForce === null ? [] : editedConfig(inForce, wanted);
   const longest = [
     recorded === null || applied === undefined ? WARM_UP_MS : longestWait(applied),
     ...[...ofFiles, ...(recorded === null ? [] : ofRecord)].map(longestWait),
   ];
-  const unchanged = new Set(applied?.expressionChecks?.map(textOf));
+  const unchanged = new Set(applied?.expressionChecks?.map(canonicalText));
   const memoryMs = [...ofFiles, ...ofRecord]
     .flatMap((config) => config.expressionChecks ?? [])
-    .filter((check) => !unchanged.has(textOf(check)))
+    .filter((check) => !unchanged.has(canonicalText(check)))
     .reduce((max, check) => Math.max(max, memoryOf(check)), 0);
   const waitMs = Math.min(WARM_UP_MS_MAX, Math.max(...longest));
   return waitMs + Math.min(EXPRESSION_WARM_UP_MS_MAX, memoryMs);
 }
 
 /** Returns the configuration file of a state with the requested edits, plus the definitions that these edits change. */
-function editedConfig(state: State, wanted: readonly Wanted[]): readonly Config[] {
+function editedConfig(state: State, wanted: readonly RequestedChange[]): readonly Config[] {
   if (state.config === null) return [];
-  const file = edited(fileCommandOf(state.config), wanted);
+  const file = applyEdits(fileCommandOf(state.config), wanted);
   const changes = editedDefinitions(state, file, definitionEdits(wanted));
   return [withLists(file.config, changedLists(file.config, changes))];
 }
@@ -76,7 +76,7 @@ function editedConfig(state: State, wanted: readonly Wanted[]): readonly Config[
  * Returns a canonical string for a check. Plain JSON would not do, because a configuration from a snapshot has its keys
  * in another order.
  */
-function textOf(check: ExpressionCheck): string {
+function canonicalText(check: ExpressionCheck): string {
   return JSON.stringify(expressionCheckSchema.encode(check, 'check'));
 }
 

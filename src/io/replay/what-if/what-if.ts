@@ -17,7 +17,7 @@ import type { Folded } from '../recording/fold.ts';
 import type { Recording } from '../recording/recording.ts';
 import { delivering } from './outcome-models.ts';
 import { Replay, type Follower } from '../recording/run.ts';
-import { changeOf, type Wanted } from './changes.ts';
+import { changeOf, type RequestedChange } from './changes.ts';
 import { NO_CHANGE, type LogPosition } from './change.ts';
 import { Deferrals, type DeferredInB } from './results/deferrals.ts';
 import { differencesOf, type Differences } from './results/differences.ts';
@@ -37,7 +37,7 @@ import { unrecordedRules } from './second-fold/evaluations.ts';
 import { SecondFold, type FirstDifference, type OwnEntry } from './second-fold/second-fold.ts';
 
 export interface WhatIfOptions {
-  readonly wanted: readonly Wanted[];
+  readonly wanted: readonly RequestedChange[];
   /** The range in epoch milliseconds. Use -Infinity and Infinity for the whole log. */
   readonly from: number;
   readonly to: number;
@@ -59,7 +59,9 @@ export interface WhatIfModules {
   /** Called with the state from which B starts, and again after each unknown part of the log. */
   readonly onBegin?: ((state: State) => void) | undefined;
   /** Called with the transitions of each entry in B, and B's state after the entry. */
-  readonly onFacts?: ((at: number, facts: readonly Transition[], after: State) => void) | undefined;
+  readonly onTransitions?:
+    | ((at: number, transitions: readonly Transition[], after: State) => void)
+    | undefined;
 }
 
 export interface NullProof {
@@ -253,7 +255,7 @@ export class WhatIf {
         onChange: () => {
           this.#isChanged = true;
         },
-        onDifference: (difference) => this.#differs(difference),
+        onDifference: (difference) => this.#noteDifference(difference),
       },
     );
     this.#second = second;
@@ -274,7 +276,7 @@ export class WhatIf {
         receivers: { keeps: () => true, outcomes: delivering() },
         onEntry: () => undefined,
         onChange: () => undefined,
-        onDifference: (difference) => this.#breaksProof(difference),
+        onDifference: (difference) => this.#failProof(difference),
       },
     );
   }
@@ -326,7 +328,7 @@ export class WhatIf {
 
   #ownEntry({ after, at, index, isRecorded, transitions }: OwnEntry): void {
     this.#options.alertFilter?.take(transitions);
-    this.#modules.onFacts?.(at, transitions, after);
+    this.#modules.onTransitions?.(at, transitions, after);
     const entry = { at, index: Math.floor(index), transitions, isModelled: !isRecorded };
     this.#owedByB.push(...this.#b.take(entry));
   }
@@ -345,12 +347,12 @@ export class WhatIf {
     this.#owedByB = [];
   }
 
-  #differs(difference: FirstDifference): void {
+  #noteDifference(difference: FirstDifference): void {
     this.firstDifference ??= difference;
-    if (!this.#isChanged) this.#breaksProof(difference);
+    if (!this.#isChanged) this.#failProof(difference);
   }
 
-  #breaksProof(difference: FirstDifference): void {
+  #failProof(difference: FirstDifference): void {
     const { at, group, index, why } = difference;
     const about = group === '' ? '' : ` of ${group}`;
     this.fault ??=

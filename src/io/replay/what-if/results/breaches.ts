@@ -7,7 +7,7 @@ import type { Transition } from '../../../../projections/transitions.ts';
 import { pendingChangeOf } from '../../checks/pending-changes.ts';
 import { waitingAlerts } from '../../../../projections/sources/registry.ts';
 
-export interface Waited {
+export interface WaitingBreach {
   /** When the breach began, in epoch milliseconds. */
   readonly since: number;
   /** The time without a leader since the breach began. It does not count towards `for`. */
@@ -18,7 +18,7 @@ export interface Waited {
 
 export class Breaches {
   /** The breaches, keyed by the labels of their alerts, because checks may share a name. */
-  readonly #waiting = new Map<string, Waited>();
+  readonly #waiting = new Map<string, WaitingBreach>();
 
   /** Records the breaches in the state from which the fold starts. */
   begin(state: State): void {
@@ -32,12 +32,13 @@ export class Breaches {
   /**
    * Records a transition. If it ends a breach, because the series recovered or the alert fired, returns that breach.
    */
-  take(at: number, fact: Transition): Waited | undefined {
-    if (fact.kind === 'firing' && fact.check !== null) return this.#end(labelsText(fact.labels));
-    if (fact.kind === 'leader') {
-      for (const waited of this.#waiting.values()) waited.pausedMs += fact.leaderlessMs;
+  take(at: number, transition: Transition): WaitingBreach | undefined {
+    if (transition.kind === 'firing' && transition.check !== null)
+      return this.#end(labelsText(transition.labels));
+    if (transition.kind === 'leader') {
+      for (const waited of this.#waiting.values()) waited.pausedMs += transition.leaderlessMs;
     }
-    const change = pendingChangeOf(fact);
+    const change = pendingChangeOf(transition);
     if (change === null) return undefined;
     const key = labelsText(change.labels);
     if (change.kind === 'alertCleared') return this.#end(key);
@@ -50,7 +51,7 @@ export class Breaches {
     return undefined;
   }
 
-  #end(key: string): Waited | undefined {
+  #end(key: string): WaitingBreach | undefined {
     const waited = this.#waiting.get(key);
     this.#waiting.delete(key);
     return waited;

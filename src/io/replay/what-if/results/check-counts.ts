@@ -30,12 +30,12 @@ export class CheckCounts {
   /**
    * Pass the transitions before the range too, because a breach that ends inside the range may have begun before it.
    */
-  take(at: number, facts: readonly Transition[]): void {
-    for (const fact of facts) {
-      const waited = this.#breaches.take(at, fact);
+  take(at: number, transitions: readonly Transition[]): void {
+    for (const transition of transitions) {
+      const waited = this.#breaches.take(at, transition);
       if (at < this.#from) continue;
-      if (fact.kind === 'firing' && fact.check === this.#check) this.firings++;
-      if (waited === undefined || pendingChangeOf(fact)?.check !== this.#check) continue;
+      if (transition.kind === 'firing' && transition.check === this.#check) this.firings++;
+      if (waited === undefined || pendingChangeOf(transition)?.check !== this.#check) continue;
       if (waited.deferredAt === null) {
         this.notFired++;
         this.longestMs = Math.max(this.longestMs, at - waited.since - waited.pausedMs);

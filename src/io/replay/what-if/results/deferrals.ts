@@ -29,16 +29,16 @@ export class Deferrals {
     this.#range = range;
   }
 
-  take(at: number, facts: readonly Transition[]): void {
+  take(at: number, transitions: readonly Transition[]): void {
     if (at > this.#range.to) return;
-    for (const fact of facts) {
-      const change = pendingChangeOf(fact);
+    for (const transition of transitions) {
+      const change = pendingChangeOf(transition);
       if (change?.kind === 'alertDeferred') this.#add(labelsText(change.labels), change.limit);
       // A deferral that ends during the warm-up, before the range, does not count.
       if (at >= this.#range.from || this.#alerts.size === 0) continue;
       if (change?.kind === 'alertCleared') this.#alerts.delete(labelsText(change.labels));
-      if (fact.kind === 'firing' && fact.check !== null) {
-        this.#alerts.delete(labelsText(fact.labels));
+      if (transition.kind === 'firing' && transition.check !== null) {
+        this.#alerts.delete(labelsText(transition.labels));
       }
     }
   }

@@ -55,11 +55,11 @@ export class Episodes {
   }
 
   take(at: number, transitions: readonly Transition[]): void {
-    for (const fact of transitions) {
-      const waited = this.#breaches.take(at, fact);
-      if (fact.kind === 'resolved') this.of(fact.fingerprint, at).to = at;
-      if (fact.kind !== 'firing') continue;
-      this.#latest.set(fact.fingerprint, {
+    for (const transition of transitions) {
+      const waited = this.#breaches.take(at, transition);
+      if (transition.kind === 'resolved') this.of(transition.fingerprint, at).to = at;
+      if (transition.kind !== 'firing') continue;
+      this.#latest.set(transition.fingerprint, {
         breachedAt: waited?.since ?? at,
         deferredMs: at - (waited?.deferredAt ?? at),
         from: at,

@@ -123,44 +123,44 @@ export class Messages {
     // oxlint-disable-next-line walks/in-steps -- once, by a tool
     for (const [id, row] of entries(state.notifications)) {
       if (row.status === 'owed' || row.status === 'trying')
-        this.#decided(id, row, Number.parseInt(id, 10));
+        this.#onDecision(id, row, Number.parseInt(id, 10));
     }
   }
 
   /** Processes the transitions of an entry, and returns the notifications that the entry created. */
   take({ at, index, isModelled, transitions }: EntryOfSide): readonly Owed[] {
     const owed: Owed[] = [];
-    for (const fact of transitions) {
-      if (fact.kind !== 'notification') continue;
-      const { acceptance, givenUp, id, outcome, row, wasAccepted } = fact;
+    for (const transition of transitions) {
+      if (transition.kind !== 'notification') continue;
+      const { acceptance, givenUp, id, outcome, row, wasAccepted } = transition;
       if (row.status === 'owed' && row.tries === 0 && outcome === undefined) {
-        owed.push({ id, message: this.#decided(id, row, index) });
+        owed.push({ id, message: this.#onDecision(id, row, index) });
         continue;
       }
       const message = this.#deliveries.waiting(id);
       if (message === undefined) continue;
-      if (givenUp !== undefined) this.#givenUp(id, message, givenUp.replacedBy, at);
+      if (givenUp !== undefined) this.#onGivenUp(id, message, givenUp.replacedBy, at);
       else if (row.status === 'trying') {
         message.tries++;
         if (message.triedAt === 0) message.triedAt = at;
       } else if (acceptance !== undefined) {
         message.isModelled ||= isModelled;
-        this.#deliveries.accepted(id, at);
+        this.#deliveries.onAccepted(id, at);
       } else if (outcome !== undefined && wasAccepted === true) {
         // Keep the time of the acceptance. The time of the receipt depends on when it was polled, so it is useless for
         // comparing the sides.
-        this.#deliveries.answered(id, outcome.result, message.endedAt);
+        this.#deliveries.onOutcome(id, outcome.result, message.endedAt);
       } else if (outcome !== undefined) {
         message.isModelled ||= isModelled;
         message.isUncertain ||= row.uncertain;
-        this.#deliveries.answered(id, outcome.result, at);
-        this.#tried(message, row, at);
+        this.#deliveries.onOutcome(id, outcome.result, at);
+        this.#onOutcome(message, row, at);
       }
     }
     return owed;
   }
 
-  #decided(id: string, row: Notification, index: number): WhatIfMessage {
+  #onDecision(id: string, row: Notification, index: number): WhatIfMessage {
     const name = `${row.integration} ${row.groupText}`;
     // A later escalation step is a new message, and does not continue a rejected one.
     const refused = row.reason === 'escalation step' ? undefined : this.#refused.get(name);
@@ -197,8 +197,8 @@ export class Messages {
     return message;
   }
 
-  #givenUp(id: string, message: WhatIfMessage, replacedBy: string | null, at: number): void {
-    this.#deliveries.givenUp(id, at);
+  #onGivenUp(id: string, message: WhatIfMessage, replacedBy: string | null, at: number): void {
+    this.#deliveries.onGivenUp(id, at);
     // The newer notification continues the same message. Its transition follows this one, unless an attempt was in
     // progress.
     if (replacedBy !== null && this.#deliveries.waiting(replacedBy) === undefined) {
@@ -206,7 +206,7 @@ export class Messages {
     }
   }
 
-  #tried(message: WhatIfMessage, { groupText, integration }: Notification, at: number): void {
+  #onOutcome(message: WhatIfMessage, { groupText, integration }: Notification, at: number): void {
     if (message.result === 'waiting') {
       if (message.failedAt.length >= TRIES_KEPT) message.failedAt.shift();
       message.failedAt.push(at);

@@ -63,7 +63,7 @@ export function decisionOutcomesOf(
   for (const flush of effective) {
     const own = inB.get(keys.get(flush) ?? '');
     if (own === undefined) outcomes.set(flush, GONE);
-    else if (saysTheSame(flush, own)) outcomes.set(flush, kept(flush, own, a));
+    else if (isSameDecision(flush, own)) outcomes.set(flush, keepDecision(flush, own, a));
     else others.push(flush);
   }
   // B disagrees with the decisions in `others`, but some of them were merely overtaken before they were committed.
@@ -73,14 +73,14 @@ export function decisionOutcomesOf(
   for (const flush of others) {
     const [decided, own] = [inA.get(timerOf(flush)), inB.get(keys.get(flush) ?? '')];
     if (decided === undefined || own === undefined) continue;
-    const isSame = saysTheSame(decided, own);
-    outcomes.set(flush, isSame ? kept(flush, own, a) : { what: 'replaced', flush: own });
+    const isSame = isSameDecision(decided, own);
+    outcomes.set(flush, isSame ? keepDecision(flush, own, a) : { what: 'replaced', flush: own });
   }
   return outcomes;
 }
 
 /** Returns the recorded decision, rewritten with the second fold's group key, tick and escalation index. */
-function kept(flush: Flush, own: Flush, a: State): DecisionOutcome {
+function keepDecision(flush: Flush, own: Flush, a: State): DecisionOutcome {
   const { escalation } = flush;
   // If the decision's escalation was already outdated in the record, keep it outdated in the second fold too.
   const isCurrent = escalation?.basedOn === (get(a.groups, flush.group)?.escalation?.index ?? 0);
@@ -132,7 +132,7 @@ function decisionsOf(
 }
 
 /** Returns whether two decisions notify and withhold the same alerts, for the same integrations and reasons. */
-function saysTheSame(a: Flush, b: Flush): boolean {
+function isSameDecision(a: Flush, b: Flush): boolean {
   return (
     sameSet(a.firing, b.firing) &&
     sameSet(a.resolved, b.resolved) &&

@@ -29,9 +29,9 @@ export function digestOutcomeOf(
   const own =
     sameTimerIn(b, a, digestTimer(integration)) === null
       ? undefined
-      : decidedIn(b, integration, at, options);
+      : decideDigest(b, integration, at, options);
   if (own === undefined) return { what: 'dropped', digest: null };
-  const decided = decidedIn(a, integration, at, options);
+  const decided = decideDigest(a, integration, at, options);
   if (decided === undefined || textOf(decided, contentKey) !== textOf(own, contentKey))
     return { what: 'replaced', digest: own };
   const isAsRecorded =
@@ -45,7 +45,7 @@ function textOf({ groups }: Digest, text: (part: Digest['groups'][number]) => st
 }
 
 /** Returns the digest that an integration would get at the time `at`, whether or not its window has ended. */
-function decidedIn(
+function decideDigest(
   state: State,
   integration: string,
   at: number,

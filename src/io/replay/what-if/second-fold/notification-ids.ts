@@ -77,10 +77,10 @@ function owedBy(
   transitions: readonly Transition[],
 ): ReadonlyMap<Flush, ReadonlyMap<string, string>> {
   const all = new Map<Flush, Map<string, string>>();
-  for (const fact of transitions) {
-    if (fact.kind !== 'decision' || fact.notification === null) continue;
-    const ids = all.get(fact.flush) ?? new Map<string, string>();
-    all.set(fact.flush, ids.set(fact.integration, fact.notification));
+  for (const transition of transitions) {
+    if (transition.kind !== 'decision' || transition.notification === null) continue;
+    const ids = all.get(transition.flush) ?? new Map<string, string>();
+    all.set(transition.flush, ids.set(transition.integration, transition.notification));
   }
   return all;
 }

@@ -54,13 +54,13 @@ function positionsIn(other: Config, own: Config): Positions {
   known.set(own, ofOwn);
   const before = ofOwn.get(other);
   if (before !== undefined) return before;
-  const positions = matched(routingOf(other), routingOf(own));
+  const positions = pairRoutes(routingOf(other), routingOf(own));
   ofOwn.set(other, positions);
   return positions;
 }
 
 /** Pairs routes that have equal matchers and receivers. If several routes are equal, they are paired in order. */
-function matched(other: Routing, own: Routing): Positions {
+function pairRoutes(other: Routing, own: Routing): Positions {
   const positions = new Map<string, number[]>();
   for (const { index, key, route } of allRoutes(other)) {
     const name = JSON.stringify([route.receiver, key]);

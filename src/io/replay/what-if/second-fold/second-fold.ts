@@ -161,7 +161,7 @@ export class SecondFold {
     if (first?.kind === 'lead') this.#leader.stop();
     const outcomes = this.#decisionOutcomesOf(batch, index);
     const keptDigests: string[] = [];
-    const commands = this.#translated(batch, { outcomes, index, after, keptDigests });
+    const commands = this.#translate(batch, { outcomes, index, after, keptDigests });
     this.#fold({ index, at: batch.at }, true, () => {
       const own = this.#projection.apply(index, { at: batch.at, commands });
       this.#options.change.verify?.(own, transitions, batch.at);
@@ -172,8 +172,9 @@ export class SecondFold {
       if (attempts.length === 0) return own;
       return own.concat(this.#projection.applyAttempts(index, batch.at, attempts));
     });
-    for (const fact of transitions) {
-      if (fact.kind === 'notification' && isFinal(fact.row)) this.#separate(fact.id);
+    for (const transition of transitions) {
+      if (transition.kind === 'notification' && isFinal(transition.row))
+        this.#separate(transition.id);
     }
     this.#a = after;
     if (first?.kind === 'lead') {
@@ -238,7 +239,7 @@ export class SecondFold {
     }
     const [first] = commands;
     if (first !== undefined && !isSetup)
-      this.#differs({ index: this.#index, at }, first, 'only B has it');
+      this.#reportDifference({ index: this.#index, at }, first, 'only B has it');
     this.#fold({ index, at }, false, () => {
       const own = this.#projection.apply(index, { at, commands });
       this.#options.change.verify?.(own, [], at);
@@ -271,14 +272,14 @@ export class SecondFold {
       { localTimeIn, senders },
     );
     for (const [flush, { what }] of outcomes) {
-      if (what === 'dropped') this.#differs({ index, at }, flush, 'B has no such tick');
-      if (what === 'replaced') this.#differs({ index, at }, flush, 'B decides otherwise');
+      if (what === 'dropped') this.#reportDifference({ index, at }, flush, 'B has no such tick');
+      if (what === 'replaced') this.#reportDifference({ index, at }, flush, 'B decides otherwise');
     }
     return outcomes;
   }
 
   /** Returns B's version of an entry's commands. Returns the same array if no command changes. */
-  #translated({ at, commands }: Batch, entry: RecordedEntry): readonly Command[] {
+  #translate({ at, commands }: Batch, entry: RecordedEntry): readonly Command[] {
     const { after, index } = entry;
     const translated: Command[] = [];
     let isSame = true;
@@ -314,7 +315,7 @@ export class SecondFold {
       case 'outcome':
         // Drop a command that has no effect in the record, such as a duplicate from a second leader.
         return isNext(command, get(this.#a.notifications, command.notification))
-          ? this.#tryOf(command, position)
+          ? this.#attemptInB(command, position)
           : null;
       default: {
         const own = this.#options.change.instead(command, position, {
@@ -337,7 +338,8 @@ export class SecondFold {
       options,
     );
     if (what === 'kept') kept.push(recorded.integration);
-    else if (what !== 'without effect') this.#differs(position, recorded, 'B decides otherwise');
+    else if (what !== 'without effect')
+      this.#reportDifference(position, recorded, 'B decides otherwise');
     return digest;
   }
 
@@ -347,7 +349,7 @@ export class SecondFold {
       if (command.kind !== 'attempt') return [];
       const isNew = get(this.#a.notifications, command.notification) === undefined;
       const isBegun = get(after.notifications, command.notification)?.status === 'trying';
-      return (isNew && isBegun ? this.#tryOf(command, { at, index }) : null) ?? [];
+      return (isNew && isBegun ? this.#attemptInB(command, { at, index }) : null) ?? [];
     });
   }
 
@@ -355,7 +357,7 @@ export class SecondFold {
    * Returns B's version of a recorded attempt or outcome. Returns null unless B has the same notification at the same
    * attempt.
    */
-  #tryOf<Try extends Attempt | Outcome>(command: Try, position: LogPosition): Try | null {
+  #attemptInB<Try extends Attempt | Outcome>(command: Try, position: LogPosition): Try | null {
     const { notification: recorded } = command;
     const id = this.#ids.inB(recorded);
     const row = id === undefined ? undefined : get(this.state.notifications, id);
@@ -412,7 +414,7 @@ export class SecondFold {
     return a?.status === status && a.tries === b?.tries;
   }
 
-  #differs(position: LogPosition, command: Command, why: string): void {
+  #reportDifference(position: LogPosition, command: Command, why: string): void {
     const key = command.kind === 'flush' ? command.group : null;
     const group =
       key === null ? undefined : (get(this.#a.groups, key) ?? get(this.state.groups, key));

@@ -36,11 +36,11 @@ export class SeriesNames {
     const [ofA, ofB] = [seriesGenerationOf(a.facts), seriesGenerationOf(b.state.facts)];
     if (ofA !== this.#ofA || ofB !== this.#ofB) this.#ids.fill(0);
     [this.#ofA, this.#ofB] = [ofA, ofB];
-    if (generation !== ofA || ofA !== ofB) return this.#translated(command, sides);
+    if (generation !== ofA || ofA !== ofB) return this.#translate(command, sides);
     for (let i = 0; i < ids.length; i++) {
       const id = ids[i] as number;
       if (id < 0 || this.#ids[id] === id + 1) continue;
-      if (this.#idOf(id, sides) !== id) return this.#translated(command, sides);
+      if (this.#idOf(id, sides) !== id) return this.#translate(command, sides);
     }
     return command;
   }
@@ -52,7 +52,7 @@ export class SeriesNames {
     return isSame ? command : { ...command, ids };
   }
 
-  #translated(command: Observe, sides: Sides): Observe {
+  #translate(command: Observe, sides: Sides): Observe {
     const { a, b } = sides;
     const names = [...command.names];
     const addedIds = new Map<string, number>();

@@ -56,7 +56,7 @@ const SILENCES_MAX = 1_000;
 const LEADERS_MAX = 1_000;
 const LOST_MAX = 1_000;
 
-export class Facts {
+export class ReportData {
   readonly alerts = new ReportedAlerts();
   readonly notifications = new Notifications();
   readonly withheld = new WithheldNotifications();
@@ -142,22 +142,22 @@ export class Facts {
         this.alerts.take(event);
         return;
       case 'notify':
-        this.notifications.decided(event, state);
-        this.withheld.decided(event, state);
+        this.notifications.onDecision(event, state);
+        this.withheld.onDecision(event, state);
         return;
       case 'withhold':
-        this.withheld.decided(event, state);
+        this.withheld.onDecision(event, state);
         return;
       case 'accepted':
-        this.notifications.accepted(event, state);
+        this.notifications.onAccepted(event, state);
         return;
       case 'outcome':
-        this.notifications.answered(event, state);
+        this.notifications.onOutcome(event, state);
         if (event.result === 'delivered' && state !== null)
-          this.onCall.delivered(get(state.notifications, event.notification));
+          this.onCall.onDelivered(get(state.notifications, event.notification));
         return;
       case 'replaced':
-        this.notifications.givenUp(event, state);
+        this.notifications.onGivenUp(event, state);
         return;
       case 'ack':
       case 'unack':
@@ -169,10 +169,10 @@ export class Facts {
         this.onCall.take(event);
         return;
       case 'leader':
-        this.#led(event);
+        this.#onLeader(event);
         return;
       case 'silence':
-        this.#silenced(event);
+        this.#onSilence(event);
         return;
       case 'expired': {
         const silence = this.silences.get(event.id);
@@ -236,7 +236,7 @@ export class Facts {
   /**
    * Adds the node that was leader when the range began; null if the log does not show it. Call this after all events.
    */
-  ledFirst(node: string | null): void {
+  addFirstLeader(node: string | null): void {
     if (node === null) return;
     const [next] = this.leaders;
     const gap = this.leaderless.find(({ to }) => to === next?.from);
@@ -244,7 +244,7 @@ export class Facts {
     this.leaders.unshift({ node, from: this.beganAt, to });
   }
 
-  #led({ at, leaderlessMs, node }: Extract<TimelineEvent, { readonly what: 'leader' }>): void {
+  #onLeader({ at, leaderlessMs, node }: Extract<TimelineEvent, { readonly what: 'leader' }>): void {
     this.withoutLeader.ms += leaderlessMs;
     if (leaderlessMs > 0) this.withoutLeader.times++;
     const last = this.leaders.at(-1);
@@ -257,7 +257,7 @@ export class Facts {
     this.leaders.push({ node, from: at, to: Infinity });
   }
 
-  #silenced(event: Extract<TimelineEvent, { readonly what: 'silence' }>): void {
+  #onSilence(event: Extract<TimelineEvent, { readonly what: 'silence' }>): void {
     const { comment, createdBy, edits, endsAt, id, matchers, startsAt } = event;
     if (event.effectUnknown === true) return;
     const replaced = edits === null || edits === id ? undefined : this.silences.get(edits);

@@ -12,7 +12,7 @@ import type { Recording } from './recording.ts';
  * The result is `open` if the state cannot be verified: there is no later snapshot, it is too far away, or entries
  * before it are missing. `snapshot` is the index of the next snapshot, or null if there is none.
  */
-export interface ProofBehind {
+export interface NextSnapshotProof {
   readonly result: 'same' | 'differs' | 'open';
   readonly snapshot: number | null;
 }
@@ -23,13 +23,13 @@ export interface ProofBehind {
 const ENTRIES_MAX = 200_000;
 
 /** Verifies `state`, which is the state after the entry at `index`. */
-export async function provedBehind(
+export async function proveByNextSnapshot(
   recording: Recording,
   { index, state }: { readonly index: number; readonly state: State },
-): Promise<ProofBehind> {
+): Promise<NextSnapshotProof> {
   const next = recording.manifests.find((manifest) => manifest.index >= index);
   if (next === undefined) return { result: 'open', snapshot: null };
-  const open: ProofBehind = { result: 'open', snapshot: next.index };
+  const open: NextSnapshotProof = { result: 'open', snapshot: next.index };
   if (next.index - index > ENTRIES_MAX) return open;
   const fold = new Fold();
   fold.resumeFrom(index, state);
