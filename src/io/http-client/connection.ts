@@ -1,8 +1,8 @@
 /**
- * A connection for one request: TCP, through a proxy where there is one, and TLS for https.
+ * Opens the connection for an HTTP request: TCP, through a proxy if one is configured, and TLS for `https`.
  *
- * Promise: no byte of the request was sent when this resolves or rejects; after a timeout or an
- * abort no socket remains open.
+ * No byte of the request has been sent when `connect` resolves or rejects. After a timeout or an abort, no socket
+ * remains open.
  */
 
 import type { X509Certificate } from 'node:crypto';
@@ -22,52 +22,56 @@ import { socksConnect } from './socks.ts';
 
 /** How to reach the host of a request. */
 export interface Route {
-  /** For the host and, but for `servername`, for an `https` proxy before it. */
+  /** The TLS settings for the host. They also apply to an `https` proxy, except for `servername`. */
   readonly tls: TlsSettings;
-  /** `headers` are for the proxy alone, by names in lower case. */
+  /** The proxy to use, or null for a direct connection. `headers` go only to the proxy, and have lower-case names. */
   readonly proxy: (ProxyRules & { readonly headers: Headers }) | null;
-  /** For names, TCP, the proxy and TLS together, unless the host was slower than that lately. */
+  /** The time limit for DNS, TCP, the proxy and TLS together. A host that recently exceeded it gets a longer limit. */
   readonly connectMsMax: number;
-  /** Called after each handshake with the host, also if its certificate is then refused. */
+  /** Called after each TLS handshake with the host, even if its certificate is then rejected. */
   readonly onCertificates?: ((server: ServerCertificates) => void) | undefined;
 }
 
-/** What a server has shown in a handshake. */
+/** The certificates that a server presented in a TLS handshake. */
 export interface ServerCertificates {
-  /** Its own certificate is the first. */
+  /** The server's own certificate comes first. */
   readonly sent: readonly X509Certificate[];
-  /** The settings with which they were verified. */
+  /** The TLS settings with which the certificates were verified. */
   readonly settings: TlsSettings;
 }
 
 export interface Connection {
   readonly socket: net.Socket;
   /**
-   * The part of the request line that names the host: empty, or the origin when a proxy needs it.
+   * What precedes the path in the request line: the origin if the request goes to a proxy without a tunnel, otherwise
+   * nothing.
    */
   readonly targetPrefix: string;
-  /** Headers for the proxy, for a host that is reached without a tunnel. */
+  /** Headers to add to the request if it goes to a proxy without a tunnel. */
   readonly proxyHeaders: Headers;
 }
 
 /**
- * Long enough for two lost TCP packets, which are sent again after one and three seconds. A host
- * that does not accept connections must fail sooner than one that responds slowly.
+ * The default time limit for connecting. It allows for two lost TCP packets, which are retransmitted after one and
+ * three seconds. A host that does not accept connections must fail sooner than a host that responds slowly.
  */
 export const CONNECT_MS_MAX = 4_000;
 
 const timeout = new AdaptiveTimeout({ longMs: 30_000, remembersMs: 10 * 60_000 });
 
-/** The time for each address of a host before Node.js gives it up for the next one. */
+/**
+ * How long Node.js tries one IP address of a host before it tries the next. `slow` applies to a host that recently
+ * timed out.
+ */
 const ADDRESS_MS_MAX = { usual: 1_000, slow: 3_000 };
 
-/** The steps of one connection. */
+/** The operations with which a connection is opened. `connectWithTimeout` closes their sockets if it fails. */
 interface Steps {
   tcp(host: string, port: number): Promise<net.Socket>;
   secured(socket: net.Socket, options: tls.ConnectionOptions, route?: Route): Promise<net.Socket>;
 }
 
-/** Connects. Rejects with an error that `problemOf` can name. */
+/** Opens a connection to the host of `url`. Rejects with an error that `problemOf` can describe. */
 export async function connect(
   url: URL,
   route: Route,
@@ -76,7 +80,8 @@ export async function connect(
 ): Promise<Connection> {
   const proxy = proxyFor(url, route.proxy);
   const { servername: _name, ...forProxy } = route.tls;
-  // The first use reads the authorities, which says nothing about the route to the host.
+  // Prepared before the timeout starts: the first call reads the certificate authorities from disk, and that time must
+  // not count against the host.
   const options = {
     host: url.protocol === 'https:' ? await tlsOptionsFor(hostOf(url), route.tls) : null,
     proxy: proxy?.protocol === 'https:' ? await tlsOptionsFor(hostOf(proxy), forProxy) : null,
@@ -90,8 +95,8 @@ export async function connect(
       if (/^socks5h?:$/.test(proxy.protocol)) {
         await socksConnect(socket, hostOf(url), portOf(url), credentialsOf(proxy));
       } else if (options.host === null) {
-        // Plain HTTP is sent to a proxy without a tunnel, as Go does it; many proxies tunnel only to
-        // port 443. A proxy would pass other headers than its own on to the host.
+        // Plain HTTP is sent to a proxy without a tunnel, as in Go, because many proxies tunnel only to port 443. Only
+        // `proxy-*` headers are added, since the proxy would pass any others on to the host.
         const own = Object.entries(headers).filter(([name]) => name.startsWith('proxy-'));
         return { socket, targetPrefix: url.origin, proxyHeaders: Object.fromEntries(own) };
       } else await tunnel(socket, `${url.hostname}:${portOf(url)}`, headers);
@@ -101,7 +106,7 @@ export async function connect(
   });
 }
 
-/** A connection for another protocol than HTTP, with the same look-up and limits. */
+/** Opens a plain TCP connection, such as for SMTP, with the same DNS lookup and timeouts as for HTTP. */
 export function connectTcp(
   { host, port }: { readonly host: string; readonly port: number },
   clock: Clock,
@@ -119,7 +124,8 @@ async function inTime<T>(
 ): Promise<T> {
   const sockets: net.Socket[] = [];
   const keep = <S extends net.Socket>(socket: S): S => {
-    // The socket has other listeners while a caller waits; a later error must not end the process.
+    // Callers add their own error listeners while they wait. This listener keeps a later error from crashing the
+    // process.
     sockets.push(socket.on('error', () => undefined));
     return socket;
   };
@@ -141,7 +147,7 @@ async function inTime<T>(
   } catch (error) {
     for (const socket of sockets) socket.destroy();
     if (!(error instanceof AggregateError)) throw error;
-    // Each address of the host has its own error.
+    // Node.js reports one error for each IP address that it tried.
     const errors = error.errors as readonly NodeJS.ErrnoException[];
     if (errors.some(({ code }) => code === 'ETIMEDOUT')) timeout.noteSlow(endpoint, clock);
     throw errors[0] ?? error;
@@ -156,7 +162,7 @@ function tcpSocket(host: string, port: number, addressMs: number): net.Socket {
     port,
     lookup: lookUp,
     noDelay: true,
-    // A receiver may end its side before it has read everything; its response is still read.
+    // A receiver may close its side before it has read the whole request. Its response must still be read.
     allowHalfOpen: true,
     autoSelectFamilyAttemptTimeout: addressMs,
   });
@@ -168,13 +174,14 @@ function connected(socket: net.Socket): Promise<net.Socket> {
   });
 }
 
-/** Starts TLS on the socket of `options`. `keep` gets the new socket at once, so that the caller can close it. */
+/** Starts TLS on `options.socket`. `keep` is called with the new socket at once, so that the caller can close it. */
 export function handshake(
   keep: (socket: tls.TLSSocket) => void,
   options: tls.ConnectionOptions,
   { onCertificates, tls: settings = {} }: Partial<Route> = {},
 ): Promise<net.Socket> {
-  // With `rejectUnauthorized`, Node.js closes the socket before a refused certificate can be read. It verifies either way.
+  // With `rejectUnauthorized`, Node.js closes the socket before `onCertificates` can read a rejected certificate.
+  // Without the option it still verifies, and the result is checked below.
   const socket = tls.connect(
     onCertificates === undefined ? options : { ...options, rejectUnauthorized: false },
   );
@@ -185,9 +192,9 @@ export function handshake(
     socket.once('secureConnect', () =>
       onCertificates?.({ sent: linkedCertificates(socket.getPeerX509Certificate()), settings }),
     );
-    // This event comes again after a renegotiation.
+    // Not `once`, because the event is emitted again after a renegotiation.
     socket.on('secureConnect', () => {
-      // Despite its declared type, it is the code as text.
+      // `authorizationError` is declared as an Error, but holds the error code as a string.
       const code = String(socket.authorizationError);
       if (socket.authorized || options.rejectUnauthorized === false) resolve(socket);
       else socket.destroy(Object.assign(new Error(code), { code }));
@@ -229,7 +236,7 @@ function proxyAuthorization(proxy: URL): Readonly<Record<string, string>> {
   return pair === null ? {} : { 'proxy-authorization': basicAuthorization(...pair) };
 }
 
-/** The user and password of a URL, decoded; null when it has none. */
+/** Returns the decoded user and password of a URL, or null if it has neither. */
 export function credentialsOf({ username, password }: URL): readonly [string, string] | null {
   if (username === '' && password === '') return null;
   return [decodeURIComponent(username), decodeURIComponent(password)];

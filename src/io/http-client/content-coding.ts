@@ -4,8 +4,8 @@ import { createBrotliDecompress, createUnzip } from 'node:zlib';
 import type { HttpResponse } from './response-reader.ts';
 
 /**
- * A body that is longer than `bytesMax` when decompressed is cut behind that, and is not whole. One
- * that cannot be decompressed stays as it came.
+ * Returns the response with its body decompressed. Decompression stops once the body exceeds `bytesMax`, and `isWhole`
+ * is then false. A body that cannot be decompressed is returned unchanged.
  */
 export async function decompressed(
   response: HttpResponse,

@@ -1,8 +1,8 @@
-/** How an exchange ends early, and its problem as text that contains nothing of the request. */
+/** Errors of the HTTP client, and descriptions of them that reveal nothing of the request, which may hold secrets. */
 
 import type { Cancellation } from '../ports/cancellation.ts';
 
-/** An exchange that this client itself has ended; the message is for users. */
+/** A failure that this client detected itself, such as a timeout. The message can be shown to users. */
 export class HttpClientError extends Error {}
 
 /** Explanations of the error codes of TLS. */
@@ -24,7 +24,10 @@ const MEANINGS: Readonly<Record<string, string>> = {
   ERR_SSL_WRONG_VERSION_NUMBER: 'it does not answer with TLS; is it http?',
 };
 
-/** The system's error code, the message of an {@link HttpClientError}, or the name of the error. */
+/**
+ * Describes an error for users: the message of an {@link HttpClientError}, the system's error code, or else the name of
+ * the error.
+ */
 export function problemOf(error: unknown): string {
   if (!(error instanceof Error)) return 'failed';
   if (error instanceof HttpClientError) return error.message;
@@ -34,7 +37,7 @@ export function problemOf(error: unknown): string {
   return meaning === undefined ? code : `${code}: ${meaning}`;
 }
 
-/** The result of `promise`, unless the signal is aborted first. The loser is not awaited. */
+/** Settles like `promise`, but rejects as soon as `signal` is aborted. The work behind `promise` is not cancelled. */
 export function unlessAborted<T>(promise: Promise<T>, signal: Cancellation): Promise<T> {
   return new Promise((resolve, reject) => {
     const onAbort = (): void => reject(signal.reason);

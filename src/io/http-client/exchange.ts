@@ -1,11 +1,13 @@
 /**
- * One request, over a kept or a new connection, and its certain outcome.
+ * Sends one HTTP request over a pooled or a new connection, and reports whether it was sent and what came back.
  *
- * Promise: never rejects. `not-sent` only when no byte of the request was sent. If a status was
- * read, the outcome is a response, even after errors before or after it. If leadership must be
- * confirmed, this happens once the connection is open, and the first byte is written in the same
- * turn of the event loop that checks the confirmation. A kept connection that was closed before
- * that is replaced.
+ * Guarantees:
+ * - `exchange` never rejects.
+ * - The result is `not-sent` only if no byte of the request was sent.
+ * - Once a status was read, the result is a response, even if an error came before or after it.
+ * - If leadership must be confirmed, that happens after connecting. The first byte is written in the same turn of the
+ *   event loop that checks the confirmation.
+ * - If a pooled connection turns out to be closed before the first byte, another connection is used.
  */
 
 import type { Cancellation } from '../ports/cancellation.ts';
@@ -20,7 +22,7 @@ import { Line, type LineUser } from './line.ts';
 import { ResponseReader, type HttpResponse } from './response-reader.ts';
 
 export interface HttpRequest {
-  /** Its user and password are not sent; a caller that needs them sets the header. */
+  /** The user and password in the URL are not sent. A caller that needs them sets the `authorization` header. */
   readonly url: URL;
   readonly method: string;
   readonly headers: Headers;
@@ -29,42 +31,41 @@ export interface HttpRequest {
 
 export interface ExchangeOptions {
   readonly route: Route;
-  /** The most bytes of the body to read, and to decompress. */
+  /** The maximum size of the response body, both as read and as decompressed. */
   readonly bodyBytesMax: number;
   /**
-   * How long to continue reading once the status is known; Infinity waits until the body or the
-   * signal ends.
+   * How long to keep reading the response once its status is known. With Infinity, reading continues until the body
+   * ends or the signal is aborted.
    */
   readonly restMsMax: number;
-  /**
-   * Confirms, once connected, that the request may be sent; without it the request is always sent.
-   */
+  /** Called after connecting, to confirm that this node still leads. Without it the request is always sent. */
   readonly confirm?: () => Promise<Confirmation>;
 }
 
 export interface ExchangeModules {
   readonly clock: Clock;
-  /** The pool of kept connections; without it each request has a new connection. */
+  /** The pool of idle connections. Without it, each request opens a new connection. */
   readonly connections?: KeptConnections<Line>;
 }
 
 export type Exchanged =
   | { readonly kind: 'response'; readonly response: HttpResponse }
-  /** No byte of the request was sent; `connected`: whether a connection was open. */
+  /** No byte of the request was sent. `connected` is true if a connection had been opened. */
   | { readonly kind: 'not-sent'; readonly connected: boolean; readonly problem: string }
-  /** It was sent, and no status arrived. */
+  /** The request was sent, at least in part, and no status arrived. */
   | { readonly kind: 'no-response'; readonly problem: string }
-  /** It was sent, and the response is not HTTP; `text` is the start of the received bytes. */
+  /** The request was sent, and the response is not HTTP. `text` is the start of the received bytes. */
   | { readonly kind: 'unreadable'; readonly text: string };
 
 /**
- * Bytes that are written at once. Most requests are one such piece. The confirmation is checked
- * again before each further piece, so that a process that was suspended does not complete an old
- * request.
+ * The size of one write to the socket. Most requests fit into one. Leadership is checked again before each further
+ * write, so that a process that was suspended does not complete an outdated request.
  */
 const PIECE_BYTES = 64 * 1024;
 
-/** No receiver that keeps connections open closes them this soon after a response. */
+/**
+ * A connection that was used less than this time ago is assumed to be open: no receiver with keep-alive closes so soon.
+ */
 const RECENT_MS = 50;
 
 const STALE = 'leadership was not confirmed shortly before it was to be sent';
@@ -97,7 +98,9 @@ function notSent(connected: boolean, error: unknown): Exchanged {
   return { kind: 'not-sent', connected, problem: problemOf(error) };
 }
 
-/** The key of a kept connection: another certificate or proxy needs another connection. */
+/**
+ * Returns the key under which a connection is pooled. Other TLS settings or another proxy need a separate connection.
+ */
 function receiverOf({ origin }: URL, route: Route): string {
   let key = routeKeys.get(route);
   if (key === undefined) routeKeys.set(route, (key = JSON.stringify([route.tls, route.proxy])));
@@ -107,8 +110,8 @@ function receiverOf({ origin }: URL, route: Route): string {
 const routeKeys = new WeakMap<Route, string>();
 
 /**
- * Null when the connection was closed before anything was written. Rejects when nothing was written
- * for another reason.
+ * Runs one exchange on `line`, then returns the connection to the pool or closes it. Resolves to null if the connection
+ * was closed before anything was written. Rejects if nothing was written for any other reason.
  */
 async function exchangeOn(
   line: Line,
@@ -143,7 +146,10 @@ async function exchangeOn(
 
 type Pieces = readonly [Uint8Array, ...Uint8Array[]];
 
-/** Only the first piece is a copy, because a body may have a hundred megabytes. */
+/**
+ * Splits the request into writes of {@link PIECE_BYTES}. Only the first piece is copied, because a body may have a
+ * hundred megabytes.
+ */
 function piecesOf(
   { url, method, headers, body }: HttpRequest,
   connection: Connection,
@@ -192,8 +198,8 @@ class Exchange implements LineUser {
   }
 
   /**
-   * Null when the connection was closed before anything was written. Rejects only when nothing was
-   * written.
+   * Sends the request and reads the response. Resolves to null if the connection was closed before anything was
+   * written. Rejects only if nothing was written.
    */
   async run(pieces: Pieces, signal: Cancellation): Promise<Exchanged | null> {
     let onAbort = (): void => undefined;
@@ -217,8 +223,8 @@ class Exchange implements LineUser {
   }
 
   async #begin([bytes, ...rest]: Pieces): Promise<void> {
-    // The other side may have closed a kept connection, and the process has not read it yet: one
-    // turn of the event loop reads it.
+    // The receiver may have closed this pooled connection without this process having noticed yet. Let the event loop
+    // poll the socket first.
     if (this.#clock.monotonicMs() - this.#line.usedAtMs > RECENT_MS)
       await nextTurn().then(nextTurn);
     const confirmation = (await this.#options.confirm?.()) ?? null;
@@ -227,7 +233,7 @@ class Exchange implements LineUser {
       this.#resolve(null);
       return;
     }
-    // No await between this check and the write.
+    // There must be no `await` between this check and the write, or the confirmation could expire in between.
     if (confirmation?.isFresh() === false) throw new HttpClientError(STALE);
     this.#hasBegun = true;
     if (rest.length === 0) {
@@ -250,8 +256,8 @@ class Exchange implements LineUser {
     let leave = confirmation;
     for (const bytes of rest) {
       await written;
-      // Received bytes are read first: they may be the response to the part that was sent, and a
-      // write to a connection that was reset would lose them.
+      // Read incoming bytes before the next write. The receiver may have responded early and reset the connection, and
+      // a failed write would discard that response.
       await nextTurn();
       if (leave?.isFresh() === false) leave = (await this.#options.confirm?.()) ?? null;
       if (this.#isOver) return;
@@ -264,7 +270,7 @@ class Exchange implements LineUser {
     this.#isWritten = true;
   }
 
-  /** Resolves when the system has accepted the data, or will not. */
+  /** Resolves when the operating system has accepted the bytes, or the write has failed. */
   #write(bytes: Uint8Array): Promise<void> {
     return new Promise((resolve) => {
       this.#line.write(bytes, resolve);
@@ -296,7 +302,7 @@ class Exchange implements LineUser {
   }
 }
 
-/** Waits until the bytes received so far are read. */
+/** Waits for the next turn of the event loop, so that bytes that have already arrived are read. */
 function nextTurn(): Promise<void> {
   return new Promise((resolve) => {
     setImmediate(resolve);

@@ -1,10 +1,13 @@
-/** The head of a request as it is written. */
+/** Serializes the request line and the headers of an HTTP request. */
 
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 
 export type Headers = Readonly<Record<string, string | readonly string[]>>;
 
-/** Throws when a name or a value would end its line or begin another. */
+/**
+ * Returns the bytes of the request head. Throws if a header name or value is invalid, for example if it contains a line
+ * break.
+ */
 export function headText(requestLine: string, headers: Headers): Buffer {
   let text = `${requestLine}\r\n`;
   for (const name of Object.keys(headers)) {

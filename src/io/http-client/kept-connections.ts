@@ -1,31 +1,33 @@
 /**
- * Connections that have carried an answer and wait for the next request to the same receiver.
+ * A pool of idle keep-alive connections, by receiver.
  *
- * Promise: at most {@link PER_RECEIVER_MAX} for a receiver and {@link TOTAL_MAX} in all, none for longer than
- * {@link IDLE_MS_MAX}, by the monotonic clock and by the wall clock. Requests to a receiver that
- * closes them earlier use new connections for a while: when a connection closes during a request
- * there is no response, and only the receiver knows whether it handled the request.
+ * The pool holds at most {@link PER_RECEIVER_MAX} connections for one receiver and {@link TOTAL_MAX} in all. A
+ * connection is not reused after {@link IDLE_MS_MAX}, by either the monotonic clock or the wall clock.
+ *
+ * If a receiver closes an idle connection sooner than that, its requests use new connections for a while. Otherwise a
+ * close could coincide with a request, and nobody but the receiver would know whether the request was handled.
  */
 
 import type { Clock } from '../ports/system.ts';
 
 export interface KeptConnection {
-  /** Whether nothing was received since the last response, neither bytes nor an end. */
+  /** True if neither bytes nor a close have arrived since the last response. */
   readonly isQuiet: boolean;
   close(): void;
 }
 
 /**
- * Servers close idle connections after two seconds or more (gunicorn 2, Node.js and Apache 5, nginx 75). In a storm
- * the next request follows within milliseconds, and without one a new connection costs nothing that matters.
+ * How long a connection stays in the pool. Servers close idle connections after two seconds or more (gunicorn 2,
+ * Node.js and Apache 5, nginx 75). In an alert storm the next request follows within milliseconds. At other times the
+ * cost of a new connection does not matter.
  */
 const IDLE_MS_MAX = 1_000;
-/** The default number of concurrent requests to one integration. */
+/** Equal to the default number of concurrent requests to one integration. */
 const PER_RECEIVER_MAX = 256;
 const TOTAL_MAX = 1_024;
-/** How long a receiver that has closed a connection early gets a new one for each request. */
+/** After a receiver has closed a connection early, each request to it opens a new connection for this long. */
 const DISTRUST_MS = 10 * 60_000;
-/** The most receivers to remember that close connections early; the oldest are forgotten first. */
+/** The maximum number of such receivers to remember. The oldest is forgotten first. */
 const DISTRUSTED_MAX = 1_024;
 
 interface Waiting<Connection> {
@@ -33,7 +35,7 @@ interface Waiting<Connection> {
   readonly since: Instant;
 }
 
-/** By both clocks: the monotonic one stops while the machine is suspended. */
+/** A time by both clocks. The wall clock is needed because the monotonic clock stops while the machine is suspended. */
 interface Instant {
   readonly monotonicMs: number;
   readonly now: number;
@@ -41,10 +43,13 @@ interface Instant {
 
 export class KeptConnections<Connection extends KeptConnection> {
   readonly #clock: Clock;
-  /** By receiver, the latest last. */
+  /** The idle connections of each receiver, oldest first. */
   readonly #waiting = new Map<string, Waiting<Connection>[]>();
   #count = 0;
-  /** Until when, in monotonic milliseconds. */
+  /**
+   * The receivers that closed a connection early, each with the monotonic time until which no connection to it is
+   * pooled.
+   */
   readonly #distrusted = new Map<string, number>();
   #cancelSweep: (() => void) | null = null;
   #isClosed = false;
@@ -67,7 +72,7 @@ export class KeptConnections<Connection extends KeptConnection> {
     return !this.#isClosed;
   }
 
-  /** A kept connection to this receiver that is still open; undefined without one. */
+  /** Removes an open connection to this receiver from the pool and returns it. Returns undefined if there is none. */
   take(receiver: string): Connection | undefined {
     const waiting = this.#waiting.get(receiver);
     for (let last = waiting?.pop(); last !== undefined; last = waiting?.pop()) {
@@ -79,9 +84,7 @@ export class KeptConnections<Connection extends KeptConnection> {
     return undefined;
   }
 
-  /**
-   * Keeps a connection whose response was read completely, or closes it when the limit is reached.
-   */
+  /** Adds a connection to the pool after its response was read completely. Closes it instead if it cannot be pooled. */
   keep(receiver: string, connection: Connection): void {
     const waiting = this.#waiting.get(receiver) ?? [];
     const isFull = waiting.length >= PER_RECEIVER_MAX || this.#count >= TOTAL_MAX;
@@ -95,7 +98,10 @@ export class KeptConnections<Connection extends KeptConnection> {
     this.#cancelSweep ??= this.#clock.after(IDLE_MS_MAX, () => this.#sweep());
   }
 
-  /** Notes that the receiver has closed a kept connection, or does not allow kept connections. */
+  /**
+   * Stops pooling connections to this receiver for {@link DISTRUST_MS}, because it closed one early or does not allow
+   * keep-alive.
+   */
   distrust(receiver: string): void {
     this.#distrusted.delete(receiver);
     this.#distrusted.set(receiver, this.#clock.monotonicMs() + DISTRUST_MS);
@@ -106,7 +112,7 @@ export class KeptConnections<Connection extends KeptConnection> {
     }
   }
 
-  /** Closes all, and keeps none from now on. */
+  /** Closes all idle connections, and pools none from now on. */
   close(): void {
     this.#isClosed = true;
     this.#cancelSweep?.();
@@ -123,7 +129,7 @@ export class KeptConnections<Connection extends KeptConnection> {
     return connection.isQuiet;
   }
 
-  /** Closes connections that were idle for too long; they are the first of their receiver. */
+  /** Closes the connections that have been idle for too long. They are at the start of each receiver's list. */
   #sweep(): void {
     this.#cancelSweep = null;
     const now = this.#instant();

@@ -1,8 +1,8 @@
 /**
- * A connection that carries one exchange after the other.
+ * A connection that can carry several HTTP exchanges, one after the other.
  *
- * Promise: bytes that arrive between two exchanges are not treated as a response: the connection is
- * closed, and no longer quiet.
+ * Bytes that arrive between two exchanges are never treated as a response: the connection is closed, and `isQuiet`
+ * becomes false.
  */
 
 import type { Socket } from 'node:net';
@@ -10,10 +10,10 @@ import type { Connection } from './connection.ts';
 import { problemOf } from './errors.ts';
 import type { KeptConnection } from './kept-connections.ts';
 
-/** The exchange that uses the connection now. */
+/** The exchange that currently uses the connection. */
 export interface LineUser {
   received(bytes: Buffer): void;
-  /** The connection has ended; `problem` is a text for users. */
+  /** Called when the connection has ended. `problem` can be shown to users. */
   ended(problem: string): void;
 }
 
@@ -32,12 +32,14 @@ export class Line implements KeptConnection {
     this.#socket = connection.socket;
   }
 
-  /** When the last exchange ended, in monotonic milliseconds; Infinity before that. */
+  /**
+   * The monotonic time in milliseconds at which the last exchange ended. Infinity until the first exchange has ended.
+   */
   get usedAtMs(): number {
     return this.#usedAtMs;
   }
 
-  /** Whether it has carried an exchange before. */
+  /** Whether the connection has carried an exchange before. */
   get isReused(): boolean {
     return this.#isListening;
   }
@@ -46,12 +48,15 @@ export class Line implements KeptConnection {
     return this.#isQuiet && !this.#socket.destroyed;
   }
 
-  /** `onWritten` is called when the system has accepted the data, or will not. */
+  /**
+   * Writes to the socket. `onWritten` is called when the operating system has accepted the bytes, or the write has
+   * failed.
+   */
   write(bytes: Uint8Array, onWritten?: () => void): void {
     this.#socket.write(bytes, onWritten);
   }
 
-  /** From now on `user` gets received bytes; on a new connection also earlier ones. */
+  /** Passes received bytes to `user` from now on. On a new connection this includes bytes that arrived earlier. */
   listen(user: LineUser): void {
     this.#user = user;
     if (this.#isListening) return;
@@ -66,7 +71,7 @@ export class Line implements KeptConnection {
       .on('close', () => this.#ended(CLOSED));
   }
 
-  /** The exchange is over, at `nowMs` of the monotonic clock. */
+  /** Ends the current exchange. `nowMs` is the monotonic time. */
   release(nowMs: number): void {
     this.#usedAtMs = nowMs;
     this.#user = null;

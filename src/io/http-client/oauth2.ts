@@ -1,10 +1,11 @@
 /**
- * The token for requests to a receiver, from the server that `http_config.oauth2` names.
+ * Fetches and caches the OAuth 2 access token for a receiver, from the server that `http_config.oauth2` names.
  *
- * Promise: a token is requested when there is none or it is about to expire, and after the receiver
- * has refused it. This request is not a notification, so a missing answer leaves no unknown
- * outcome. All who need the token share one request, which continues when they stop waiting: the
- * token of a slow server is then there for the next attempt.
+ * A token is requested if none is cached, if it is about to expire, or after the receiver has rejected it. A token
+ * request is not a notification, so an unanswered request does not make the outcome of an attempt `unknown`.
+ *
+ * All callers that need the same token share one request. The request continues even if they stop waiting, so that the
+ * token of a slow server is ready for the next attempt.
  */
 
 import { Canceller } from '../lib/cancellation.ts';
@@ -28,28 +29,31 @@ interface Modules extends ExchangeModules {
   readonly version?: string;
 }
 
-/** As much as Go reads. */
+/** The maximum size of the token server's response, as in Go. */
 const BODY_BYTES_MAX = 1024 * 1024;
 
 const ANSWER_MS_MAX = 10_000;
 const timeout = new AdaptiveTimeout({ longMs: 60_000, remembersMs: 24 * 60 * 60_000 });
 
-/** How long a token without an expiry is kept. */
+/** How long a token is cached if the server gives no `expires_in`. */
 const TOKEN_MS_USUAL = 60 * 60 * 1_000;
 
-/** A token is renewed so long before it expires. */
+/** A token is renewed this long before it expires. */
 const RENEWED_MS_BEFORE = 10_000;
 
-/** By the settings, including the secret: another secret gets another token. */
+/** The cached tokens. The key consists of the settings and the secret, so a changed secret gets a new token. */
 const tokens = new TemporaryValues<string>();
 const requested = new Map<string, { readonly token: Promise<string>; readonly ends: Canceller }>();
 
 export interface LoggedIn extends HttpSettings {
-  /** With OAuth 2: call it after a 401, so that the next request has a new token. */
+  /** Present only with OAuth 2. Call it after a 401, so that the next request fetches a new token. */
   readonly forgetToken?: () => void;
 }
 
-/** All that an `http_config` gives a request, with the token of OAuth 2. Throws {@link UnusableSetting}. */
+/**
+ * Returns the route and headers that an `http_config` specifies, including the OAuth 2 token if one is configured.
+ * Throws {@link UnusableSetting}.
+ */
 export async function logIn(
   config: HttpConfig,
   modules: Modules,
@@ -73,12 +77,12 @@ export async function logIn(
   };
 }
 
-/** For a process that stops: a request that nobody waits for would keep it alive. */
+/** Aborts all token requests at shutdown. Otherwise a request that nobody waits for would keep the process alive. */
 export function endTokenRequests(): void {
   for (const { ends } of requested.values()) ends.abort();
 }
 
-/** The credentials of the client: the key that signs assertions, or the secret. */
+/** Reads the client's credential: the key that signs JWT assertions, or else the client secret. */
 function readOwnSecret(config: OAuth2): Promise<string> {
   const { client_certificate_key: key, client_certificate_key_file: keyFile } = config;
   return config.grant_type === JWT_BEARER
@@ -156,7 +160,10 @@ async function askForToken(
   throw new UnusableSetting(`oauth2: ${url.host} gives no token: ${last.problem}`);
 }
 
-/** The errors of RFC 6749, 5.2. Any other text of the server may quote the secret. */
+/**
+ * The error codes of RFC 6749, 5.2. Only these are shown, because any other string from the server may quote the
+ * secret.
+ */
 const ERROR_CODE =
   /^(?:invalid_(?:request|client|grant|scope)|unauthorized_client|unsupported_grant_type)$/;
 
@@ -168,7 +175,7 @@ function tokenOf({ exchanged, refusal }: Followed): Token | NoToken {
   }
   const { status, body } = exchanged.response;
   const text = new TextDecoder().decode(body).trim();
-  // Some servers answer with a form, and not all of them say so.
+  // Some servers respond with a URL-encoded form in place of JSON, and not all of them set the content type.
   const fields = jsonObject(text) ?? Object.fromEntries(new URLSearchParams(text));
   const { access_token: token, expires_in: seconds, error } = fields;
   if (status < 300 && typeof token === 'string' && token !== '') {
@@ -182,7 +189,10 @@ function tokenOf({ exchanged, refusal }: Followed): Token | NoToken {
 type Form = Readonly<Record<string, string>>;
 type Ask = (form: Form, headers?: Form) => Promise<Token | NoToken>;
 
-/** Servers want the client in the header or in the body; the one that is refused is followed by the other. */
+/**
+ * Requests a token with the client's credentials in the `authorization` header. If the server rejects that, tries again
+ * with the credentials in the body, which some servers require.
+ */
 async function askWithSecret(config: OAuth2, secret: string, ask: Ask): Promise<Token | NoToken> {
   const { client_id: id, endpoint_params: more = {}, scopes = [] } = config;
   const form = {

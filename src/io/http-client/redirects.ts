@@ -1,8 +1,8 @@
 /**
- * A request and the redirects that follow it.
+ * Sends an HTTP request and follows its redirects.
  *
- * Promise: credentials never go to another host: with credentials, a redirect to one is not followed.
- * None is followed from TLS to plain text. A request loses its body only where the caller allows it.
+ * A request with credentials never follows a redirect to another host. No request follows a redirect from `https` to
+ * `http`. A redirect that drops the request's body is followed only if the caller allows it.
  */
 
 import type { Cancellation } from '../ports/cancellation.ts';
@@ -17,13 +17,13 @@ import {
 import type { HttpResponse } from './response-reader.ts';
 
 export interface RedirectRules {
-  /** `follow_redirects`. */
+  /** The setting `follow_redirects`. */
   readonly follows: boolean;
   /** Whether the headers or the body hold a credential. */
   readonly holdsSecret: boolean;
-  /** Those of 301, 302 and 303 after which a request with a body continues as a GET. */
+  /** The statuses, among 301, 302 and 303, after which a request with a body may continue as a GET without the body. */
   readonly asGet?: readonly number[];
-  /** Whether the other ports of the host may get the credentials. */
+  /** Whether credentials may follow a redirect to another port of the same host. */
   readonly trustsPorts?: boolean;
 }
 
@@ -35,13 +35,13 @@ export interface Redirect {
 export interface Followed {
   /** The last exchange. */
   readonly exchanged: Exchanged;
-  /** Those that were answered, whether followed or not. */
+  /** Every redirect that was received, whether or not it was followed. */
   readonly redirects: readonly Redirect[];
-  /** Why the last redirect was not followed, with the host of its target; or null. */
+  /** Why the last redirect was not followed, including the host that it pointed to. Null if all were followed. */
   readonly refusal: string | null;
 }
 
-/** As many as Go follows. */
+/** The maximum number of redirects to follow, as in Go. */
 const REDIRECTS_MAX = 10;
 
 const REDIRECTS = [301, 302, 303, 307, 308];
@@ -49,7 +49,7 @@ const KEEP_THE_METHOD = [307, 308];
 
 const LOSES_THE_BODY = ' as a GET, which would lose the body: use its URL';
 
-/** Never rejects. */
+/** Sends the request `first`, and follows redirects as far as `rules` allow. Never rejects. */
 export async function exchangeFollowing(
   first: HttpRequest,
   rules: RedirectRules,
@@ -85,7 +85,9 @@ function redirectOf(exchanged: Exchanged, base: URL): Redirect | null {
   return target !== null && /^https?:$/.test(target.protocol) ? { response, target } : null;
 }
 
-/** Null when the request would lose its body and may not. */
+/**
+ * Returns the request to send after a redirect, or null if the redirect would drop the body and the rules forbid that.
+ */
 function nextRequest(
   request: HttpRequest,
   { response: { status }, target: url }: Redirect,

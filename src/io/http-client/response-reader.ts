@@ -1,24 +1,28 @@
 /**
- * Reads one HTTP/1 response out of the bytes of a connection that carries nothing else.
+ * Parses one HTTP/1 response from the bytes of a connection.
  *
- * Promise: a response whose status can be read is a response, even if the rest of it is malformed.
- * It accepts what curl or Go's net/http accept: lines that end in LF only, unexpected 1xx
- * responses, a missing reason phrase, folded and malformed fields, contradictory lengths. This is
- * safe here, but would not be safe in a proxy: after such a response nothing more is read from the
- * connection, so that no byte can be mistaken for the next response ({@link
- * ResponseReader.mayContinue}). All buffers are limited.
+ * If the status can be read, the result is a response, even if the rest is malformed. The parser accepts whatever curl
+ * or Go's net/http accepts: lines that end in LF only, unexpected 1xx responses, a missing reason phrase, folded and
+ * malformed headers, and contradictory lengths.
+ *
+ * Such leniency would be unsafe in a proxy. It is safe here because the connection is never reused after such a
+ * response, so no byte can be mistaken for the next response (see {@link ResponseReader.mayContinue}). All buffers are
+ * limited.
  */
 
 /** Maximum size of all response heads together, the 1xx ones included. curl reads 300 KiB, Go 10 MiB. */
 const HEAD_BYTES_MAX = 256 * 1024;
-/** Maximum lines of those heads: short lines take far longer to read than their bytes. curl reads 5,000, servers send some ten. */
+/**
+ * Maximum number of lines in those heads. Many short lines take far longer to parse than their size suggests. curl
+ * allows 5,000, and servers send about ten.
+ */
 const HEAD_LINES_MAX = 1_000;
-/** A line with the size of a chunk and its extensions. */
+/** Maximum length of the line that holds the size of a chunk and its extensions. */
 const CHUNK_LINE_BYTES_MAX = 16 * 1024;
 
-/** Three digits are a status, with or without a reason; `200OK` is read by curl, too. */
+/** Matches a status line with or without a reason phrase. Like curl, it also accepts `200OK`. */
 const STATUS_LINE = /^[ \t]*HTTP\/\d+(?:\.\d+)?[ \t]+([1-9]\d\d)(?!\d)/i;
-/** The start of a status line, or a prefix of it. */
+/** Matches input that may still become a status line: `HTTP/` or any prefix of it. */
 const STATUS_LINE_START = /^[ \t\r]*(?:$|H(?:$|T(?:$|T(?:$|P(?:$|\/)))))/i;
 
 /** A status line in its standard form; after any other form the connection is not used again. */
@@ -32,22 +36,25 @@ const BLANK_LINE = Buffer.from('\r\n');
 
 export interface HttpResponse {
   readonly status: number;
-  /** Values by name in lower case, in the order of the response. */
+  /** The values of each header, in the order received, by lower-case name. */
   readonly headers: ReadonlyMap<string, readonly string[]>;
-  /** The part that was read; it may exceed the limit by the rest of the last chunk. */
+  /** As much of the body as was read. It may exceed `bodyBytesMax` by the rest of the last chunk. */
   readonly body: Buffer;
-  /** Whether the body ended as the head specifies. Also false when it was longer than the limit. */
+  /** True if the body ended where the headers said it would. False if it was cut off or exceeded the limit. */
   readonly isWhole: boolean;
 }
 
 export interface ResponseReaderOptions {
-  /** False for what has none by its method, such as HEAD and CONNECT. */
+  /** False if the request's method has no response body, as with HEAD and CONNECT. */
   readonly hasBody: boolean;
-  /** Reading ends once the body is longer. */
+  /** Reading stops once the body is longer than this. */
   readonly bodyBytesMax: number;
 }
 
-/** The state of the reader; the body modes specify how the end of the body is found. */
+/**
+ * What the reader expects next. In `length`, `chunk` and `close` it reads the body, which ends by its length, by its
+ * chunks or with the connection.
+ */
 type ReaderState =
   | 'status'
   | 'fields'
@@ -81,23 +88,26 @@ export class ResponseReader {
     this.#options = options;
   }
 
-  /** Nothing more has to be read. */
+  /** True if no more bytes need to be read. */
   get isDone(): boolean {
     return this.#place === 'end';
   }
 
-  /** Bytes came, and they are not a response. */
+  /** True if bytes arrived that are not an HTTP response. */
   get isUnreadable(): boolean {
     return this.#isUnreadable;
   }
 
-  /** Whether the connection may carry another request: only if this response is unambiguous. */
+  /**
+   * Whether the connection may carry another request. That requires a complete, well-formed response with no bytes
+   * after it.
+   */
   get mayContinue(): boolean {
     if (!this.#isWhole || !this.#isPlain || this.#pending.length > 0) return false;
     return !this.#list('connection').some((option) => option.toLowerCase() === 'close');
   }
 
-  /** Whether the status of a final response was read, although its line may be incomplete. */
+  /** Whether the status of a final (not 1xx) response has arrived, even if the rest of the status line has not. */
   get hasStatus(): boolean {
     if (this.#place !== 'status') return isFinal(this.#status);
     return isFinal(statusOf(textOf(this.#pending)));
@@ -114,7 +124,7 @@ export class ResponseReader {
     while (!this.isDone && this.#step());
   }
 
-  /** Call it when the connection has ended, or the caller stops waiting. */
+  /** Finishes parsing. Call it when the connection has ended or the caller stops waiting. */
   end(): void {
     this.#isPlain = false;
     if (this.#place === 'status') this.#endInStatus();
@@ -122,7 +132,7 @@ export class ResponseReader {
     this.#place = 'end';
   }
 
-  /** The response as read so far, or null without a status. */
+  /** The response as read so far, or null if no final status has arrived. */
   get response(): HttpResponse | null {
     if (!isFinal(this.#status)) return null;
     const { length } = this.#body;
@@ -137,7 +147,7 @@ export class ResponseReader {
     this.#isUnreadable = !isFinal(this.#status) && !STATUS_LINE_START.test(text);
   }
 
-  /** Parses one element of the pending bytes; false when it needs more bytes. */
+  /** Parses one line or one piece of the body from the pending bytes. Returns false if it needs more bytes. */
   #step(): boolean {
     switch (this.#place) {
       case 'status':
@@ -236,7 +246,7 @@ export class ResponseReader {
 
   #list(name: string): readonly string[] {
     const values = this.#headers.get(name) ?? [];
-    // Values are trimmed when they are read.
+    // The values were already trimmed in `#field`.
     if (!values.some((value) => value.includes(','))) return values;
     return values.flatMap((value) => value.split(',')).map((value) => value.trim());
   }
@@ -264,7 +274,10 @@ export class ResponseReader {
     return true;
   }
 
-  /** Trailers are ignored; the connection may be used again only after the usual blank line. */
+  /**
+   * Finishes a chunked body. Trailers are not parsed, so the connection is reusable only if exactly the final blank
+   * line follows.
+   */
   #endChunks(): void {
     this.#isPlain &&= this.#pending.equals(BLANK_LINE);
     if (this.#isPlain) this.#pending = EMPTY;
@@ -292,12 +305,15 @@ export class ResponseReader {
     this.#place = 'end';
   }
 
-  /** The next line without its end; null when it is incomplete, or too long. */
+  /**
+   * Takes the next line from the pending bytes, without its line break. Returns null if the line is incomplete or too
+   * long.
+   */
   #line(bytesMax: number): string | null {
     const at = this.#pending.indexOf(LF);
     const length = at < 0 ? this.#pending.length : at + 1;
     if (length > bytesMax || this.#headLines > HEAD_LINES_MAX) {
-      // Too long: the result is what was read before it.
+      // A limit is exceeded. Stop here, and keep what was parsed so far as the response.
       this.#isUnreadable = !isFinal(this.#status);
       this.#place = 'end';
       return null;
@@ -315,7 +331,7 @@ export class ResponseReader {
   }
 }
 
-/** 101 ends the exchange in HTTP; the other 1xx are followed by the response itself. */
+/** Whether a status ends the exchange. 101 does, and every other 1xx status is followed by the real response. */
 function isFinal(status: number): boolean {
   return status >= 200 || status === 101;
 }
@@ -324,7 +340,7 @@ function statusOf(text: string): number {
   return Number(STATUS_LINE.exec(text)?.[1] ?? 0);
 }
 
-/** The longest status line. */
+/** Decodes the first 256 bytes, which are enough to recognize a status line. */
 function textOf(bytes: Buffer): string {
   return bytes.toString('latin1', 0, 256);
 }

@@ -1,9 +1,9 @@
 /**
- * The headers, TLS options and proxy of an `http_config`, with the content of the files that it names.
+ * Turns an `http_config` into headers, TLS options and a proxy, and reads the files that it names.
  *
- * Promise: files are read for every attempt, so that a renewed password or certificate is used at
- * once; what was read is listed as secret. The meaning of the keys is that of prometheus/common
- * `HTTPClientConfig`.
+ * The files are read for every attempt, so that a renewed password or certificate is used at once. Credentials are
+ * listed in `secrets`, so that they can be redacted. The keys mean the same as in `HTTPClientConfig` of
+ * prometheus/common.
  */
 
 import type { SecureVersion } from 'node:tls';
@@ -24,13 +24,13 @@ type ProxySettings = Pick<
 /** How to reach a host, for one attempt or poll. */
 export interface HttpSettings {
   readonly route: Route;
-  /** From the configuration; no other host may receive them. */
+  /** The configured headers, including credentials. They must not be sent to any other host. */
   readonly headers: Readonly<Record<string, string | string[]>>;
-  /** Texts that no detail may show. */
+  /** Strings that must be redacted from error details. */
   readonly secrets: readonly string[];
 }
 
-/** The settings of configurations that name no file, which are the same for all attempts. */
+/** Caches the settings of each `http_config` that names no file, since they are the same for every attempt. */
 const fixedSettings = new WeakMap<HttpConfig, HttpSettings>();
 
 /** Reads the files that the configuration names. Throws {@link UnusableSetting}. */
@@ -53,7 +53,7 @@ export async function readHttpSettings(config: HttpConfig): Promise<HttpSettings
   return settings;
 }
 
-/** Each key for a file ends in `_file`, apart from `files` of a header. */
+/** Whether a setting names a file at any depth. Such keys end in `_file`, except for `files` of a header. */
 export function namesFile(setting: unknown): boolean {
   if (typeof setting !== 'object' || setting === null) return false;
   return Object.entries(setting).some(([key, value]) => {
@@ -91,7 +91,7 @@ async function readAuthorization(config: HttpConfig): Promise<string | null> {
   return bearer === '' ? null : `Bearer ${bearer}`;
 }
 
-/** The proxies that settings name. Throws {@link UnusableSetting}. */
+/** Returns the proxy rules of the settings, or null if they use no proxy. Throws {@link UnusableSetting}. */
 export function proxyOf(config: ProxySettings): Route['proxy'] {
   const { proxy_url: url = '', no_proxy: noProxy = '', proxy_connect_header: given = {} } = config;
   const headers = Object.fromEntries(
@@ -101,11 +101,14 @@ export function proxyOf(config: ProxySettings): Route['proxy'] {
     return config.proxy_from_environment === true ? { ...environmentProxies(), headers } : null;
   }
   if (proxyUrlOf(url) === null) throw new UnusableSetting('proxy_url: is not a URL');
-  // As in prometheus/common, loopback is exempt only beside other exemptions.
+  // As in prometheus/common, loopback addresses bypass the proxy only if `no_proxy` is set.
   return { http: url, https: url, noProxy: noProxy === '' ? null : noProxy, headers };
 }
 
-/** TLS options, with the content of the files that they name. Throws {@link UnusableSetting}. */
+/**
+ * Returns the TLS options of a `tls_config`, with the content of the files that it names. Throws {@link
+ * UnusableSetting}.
+ */
 export async function readTls(tls: Partial<TlsConfig> = {}): Promise<TlsSettings> {
   const ca = await readSecret('tls_config.ca', tls.ca, tls.ca_file);
   const cert = await readSecret('tls_config.cert', tls.cert, tls.cert_file);
@@ -126,14 +129,17 @@ export async function readTls(tls: Partial<TlsConfig> = {}): Promise<TlsSettings
   };
 }
 
-/** `TLS12` is `TLSv1.2` in Node.js, and `TLS10` is `TLSv1`. */
+/** Converts a TLS version to an option of Node.js: `TLS12` becomes `TLSv1.2`, and `TLS10` becomes `TLSv1`. */
 function versionOf(option: 'minVersion' | 'maxVersion', version: string | undefined): object {
   const minor = version?.at(-1);
   if (minor === undefined) return {};
   return { [option]: (minor === '0' ? 'TLSv1' : `TLSv1.${minor}`) as SecureVersion };
 }
 
-/** A header's value, each word of it, since a token may be quoted alone, and the pair that Basic encodes. */
+/**
+ * Returns the strings to redact for a header value: the whole value, each word after the scheme (a server may quote the
+ * token alone), and for Basic authentication the decoded `user:password` and the password.
+ */
 function wordsOf(value: string): readonly string[] {
   const words = value.split(' ').slice(1);
   if (!/^basic /i.test(value)) return [value, ...words];

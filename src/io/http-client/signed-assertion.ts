@@ -1,6 +1,6 @@
 /**
- * The signed assertion by which a client of OAuth 2 logs in without a secret: RFC 7523, section 2.1, with the
- * claims and defaults of prometheus/common.
+ * Creates the signed JWT with which an OAuth 2 client authenticates without a client secret (RFC 7523, section 2.1).
+ * The claims and defaults are the same as in prometheus/common.
  */
 
 import { createSign, randomUUID } from 'node:crypto';
@@ -12,7 +12,7 @@ const LASTS_S = 600;
 
 type Claims = Omit<NonNullable<HttpConfig['oauth2']>, 'tls_config'>;
 
-/** `key` is an RSA key in PEM. Throws {@link UnusableSetting} when it is none. */
+/** Returns the JWT. Throws {@link UnusableSetting} unless `key` is an RSA key in PEM. */
 export function signedAssertion(config: Claims, key: string, nowMs: number): string {
   const { client_certificate_key_id: kid = '', signature_algorithm: given = '' } = config;
   const algorithm = given === '' ? 'RS256' : given;
@@ -36,7 +36,7 @@ export function signedAssertion(config: Claims, key: string, nowMs: number): str
     const signer = createSign(`RSA-SHA${algorithm.slice(2)}`).update(signed);
     return `${signed}.${signer.sign(key, 'base64url')}`;
   } catch {
-    // What OpenSSL says may repeat a part of the key.
+    // The error of OpenSSL is dropped, because it may quote a part of the key.
     throw new UnusableSetting('oauth2.client_certificate_key: is no RSA key in PEM');
   }
 }

@@ -1,4 +1,4 @@
-/** A connection through a SOCKS5 proxy (RFC 1928, with the passwords of RFC 1929). */
+/** Connects through a SOCKS5 proxy (RFC 1928), with optional user and password (RFC 1929). */
 
 import type net from 'node:net';
 import { HttpClientError } from './errors.ts';
@@ -8,10 +8,13 @@ const NO_PASSWORD = 0;
 const PASSWORD = 2;
 const CONNECT = 1;
 const BY_NAME = 3;
-/** Bytes of an address in an answer, by its type; a name starts with its length. */
+/**
+ * The length of the address in the proxy's reply, by address type: IPv4 and IPv6. A host name is preceded by its
+ * length.
+ */
 const ADDRESS_BYTES: Readonly<Record<number, number>> = { 1: 4, 4: 16 };
 
-/** Requests a connection to `host`, which the proxy resolves. */
+/** Asks the proxy on `socket` to connect to `host`. The proxy resolves the name. */
 export async function socksConnect(
   socket: net.Socket,
   host: string,
@@ -49,7 +52,7 @@ function counted(text: string): Buffer {
   return Buffer.concat([Buffer.from([bytes.length]), bytes]);
 }
 
-/** Reads exactly this number of bytes and leaves the rest on the socket. */
+/** Returns a function that reads exactly `length` bytes and leaves the rest on the socket. */
 function readerOf(socket: net.Socket): (length: number) => Promise<Buffer> {
   return (length) =>
     new Promise((resolve, reject) => {

@@ -1,9 +1,9 @@
-/** The parts of a URL that no message may show. */
+/** Finds the parts of a URL that must be redacted from messages. */
 
-/** Shorter segments of a path are words such as `services`, not tokens. */
+/** A shorter path segment is taken to be a word, such as `services`, and not a token. */
 const TOKEN_LENGTH_MIN = 8;
 
-/** The parts of a URL that are secret: all but its scheme, host and port. */
+/** Returns the secret parts of a URL: everything except its scheme, host and port. */
 export function secretsOfUrl(url: URL): readonly string[] {
   const { pathname, search, searchParams } = url;
   const segments = pathname.split('/').filter((segment) => segment.length >= TOKEN_LENGTH_MIN);
@@ -12,7 +12,10 @@ export function secretsOfUrl(url: URL): readonly string[] {
   return [...parts, ...parts.map(decodedPart), ...secretsOfUser(url)];
 }
 
-/** The user and the password of a URL, as they are sent. */
+/**
+ * Returns the user and password of a URL in each form in which they may be quoted: encoded, decoded, and as
+ * `user:password`.
+ */
 export function secretsOfUser({ username, password }: URL): readonly string[] {
   const [user, secret] = [decodedPart(username), decodedPart(password)];
   return [username, password, user, secret, `${user}:${secret}`];

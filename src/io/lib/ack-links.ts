@@ -1,8 +1,10 @@
 /**
- * The signed links in messages, `EXTERNAL_URL/ack/TOKEN`.
+ * Creates and verifies the signed links in notifications, `EXTERNAL_URL/ack/TOKEN`, with which a person acknowledges
+ * alerts.
  *
- * Promise: a token says what it covers without the row of its notification, and only the holder of the key can make or
- * alter one. It has letters and digits only, so no markup and no link detection breaks it.
+ * A token identifies its notification, group and addressee by itself, so it can be read after the notification's row is
+ * gone. Only the holder of the key can create or alter a token. A token has only letters and digits, so neither markup
+ * nor the link detection of a chat service breaks it.
  */
 
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
@@ -14,14 +16,16 @@ export const ACK_PATH = '/ack';
 
 export const LINK_LIFETIME_MS = 24 * 3_600_000;
 
-/** What a token says. */
+/** The content of a token. */
 export interface AckLink {
   readonly notification: string;
-  /** The log index of the decision. */
+  /** The log index of the decision to notify. */
   readonly index: number;
-  /** Rounded up to a second. */
+  /** The time of that decision in epoch milliseconds, rounded up to a whole second. */
   readonly decidedAt: number;
-  /** {@link nameHash} of the text of the group, and of the receiver or person. */
+  /**
+   * `group` is the {@link nameHash} of the group's text. `addressee` is the hash of the name of the receiver or person.
+   */
   readonly group: string;
   readonly addressee: string;
 }
@@ -37,7 +41,7 @@ export function nameHash(name: string): string {
   return createHash('sha256').update(name).digest('hex').slice(0, DIGITS.hash);
 }
 
-/** Undefined for a message without a link. */
+/** Returns the acknowledgement link of a notification, or undefined if the notification gets none. */
 export function ackUrlOf(
   state: State,
   externalUrl: string,
@@ -58,19 +62,22 @@ export function ackUrlOf(
   return urlOf(externalUrl, signed(key, claims.join('')));
 }
 
-/** What a preview has in the place of the link: reading must not include the right to acknowledge. */
+/** Returns a placeholder link for a preview. A real link would let a user who may only read acknowledge alerts. */
 export function previewAckUrl(externalUrl: string, notification: Notification): string | undefined {
   return hasLink(notification) ? urlOf(externalUrl, 'TOKEN') : undefined;
 }
 
-/** A text without the token of a link, also if that is cut: receivers quote requests in their errors. */
+/**
+ * Replaces the token of `ackUrl` in `text` with `<secret>`, even if the token is truncated. Receivers quote requests in
+ * their errors.
+ */
 export function withoutToken(text: string, ackUrl: string | undefined): string {
   if (ackUrl === undefined) return text;
   const start = ackUrl.slice(-TOKEN_LENGTH, 8 - TOKEN_LENGTH);
   return text.replaceAll(new RegExp(`${start}[0-9A-Za-z]*`, 'g'), '<secret>');
 }
 
-/** Null for a token that was not signed with this key. */
+/** Returns the content of a token, or null if the token was not signed with this key. */
 export function readToken(key: string, token: string): AckLink | null {
   if (!TOKEN.test(token)) return null;
   let number = 0n;

@@ -1,6 +1,6 @@
-/** The address of an alert in the web interface, which is the `generatorURL` of the alerts of checks. */
+/** Builds the URL of an alert in the web interface. Alerts of checks use it as their `generatorURL`. */
 
-/** `externalUrl` is that of the cluster, with its path prefix. */
+/** `externalUrl` is the cluster's external URL, including its path prefix. */
 export function alertLink(externalUrl: string, fingerprint: string): string {
   return `${externalUrl}${externalUrl.endsWith('/') ? '' : '/'}#/alerts/${fingerprint}`;
 }

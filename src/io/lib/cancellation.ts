@@ -1,10 +1,10 @@
 /**
- * Ends an attempt early: the part of `AbortSignal` and `AbortController` that attempts use.
+ * A cheap replacement for `AbortController`, used to cancel an attempt to send a notification.
  *
- * In Node.js 20 each `AbortSignal` has a hidden class of its own, so it takes microseconds to create one, and every
- * function that reads one misses its inline caches. An attempt needs three.
+ * In Node.js 20 each `AbortSignal` has its own hidden class. Creating one takes microseconds, and every function that
+ * reads one misses its inline caches. An attempt would need three.
  *
- * Promise: each listener is called once at most, in the order in which they were added.
+ * Listeners are called in the order in which they were added, each at most once.
  */
 
 import type { Cancellation } from '../ports/cancellation.ts';
@@ -12,19 +12,22 @@ import type { Cancellation } from '../ports/cancellation.ts';
 export class Canceller implements Cancellation {
   aborted = false;
   reason: unknown = undefined;
-  /** One for each step of the attempt that waits. */
+  /** The list is short: one listener for each operation of the attempt that is waiting. */
   #listeners: readonly (() => void)[] = [];
   readonly #parent: Cancellation | undefined;
   readonly #follow = (): void => this.abort(this.#parent?.reason);
 
-  /** It is also aborted with `parent`, until {@link release}. */
+  /** The new canceller is also aborted when `parent` is, until {@link release} is called. */
   constructor(parent?: Cancellation) {
     this.#parent = parent;
     if (parent?.aborted === true) this.#follow();
     else parent?.addEventListener('abort', this.#follow);
   }
 
-  /** Only the first call counts. Without a reason it has that of an `AbortController`. */
+  /**
+   * Notifies the listeners. Only the first call has an effect. The default reason is the same as for an
+   * `AbortController`.
+   */
   abort(reason: unknown = new DOMException('This operation was aborted', 'AbortError')): void {
     if (this.aborted) return;
     this.aborted = true;
@@ -35,7 +38,7 @@ export class Canceller implements Cancellation {
     }
   }
 
-  /** Called when the work has ended, so that a parent with a longer life does not keep it. */
+  /** Detaches from the parent. Call it when the work has ended, or a long-lived parent keeps this object in memory. */
   release(): void {
     this.#parent?.removeEventListener('abort', this.#follow);
   }

@@ -1,8 +1,8 @@
 /**
- * The templates that the channels of Hosted Graphite's API store in their receivers.
+ * The templates that Tocsin stores in a receiver when a channel is created through the Hosted Graphite API.
  *
- * Promise: a user's text is never run as a template. Stored channels are recognised by {@link WEBHOOK_PAYLOAD} and
- * {@link RELEASED_MESSAGE_TEXT}, so these two texts are permanent.
+ * A string from a user is never run as a template. Stored channels are recognised by comparing them with {@link
+ * WEBHOOK_PAYLOAD} and {@link RELEASED_MESSAGE_TEXT}, so those two strings must never change.
  */
 
 function numberOr(annotation: string, otherwise: string): string {
@@ -22,7 +22,10 @@ const WEBHOOK_FIELDS = {
   info: '{{ with .Annotations.info }}{{ toJson . }}{{ else }}null{{ end }}',
 };
 
-/** Marks a webhook that gets one request for each alert. Only a member of release 0.2.0 renders it. */
+/**
+ * A webhook with this payload gets one request for each alert. This build treats the template only as a marker; a
+ * member that runs release 0.2.0 renders it.
+ */
 export const WEBHOOK_PAYLOAD = `{{ with index .Alerts 0 }}{ ${Object.entries(WEBHOOK_FIELDS)
   .map(([key, text]) => `"${key}": ${text}`)
   .join(', ')} }{{ end }}`;
@@ -35,13 +38,19 @@ const ALERT_TEXT =
   '{{ with .Annotations.criteria }}\nCriteria: {{ . }}{{ end }}' +
   '{{ with or .Annotations.info .Annotations.summary .Annotations.description }}\n{{ . }}{{ end }}\n';
 
-/** Names each alert with its own status. The default texts are empty, or list all annotations. */
+/**
+ * The message text of a channel. It names each alert with its status, whereas the integrations' default texts are empty
+ * or list all annotations.
+ */
 export const MESSAGE_TEXT =
   '{{ template "__on_call" . }}' +
   `{{ range .Alerts.Firing }}Alerting: ${ALERT_TEXT}{{ end }}` +
   `{{ range .Alerts.Resolved }}Recovered: ${ALERT_TEXT}{{ end }}`;
 
-/** What release 0.2.0 has stored in place of {@link MESSAGE_TEXT}. It shows neither names nor statuses. */
+/**
+ * The template that release 0.2.0 stored in place of {@link MESSAGE_TEXT}. It shows neither the names nor the statuses
+ * of alerts.
+ */
 export const RELEASED_MESSAGE_TEXT =
   '{{ range .Alerts }}{{ .Annotations.metric }}{{ with .Annotations.value }} is {{ . }}{{ end }}\n' +
   'Criteria: {{ .Annotations.criteria }}{{ with .Annotations.info }}\n{{ . }}{{ end }}\n{{ end }}';

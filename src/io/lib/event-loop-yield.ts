@@ -1,10 +1,10 @@
-/** Long work cut into slices, so that a node that takes a snapshot still answers in time. */
+/** Splits long work into time slices, so that a node still responds in time while it takes a snapshot, for example. */
 
 import { performance } from 'node:perf_hooks';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import type { Steps } from '../../projections/store/steps.ts';
 
-/** The functions that a slice needs; injected so that a test can stop work at any point. */
+/** The clock and the pause between slices. Tests replace them to stop the work at any point. */
 export interface Pace {
   /** Milliseconds from an arbitrary start. Never goes back. */
   monotonicMs(): number;
@@ -22,15 +22,15 @@ export const realPace: Pace = {
   },
 };
 
-/** A process is busy if so much other work has waited for one slice. */
+/** The process counts as busy if other work ran for at least this long during one pause. */
 const BUSY_MS = 1;
 /**
- * From one slice to the next in a busy process. A notification needs some twenty turns of the event loops of the members,
- * and would otherwise wait for a slice in each.
+ * The length of a pause in a busy process. A notification needs about twenty turns of the members' event loops, and
+ * with shorter pauses it would wait for a slice in each turn.
  */
 const BUSY_PAUSE_MS = 15;
 
-/** A tenth of the shortest heartbeat interval, so that heartbeats are not late. */
+/** The length of a slice: a tenth of the shortest Raft heartbeat interval, so that heartbeats are not late. */
 const SLICE_MS_MAX = 5;
 
 export class EventLoopYield {
@@ -38,19 +38,22 @@ export class EventLoopYield {
   readonly #further: (() => Promise<void>) | undefined;
   #began: number;
 
-  /** `further` prolongs each pause. */
+  /** If `further` is given, each pause also waits for it. */
   constructor(pace: Pace, further?: () => Promise<void>) {
     this.#further = further;
     this.#pace = pace;
     this.#began = pace.monotonicMs();
   }
 
-  /** True when the caller has worked long enough; asked often, because awaiting costs more. */
+  /**
+   * True when the current slice is used up. Callers check this often and pause only then, because an `await` costs
+   * more.
+   */
   isOver(): boolean {
     return this.#pace.monotonicMs() - this.#began >= SLICE_MS_MAX;
   }
 
-  /** Runs steps to their end, with a pause after each slice. */
+  /** Runs the generator to its end, with a pause after each slice, and returns its result. */
   async run<Result>(steps: Steps<Result>): Promise<Result> {
     for (;;) {
       const step = steps.next();

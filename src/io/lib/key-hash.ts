@@ -1,4 +1,7 @@
-/** The hash by which the key of a heartbeat is stored and found. The time of a look-up by hash reveals nothing of a key. */
+/**
+ * Hashes the secret key of a heartbeat. Only the hash is stored and looked up, so the duration of a lookup reveals
+ * nothing about a key.
+ */
 
 import { createHash } from 'node:crypto';
 

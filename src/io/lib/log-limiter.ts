@@ -1,14 +1,14 @@
 /**
- * Rate limit for log lines that peers, clients or a lasting fault can cause in large numbers.
+ * Limits the rate of log lines that peers, clients or a lasting fault can cause in large numbers.
  *
- * Promise: each message is written once per interval and key, and its next line states in
- * `leftOut` how many were suppressed. Keys from unauthenticated clients cannot fill the memory.
+ * A message is written at most once per interval for each key. The next line that is written has the number of
+ * suppressed lines in `leftOut`. The number of keys is limited, so unauthenticated clients cannot fill the memory.
  */
 
 import type { Clock, LogFields, Logger } from '../ports/system.ts';
 
 const KEYS_MAX = 256;
-/** Replaces every key above the limit. */
+/** All keys beyond {@link KEYS_MAX} share this key. */
 const OTHERS = '';
 
 interface LogLimiterModules {
@@ -41,7 +41,10 @@ export class LogLimiter {
     return this.#write('error', message, fields, key);
   }
 
-  /** Whether a line would be written. A caller that polls a condition asks first, so that polls are not counted. */
+  /**
+   * Whether a line with this message would be written now. A caller that polls a condition checks this first, so that
+   * its polls are not counted in `leftOut`.
+   */
   isDue(message: string): boolean {
     const atMs = this.#written.get(`${message} `)?.atMs ?? -Infinity;
     return this.#modules.clock.monotonicMs() - atMs >= this.#intervalMs;

@@ -1,21 +1,21 @@
 /**
- * Long work on notifications in parts: a group may have a quarter of a million alerts, and a thousand groups may be
- * notified at once; each alert takes some microseconds to describe.
+ * Runs long work, such as building notifications, in time slices. A group may have 250,000 alerts, a thousand groups
+ * may be notified at once, and each alert takes microseconds to describe.
  *
- * Promise: however many notifications are made at once, all of them together use one part between
- * two polls of the sockets, in turn. Work that fits into what is left of a part does not wait.
+ * All pending work shares one slice per turn of the event loop, round robin, however many notifications are being
+ * built. If nothing else is waiting, work starts at once in the rest of the current slice.
  */
 
 import type { Steps } from '../../projections/store/steps.ts';
 
 const PART_MS = 5;
 
-/** Works until it is done, and then returns true, or until the part ends. */
+/** Works until the monotonic time `endMs`. Returns true if the work is done, and false if it needs another slice. */
 type Work = (endMs: number) => boolean;
 
-/** One for each attempt that is under way at most. */
+/** The work that waits for a slice. Each attempt in progress adds at most one item. */
 const waiting: Work[] = [];
-/** When the part ends that all share now; null until one begins. */
+/** When the current slice ends. Null if no slice has begun in this turn of the event loop. */
 let sharedEndMs: number | null = null;
 
 export function inParts<Result>(steps: Steps<Result>): Promise<Result> {
@@ -57,13 +57,13 @@ function nextPart(): void {
   }
 }
 
-/** How long callers of {@link turnToRender} may begin in one turn of the event loop. */
+/** In one turn of the event loop, callers of {@link turnToRender} are resumed for at most this long. */
 const RENDER_MS = 10;
 let renderEndMs: number | null = null;
 
 /**
- * Waits before work that cannot pause, such as a template. Each caller resumes in a task of its own, so its work is
- * done, and counted, before the next one resumes.
+ * Waits until the caller may start work that cannot yield, such as rendering a template. Each caller resumes in its own
+ * task, so the time that its work takes is counted before the next caller resumes.
  */
 export function turnToRender(): Promise<void> {
   return new Promise((resolve) => {

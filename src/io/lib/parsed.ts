@@ -1,4 +1,4 @@
-/** The result of reading a text: a value, or a problem and how to fix it. */
+/** The result of parsing a string: either a value, or an error message with a hint on how to fix it. */
 export type Parsed<T> =
   | { readonly ok: true; readonly value: T }
   | { readonly ok: false; readonly message: string; readonly hint: string };

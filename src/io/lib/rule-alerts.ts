@@ -1,7 +1,9 @@
 /**
- * The alerts that the samples of one rule give: labels and annotations as Prometheus makes them.
+ * Turns the samples that a Prometheus rule returns into alerts, with the labels and annotations that Prometheus would
+ * give them.
  *
- * Promise: it works in short steps, and every alert fits into the log; what is too long is cut as in a pushed alert.
+ * The work yields often. Every alert fits into the log, because oversized labels and annotations are truncated as in a
+ * pushed alert.
  */
 
 import { RULE_ALERTS_MAX } from '../../commands/evaluation.ts';
@@ -31,16 +33,18 @@ import { readsVmalertData, vmalertData } from '../template/prometheus/vmalert.ts
 import type { GoStruct } from '../template/values.ts';
 import type { RuleAlert } from '../../projections/prometheus/changes.ts';
 
-/** Characters of the labels of one alert, and of its annotations. */
+/** The maximum number of characters in the labels of one alert. The same limit applies to its annotations. */
 const ALERT_TEXT_MAX = 262_144;
-/** Characters of all alerts of one rule: they are held in memory until the evaluation is recorded. */
+/**
+ * The maximum number of characters in all alerts of one rule, which stay in memory until the evaluation is recorded.
+ */
 const RULE_TEXT_MAX = 32 * 1024 * 1024;
 
 type Texts = readonly (readonly [name: string, text: RuleText])[];
 
-/** The alerts of one result, made sample by sample. */
+/** Collects the alerts of one evaluation of a rule, sample by sample. */
 export class RuleAlerts {
-  /** By their fingerprints. */
+  /** The alerts created so far, by fingerprint. */
   readonly alerts = new Map<string, RuleAlert>();
   readonly #rule: AlertingRule;
   readonly #readsVmalertData: boolean;
@@ -50,7 +54,7 @@ export class RuleAlerts {
   #length = 0;
 
   constructor(rule: AlertingRule, externalLabels: Labels) {
-    // Most rules have no sample at most times, so texts are parsed at their first use.
+    // Most rules return no sample most of the time, so each template is parsed on first use.
     const prepared = (texts: Labels): Texts =>
       Array.from(labelPairs(texts), ([name, text]) => {
         let expand: RuleText | undefined;
@@ -64,8 +68,9 @@ export class RuleAlerts {
   }
 
   /**
-   * Makes the alerts of the samples that have none yet. It stops at an error of the rule, or at a query that a template
-   * needs; it is then called again with the answer in `expansion`.
+   * Creates an alert for each sample that has none yet, and returns null when all are done. Returns `error` if the rule
+   * fails. Returns `query` if a template needs the result of a query: the caller then adds the result to `expansion`
+   * and calls again.
    */
   *add(
     samples: readonly Sample[],
@@ -100,7 +105,10 @@ export class RuleAlerts {
     return null;
   }
 
-  /** `key` is the fingerprint of the alert, once its labels are known. */
+  /**
+   * Expands the templates of labels or annotations. `key` is the alert's fingerprint, or undefined while the labels are
+   * being expanded.
+   */
   *#expanded(
     texts: Texts,
     data: GoStruct,

@@ -1,4 +1,4 @@
-/** Secrets, certificates and keys that a setting holds, or whose file it names. */
+/** Reads secrets, certificates and keys, which a setting either holds inline or names by file. */
 
 import { readFile } from 'node:fs/promises';
 import { decodeText } from './text/text.ts';
@@ -6,7 +6,7 @@ import { decodeText } from './text/text.ts';
 /** A setting that cannot be used now; the message names the setting and the problem. */
 export class UnusableSetting extends Error {}
 
-/** A secret of the settings, or the content of the file that they name for it; empty without either. */
+/** Returns the content of `file` if a file is named, otherwise `inline`. Returns the empty string if neither is set. */
 export async function readSecret(
   setting: string,
   inline: string | undefined,
@@ -16,7 +16,7 @@ export async function readSecret(
   return readSecretFile(`${setting}_file`, file);
 }
 
-/** The text of a file without the blanks around it, as Prometheus reads secrets. */
+/** Returns the content of a file without leading and trailing whitespace, as Prometheus reads secrets. */
 export async function readSecretFile(setting: string, file: string): Promise<string> {
   const bytes = await readFile(file).catch((error: NodeJS.ErrnoException) => {
     const code = error.code ?? 'unreadable';
@@ -24,9 +24,9 @@ export async function readSecretFile(setting: string, file: string): Promise<str
   });
   const text = decodeText(bytes);
   if (text.ok) return text.value.trim();
-  // Only the comments around certificates and keys can have other bytes than ASCII.
+  // A PEM file need not be UTF-8: only the comments around its blocks can contain non-ASCII bytes.
   if (bytes.includes('-----BEGIN ')) return bytes.toString('latin1').trim();
-  // The byte itself is a part of the secret.
+  // Do not show the invalid byte, because it is a part of the secret.
   const message = text.message.replace(/byte 0x\w+/, 'it');
   const place = `${file}:${text.line}:${text.column}`;
   throw new UnusableSetting(`${setting}: ${place}: ${message}; ${text.hint}`);

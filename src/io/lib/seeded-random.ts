@@ -1,6 +1,6 @@
 /**
- * The Random port from a seed (mulberry32): the same seed gives the same numbers. For spreading,
- * not for secrets.
+ * Implements the `Random` port with a seeded generator (mulberry32): the same seed gives the same numbers. Never use it
+ * for secrets.
  */
 
 import type { Random } from '../ports/system.ts';

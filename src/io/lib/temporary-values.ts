@@ -1,13 +1,10 @@
 /**
- * A cache of temporary values of a provider, such as tokens: each process keeps them until they
- * expire.
- *
- * Promise: bounded. Above the limit the oldest value is removed, and requested again.
+ * An in-memory cache of values that expire, such as access tokens. When the cache is full, the oldest value is evicted.
  */
 
 import type { Clock } from '../ports/system.ts';
 
-/** Values that one of them keeps, unless it has its own limit. */
+/** The default capacity of a cache. */
 const VALUES_MAX = 100;
 
 export class TemporaryValues<T> {
@@ -18,13 +15,13 @@ export class TemporaryValues<T> {
     this.#valuesMax = valuesMax;
   }
 
-  /** The value, or undefined when there is none or its time is over. */
+  /** Returns the value, or undefined if it is absent or has expired. */
   get(key: string, clock: Pick<Clock, 'now'>): T | undefined {
     const kept = this.#values.get(key);
     return kept !== undefined && kept.until > clock.now() ? kept.value : undefined;
   }
 
-  /** `until` is in milliseconds of the clock that `get` is given. */
+  /** Stores a value that expires at `until`, in milliseconds on the clock that is passed to `get`. */
   keep(key: string, value: T, until: number): void {
     this.#values.delete(key);
     const [oldest] = this.#values.keys();

@@ -1,8 +1,9 @@
 /**
- * Runs long work in turns: heartbeats, votes and all other work of the node run between them.
+ * Runs long work in time slices, called turns, so that Raft heartbeats, votes and the node's other work can run in
+ * between.
  *
- * Promise: a turn ends after {@link TURN_MS} and one step, for all kinds of work together. Work
- * that fits into one turn is done when `start` returns.
+ * All kinds of work share one turn. The turn ends at the first yield after {@link TURN_MS}. Work that fits into one
+ * turn has finished when `start` returns.
  */
 
 import type { Steps } from '../../projections/store/steps.ts';
@@ -10,16 +11,14 @@ import type { Clock } from '../ports/system.ts';
 
 /** How long all work together may block the event loop between two polls of the sockets. */
 const TURN_MS = 20;
-/** The time that each kind of work always gets, however long the others took. */
+/** The time that each piece of work gets in any case, even if other work has used up the turn. */
 const LEAST_MS = 4;
-/**
- * Shorter work is not counted, so that an idle node does not have to wake up to reset the counter.
- */
+/** Work shorter than this does not count towards the turn, so that an idle node needs no timer to end the turn. */
 const COUNTED_MS = 2;
 
 type TurnClock = Pick<Clock, 'after' | 'computedMs' | 'monotonicMs'>;
 
-/** The start of the first work since the event loop last ran other tasks. */
+/** For each clock, when the current turn began. There is no entry between turns. */
 const began = new WeakMap<TurnClock, number>();
 
 function nowOf(clock: TurnClock): number {
@@ -27,9 +26,11 @@ function nowOf(clock: TurnClock): number {
 }
 
 /**
- * Begins to measure the preparation of some work. The result begins the budget of the work itself,
- * and gives a function that says whether it is used up. The budget is one turn, or as long as the
- * preparation took, which therefore takes at most half of the time if it is repeated.
+ * Gives work a time budget that depends on how long its preparation took. Call this before preparing, and call the
+ * returned function when the work itself starts. That call returns a function that says whether the budget is used up.
+ *
+ * The budget is one turn, or the duration of the preparation if that is longer. So even if the preparation is repeated
+ * for each budget, it takes at most half of the time.
  */
 export function budgetAfterPreparing(clock: TurnClock): () => () => boolean {
   const preparingMs = nowOf(clock);
@@ -41,8 +42,8 @@ export function budgetAfterPreparing(clock: TurnClock): () => () => boolean {
 }
 
 /**
- * Does a part of long work, until `isOver` returns true; the rest is for another turn of the event
- * loop.
+ * Calls `work` within the current turn. `work` must return once `isOver()` is true, and leave the rest for a later
+ * turn.
  */
 export function inTurn(clock: TurnClock, work: (isOver: () => boolean) => void): void {
   const startMs = nowOf(clock);
@@ -65,7 +66,10 @@ export class Turns {
   readonly #within: (turn: () => void) => void;
   #work: Steps<void> | null = null;
 
-  /** `within` wraps each turn after the first, for callers that have to prepare for one. */
+  /**
+   * `within` is called with each turn after the first, and must run it. This lets a caller do its own setup around a
+   * turn.
+   */
   constructor(clock: TurnClock, within: (turn: () => void) => void = (turn) => turn()) {
     this.#clock = clock;
     this.#within = within;
@@ -75,13 +79,13 @@ export class Turns {
     return this.#work !== null;
   }
 
-  /** Starts work; earlier unfinished work is not continued. */
+  /** Starts `work`, and abandons any unfinished earlier work. */
   start(work: Steps<void>): void {
     this.#work = work;
     this.#turn(work);
   }
 
-  /** Stops the unfinished work. */
+  /** Abandons the unfinished work. */
   cancel(): void {
     this.#work = null;
   }
@@ -101,7 +105,7 @@ export class Turns {
   }
 }
 
-/** Runs all steps in turns, for a caller that waits for the result. */
+/** Runs a generator to its end in turns, and resolves to its result. */
 export function finishedInTurns<Result>(clock: TurnClock, steps: Steps<Result>): Promise<Result> {
   return new Promise((resolve, reject) => {
     function* work(): Steps<void> {

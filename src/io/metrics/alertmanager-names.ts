@@ -1,9 +1,9 @@
 /**
- * Metrics under the names of Alertmanager, for the alerting rules of its mixin and for existing
- * dashboards (prometheus/alertmanager: doc/alertmanager-mixin).
+ * Exports metrics under Alertmanager's names, for existing dashboards and for the alerting rules of its mixin
+ * (prometheus/alertmanager: doc/alertmanager-mixin).
  *
- * Promise: a rate over several members counts each notification and each attempt once, because
- * only the leader counts them. Metrics of parts that exist only in Alertmanager are left out.
+ * Only the leader counts notifications and attempts, so a sum over all members counts each of them once. Metrics about
+ * components that only Alertmanager has are omitted.
  */
 
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
@@ -24,7 +24,7 @@ const REASONS = [
 ] as const;
 
 export interface AlertmanagerNames {
-  /** A notification to an integration of this type has changed. */
+  /** Records a change in the status of a notification. `integration` is the integration type, such as `webhook`. */
   notified(
     integration: string,
     change: Extract<Transition, { readonly kind: 'notification' }>,
@@ -109,11 +109,12 @@ export function alertmanagerNames(
       { acceptance, outcome: ended, row: { lastResult, status, tries }, wasAccepted },
     ) => {
       if (status === 'trying' && tries === 1) total.inc({ integration });
-      // Alertmanager, too, gives up at the next tick of the group, which notifies again.
+      // A notification that is replaced after an attempt counts as failed. Alertmanager also gives up at the group's
+      // next tick, and then notifies again.
       if (status === 'rejected' || (status === 'replaced' && tries > 0)) {
         failed.inc({ integration, reason: reasonOf(integration, lastResult) });
       }
-      // The request ends when a service accepts the message.
+      // If a service only queues the message, the request is counted at that point, and not again at the final outcome.
       const outcome = wasAccepted === true ? undefined : (acceptance ?? ended);
       if (outcome === undefined) return;
       requests.inc({ integration });
@@ -133,10 +134,12 @@ export function alertmanagerNames(
   };
 }
 
-/** Why a notification has failed, by the result of its last attempt, such as `retry 503: busy`. */
+/**
+ * Derives Alertmanager's `reason` label from the result of a notification's last attempt, such as `retry 503: busy`.
+ */
 function reasonOf(integration: string, lastResult: string): (typeof REASONS)[number] {
   if (lastResult.startsWith('unknown')) return 'contextDeadlineExceeded';
-  // The codes of SMTP have other meanings than those of HTTP.
+  // SMTP status codes do not mean the same as HTTP status codes, so they are ignored.
   const status = integration === 'email' ? 0 : Number(/^\w+ (\d+)/.exec(lastResult)?.[1] ?? 0);
   if (status === 401 || status === 403) return 'authError';
   if (status === 429) return 'rateLimited';
@@ -144,7 +147,7 @@ function reasonOf(integration: string, lastResult: string): (typeof REASONS)[num
   return status >= 400 ? 'clientError' : 'other';
 }
 
-/** The values that each scrape reads from the node and its state. */
+/** Registers the gauges with Alertmanager's names that each scrape reads from the node and its state. */
 export function alertmanagerGauges(
   node: NodeHandle,
   countsNow: () => StateCounts,

@@ -1,7 +1,9 @@
 /**
- * Checks that match nothing or have no value, and monitors and rules that fail: all look healthy, because they raise no alert.
+ * Gauges for problems that raise no alert and would otherwise look healthy: checks that match nothing or have no value,
+ * and monitors and Prometheus rules that fail.
  *
- * Promise: each gauge with a name as its label has a bounded number of series; the gauge beside it counts all.
+ * A gauge with a name as its label has at most {@link NAMES_MAX} series. A second gauge without labels has the full
+ * count.
  */
 
 import { Gauge, type Registry } from 'prom-client';
@@ -13,7 +15,7 @@ import { readGauges } from './read-gauges.ts';
 
 const NAMES_MAX = 100;
 
-/** `read` gives their names, as of the last count. */
+/** Registers the gauges of checks that match no series. `read` returns the names of those checks, as last computed. */
 export function unmatchedGauges(read: () => readonly string[], registers: Registry[]): void {
   const help = 'Checks with a pattern that matches no series.';
   readGauges({ tocsin_checks_unmatched: [help, () => read().length] }, registers);

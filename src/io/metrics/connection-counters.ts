@@ -1,10 +1,13 @@
-/** Metrics of the HTTP port: its connections, event streams, and requests about the past. */
+/** Metrics of the HTTP port: its connections, event streams and history queries. */
 
 import { Counter, Gauge, type Registry } from 'prom-client';
 
 const HISTORY_RESULTS = ['answered', 'refused', 'given up'] as const;
 
-/** `refused`: the request failed, or too many were waiting. `given up`: the client stopped waiting for the answer. */
+/**
+ * The result of a history query. `refused` means that it failed or that too many were waiting. `given up` means that
+ * the client stopped waiting.
+ */
 export type HistoryResult = (typeof HISTORY_RESULTS)[number];
 
 export interface ConnectionReasons {

@@ -1,6 +1,6 @@
 /**
- * Metrics of the deliveries to each integration, read from the state at each scrape: every member shows the
- * same. Use them in Prometheus to alert when notifications do not arrive.
+ * Metrics of the deliveries to each integration, with which Prometheus can alert when notifications do not arrive. Each
+ * scrape reads them from the replicated state, so all members show the same values.
  */
 
 import { Gauge, type Registry } from 'prom-client';
@@ -8,12 +8,12 @@ import { deliveries, type DeliveryView } from '../../projections/notifications/d
 import type { NodeHandle } from '../ports/node.ts';
 
 /**
- * The most integrations with separate values: first those that fail, then those with the most
- * pending notifications.
+ * The maximum number of integrations that get series. Failing integrations come first, then the integrations with the
+ * most pending notifications.
  */
 const INTEGRATIONS_MAX = 1_000;
 
-/** The value of one integration; `now` is log time in epoch milliseconds. */
+/** Computes a gauge's value for one integration. `now` is log time in epoch milliseconds. */
 type Read = (view: DeliveryView, now: number) => number;
 
 const FIGURES: Readonly<Record<string, readonly [help: string, read: Read]>> = {
@@ -31,7 +31,7 @@ const FIGURES: Readonly<Record<string, readonly [help: string, read: Read]>> = {
   ],
 };
 
-/** Registers them; from then on each scrape reads them from `node`. */
+/** Registers the gauges. Each scrape then reads their values from `node`. */
 export function deliveryGauges(node: NodeHandle, registers: Registry[]): void {
   for (const [name, [help, read]] of Object.entries(FIGURES)) {
     new Gauge({

@@ -1,8 +1,7 @@
 /**
- * The delay of the event loop: check it first when a node is slow or loses leadership.
+ * Measures the lag of the event loop. Check this metric first when a node is slow or loses leadership.
  *
- * The node measures it with its ticks, because a separate timer would wake an idle process more
- * often than Raft does.
+ * The lag is the delay of the node's Raft ticks. A separate timer would wake an idle process more often.
  */
 
 import { createHistogram } from 'node:perf_hooks';
@@ -13,7 +12,7 @@ const US_PER_SECOND = 1e6;
 
 /** Returns a function that records the delay of a tick in milliseconds. */
 export function eventLoopLag(registers: Registry[]): (lateMs: number) => void {
-  // The histogram takes microseconds, at least 1.
+  // The histogram holds microseconds, and rejects values below 1.
   const lags = createHistogram();
   new Gauge({
     name: 'tocsin_event_loop_lag_seconds',

@@ -1,15 +1,15 @@
 /**
- * The values of `/metrics` as lines of carbon's plaintext protocol.
+ * Converts the values of `/metrics` to lines of carbon's plaintext protocol.
  *
- * Promise: the same metric always has the same path, and a path contains only characters that
- * Graphite accepts. docs/metrics.md documents the rules, because dashboards depend on them.
+ * A metric always gets the same path, and a path contains only characters that Graphite accepts. Dashboards depend on
+ * these paths, so docs/metrics.md documents how they are formed.
  */
 
 import { compareStrings } from '../../projections/store/compare-strings.ts';
 
 /**
- * One line for each value in `exposition`, the text format of Prometheus, all with the same time.
- * `root` is the prefix of every path.
+ * Returns one line for each sample in `exposition`, which is in the text format of Prometheus. All lines have the time
+ * `atSeconds`, and all paths begin with `root`.
  */
 export function graphiteLines(exposition: string, root: string, atSeconds: number): string {
   let lines = '';
@@ -20,7 +20,7 @@ export function graphiteLines(exposition: string, root: string, atSeconds: numbe
   return lines;
 }
 
-/** Any text as one node of a path: `web-1.example` is `web-1_example`. */
+/** Makes a string usable as one node of a Graphite path: `web-1.example` becomes `web-1_example`. */
 export function pathNode(text: string): string {
   return text.replaceAll(/[^\w-]/g, '_') || '_';
 }
@@ -35,8 +35,8 @@ const LINE = /^([a-z]\w*)(?:\{(.*)\})? (\S+)/i;
 const LABEL = /(\w+)="((?:[^"\\]|\\.)*)"/g;
 
 /**
- * Null for a comment, for a value that is not a number to carbon, and for metrics whose value only
- * carries labels with texts.
+ * Parses one line of the exposition. Returns null for a comment, for a value that is not finite, and for an `_info`
+ * metric, whose information is only in its labels.
  */
 function figureIn(line: string): Figure | null {
   const [, name = '', labels = '', value = ''] = LINE.exec(line) ?? [];

@@ -1,9 +1,9 @@
 /**
- * Pushes the values of `/metrics` to a carbon listener, for users of Graphite.
+ * Pushes the values of `/metrics` to a carbon listener, for users of Graphite. Each push costs the node as much as one
+ * scrape.
  *
- * Promise: each push costs the node one scrape, and memory is bounded also when carbon fails.
- * Undelivered pushes wait, the oldest are dropped above a limit, and a push that may have arrived
- * is sent again: carbon stores the same value twice as one value.
+ * While carbon is unreachable, pushes wait in a bounded queue, from which the oldest are dropped. A push whose arrival
+ * is uncertain is sent again. That is harmless, because carbon keeps one value per path and time.
  */
 
 import net from 'node:net';
@@ -15,13 +15,13 @@ import type { Metrics } from './metrics.ts';
 export interface GraphitePushOptions {
   readonly host: string;
   readonly port: number;
-  /** Nodes of a path with dots between them, as the user wrote it. */
+  /** The start of every path, as the user wrote it, such as `servers.tocsin`. */
   readonly prefix: string;
-  /** Names of the cluster and of this node: the next two nodes of each path. */
+  /** The names of the cluster and of this node follow the prefix in every path. */
   readonly cluster: string;
   readonly node: string;
   readonly intervalMs?: number;
-  /** The most bytes that wait while carbon is unreachable. */
+  /** The capacity of the queue in which pushes wait while carbon is unreachable. */
   readonly waitingBytesMax?: number;
 }
 
@@ -32,7 +32,7 @@ export interface GraphitePushModules {
 }
 
 export interface GraphitePush {
-  /** Stops it, including a running delivery. */
+  /** Stops pushing, and aborts a delivery in progress. */
   close(): void;
 }
 
@@ -42,20 +42,22 @@ export type GraphitePushStarted =
 
 const INTERVAL_MS = 10_000;
 
-/** For how long rows are counted without a pause: after a storm all of them are new. */
+/** How long to count rows of the state before yielding to the event loop. After an alert storm, no count is cached. */
 const COUNTING_MS_MAX = 10;
 
-/** Nearly half an hour of pushes. */
+/** The default capacity of the queue. It holds nearly half an hour of pushes. */
 const WAITING_BYTES_MAX = 1024 * 1024;
 
 /**
- * One delivery sends at least one push and at most this many bytes, and ends before the next one is
- * due.
+ * The limits of one delivery to carbon. It sends at least one push, even if that is larger, and ends before the next
+ * push is due.
  */
 const DELIVERY_BYTES_MAX = 64 * 1024;
 const DELIVERY_MS_MAX = 5_000;
 
-/** Pushes for as long as the process runs. It does not check whether carbon is reachable. */
+/**
+ * Starts pushing at every interval. Fails only if the prefix is invalid; it does not check whether carbon is reachable.
+ */
 export function startGraphitePush(
   options: GraphitePushOptions,
   modules: GraphitePushModules,
@@ -95,7 +97,7 @@ function pushUnder(
     waiting.remove(oldest.length);
   };
 
-  // At multiples of the interval, so that each push has its own slot in carbon's storage.
+  // Pushes happen at multiples of the interval, so that each push fills a different slot in carbon's storage.
   const schedule = (): void => {
     if (ended.signal.aborted) return;
     cancel = clock.after(intervalMs - (clock.now() % intervalMs), () => {
@@ -119,11 +121,11 @@ function pushUnder(
 
 interface Waiting {
   add(lines: string): void;
-  /** The first waiting pushes: at least one, and further ones up to this number of bytes. */
+  /** Returns the oldest queued pushes that fit into `bytesMax`, and at least one. */
   oldest(bytesMax: number): readonly string[];
-  /** Removes this number of the oldest. */
+  /** Removes the `count` oldest pushes. */
   remove(count: number): void;
-  /** How many pushes were dropped since the last call. */
+  /** Returns how many pushes were dropped since the last call. */
   takeDropped(): number;
 }
 
@@ -160,7 +162,7 @@ function createWaiting(bytesMax: number): Waiting {
   };
 }
 
-/** Logs that carbon is unreachable, and that it is reachable again: once each. */
+/** Logs one line when carbon becomes unreachable, and one when it is reachable again. */
 function createOutage(
   address: string,
   { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
@@ -181,16 +183,16 @@ function createOutage(
   };
 }
 
-/** The error of a host with several addresses has a code, but no message. */
+/** Describes a connection error. If a host has several addresses, the error has a code but no message. */
 function problemOf(error: unknown): string {
   const { message, code } = error as NodeJS.ErrnoException;
   return message || (code ?? 'unknown');
 }
 
 /**
- * Sends lines on a new connection. Carbon does not answer, but it closes the connection when it has
- * read everything: this counts as the receipt. On a kept connection, the node would notice only
- * after a quarter of an hour that the machine of carbon is down.
+ * Sends lines on a new connection. Carbon sends no reply, but it closes the connection once it has read everything,
+ * which serves as the acknowledgement. On a long-lived connection, the node would need a quarter of an hour to notice
+ * that carbon's machine is down.
  */
 function deliver(
   lines: string,
@@ -212,7 +214,7 @@ function deliver(
     socket.on('close', () => {
       cancel();
       signal.removeEventListener('abort', end);
-      // After an error this has no effect.
+      // After an error the promise is already rejected, so this has no effect.
       resolve();
     });
     socket.resume();

@@ -1,4 +1,4 @@
-/** The memory of the process and its limits. */
+/** Gauges for the memory use of the process and its limits. */
 
 import type { Registry } from 'prom-client';
 import { readGauges } from './read-gauges.ts';

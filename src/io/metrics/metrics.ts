@@ -1,9 +1,9 @@
 /**
- * The metrics of a node, in the text format of Prometheus. Their names are a contract
- * (docs/metrics.md): dashboards and alerts of users depend on them.
+ * The metrics of a node, in the text format of Prometheus. Their names must not change (docs/metrics.md), because
+ * users' dashboards and alerts depend on them.
  *
- * Promise: every possible label set exists from the first scrape, with 0, so that no increase is
- * missed; nothing is registered globally; values of the state are read at each scrape.
+ * Every possible label set starts at 0 from the first scrape, so that Prometheus misses no increase. Values from the
+ * state are read at each scrape. Nothing is added to the global registry of prom-client.
  */
 
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
@@ -50,9 +50,9 @@ export interface MetricsOptions {
   readonly integrations: readonly string[];
   /** Reasons for which readings are dropped. */
   readonly dropReasons: readonly string[];
-  /** Limits because of which requests are refused. */
+  /** The names of the limits at which HTTP requests are rejected or truncated. */
   readonly limits: readonly string[];
-  /** Why HTTP connections are refused and closed. */
+  /** The possible reasons for refusing and for closing an HTTP connection. */
   readonly connectionReasons: ConnectionReasons;
   readonly memory?: ProcessMemory;
 }
@@ -63,15 +63,18 @@ export interface Metrics extends NodeObserver {
   refused(limit: StateLimitName, count: number): void;
   omitted(limit: OmittingLimit, count: number): void;
   readonly contentType: string;
-  /** Counts the rows of the state, so that `text` can use the counts. */
+  /** Counts the rows of the state. Run it before `text`, which reports these counts. */
   count(): Steps<void>;
-  /** All current values. */
+  /** Returns all current values in the text format of Prometheus. */
   text(): Promise<string>;
-  /** Sets the node whose values the metrics show; before this call these metrics are left out. */
+  /** Registers the metrics that are read from `node` and its state. They are absent until this is called. */
   watch(node: NodeHandle): void;
-  /** Adds the counters of lost readings of an input, by reason; each scrape reads them. */
+  /**
+   * Adds an input, such as the carbon listener, that counts its own dropped readings. Each scrape calls `drops` for the
+   * totals by reason.
+   */
   watchDrops(drops: () => Readonly<Record<string, number>>): void;
-  /** Adds the monitors that run on this node; each scrape reads them. */
+  /** Registers the metrics of the monitors that run on this node. Each scrape calls `read`. */
   watchMonitors(read: () => readonly MonitorReport[]): void;
   readingsDropped(reason: string, count: number): void;
   alertsReceived(count: number, resolvedCount: number): void;
@@ -93,7 +96,7 @@ export interface Metrics extends NodeObserver {
   recovered(at: number): void;
 }
 
-/** karma requires at least 0.22; this is the Alertmanager version whose API we implement. */
+/** The Alertmanager version whose API Tocsin implements. The dashboard karma requires at least 0.22. */
 const ALERTMANAGER_VERSION = '0.28.0';
 
 export function createMetrics(options: MetricsOptions, registry = new Registry()): Metrics {
@@ -342,14 +345,14 @@ function countEntry(
   }
 }
 
-/** `webhook` from `team-web/webhook[0]`. */
+/** Returns the integration type from an integration's key: `webhook` from `team-web/webhook[0]`. */
 function typeOf(integrationKey: string): string {
   return /([^/]*)\[\d+\]$/.exec(integrationKey)?.[1] ?? 'unknown';
 }
 
 /**
- * There are two kinds of losses: those that an input counts itself, and those that are reported
- * here.
+ * Registers the counter of dropped readings. It adds the drops that were `reported` through `readingsDropped` to the
+ * drops that the `watched` inputs count themselves.
  */
 function droppedReadings(
   { dropReasons }: MetricsOptions,

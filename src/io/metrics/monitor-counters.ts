@@ -1,7 +1,6 @@
 /**
- * Counters of the monitors that run on this node, by name.
- *
- * Promise: a monitor that was removed from the configuration is missing from the next scrape.
+ * Counters for each monitor that runs on this node. When a monitor is removed from the configuration, its series are
+ * gone from the next scrape.
  */
 
 import { Counter, type Registry } from 'prom-client';

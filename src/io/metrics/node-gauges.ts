@@ -16,8 +16,8 @@ import { stateCounter } from './state-counts.ts';
 const ROLES: readonly Role[] = ['follower', 'candidate', 'leader', 'learner'];
 
 /**
- * Registers them; from then on each scrape reads them from `node`. `senders` are the types of
- * integrations of this build; `muted` gives the last count of muted alerts.
+ * Registers the gauges. Each scrape then reads their values from `node`. `integrationTypes` lists the types that this
+ * build supports, and `muted` returns the last count of muted alerts.
  */
 export function nodeGauges(
   node: NodeHandle,
@@ -95,8 +95,8 @@ export function nodeGauges(
 }
 
 /**
- * The last reported fitness of each member, so that a scrape of one node shows which members could
- * lead.
+ * Registers gauges for the fitness that each member last reported, so that a scrape of one node shows which members
+ * could lead.
  */
 function fitnessGauges(node: NodeHandle, registers: Registry[]): void {
   const figures: Readonly<

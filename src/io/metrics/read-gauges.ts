@@ -2,7 +2,7 @@
 
 import { Gauge, type Registry } from 'prom-client';
 
-/** By name. */
+/** The help text and the function that reads the value, by metric name. */
 export type ReadGauges = Readonly<Record<string, readonly [help: string, read: () => number]>>;
 
 export function readGauges(gauges: ReadGauges, registers: Registry[]): void {

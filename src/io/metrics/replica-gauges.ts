@@ -1,4 +1,7 @@
-/** The URLs of `prometheus` monitors that fail while another URL gives results. It is the same on every member. */
+/**
+ * A gauge for the URLs of `prometheus` monitors that fail while another URL of the same monitor gives results. All
+ * members show the same values.
+ */
 
 import { Gauge, type Registry } from 'prom-client';
 import { ruleIndexOf } from '../../projections/prometheus/definitions.ts';

@@ -1,8 +1,8 @@
 /**
- * Rows of the state by their status, for the metrics.
+ * Counts the rows of the state by status, for the metrics.
  *
- * Promise: a scrape counts only the rows that changed since the last one, for any size of the state
- * and number of metrics.
+ * Counts are cached for each page of rows, so a scrape recounts only the pages that have changed, however large the
+ * state is.
  */
 
 import { waitingCounts } from '../../projections/sources/registry.ts';
@@ -26,7 +26,10 @@ export interface StateCounts {
   readonly notifications: Readonly<Record<NotificationStatus, number>>;
 }
 
-/** A reader of counts at a time (epoch milliseconds) that remembers its last answer for a second. */
+/**
+ * Returns a function that counts the rows of a state at `now`, in epoch milliseconds. For the same state and second, it
+ * reuses its last result.
+ */
 export function stateCounter(): (state: State, now: number) => StateCounts {
   const answers = new WeakMap<State, { second: number; counts: StateCounts }>();
   return (state, now) => {
@@ -40,7 +43,7 @@ export function stateCounter(): (state: State, now: number) => StateCounts {
   };
 }
 
-/** Counts in steps of some hundred rows; pages that did not change are not counted again. */
+/** Counts alerts, silences and notifications by status. Yields every few hundred rows. */
 export function* countsInSteps(state: State, now: number): Steps<StateCounts> {
   const alerts = { ...(yield* waitingCounts(state)), firing: 0, resolved: 0 };
   yield* countInto(alerts, state.alerts, now, alertsIn);
@@ -58,7 +61,10 @@ export function* countsInSteps(state: State, now: number): Steps<StateCounts> {
   return { alerts, silences, notifications };
 }
 
-/** Firing alerts that the last tick of their group muted; an alert counts in the first of its groups. */
+/**
+ * Counts the firing alerts that were muted at the last tick of their group. An alert in several groups is counted only
+ * in its first.
+ */
 export function* mutedInSteps({ alerts, groups }: State, now: number): Steps<number> {
   let count = 0;
   for (const { keys, rows } of pagesOf(groups)) {
@@ -74,7 +80,7 @@ export function* mutedInSteps({ alerts, groups }: State, now: number): Steps<num
   return count;
 }
 
-/** As of the last decision about each group. */
+/** Counts the groups whose escalation is running and not paused, as of the last decision about each group. */
 export function* escalationsInSteps({ config, groups }: State): Steps<number> {
   if (config?.command.config.escalations === undefined) return 0;
   let count = 0;
@@ -86,14 +92,14 @@ export function* escalationsInSteps({ config, groups }: State): Steps<number> {
   return count;
 }
 
-/** The counts of a page of rows; the page itself never changes. */
+/** The cached counts of one page of rows. A page is immutable, but the status of a row can change with time. */
 interface PageCounts<Status extends string> {
   readonly byStatus: ReadonlyMap<Status, number>;
-  /** The next time at which the status of one of its rows changes by itself. */
+  /** The counts are valid until this time, at which the status of a row changes, for example because a silence ends. */
   readonly until: number;
 }
 
-/** The status of a row, and when that status ends if the row does not change. */
+/** Returns the status of a row at `now`, and the time at which that status ends unless the row is changed. */
 type Look<Row, Status> = (row: Row, now: number) => readonly [status: Status, until: number];
 
 type CountsIn<Row, Status extends string> = (page: RowPage<Row>, now: number) => PageCounts<Status>;
@@ -112,7 +118,7 @@ function* countInto<Row, Status extends string>(
   }
 }
 
-/** Counts pages and remembers them. */
+/** Returns a function that counts the rows of a page by status, and caches the result for each page. */
 function pageCounter<Row, Status extends string>(look: Look<Row, Status>): CountsIn<Row, Status> {
   const known = new WeakMap<object, PageCounts<Status>>();
   return (page, now) => {

@@ -1,6 +1,4 @@
-/**
- * The limits of the state, and counters of requests and readings that were refused because of them.
- */
+/** Metrics for the limits of the state, and for the input that was rejected because of them. */
 
 import { Counter, Gauge, type Registry } from 'prom-client';
 import { DEFINITION_KINDS, DEFINITIONS_MAX, LISTS_OF } from '../../commands/definitions.ts';

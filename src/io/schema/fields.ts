@@ -1,9 +1,9 @@
 /**
- * The building blocks of schemas, in zod: maps with fixed keys, lists, and leaves that
- * read text. Every section is described with them.
+ * The zod building blocks from which every section of the configuration is described: maps with fixed keys, lists, and
+ * scalar values.
  *
- * Promise: an issue has a message for users and, in `params.hint`, how to fix it. The
- * message of an unknown key is the list of known keys, from which the reader picks the nearest.
+ * Every zod issue that they raise has a message for users, and a fix in `params.hint`. The exception is an unknown key:
+ * its message is the list of known keys, from which the configuration reader suggests the most similar.
  */
 
 import { z } from 'zod';
@@ -18,16 +18,16 @@ import { isFields, Scalar, type Fields, type Value } from './tree.ts';
 export type Shape = Readonly<Record<string, z.ZodType>>;
 
 /**
- * How to read the values of a schema back from the JSON in which a configuration command stores
- * them. Zod copies an entry of this registry to what a refinement makes of the schema.
+ * Holds the {@link storedForm} of each schema. Zod also finds the entry for a schema that is derived by a refinement.
  */
 const storedForms = z.registry<{ readonly storedForm: unknown }>();
 
 /**
- * The schema of what `schema` has read from a file, after it was stored as JSON. It checks types
- * alone and ignores keys that it does not have, so that a build reads what earlier and later builds
- * stored, regardless of the rules that those builds had for files. Throws for a schema that ends in
- * a transformation.
+ * Returns the schema that reads the output of `schema` back from the JSON in the log.
+ *
+ * This stored form checks only types and ignores unknown keys. So a build can read what an earlier or later build
+ * stored, whatever rules that build applied to configuration files. Throws if `schema` has no stored form, as when it
+ * ends in a custom transformation.
  */
 export function storedForm<T>(schema: z.ZodType<T>): z.ZodType<T> {
   const known = storedForms.get(schema);
@@ -40,7 +40,7 @@ function withStoredForm<S extends z.ZodType>(schema: S, form: () => z.ZodType): 
   return schema;
 }
 
-/** A map with exactly these keys; a key with no value is the same as an absent one, as in Go. */
+/** A map that allows only the keys of `shape`. As in Go, a key without a value counts as absent. */
 export function fields<S extends Shape>(shape: S) {
   const known = Object.keys(shape).join(' ');
   const object = z.strictObject(shape, { error: () => known });
@@ -59,8 +59,8 @@ export function fields<S extends Shape>(shape: S) {
 }
 
 /**
- * A list. A single value is refused, as in Go. `zero` is what an item without a value means, where
- * Go gives it its zero value; without it, such an item is refused.
+ * A list of `item`. As in Go, a single value in place of the list is rejected. An item without a value becomes `zero`,
+ * where Go would use its zero value. If `zero` is not given, such an item is rejected.
  */
 export function list<T>(item: z.ZodType<T>, zero?: T) {
   const read = checked<unknown[]>((value) =>
@@ -72,13 +72,13 @@ export function list<T>(item: z.ZodType<T>, zero?: T) {
   return withStoredForm(read, () => z.array(storedForm(item)));
 }
 
-/** A list of maps, without the items that have no value: Alertmanager takes them, and they say nothing. */
+/** A list of maps. Items without a value are dropped, because Alertmanager accepts them and they have no effect. */
 export function maps<T>(item: z.ZodType<T>): z.ZodType<T[]> {
   const read = list<T | null>(item, null).transform((all) => all.filter((each) => each !== null));
   return withStoredForm(read, () => z.array(storedForm(item)));
 }
 
-/** A map with free keys, as pairs in the order of the file. `zero` as in {@link list}. */
+/** A map with arbitrary keys, read as pairs in the order of the file. For `zero`, see {@link list}. */
 export function pairs<T>(
   item: z.ZodType<T>,
   zero?: T,
@@ -93,7 +93,7 @@ export function pairs<T>(
   return writtenAs(all, () => ({ type: ['object'], additionalProperties: jsonSchemaOf(each) }));
 }
 
-/** A map with free keys, as an object without a prototype: a key `__proto__` is only a key. */
+/** A map with arbitrary keys, read as an object. The object has no prototype, so `__proto__` is an ordinary key. */
 export function record<T>(item: z.ZodType<T>, zero?: T): z.ZodType<Readonly<Record<string, T>>> {
   const read = pairs(item, zero).transform(asObject);
   return withStoredForm(read, () => z.record(z.string(), storedForm(item)));
@@ -105,7 +105,10 @@ export function asObject<T>(entries: readonly (readonly [string, T])[]): Record<
   return object;
 }
 
-/** Go does not call the unmarshaller of a type for null: it uses the zero value, unchecked. */
+/**
+ * Wraps `item` so that null becomes `zero` without validation. Go does the same: it does not call a type's unmarshaller
+ * for null.
+ */
 function orZero<T>(item: z.ZodType<T>, zero: T | undefined): z.ZodType<T> {
   if (zero === undefined) return item;
   const either = z.unknown().transform((value, context): T => {
@@ -116,7 +119,7 @@ function orZero<T>(item: z.ZodType<T>, zero: T | undefined): z.ZodType<T> {
   return writtenAs(either, () => orNull(jsonSchemaOf(item)));
 }
 
-/** One of two forms: a list, or a single value. */
+/** Reads a list with `many`, and any other value with `single`. */
 export function listOr<L, S>(many: z.ZodType<L>, single: z.ZodType<S>): z.ZodType<L | S> {
   const either = z.unknown().transform((value, context): L | S => {
     const read = inner<L | S>(Array.isArray(value) ? many : single, value, context, []);
@@ -125,7 +128,7 @@ export function listOr<L, S>(many: z.ZodType<L>, single: z.ZodType<S>): z.ZodTyp
   return writtenAs(either, () => ({ anyOf: [single, many].map(jsonSchemaOf) }));
 }
 
-/** One of two forms: a map, or anything else. */
+/** Reads a map with `map`, and any other value with `other`. */
 export function mapOr<M, S>(map: z.ZodType<M>, other: z.ZodType<S>): z.ZodType<M | S> {
   const either = z.unknown().transform((value, context): M | S => {
     const read = inner<M | S>(isFields(value) ? map : other, value, context, []);
@@ -134,7 +137,7 @@ export function mapOr<M, S>(map: z.ZodType<M>, other: z.ZodType<S>): z.ZodType<M
   return writtenAs(either, () => ({ anyOf: [other, map].map(jsonSchemaOf) }));
 }
 
-/** One of two forms: a single value, or a map. */
+/** Reads a scalar with `single`, and any other value with `parts`. */
 export function valueOr<S, P>(single: z.ZodType<S>, parts: z.ZodType<P>): z.ZodType<S | P> {
   const read = z.unknown().transform((value, context): S | P => {
     const form = value instanceof Scalar ? single : parts;
@@ -145,7 +148,7 @@ export function valueOr<S, P>(single: z.ZodType<S>, parts: z.ZodType<P>): z.ZodT
   return withStoredForm(read, () => z.union([storedForm(single), storedForm(parts)]));
 }
 
-/** A key that may be left out. */
+/** Makes a key optional. A key without a value counts as absent. */
 export function maybe<T>(schema: z.ZodType<T>): z.ZodType<T | undefined> {
   const read = z.preprocess((value) => value ?? undefined, schema.optional());
   writtenAs(read, () => orNull(jsonSchemaOf(schema)));
@@ -204,7 +207,7 @@ export function text(lengthMax: number): z.ZodType<string> {
   );
 }
 
-/** Text that is not empty. */
+/** A string that is not empty. */
 export function name(lengthMax: number): z.ZodType<string> {
   return leaf((value) => {
     if (value === '') return bad('is empty');
@@ -220,13 +223,16 @@ const FLAG: JsonSchema = {
   type: ['boolean', 'string'],
   ...matching([TRUE_WORDS, FALSE_WORDS], 'Write true or false.'),
 };
-/** `1_000` and `0b11` are numbers in YAML 1.1 and text in YAML 1.2. */
+/**
+ * Also allows strings such as `1_000` and `0b11`, which are numbers in Go's YAML 1.1 but strings to an editor's YAML
+ * 1.2 parser.
+ */
 const INTEGER: JsonSchema = {
   type: ['integer', 'string'],
   ...matching([/^[-+]?(?:\d\w*_|0b)/], 'Write a whole number.'),
 };
 
-/** `true` and `false` in all spellings of YAML 1.1, without quotes, as Go reads them. */
+/** A boolean. Like Go, it accepts all unquoted spellings of YAML 1.1, such as `yes` and `off`. */
 export const flag: z.ZodType<boolean> = leaf(
   (value, scalar) => {
     if (scalar.plain && TRUE_WORDS.test(value)) return good(true);
@@ -251,7 +257,7 @@ export const number: z.ZodType<number> = leaf(
   { type: ['number'] },
 );
 
-/** A whole number without a sign. */
+/** A whole number from `min` to `max`, without a minus sign. */
 export function whole(min: number, max: number): z.ZodType<number> {
   return leaf(
     (value, scalar) => {
@@ -269,7 +275,7 @@ export function whole(min: number, max: number): z.ZodType<number> {
   );
 }
 
-/** A whole number with or without a sign that has an exact value here. */
+/** A positive or negative whole number within JavaScript's safe integers. */
 export const integer: z.ZodType<number> = leaf(
   (value, scalar) => {
     const isNegative = value.startsWith('-');
@@ -283,7 +289,10 @@ export const integer: z.ZodType<number> = leaf(
   INTEGER,
 );
 
-/** A whole number as Go reads YAML 1.1: `0x10` and `0b11`, octal `010` and `0o10`, `1_000` and `1e3`. */
+/**
+ * Parses a whole number as Go reads YAML 1.1: `0x10`, `0b11`, octal `010` and `0o10`, `1_000` and `1e3`. Returns NaN
+ * for anything else.
+ */
 function goInteger(text: string): number {
   const digits = text.replaceAll('_', '').replace(/^\+/, '');
   if (/^0[0-7]+$/.test(digits)) return parseInt(digits, 8);
@@ -297,10 +306,10 @@ function durationForm(...patterns: readonly RegExp[]): JsonSchema {
   return { anyOf: [{ type: ['string'], ...text }, { const: 0 }] };
 }
 
-/** Milliseconds of a Prometheus duration. */
+/** A Prometheus duration, read as milliseconds. */
 export const duration: z.ZodType<number> = leaf(parseDuration, z.number(), durationForm(DURATION));
 
-/** Milliseconds of a Go duration. */
+/** A Go duration, read as milliseconds. */
 export const goDuration: z.ZodType<number> = leaf(
   parseGoDuration,
   z.number(),
@@ -310,10 +319,10 @@ export const goDuration: z.ZodType<number> = leaf(
 /** An http or https URL. */
 export const url: z.ZodType<string> = leaf(readUrl);
 
-/** Text that is a template, rendered for every notification. */
+/** A template, which is rendered for every notification. */
 export const templated: z.ZodType<string> = text(LIMITS.labelValue);
 
-/** Any value, with each scalar as its text: a tree of templates. Null stays null. */
+/** Any YAML value, with each scalar kept as a string so that it can be rendered as a template. Null stays null. */
 export type TextTree = string | null | readonly TextTree[] | { readonly [key: string]: TextTree };
 
 /** Any value as a {@link TextTree}. */
@@ -322,7 +331,10 @@ export const textTree: z.ZodType<TextTree> = withStoredForm(
   () => z.json() as unknown as z.ZodType,
 );
 
-/** A map whose values are {@link TextTree}s; their types are determined after they are rendered. */
+/**
+ * A map whose values are {@link TextTree}s. Whether a scalar is a string, a number or a boolean is decided after it is
+ * rendered.
+ */
 export const textTrees: z.ZodType<Readonly<Record<string, TextTree>>> = withStoredForm(
   checked(checkMap).transform((value) => treeOf(value) as Readonly<Record<string, TextTree>>),
   () => z.record(z.string(), z.json()) as unknown as z.ZodType,
@@ -335,7 +347,7 @@ function treeOf(value: Value): TextTree {
   return asObject(Object.entries(value as Fields).map(([key, each]) => [key, treeOf(each)]));
 }
 
-/** `host:port`, as Go splits it; the host may be empty, and the port may have a name. */
+/** `host:port`, as Go splits it. The host may be empty, and the port may be a service name. */
 export const hostPort: z.ZodType<string> = leaf((value) => {
   if (value === '') return good(value);
   const [, port] = /^(?:\[[^[\]]*\]|[^[\]:]*):([^[\]:]*)$/.exec(value) ?? [];
@@ -344,7 +356,7 @@ export const hostPort: z.ZodType<string> = leaf((value) => {
   return port === '' ? bad(`"${value}" has no port`, hint) : good(value);
 });
 
-/** An http or https URL, or a template of one, which the sender renders and checks. */
+/** An http or https URL, or a template for one. A template is validated only after the integration has rendered it. */
 export const templatedUrl: z.ZodType<string> = leaf((value) => {
   if (!/\{\{[^]*\}\}/.test(value)) return readUrl(value);
   if (value.length <= LIMITS.seriesName) return good(value);
@@ -359,7 +371,7 @@ function readUrl(value: string): Parsed<string> {
   return bad('is a masked secret', 'put the real URL here: this one was hidden for display');
 }
 
-/** Refuses two of `keys` at once. */
+/** Adds an issue if more than one of `keys` is set. */
 export function exclusive(
   context: z.core.$RefinementCtx,
   given: object,
@@ -384,12 +396,12 @@ export function refuse(
   context.addIssue({ code: 'custom', message, params: { hint }, path: [...path] });
 }
 
-/** An empty text is the same as an absent one, as in Go. */
+/** Whether a key is set. As in Go, an empty string counts as absent. */
 function isUsed(value: unknown): boolean {
   return value !== undefined && value !== '';
 }
 
-/** A schema of one check, whose refusals carry hints. */
+/** Returns a schema that runs `check`, and turns a failure into an issue with its hint. */
 function checked<T>(check: (value: unknown) => Parsed<T>) {
   return z.unknown().transform((value, context): T => passed(check(value), value, context));
 }
@@ -401,7 +413,7 @@ function passed<T>(parsed: Parsed<T>, input: unknown, context: z.core.$Refinemen
   return z.NEVER;
 }
 
-/** Runs `schema` inside another one and passes its issues on. */
+/** Parses `value` with `schema` from within another schema, and adds any issues to `context` under `path`. */
 function inner<T>(
   schema: z.ZodType<T>,
   value: unknown,

@@ -1,5 +1,5 @@
 /**
- * `global`: defaults for all integrations that do not set their own values, with every key of
+ * The schema of the `global` section, which holds defaults for the settings of integrations. It has every key of
  * Alertmanager 0.34.
  */
 
@@ -22,7 +22,7 @@ import { httpConfig, tlsConfig } from './http-config.ts';
 const someText = maybe(text(LIMITS.labelValue));
 const someUrl = maybe(url);
 
-/** The URLs are the public ones of the providers. */
+/** The defaults of `global`. The URLs are the providers' public endpoints. */
 export const GLOBAL_DEFAULTS = {
   smtp_hello: 'localhost',
   smtp_require_tls: true,
@@ -85,7 +85,8 @@ export const globalFields = fields({
   }
   const slackUrl = given.slack_api_url ?? given.slack_api_url_file ?? '';
   const slackToken = given.slack_app_token ?? given.slack_app_token_file ?? '';
-  // Existing files have the URL of the app here, and the tokens at the receivers.
+  // Exception: existing files set `slack_api_url` to the app URL here and put tokens in the receivers, so that URL does
+  // not conflict with a token.
   const isAppUrl = given.slack_api_url === (given.slack_app_url ?? GLOBAL_DEFAULTS.slack_app_url);
   if (slackUrl !== '' && slackToken !== '' && !isAppUrl) {
     const message = 'at most one of slack_app_token & slack_api_url must be configured';
@@ -98,5 +99,5 @@ export const globalFields = fields({
   }
 });
 
-/** By their names in the file. */
+/** The settings of `global` with their defaults, under the key names of the file. */
 export type GlobalSettings = Partial<z.infer<typeof globalFields>> & typeof GLOBAL_DEFAULTS;

@@ -1,8 +1,9 @@
 /**
- * `http_config`: the settings of an HTTP client, as in prometheus/common `HTTPClientConfig`.
+ * The schema of `http_config`, the settings of an HTTP client. It has every key of `HTTPClientConfig` in
+ * prometheus/common.
  *
- * Promise: every key of it is read, keys that exclude one another are refused, and names of files are
- * relative to the folder of the configuration file, as in Prometheus.
+ * Keys that exclude each other are rejected. As in Prometheus, file names are relative to the folder of the
+ * configuration file.
  */
 
 import { posix } from 'node:path';
@@ -85,7 +86,7 @@ const authorization = fields({
   }
 });
 
-/** The grant of OAuth 2 by a signed assertion: RFC 7523, section 2.1. */
+/** The OAuth 2 grant type that uses a signed JWT (RFC 7523, section 2.1). */
 export const JWT_BEARER = 'urn:ietf:params:oauth:grant-type:jwt-bearer';
 
 const SIGNATURE_ALGORITHMS = ['', 'RS256', 'RS384', 'RS512'];
@@ -114,7 +115,7 @@ const oauth2 = fields({
     exclusive(context, oauth, ['client_secret', 'client_secret_file', 'client_secret_ref']);
     return;
   }
-  // The key of a certificate replaces the secret.
+  // With this grant type, the certificate's key is used in place of the client secret.
   exclusive(context, oauth, [
     'client_certificate_key',
     'client_certificate_key_file',
@@ -155,7 +156,10 @@ export const httpConfig = fields({
 
 export type HttpConfig = Partial<z.infer<typeof httpConfig>>;
 
-/** The same settings with every `*_file` joined to `folder`, unless it is absolute. */
+/**
+ * Returns a copy of `settings` in which every relative path, under a `*_file` or `files` key, is resolved against
+ * `folder`.
+ */
 export function withFilesIn(folder: string, settings: unknown): unknown {
   if (Array.isArray(settings)) return settings.map((item) => withFilesIn(folder, item));
   if (typeof settings !== 'object' || settings === null) return settings;
@@ -172,5 +176,8 @@ function inFolder(folder: string, file: unknown): unknown {
   return posix.join(folder, file);
 }
 
-/** `http_config` in the stored settings of a monitor, which the configuration reader has checked. */
+/**
+ * Reads `http_config` from the stored settings of a monitor. It validates nothing, because the configuration reader
+ * already has.
+ */
 export const storedHttpConfig = z.custom<HttpConfig>().default({});

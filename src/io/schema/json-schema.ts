@@ -1,8 +1,9 @@
 /**
- * The JSON Schema of each building block of `fields.ts`, from which `npm run docs` makes the schema
- * for editors.
+ * Attaches a JSON Schema to each building block of `fields.ts`. `npm run docs` assembles the schema for editors from
+ * them.
  *
- * Promise: it accepts what the reader accepts. It checks keys and types alone, so it accepts more.
+ * The JSON Schema accepts everything that the configuration reader accepts. It checks only keys and types, so it also
+ * accepts some invalid files.
  */
 
 import { z } from 'zod';
@@ -14,21 +15,24 @@ export interface JsonSchema {
   readonly items?: JsonSchema;
   readonly anyOf?: readonly JsonSchema[];
   readonly enum?: readonly unknown[];
-  /** The mark of a secret. */
+  /** Marks the value as a secret. */
   readonly writeOnly?: true;
   readonly [keyword: string]: unknown;
 }
 
-/** Zod passes an entry on to what a refinement makes of the schema. */
+/** Holds the JSON Schema of each zod schema. Zod also finds the entry for a schema that is derived by a refinement. */
 const forms = z.registry<{ readonly form: unknown }>();
 
-/** Declares what `schema` takes. `form` runs only when a JSON Schema is made. */
+/**
+ * Declares the JSON Schema of the input of `schema`, and returns `schema`. `form` is called only when the JSON Schema
+ * is needed.
+ */
 export function writtenAs<S extends z.ZodType>(schema: S, form: () => JsonSchema): S {
   forms.add(schema, { form });
   return schema;
 }
 
-/** What `schema` takes, as a YAML 1.2 parser reads it; `{}` for any value. */
+/** Returns the JSON Schema of the input of `schema`, as a YAML 1.2 parser sees that input. `{}` allows any value. */
 export function jsonSchemaOf(schema: z.core.$ZodType): JsonSchema {
   const known = forms.get(schema);
   if (known !== undefined) return (known.form as () => JsonSchema)();
@@ -42,10 +46,10 @@ export function orNull(form: JsonSchema): JsonSchema {
   return form.type === undefined ? form : { ...form, type: [...new Set([...form.type, 'null'])] };
 }
 
-/** The reader takes `5` and `true` as text where it expects text. */
+/** The JSON Schema of a string. The configuration reader also accepts `5` or `true` where it expects a string. */
 export const TEXT: JsonSchema = { type: ['string', 'number', 'boolean'] };
 
-/** Text that matches one of `patterns`; editors show `message` for other text. */
+/** Returns the keywords for a string that must match one of `patterns`. Editors show `message` if it does not. */
 export function matching(patterns: readonly RegExp[], message: string): JsonSchema {
   return { pattern: patterns.map(({ source }) => source).join('|'), patternErrorMessage: message };
 }

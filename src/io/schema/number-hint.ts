@@ -1,13 +1,13 @@
 /**
- * The hint for a text that stands where a number belongs.
+ * Suggests a correction for a string such as `1,500` or `90%` that was written where a number is expected.
  *
- * Promise: a hint names only numbers that the text can mean, and both of them where the text can mean two.
+ * The hint names only numbers that the string can mean. If the string is ambiguous, the hint names both.
  */
 
 const PREFIXES = 'KMGT';
 const EXAMPLE = 'write one number, such as 90 or 0.015';
 
-/** `isWhole`: the key takes no fraction. */
+/** Returns the hint for `written`. Set `isWhole` if the key accepts only whole numbers. */
 export function numberHint(written: string, isWhole = false): string {
   const text = written.replace(/^[\u2212\u2013]/, '-').replace(/^[<>=]+\s*/, '');
   if (/^0x[\da-f]{1,13}$/i.test(text)) return `write ${Number(text)}`;
@@ -34,7 +34,7 @@ export function numberHint(written: string, isWhole = false): string {
   return `${plain} if the series is in "${unit}"; otherwise convert it to the unit of the series`;
 }
 
-/** What digits with separators can mean: `1,500` is 1500 in English and 1.5 in German. */
+/** Returns the numbers that digits with separators can mean: `1,500` is 1500 in English and 1.5 in German. */
 function valuesOf(written: string): readonly number[] {
   const digits = written.replace(/[_'’\s](?=\d{3}(?!\d))/g, '');
   const english = /^[-+]?(?:[1-9]\d{0,2}(?:,\d{3})+|\d*)(?:\.\d+)?$/.test(digits);

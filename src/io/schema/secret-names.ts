@@ -1,9 +1,15 @@
-/** Keys that a user has chosen, such as `api_key` in the details of a message. Only their names can show that they hold a secret. */
+/**
+ * Recognizes secrets under keys that users choose themselves, such as `api_key` in the details of a message. No schema
+ * marks such a key, so only its name can show that it holds a secret.
+ */
 
 export const SECRET_NAME =
   /(^|_|-)(password|passwd|secrets?|tokens?|token_id|credentials|key|api_?key|webhook_url)$/i;
 
-/** The values under such names in the maps of an integration's settings. A template is no secret: it prints parts of alerts. */
+/**
+ * Returns the values under secret-looking keys in the maps of an integration's settings. A template is not treated as a
+ * secret, because it prints parts of alerts.
+ */
 export function secretsInMaps(settings: object): readonly string[] {
   return Object.values(settings).flatMap((value) => secretsIn(value));
 }

@@ -1,9 +1,11 @@
-/** The tree of a parsed YAML file, which schemas read. Scalars remain text. */
+/**
+ * The tree of a parsed YAML file, which is the input of the schemas. Scalars stay strings until a schema converts them.
+ */
 
 /** A leaf of the tree. */
 export class Scalar {
   readonly text: string;
-  /** Written without quotes, so that it may mean a number or a flag. */
+  /** True if the scalar has no quotes. Only then may it be read as a number or a boolean. */
   readonly plain: boolean;
 
   constructor(text: string, plain: boolean) {
@@ -12,14 +14,14 @@ export class Scalar {
   }
 }
 
-/** A map without a prototype, so that a key called `__proto__` is only a key. */
+/** A YAML map. It has no prototype, so `__proto__` is an ordinary key. */
 export interface Fields {
   readonly [key: string]: Value;
 }
 
 export type Value = Scalar | readonly Value[] | Fields | null;
 
-/** A position in the tree of the file: keys and list positions from the top. */
+/** The keys and list indexes that lead from the top of the file to a value. */
 export type Path = readonly (string | number)[];
 
 export function isFields(value: unknown): value is Fields {

@@ -1,10 +1,11 @@
 /**
- * URLs as Go's `url.Parse` and Alertmanager's URL type read them, for every field that takes one.
+ * Validates the URLs in a configuration as Go's `url.Parse` and Alertmanager's URL type do.
  *
- * Promise: URLs that Go refuses are refused, for example a host with `${NAME}` or `{`, which
- * WHATWG's parser accepts as a host name; and so are URLs to which no client can connect (a port
- * above 65535, brackets without an IPv6 address), which Go refuses only when it sends. No message
- * contains the URL, because it is often a secret.
+ * A URL that Go rejects is rejected, such as a host with `${NAME}` or `{`, which the WHATWG parser would accept. So is
+ * a URL to which no client can connect, although Go notices that only when it sends: a port above 65535, or brackets
+ * without an IPv6 address.
+ *
+ * No error message contains the URL, because a URL is often a secret.
  */
 
 import { LIMITS } from '../../commands/limits.ts';
@@ -12,7 +13,7 @@ import { bad, good, type Parsed } from '../lib/parsed.ts';
 
 const EXAMPLE = 'write for example http://host:8080/path';
 
-/** An http or https URL with a host. */
+/** Validates an http or https URL with a host. */
 export function parseHttpUrl(text: string): Parsed<string> {
   const parsed = parseGoUrl(text);
   if (!parsed.ok) return parsed;
@@ -24,7 +25,10 @@ export function parseHttpUrl(text: string): Parsed<string> {
   return good(text);
 }
 
-/** `URL.canParse` of Node 20 errs about letters such as ö once V8 has compiled its caller. */
+/**
+ * Whether Node.js can parse the URL and finds a host. `URL.canParse` is not used, because in Node.js 20 it gives wrong
+ * results for letters such as ö once V8 has optimized its caller.
+ */
 function canConnect(text: string): boolean {
   try {
     return new URL(text).host !== '';
@@ -33,7 +37,7 @@ function canConnect(text: string): boolean {
   }
 }
 
-/** The URL of a proxy, of any scheme; empty for no proxy. */
+/** Validates the URL of a proxy. Any scheme is accepted, and the empty string means no proxy. */
 export function parseProxyUrl(text: string): Parsed<string> {
   const parsed = parseGoUrl(text);
   return parsed.ok ? good(text) : parsed;
@@ -44,7 +48,7 @@ interface GoUrl {
   readonly host: string;
 }
 
-/** The checks of Go's `url.Parse`. */
+/** Applies the checks of Go's `url.Parse`, and returns the scheme and the host. */
 function parseGoUrl(text: string): Parsed<GoUrl> {
   if (text.length > LIMITS.seriesName) return bad(`has over ${LIMITS.seriesName} characters`);
   // eslint-disable-next-line no-control-regex -- these are the characters that are looked for.
@@ -98,7 +102,10 @@ function hostnameProblem(host: string): Parsed<never> | null {
   return bad('has an invalid character in its host', variableHint(host) ?? EXAMPLE);
 }
 
-/** Users may expect variables to be replaced; the error states that they are not. */
+/**
+ * Returns a hint if the string looks like a variable or a template, which a user may expect to be expanded. Otherwise
+ * returns null.
+ */
 function variableHint(text: string): string | null {
   if (!/\$\{|\{\{/.test(text)) return null;
   return 'write the value itself: ${NAME} is expanded only with --config-expand-env, and only in secrets';
@@ -112,7 +119,7 @@ function brokenEscape(): Parsed<never> {
   return bad('has an invalid percent-encoding', 'write %25 for a percent sign itself');
 }
 
-/** The text before the first `mark`, and the text after it. */
+/** Splits a string at the first `mark`. Without a `mark`, the second part is empty. */
 function cut(text: string, mark: string): readonly [string, string] {
   const at = text.indexOf(mark);
   return at < 0 ? [text, ''] : [text.slice(0, at), text.slice(at + 1)];

@@ -1,12 +1,14 @@
 /**
- * A time limit that is short at first, and long for whatever has exceeded it lately. To fail early
- * is good once; the same limit at every attempt would make a slow endpoint unreachable.
+ * A timeout that is short by default, and long for an endpoint that has recently exceeded the short one.
+ *
+ * Failing early is useful the first time. But with the same short timeout at every attempt, a slow endpoint could never
+ * be reached.
  */
 
 import type { Clock } from '../../ports/system.ts';
 import { TemporaryValues } from '../temporary-values.ts';
 
-/** Slow endpoints that are remembered; the oldest gets the short limit again. */
+/** The maximum number of slow endpoints to remember. Beyond it, the oldest gets the short timeout again. */
 const ENDPOINTS_MAX = 1_024;
 
 export class AdaptiveTimeout {
@@ -27,7 +29,7 @@ export class AdaptiveTimeout {
     this.#slow.keep(way, true, clock.now() + this.#remembersMs);
   }
 
-  /** Calls `onLate` at the limit, unless the returned function is called before. */
+  /** Starts the timeout and returns a function that cancels it. `onLate` is called if the timeout expires. */
   start(way: string, shortMs: number, clock: Clock, onLate: (limitMs: number) => void): () => void {
     const limitMs = this.limitMs(way, shortMs, clock);
     let cancel = clock.after(shortMs, () => {

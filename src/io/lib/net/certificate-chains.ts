@@ -1,8 +1,8 @@
 /**
- * Finds the chains from a server's certificate to a trusted authority. Node.js only tells which certificates a server
- * has sent, and not which of them the verification has used.
+ * Finds the chains from a server's certificate to a trusted authority. Node.js reports which certificates a server
+ * sent, but not which of them the verification used.
  *
- * Promise: the work is bounded, whatever a server sends. Nothing here makes a certificate valid that OpenSSL refuses.
+ * The work is bounded, whatever a server sends. Nothing here accepts a certificate that OpenSSL rejects.
  */
 
 import { X509Certificate } from 'node:crypto';
@@ -11,9 +11,9 @@ import type { Steps } from '../../../projections/store/steps.ts';
 /** The trusted certificates by their subject. */
 export type Authorities = ReadonlyMap<string, readonly X509Certificate[]>;
 
-/** Certificates of a server that are looked at. Real servers send up to five. */
+/** The maximum number of a server's certificates to examine. Real servers send up to five. */
 const SENT_MAX = 16;
-/** Signatures that one search checks. */
+/** The maximum number of signatures that one search verifies. */
 const SIGNATURES_MAX = 32;
 const RSA_BITS_MIN = 1_024;
 
@@ -32,12 +32,15 @@ export function* parseAuthorities(pems: readonly string[]): Steps<Authorities> {
   return bySubject;
 }
 
-/** OpenSSL compares names without regard to case and blanks. An empty name is undefined, despite its declared type. */
+/**
+ * Normalizes a name as OpenSSL does, which ignores case and whitespace. Node.js gives undefined for an empty name,
+ * despite the declared type.
+ */
 function comparable(name: string | undefined): string {
   return (name ?? '').toLowerCase().replace(/\s+/g, '');
 }
 
-/** The list that `issuerCertificate` links, beginning with the server's own certificate. */
+/** Follows `issuerCertificate` from the server's own certificate, and returns the certificates in that order. */
 export function linkedCertificates<Link extends { readonly issuerCertificate?: Link | undefined }>(
   leaf: Link | undefined,
 ): readonly Link[] {
@@ -49,8 +52,8 @@ export function linkedCertificates<Link extends { readonly issuerCertificate?: L
 }
 
 /**
- * When the last chain to a trusted authority expires, in epoch milliseconds; null if there is no such chain. A chain
- * expires with the first of its certificates. Chains with a weak key or signature do not count.
+ * Returns when the longest-lasting chain to a trusted authority expires, in epoch milliseconds, or null if there is no
+ * such chain. A chain expires as soon as any of its certificates does. Chains with a weak key or signature are ignored.
  */
 export function trustedUntil(
   sent: readonly X509Certificate[],
@@ -78,7 +81,10 @@ export function trustedUntil(
   return null;
 }
 
-/** The earliest expiry among a server's certificate and the issuers that it has sent, trusted or not. */
+/**
+ * Returns the earliest expiry among a server's certificate and the issuers that the server sent, whether trusted or
+ * not.
+ */
 export function sentChainExpiry(sent: readonly X509Certificate[]): number {
   const longestFirst = sent.toSorted((a, b) => expiryOf(b) - expiryOf(a));
   const chain = new Set(sent.slice(0, 1));
@@ -107,7 +113,7 @@ function hasWeakSignature({ raw }: X509Certificate): boolean {
   return WEAK_ALGORITHM.test(raw.toString('hex', identifier.start, identifier.end));
 }
 
-/** Where the content of the DER element at `offset` is. */
+/** Returns the byte range of the content of the DER element that starts at `offset`. */
 function contentAt(der: Buffer, offset: number): { readonly start: number; readonly end: number } {
   const first = der.readUInt8(offset + 1);
   const lengthBytes = first > 0x80 ? first - 0x80 : 0;

@@ -1,20 +1,22 @@
 /**
- * Looks up host names for outgoing connections, with the system's resolver and so with its hosts file.
+ * Looks up host names for outgoing connections. It uses the system's resolver, so the hosts file applies.
  *
- * Promise: a name has one look-up at a time, however many connections wait for it. The resolver
- * cannot be cancelled, and libuv gives it half of the threads that also write the log, so a look-up
- * for each connection would queue without end behind a dead name server. An answer that was slow is
- * used at once the next time, while the name is looked up again.
+ * All connections that wait for the same name share one lookup. A lookup cannot be cancelled, and libuv lets lookups
+ * occupy half of the threads that also write the log. With one lookup per connection, a dead name server would cause an
+ * endless queue.
+ *
+ * If a lookup was slow, its result is cached. The next connection uses the cached result at once, while the name is
+ * looked up again in the background.
  */
 
 import dns, { type LookupAddress, type LookupOptions } from 'node:dns';
 import type { LookupFunction } from 'node:net';
 import { TemporaryValues } from '../temporary-values.ts';
 
-/** A healthy resolver answers sooner, and nothing of it is kept. */
+/** Only the result of a lookup that took longer than this is cached. A healthy resolver is faster. */
 const SLOW_MS = 500;
 
-/** How long a slow answer is used: longer than the pause between two attempts or polls. */
+/** How long the result of a slow lookup is cached. This exceeds the pause between two attempts or polls. */
 const KEPT_MS = 5 * 60_000;
 
 const NAMES_MAX = 1_024;
@@ -22,7 +24,7 @@ const NAMES_MAX = 1_024;
 type Addresses = readonly LookupAddress[];
 type Resolve = (name: string, options: LookupOptions) => Promise<Addresses>;
 
-/** `now` is in milliseconds. */
+/** Wraps `resolve` with the sharing and caching described above. `now` returns milliseconds. */
 export function sharedLookUp(resolve: Resolve, now: () => number): LookupFunction {
   const running = new Map<string, Promise<Addresses>>();
   const slow = new TemporaryValues<Addresses>(NAMES_MAX);
@@ -57,7 +59,7 @@ export function sharedLookUp(resolve: Resolve, now: () => number): LookupFunctio
   };
 }
 
-/** For the option `lookup` of `net.connect`. */
+/** The function to pass as the `lookup` option of `net.connect`. */
 export const lookUp: LookupFunction = sharedLookUp(
   (name, options) =>
     new Promise((resolve, reject) => {

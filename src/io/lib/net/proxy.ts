@@ -1,24 +1,24 @@
-/** Which proxy a connection takes, by the rules of Go's httpproxy package and of prometheus/common. */
+/** Chooses the proxy for a connection, by the rules of Go's httpproxy package and of prometheus/common. */
 
 import { BlockList, isIP, SocketAddress } from 'node:net';
 import { domainToASCII } from 'node:url';
 
 export interface ProxyRules {
-  /** For `http` URLs: a URL or `HOST:PORT`; empty for none. */
+  /** The proxy for `http` URLs, as a URL or `HOST:PORT`. Empty for no proxy. */
   readonly http: string;
   readonly https: string;
   /**
-   * Hosts that are reached directly, separated by commas, beside `localhost` and loopback addresses.
-   * With null, every host is reached through the proxy.
+   * A comma-separated list of hosts that bypass the proxy. `localhost` and loopback addresses then bypass it too. If
+   * null, no host bypasses the proxy.
    */
   readonly noProxy: string | null;
 }
 
-/** The rules of `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY`, or of the same names in lower case. */
+/** Reads the rules from `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY`, or from the same names in lower case. */
 export function environmentProxies(environment = process.env): ProxyRules {
   const variable = (name: string): string =>
     environment[name] || environment[name.toLowerCase()] || '';
-  // Under CGI the header `Proxy` of a request sets HTTP_PROXY.
+  // Under CGI, a client can set HTTP_PROXY with the request header `Proxy`, so the variable is ignored.
   const isCgi = (environment['REQUEST_METHOD'] ?? '') !== '';
   return {
     http: isCgi ? '' : variable('HTTP_PROXY'),
@@ -27,14 +27,14 @@ export function environmentProxies(environment = process.env): ProxyRules {
   };
 }
 
-/** The proxy for a URL, or null. */
+/** Returns the proxy for a URL, or null for a direct connection. */
 export function proxyFor(url: URL, rules: ProxyRules | null): URL | null {
   if (rules === null) return null;
   const proxy = proxyUrlOf(url.protocol === 'https:' ? rules.https : rules.http);
   return proxy === null || (rules.noProxy !== null && isDirect(url, rules.noProxy)) ? null : proxy;
 }
 
-/** Null for a text that names no host. */
+/** Parses the address of a proxy; the default scheme is `http`. Returns null if the string is empty or invalid. */
 export function proxyUrlOf(text: string): URL | null {
   if (text === '') return null;
   return URL.parse(/^[a-z][a-z\d+.-]*:\/\//i.test(text) ? text : `http://${text}`);
@@ -59,7 +59,10 @@ function isDirect(url: URL, noProxy: string): boolean {
     });
 }
 
-/** `example.org` is that host and those below it; `.example.org` and `*.example.org` only the latter. */
+/**
+ * Whether `host` matches an entry of `no_proxy`. `example.org` matches that host and its subdomains. `.example.org` and
+ * `*.example.org` match only the subdomains.
+ */
 function isInDomain(host: string, entry: string): boolean {
   const name = entry.replace(/^\*?\./, '');
   const domain = /^[ -~]*$/.test(name) ? name : domainToASCII(name);
@@ -77,7 +80,7 @@ function isInNetwork(host: string, entry: string): boolean {
   return network.check(host, family);
 }
 
-/** One spelling for each address; an IPv4 address inside of an IPv6 address is the former. */
+/** Returns the canonical spelling of an IPv6 address. An IPv4-mapped address becomes the plain IPv4 address. */
 function canonical(host: string): string {
   if (isIP(host) !== 6) return host;
   const { address } = new SocketAddress({ address: host, family: 'ipv6' });

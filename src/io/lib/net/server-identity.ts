@@ -1,11 +1,14 @@
-/** Checks of a server's certificate that follow OpenSSL's verification of its chain. */
+/** Further checks of a server's certificate, which run after OpenSSL has verified its chain. */
 
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import tls from 'node:tls';
 import { linkedCertificates, trustedUntil, type Authorities } from './certificate-chains.ts';
 
-/** Whether the certificate is for `host`. Unlike Node.js, Go also accepts a wildcard such as `*.internal`. */
+/**
+ * Returns an error unless the certificate is valid for `host`. Like Go, and unlike Node.js, it accepts a wildcard
+ * directly below a top-level domain, such as `*.internal`.
+ */
 export function nameError(host: string, certificate: tls.PeerCertificate): Error | undefined {
   const error = tls.checkServerIdentity(host, certificate);
   if (error === undefined) return undefined;
@@ -15,12 +18,15 @@ export function nameError(host: string, certificate: tls.PeerCertificate): Error
     return new X509Certificate(certificate.raw).checkIP(address) === undefined ? error : undefined;
   }
   const [, domain] = /^[^.]+\.([^.]+)$/.exec(host.toLowerCase()) ?? [];
-  // Node.js escapes the commas within a name.
+  // Splitting is safe, because Node.js escapes any comma within a name.
   const names = certificate.subjectaltname?.toLowerCase().split(', ') ?? [];
   return domain !== undefined && names.includes(`dns:*.${domain}`) ? undefined : error;
 }
 
-/** Refuses a chain that relies on MD5, SHA-1 or a short key, where OpenSSL's security level allows them. */
+/**
+ * Returns an error if the chain relies on MD5, SHA-1 or a short key. This is needed at a security level at which
+ * OpenSSL allows them.
+ */
 export function weakChainError(
   certificate: tls.PeerCertificate,
   authorities: Authorities,

@@ -1,9 +1,9 @@
 /**
- * The certificate authorities of this machine, found as Go's crypto/x509 finds them. Node.js has a
- * built-in list and ignores that of the system, which is where a company puts its own authority.
- * Also the options with which a handshake succeeds where Go's handshake does.
+ * Finds the certificate authorities of this machine as Go's crypto/x509 does, and builds TLS options with which a
+ * handshake succeeds whenever it would in Go.
  *
- * Promise: the files are read once, and the certificates are parsed once for each client identity.
+ * Node.js alone would use its built-in list and ignore the system's list, which is where a company adds its own
+ * authority. The files are read once, and the certificates are parsed once for each client identity.
  */
 
 import { constants } from 'node:crypto';
@@ -17,7 +17,7 @@ import { decodeText } from '../text/text.ts';
 import { parseAuthorities, type Authorities } from './certificate-chains.ts';
 import { nameError, weakChainError } from './server-identity.ts';
 
-/** The first of them that can be read counts. */
+/** The usual paths of the system's CA bundle. Only the first readable file is used. */
 const BUNDLES = [
   '/etc/ssl/certs/ca-certificates.crt',
   '/etc/pki/tls/certs/ca-bundle.crt',
@@ -27,30 +27,35 @@ const BUNDLES = [
   '/etc/ssl/cert.pem',
 ];
 
-/** Every file in them counts. */
+/** Every file in these folders is read in addition to the bundle. */
 const FOLDERS = ['/etc/ssl/certs', '/etc/pki/tls/certs'];
 
-/** A larger file is no bundle; that of Debian has 220 kB. */
+/** A larger file is skipped, because it cannot be a CA bundle. Debian's bundle has 220 kB. */
 const FILE_BYTES_MAX = 16 * 1024 * 1024;
 
-/** Files that are open at once. */
+/** The maximum number of files that are read concurrently. */
 const READS_MAX = 8;
 
-/** Parsed sets of authorities and client certificates; the oldest is parsed again when needed. */
+/**
+ * The capacity of each cache: parsed authorities, and TLS contexts. The oldest entry is evicted, and parsed again when
+ * needed.
+ */
 const CONTEXTS_MAX = 100;
 
 export interface TrustedRoots {
-  /** In PEM, each once. */
+  /** The certificates in PEM, without duplicates. */
   readonly certificates: readonly string[];
-  /** Names a variable whose file gives no certificate. */
+  /** A message if an environment variable names a file without certificates, otherwise null. */
   readonly problem: string | null;
 }
 
 let known: { readonly key: string; readonly roots: Promise<TrustedRoots> } | undefined;
 
 /**
- * `SSL_CERT_FILE` replaces the system's bundle and `SSL_CERT_DIR` its folders; `NODE_EXTRA_CA_CERTS`
- * adds to them. The list of Node.js stands in where the system has none. Never rejects.
+ * Returns the authorities that this machine trusts. Never rejects.
+ *
+ * `SSL_CERT_FILE` replaces the system's bundle, `SSL_CERT_DIR` replaces its folders, and `NODE_EXTRA_CA_CERTS` adds to
+ * them. If the system has no certificates, the built-in list of Node.js is used.
  */
 export function trustedRoots(): Promise<TrustedRoots> {
   const { SSL_CERT_FILE = '', SSL_CERT_DIR = '', NODE_EXTRA_CA_CERTS = '' } = process.env;
@@ -111,13 +116,18 @@ async function inFolders(folders: readonly string[]): Promise<readonly string[]>
   return found.flat();
 }
 
-/** One by one, because OpenSSL reads a bundle only up to its first damaged certificate. */
+/**
+ * Splits a PEM bundle into its certificates. Given the whole bundle, OpenSSL would stop at the first damaged
+ * certificate.
+ */
 export function certificatesIn(text: string): string[] {
   const blocks = text.match(/-----BEGIN ((?:TRUSTED )?CERTIFICATE)-----[^-]+-----END \1-----/g);
   return (blocks ?? []).map((block) => block.replaceAll('\r', ''));
 }
 
-/** What a `tls_config` says. Without `ca` the authorities of the machine count. */
+/**
+ * The settings of a `tls_config`, with the content of its files. Without `ca`, the machine's authorities are trusted.
+ */
 export interface TlsSettings {
   readonly ca?: string;
   readonly cert?: string;
@@ -128,13 +138,14 @@ export interface TlsSettings {
   readonly maxVersion?: tls.SecureVersion;
 }
 
-/** The options of `tls.connect` for a socket to `host`. Rejects when a key cannot be used. */
+/** Returns the options of `tls.connect` for a connection to `host`. Rejects if the client's key cannot be used. */
 export async function tlsOptionsFor(
   host: string,
   settings: TlsSettings,
 ): Promise<tls.ConnectionOptions> {
   const { servername = host, rejectUnauthorized = true } = settings;
-  // RFC 6066 forbids the last dot in the name that is sent, and servers refuse it.
+  // Removes the brackets of an IPv6 address, and a trailing dot: RFC 6066 forbids that dot in SNI, and servers reject
+  // it.
   const name = servername.replace(/^\[(.*)\]$|\.$/, '$1');
   const checksStrength = rejectUnauthorized && securityLevelOf(settings) === 0;
   const trusted = checksStrength ? await authoritiesOf(settings) : null;
@@ -144,24 +155,26 @@ export async function tlsOptionsFor(
     checkServerIdentity: (_, certificate) =>
       nameError(name, certificate) ??
       (trusted === null ? undefined : weakChainError(certificate, trusted)),
-    // The certificate must have this name; only a name that is no address may be sent.
+    // The certificate must be valid for this name. SNI must not carry an IP address, so `servername` is set only for a
+    // host name.
     host: name,
     ...(isIP(name) === 0 ? { servername: name } : {}),
   };
 }
 
 /**
- * OpenSSL's security level. Level 1 allows RSA keys of 1,024 bits, as Go does; the default depends on the release of
- * Node.js. Only level 0 allows TLS 1.0 and 1.1, whose handshakes are signed with MD5 and SHA-1.
+ * Returns OpenSSL's security level for these settings, because the default varies between releases of Node.js. Level 1
+ * allows RSA keys of 1,024 bits, as Go does. Only level 0 allows TLS 1.0 and 1.1, whose handshakes are signed with MD5
+ * and SHA-1.
  */
 function securityLevelOf({ minVersion, rejectUnauthorized }: TlsSettings): 0 | 1 {
   return minVersion === 'TLSv1' || minVersion === 'TLSv1.1' || rejectUnauthorized === false ? 0 : 1;
 }
 
-/** By the text of `ca`; the authorities of the machine have the empty text. */
+/** Caches parsed authorities by the content of `ca`. The empty string is the key for the machine's authorities. */
 const authorities = new Map<string, Promise<Authorities>>();
 
-/** The certificates that these settings trust. Never rejects. */
+/** Returns the certificates that these settings trust. Never rejects. */
 export async function authoritiesOf({ ca = '' }: TlsSettings): Promise<Authorities> {
   const roots = ca === '' ? (await trustedRoots()).certificates : null;
   const kept = authorities.get(ca);
@@ -174,7 +187,10 @@ export async function authoritiesOf({ ca = '' }: TlsSettings): Promise<Authoriti
 }
 
 const contexts = new Map<string, Promise<tls.SecureContext>>();
-/** The roots take some 25 ms to parse, so each context has its own turn of the event loop. */
+/**
+ * Parsing the machine's authorities takes about 25 ms, so contexts are created one after the other, each in its own
+ * turn of the event loop.
+ */
 let lastParsed: Promise<unknown> = Promise.resolve();
 
 export async function secureContextOf(settings: TlsSettings): Promise<tls.SecureContext> {
@@ -189,7 +205,7 @@ export async function secureContextOf(settings: TlsSettings): Promise<tls.Secure
     return tls.createSecureContext({
       ...identity,
       ca: roots === null ? certificatesIn(ca ?? '') : [...roots],
-      // As in Go, a listed certificate is trusted although it is not self-signed.
+      // As in Go, a certificate in `ca` is trusted even if it is not self-signed.
       allowPartialTrustChain: true,
       // Go has no DHE ciphers. They come last, because old servers use them with keys that OpenSSL refuses.
       ciphers: `${tls.DEFAULT_CIPHERS}:+kDHE:@SECLEVEL=${securityLevelOf(settings)}`,

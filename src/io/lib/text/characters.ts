@@ -14,24 +14,24 @@ const NAMES: readonly (readonly [RegExp, string])[] = [
   [/[\u2010-\u2015\u2212]/, 'typographic dash'],
 ];
 
-/** `no-break space`; undefined for a character that is what it looks like. */
+/** Returns a name such as `no-break space` for an invisible or misleading character, and undefined for any other. */
 export function characterName(character: string): string | undefined {
   return NAMES.find(([pattern]) => pattern.test(character))?.[1];
 }
 
-/** `U+00A0` */
+/** Formats the code point of a character, such as `U+00A0`. */
 export function codePointText(character: string): string {
   return `U+${(character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')}`;
 }
 
-/** How to correct a character that has a name. */
+/** Returns a hint on how to correct a character that {@link characterName} has a name for. */
 export function characterHint(character: string): string {
   if (/\p{Zs}/u.test(character)) return 'type a normal space';
   if (/\p{Pi}|\p{Pf}|\p{Ps}/u.test(character)) return 'type a straight quote';
   return /\p{Pd}|\p{Sm}/u.test(character) ? 'type a hyphen' : 'remove it';
 }
 
-/** A message as one line, in which each invisible character is named: `<tab U+0009>`. */
+/** Returns the message as one line, with each invisible character replaced by its name, such as `<tab U+0009>`. */
 export function printable(message: string): string {
   return message.replace(
     /(?! )[\p{Cc}\p{Cf}\p{Z}]/gu,

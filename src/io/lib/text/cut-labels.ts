@@ -1,9 +1,9 @@
 /**
- * Fits labels and annotations of any size into the limits of the log, so that no alert is lost to
- * its size (docs/adr/0021).
+ * Truncates labels and annotations to the limits of the log, so that no alert is lost because of its size
+ * (docs/adr/0021).
  *
- * Promise: what fits is not changed. What is cut ends in a hash of the whole, which depends on the
- * input alone: different alerts stay different, and a later push finds its alert.
+ * A string within the limits is unchanged. A truncated string ends in a hash of the original string. So different
+ * alerts stay different, and a later push of the same alert gets the same labels.
  */
 
 import { createHash } from 'node:crypto';
@@ -11,10 +11,10 @@ import { byCodePoint, labelPairs, type Labels } from '../../../commands/labels.t
 import { LIMITS } from '../../../commands/limits.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 
-/** The entry that stands for those that were left out. */
+/** The name of the label or annotation that replaces the pairs that were dropped. */
 const LEFT_OUT = 'tocsin_left_out';
 
-/** Routes and default templates usually read these, so they are never left out. */
+/** Routes and default templates usually read these names, so they are never dropped. */
 const USUAL_NAMES: ReadonlySet<string> = new Set(
   (
     'alertname severity priority job instance cluster namespace service team env environment ' +
@@ -26,12 +26,15 @@ export function cutText(text: string, lengthMax: number): string {
   return text.length <= lengthMax ? text : cut(text, lengthMax, '… [cut] ');
 }
 
-/** The mark is valid in a classic name. */
+/** Truncates a label name. The marker `_cut_` keeps a classic Prometheus label name valid. */
 export function cutName(name: string): string {
   return name.length <= LIMITS.labelName ? name : cut(name, LIMITS.labelName, '_cut_');
 }
 
-/** The matcher that finds the stored form of the label that `matcher` names in full. */
+/**
+ * Truncates a matcher's name and value as labels are truncated, so that it matches the stored label. A regular
+ * expression is left unchanged.
+ */
 export function cutMatcher({ name, op, value }: Matcher): Matcher {
   const isExpression = op.endsWith('~');
   return {
@@ -42,8 +45,8 @@ export function cutMatcher({ name, op, value }: Matcher): Matcher {
 }
 
 /**
- * The pairs of a sorted list that has too many, in no order. Short names are kept first: the long
- * ones are usually generated, such as `label_app_kubernetes_io_version`.
+ * Reduces a list with too many pairs to the limit, and returns it unsorted. Pairs with short names are kept first,
+ * because long names are usually generated, such as `label_app_kubernetes_io_version`.
  */
 export function fewerPairs(list: Labels): readonly string[] {
   const rank = (name: string): number => (USUAL_NAMES.has(name) ? 0 : name.length);
@@ -52,7 +55,10 @@ export function fewerPairs(list: Labels): readonly string[] {
   return [...pairs.flat(), LEFT_OUT, `${rest.length} more [cut] ${hashOf(JSON.stringify(rest))}`];
 }
 
-/** The greatest length to which the values can be cut so that the list has at most `textMax` characters. */
+/**
+ * Returns the greatest length to which the values can be truncated so that the list has at most `textMax` characters.
+ * Returns Infinity if the list already fits.
+ */
 export function valueLengthFor(list: Labels, textMax: number): number {
   const pairs = [...labelPairs(list)];
   const lengths = pairs.map(([, value]) => value.length).sort((a, b) => a - b);
@@ -69,7 +75,7 @@ function cut(text: string, lengthMax: number, mark: string): string {
   const end = mark + hashOf(text);
   // A cut within a surrogate pair would leave half of a character.
   const start = text.slice(0, lengthMax - end.length).replace(/[\uD800-\uDBFF]$/, '');
-  // A slice would keep the whole text in memory for as long as the state has it.
+  // Copy the string. In V8 a slice keeps the whole original in memory for as long as the state holds the slice.
   return Buffer.from(start + end).toString();
 }
 

@@ -1,9 +1,12 @@
-/** How similar two names are, for suggestions after a typing error. */
+/** Measures how similar two names are, to suggest the right name after a typing error. */
 
 /** Longer names are not compared: they are rarely typed by hand, and the cost is quadratic. */
 export const EDITED_LENGTH_MAX = 64;
 
-/** The nearest of `known` within a third of its length, or null. */
+/**
+ * Returns the name in `known` that is most similar to `wrong`, or null if every name differs in more than a third of
+ * its characters.
+ */
 export function nearestName(wrong: string, known: readonly string[]): string | null {
   if (wrong.length > EDITED_LENGTH_MAX) return null;
   let best: string | null = null;
@@ -19,7 +22,7 @@ export function nearestName(wrong: string, known: readonly string[]): string | n
   return best;
 }
 
-/** Insertions, deletions, replacements and swaps of neighbours that turn `a` into `b`. */
+/** Returns how many insertions, deletions, replacements and swaps of adjacent characters turn `a` into `b`. */
 export function editDistance(a: string, b: string): number {
   let beforeLast: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, j) => j);

@@ -1,11 +1,11 @@
-/** The evaluation of an instance and the status of a check, as text for a terminal. */
+/** Formats the evaluation of a check's instance, and the status of a check, for a terminal. */
 
 interface Valued {
   readonly text: string;
   readonly value: number | null;
 }
 
-/** The parts of an evaluation of the API that are printed. */
+/** The fields of the API's evaluation object that are printed. */
 interface Evaluated {
   readonly terms: readonly Valued[];
   readonly inputs: readonly {
@@ -35,7 +35,7 @@ interface Status {
     | undefined;
 }
 
-/** A fraction with six significant digits; a whole part is never rounded. */
+/** Formats a number with six significant digits. A number of a million or more keeps all digits before the point. */
 export function numberText(value: number | null): string {
   if (value === null) return 'no value';
   return String(Math.abs(value) >= 1e6 ? Math.round(value) : Number(value.toPrecision(6)));
@@ -43,7 +43,7 @@ export function numberText(value: number | null): string {
 
 const equation = ({ text, value }: Valued): string => `${text} = ${numberText(value)}`;
 
-/** The inputs, the functions and the levels, one on each line. */
+/** Returns one line for each input reading, each term and each level of an evaluation. */
 export function evaluationLines({ inputs, levels, terms }: Evaluated): readonly string[] {
   const shown = new Set(terms.map(({ text }) => text));
   const ofInputs = inputs.flatMap(({ name, pattern, readings, series }) => {
@@ -71,14 +71,17 @@ interface Unknown {
   readonly reason: string;
 }
 
-/** How many instances of a check are unknown, and the reason for one of them. */
+/** Says how many instances of a check are unknown, and gives the reason for one of them. */
 export function unknownInstancesText({ count, instance, of, reason }: Unknown): string {
   const which = count === 1 ? instance : `such as ${instance}`;
   if (instance === '') return `unknown: ${reason}`;
   return `${count} of ${of} ${of === 1 ? 'instance' : 'instances'} unknown, ${which}: ${reason}`;
 }
 
-/** Continues a sentence whose subject is the check; empty if all its patterns match. */
+/**
+ * Returns a phrase such as "matches nothing with PATTERN", to follow the name of a check. Returns the empty string if
+ * all its patterns match a series.
+ */
 export function unmatchedText({ series, unmatched = [] }: Status): string {
   if (unmatched.length === 0) return '';
   const parts = unmatched.map(({ input, isExcluded, nearest, pattern }) => {

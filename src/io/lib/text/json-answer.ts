@@ -1,4 +1,4 @@
-/** The JSON object of a response's body, or null when it is something else. */
+/** Parses the body of a response as a JSON object. Returns null if the body is anything else. */
 export function jsonObject(body: string): Readonly<Record<string, unknown>> | null {
   try {
     const value: unknown = JSON.parse(body);

@@ -1,8 +1,8 @@
 /**
- * Finds the first syntax error of JSON, with its position, its cause and a fix: the message of
- * `JSON.parse` differs between versions of Node.js, may lack the position, and quotes raw bytes.
+ * Finds the first syntax error in JSON, with its position, its cause and a fix. The message of `JSON.parse` is not
+ * used, because it differs between versions of Node.js, may lack the position, and quotes raw bytes.
  *
- * Promise: it finds an error exactly when `JSON.parse` throws, up to {@link DEPTH_MAX} levels.
+ * Up to a nesting depth of {@link DEPTH_MAX}, an error is found exactly when `JSON.parse` throws.
  */
 
 import { characterHint, characterName, codePointText } from './characters.ts';
@@ -20,7 +20,7 @@ export function parseJson(text: string): Decoded<unknown> {
   }
 }
 
-/** The problem of UTF-8 that is not JSON, or null. The generator pauses in a long text. */
+/** Returns the first syntax error in UTF-8 bytes, or null if they are valid JSON. Yields regularly in a long input. */
 export function* jsonProblem(bytes: Buffer): Generator<undefined, TextProblem | null> {
   const fault = yield* firstFault(bytes);
   if (fault === null) return null;
@@ -40,7 +40,7 @@ const PAUSE_BYTES = 16 * 1024;
 function* firstFault(bytes: Buffer): Generator<undefined, Fault | null> {
   const closers: string[] = [];
   let expected: Expected = 'value';
-  // The offset of the token before.
+  // The offset of the previous token.
   let before = -1;
   let pauseAt = PAUSE_BYTES;
   for (let at = 0; at < bytes.length;) {
@@ -115,7 +115,10 @@ function* stringEnd(bytes: Buffer, start: number): Generator<undefined, number |
 
 const WORD = /^(?:true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?)$/;
 
-/** A number, `true`, `false` or `null`. The word is not quoted, because it may be a secret. */
+/**
+ * Returns the end offset of a number, `true`, `false` or `null`, or a fault. The fault does not quote an unknown word,
+ * which may be a secret.
+ */
 function* wordEnd(bytes: Buffer, start: number): Generator<undefined, number | Fault> {
   let word = '';
   for (let char; /[\w.+-]/.test((char = charAt(bytes, start + word.length)));) {
@@ -154,7 +157,7 @@ function described(char: string): string {
   return char === '"' ? 'a quote' : `"${char}"`;
 }
 
-/** The byte as a character; NUL outside of the text. */
+/** Returns the byte at `at` as a character, or NUL if `at` is out of range. */
 function charAt(bytes: Buffer, at: number): string {
   return String.fromCharCode(bytes[at] ?? 0);
 }

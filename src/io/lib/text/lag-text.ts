@@ -1,4 +1,4 @@
-/** Why a node does not answer reads yet, as a sentence. */
+/** Explains to a user why a node that lags behind cannot serve reads yet. */
 
 import type { NodeStatus } from '../../ports/status.ts';
 

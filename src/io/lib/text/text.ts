@@ -1,26 +1,29 @@
 /**
- * The one reader of text, for files and bodies as editors and shells save them.
+ * Decodes all text files and request bodies, in the encodings in which editors and shells save them.
  *
- * Promise: UTF-8 and UTF-16 are read, with or without a byte order mark. Other encodings are
- * refused by name and position; no character is replaced unless the caller asks for it.
+ * UTF-8 and UTF-16 are accepted, with or without a byte order mark. Any other encoding is rejected with its name and
+ * the position of the problem. No character is replaced, unless the caller chooses to use `lossy`.
  */
 
 import { isUtf8 } from 'node:buffer';
 
-/** Both from 1; the column counts code points. */
+/** A position in a text. Both numbers start at 1, and the column counts code points. */
 export interface Position {
   readonly line: number;
   readonly column: number;
 }
 
-/** `message` follows the name of the file or body: "alerts.json:3:14: is not UTF-8: …". */
+/**
+ * A decoding or syntax error. `message` is worded to follow the name of the file or body: "alerts.json:3:14: is not
+ * UTF-8: …".
+ */
 export interface TextProblem extends Position {
   readonly ok: false;
   readonly message: string;
   readonly hint: string;
   /**
-   * For an encoding of single bytes: the text as Go reads it, with U+FFFD for each invalid byte.
-   * Only for inputs that Alertmanager takes, where a refusal would cost a notification.
+   * Set if the input seems to be in a single-byte encoding: the text as Go reads it, with U+FFFD for each invalid byte.
+   * Use it only for input that Alertmanager accepts, where a rejection would lose a notification.
    */
   readonly lossy?: string;
 }
@@ -36,8 +39,8 @@ export function decodeText(bytes: Uint8Array): Decoded<string> {
 }
 
 /**
- * The first step of {@link decodeText}, for readers of bytes: converts UTF-16 and removes the byte
- * order mark. Other bytes are neither copied nor checked.
+ * Converts UTF-16 to UTF-8 and removes the byte order mark. Other input is neither copied nor validated. This is the
+ * first half of {@link decodeText}, for callers that work on bytes.
  */
 export function toUtf8(given: Uint8Array): Decoded<Buffer> {
   const bytes = Buffer.from(given.buffer, given.byteOffset, given.length);
@@ -53,11 +56,14 @@ export function toUtf8(given: Uint8Array): Decoded<Buffer> {
   return notUtf8('it is damaged UTF-16', positionIn(value, damage < 0 ? value.length : damage));
 }
 
-/** The second step of {@link decodeText}: names the first byte that is not UTF-8. */
+/**
+ * Returns the problem with the first byte that is not valid UTF-8, or null if all are valid. This is the second half of
+ * {@link decodeText}.
+ */
 export function utf8Problem(bytes: Buffer): TextProblem | null {
   if (isUtf8(bytes)) return null;
   let at = 0;
-  // Skips valid blocks, and then valid characters.
+  // Find the invalid byte by skipping valid blocks of 4,096 bytes, and then valid characters.
   for (const stride of [4_096, 1]) {
     for (let end = at; ; at = end) {
       end += stride;
@@ -72,7 +78,10 @@ export function utf8Problem(bytes: Buffer): TextProblem | null {
   return notUtf8(`byte ${byte} may be Windows-1252 or Latin-1`, positionIn(bytes, at));
 }
 
-/** {@link toUtf8} for the chunks of a stream, which is UTF-16 if it begins with that mark. */
+/**
+ * Returns a function that converts the chunks of a stream to UTF-8. The stream counts as UTF-16 only if it begins with
+ * a UTF-16 byte order mark.
+ */
 export function toUtf8Stream(): (chunk: Buffer) => Buffer {
   let head: Buffer | null = Buffer.alloc(0);
   let decoder: InstanceType<typeof TextDecoder> | null = null;
@@ -89,7 +98,7 @@ export function toUtf8Stream(): (chunk: Buffer) => Buffer {
   };
 }
 
-/** The position of the byte at `offset` in UTF-8. */
+/** Returns the line and column of the byte at `offset` in UTF-8 text. */
 export function positionIn(bytes: Uint8Array, offset: number): Position {
   let line = 1;
   let column = 1;
@@ -102,14 +111,16 @@ export function positionIn(bytes: Uint8Array, offset: number): Position {
   return { line, column };
 }
 
-/** `alerts.json:3:14: is not UTF-8: … (hint: save it as UTF-8)` */
+/** Formats a problem as `alerts.json:3:14: is not UTF-8: … (hint: save it as UTF-8)`. */
 export function textProblemLine(name: string, problem: TextProblem): string {
   return `${name}:${problem.line}:${problem.column}: ${problem.message} (hint: ${problem.hint})`;
 }
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be' | 'utf-32' | 'gzip';
 
-/** By the byte order mark; without one, by the zeros of the ASCII characters at the start. */
+/**
+ * Detects the encoding from the byte order mark or, without one, from the zero bytes within the first ASCII characters.
+ */
 function encodingOf(bytes: Uint8Array): Encoding {
   const [a, b, c, d] = [bytes[0], bytes[1], bytes[2], bytes[3]];
   if (a === 0x1f && b === 0x8b) return 'gzip';
@@ -128,7 +139,7 @@ export function hasMarkAt(bytes: Uint8Array, at: number): boolean {
   return bytes[at] === 0xef && bytes[at + 1] === 0xbb && bytes[at + 2] === 0xbf;
 }
 
-/** A tool that keeps the mark of its input and writes its own leaves two. */
+/** Removes up to two byte order marks. There are two if a tool kept the mark of its input and added another. */
 function withoutMark(bytes: Buffer): Buffer {
   if (!hasMarkAt(bytes, 0)) return bytes;
   return bytes.subarray(hasMarkAt(bytes, 3) ? 6 : 3);
@@ -144,7 +155,7 @@ function notUtf8(cause: string, position: Position): TextProblem {
   return { ok: false, message: `is not UTF-8: ${cause}`, hint: 'save it as UTF-8', ...position };
 }
 
-/** A text as one word of a shell command, in quotes only if it needs them. */
+/** Returns the string as one word of a shell command, quoted only if necessary. */
 export function shellQuoted(text: string): string {
   return /^[\w/.-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
 }

@@ -1,9 +1,9 @@
 /**
- * Valid YAML in which a part of a value is syntax, and so is lost: in `when: ! deploying`, the `!` is a tag.
- * The server and the web editor share this module.
+ * Finds "losses": places where valid YAML silently drops a part of a value because it reads that part as syntax. In
+ * `when: ! deploying`, for example, the `!` is a tag. The server and the web editor share this module.
  *
- * Promise: a loss in an expression, a pattern or a matcher is an error, because the rest would run with another meaning.
- * In other values a loss is a warning, because Prometheus and Alertmanager load such files.
+ * A loss in an expression, a pattern or a matcher is an error, because the remaining value would have a different
+ * meaning. A loss in any other value is a warning, because Prometheus and Alertmanager load such files.
  */
 
 import {
@@ -18,7 +18,7 @@ import {
 } from 'yaml';
 
 export interface Loss {
-  /** An offset into the text. */
+  /** The offset of the loss in the YAML text. */
   readonly at: number;
   readonly message: string;
   readonly hint: string;
@@ -32,12 +32,12 @@ const OWN_KEY = /^(?:when|value|series|cron|targets|above|below|outside|recover)
 /** Keys whose values are matchers, in a configuration or in a test file. */
 const MATCHER_KEY =
   /^(?:(?:source_|target_)?(?:matchers|match|match_re)|except|where|silence|expire|ack|unack|firing|resolved|alerts)$/;
-/** Further keys in which a person may try `!` for "not". */
+/** Other keys in whose values a user may write `!` to mean "not". */
 const SELECTOR_KEY =
   /^(?:expr|group_by|equal|(?:mute|active)_time_intervals|weekdays|days_of_month|months|years|expect_status)$/;
 /** Keys whose values are sentences for people. */
 const PROSE_KEY = /^(?:annotations|text|title|message|description|summary|subject)$/;
-/** Keys below which users choose the names, so that a name such as `value` or `when` means nothing. */
+/** Keys of maps in which users choose the names. A name such as `value` or `when` has no special meaning there. */
 const FREE_KEY = /(?:labels|annotations|headers|_configs)$/;
 
 const STANDARD_TAG =
@@ -45,14 +45,20 @@ const STANDARD_TAG =
 
 type Kind = 'own' | 'matcher' | 'selector' | 'prose' | 'other';
 
-/** `keys` lead from the top of the configuration to `root`, if `text` is only a part of it. */
+/**
+ * Returns the losses in the parsed YAML node `root`. If `text` is only a part of a configuration, `keys` is the path
+ * from the top of the configuration to `root`.
+ */
 export function yamlLosses(text: string, root: unknown, keys: readonly string[] = []): Loss[] {
   const finder = new LossFinder(text);
   finder.walk(root, keys);
   return finder.losses();
 }
 
-/** Why a line is broken YAML, if a value in it begins with a sign that YAML takes for syntax. */
+/**
+ * Returns an explanation if a line is invalid YAML because an unquoted value begins with a sign such as `!` or `*`.
+ * Otherwise returns null.
+ */
 export function leadingSignProblem(line: string): string | null {
   const [, sign] =
     /(?:\w: +|^ *- +)(!(?!!\w)|&&|\*(?![\w-]+\s*(?:[,\]}#]|$))|[|>](?![-+\d]*\s*(?:#|$)))/.exec(
@@ -64,7 +70,7 @@ export function leadingSignProblem(line: string): string | null {
 class LossFinder {
   readonly #text: string;
   readonly #found: Loss[] = [];
-  /** Anchors that are a loss unless an alias uses them. */
+  /** Anchors that look accidental. Each is reported as a loss unless an alias refers to it. */
   readonly #oddAnchors: (readonly [name: string, loss: Loss])[] = [];
   readonly #aliased = new Set<string>();
 
@@ -127,7 +133,10 @@ class LossFinder {
     });
   }
 
-  /** `when: && ready` has the anchor `&`; `password: &x9` has an anchor and no value. */
+  /**
+   * Reports an accidental anchor. `when: && ready` has an anchor named `&`, and `password: &x9` has an anchor and no
+   * value.
+   */
   #checkAnchor(node: Scalar, keys: readonly string[]): void {
     const { anchor } = node;
     if (anchor === undefined || (/^[\p{L}\d_.-]/u.test(anchor) && this.#sourceOf(node) !== ''))
@@ -139,7 +148,9 @@ class LossFinder {
     this.#oddAnchors.push([anchor, { at, message, hint: QUOTES_HINT, isError }]);
   }
 
-  /** Most comments after a value are meant as comments. This reports a `#` that the value seems to need. */
+  /**
+   * Reports a `#` that seems to belong to the value. Most comments after a value are intended, and are not reported.
+   */
   #checkComment(node: Scalar, keys: readonly string[]): void {
     const comment = /[ \t]*#(.?)/y;
     comment.lastIndex = node.range?.[1] ?? 0;
@@ -152,7 +163,8 @@ class LossFinder {
       (isAttached && (value === '' || (kind === 'matcher' && /[=~|(]$/.test(value))));
     const mayContinue = (kind === 'prose' || kind === 'matcher') && /[\d{]/.test(next);
     if (!isIncomplete && !mayContinue) return;
-    // `when: #a > 5` may be switched off on purpose, but `channel: #ops` below `match` is no empty label.
+    // An empty value may be intended: `when: #a > 5` can be commented out on purpose. But `channel: #ops` below `match`
+    // is not meant to match an empty label.
     const mayBeMeant = value === '' && !/match(?:_re)?$/.test(keys.at(-2) ?? '');
     this.#found.push({
       at: (node.range?.[1] ?? 0) + found.indexOf('#'),
@@ -163,7 +175,7 @@ class LossFinder {
     });
   }
 
-  /** In double quotes, the `\b` of a regular expression is a backspace. */
+  /** Reports `\b` and `\P` of a regular expression in double quotes, which YAML replaces with control characters. */
   #checkEscapes(node: Scalar, keys: readonly string[]): void {
     if (!isExact(kindOf(keys))) return;
     const escapes = this.#sourceOf(node).matchAll(/\\./g);
@@ -177,7 +189,10 @@ class LossFinder {
     });
   }
 
-  /** YAML joins the lines after `>`, so a comment of PromQL then covers the lines below it. */
+  /**
+   * Reports a PromQL comment in a folded scalar. YAML joins the lines after `>`, so the comment swallows the lines
+   * below it.
+   */
   #checkFoldedComment(node: Scalar): void {
     if (node.type === Scalar.BLOCK_LITERAL || node.type === Scalar.PLAIN) return;
     const value = String(node.value);
@@ -190,12 +205,12 @@ class LossFinder {
       message:
         'YAML joins these lines, so the next line of the query becomes a part of this comment',
       hint: 'write expr: | and the query below it',
-      // Prometheus evaluates the same shortened query.
+      // Only a warning, because Prometheus would evaluate the same shortened query.
       isError: false,
     });
   }
 
-  /** In `{cron: 0 3 * * 1,4}` the comma ends the value, and `4` is a key. */
+  /** Reports a comma that ends a value early. In `{cron: 0 3 * * 1,4}`, YAML reads `4` as another key. */
   #checkCommas({ items }: YAMLMap, keys: readonly string[]): void {
     for (const [i, { key, value }] of items.entries()) {
       const before = items[i - 1];
@@ -212,13 +227,14 @@ class LossFinder {
           isDecimal && kind === 'own'
             ? 'write a decimal point, and no separator of thousands'
             : QUOTES_HINT,
-        // `match: {team: db, muted}` asks for an empty label.
+        // In a matcher, a comma with a space after it may be intended: `match: {team: db, muted}` matches an empty
+        // label `muted`.
         isError: isExact(kind) && (kind !== 'matcher' || key.range?.[0] === end + 1),
       });
     }
   }
 
-  /** In `[sumSeries(a,b)]` the comma ends the first target. */
+  /** Reports a comma that ends a Graphite target early, as in `[sumSeries(a,b)]`. */
   #checkTargets({ items }: YAMLSeq): void {
     const cut = items
       .slice(0, -1)
@@ -236,7 +252,7 @@ class LossFinder {
     });
   }
 
-  /** `>5` announces a block of text that is indented by five spaces. */
+  /** Reports a value such as `>5`, which YAML reads as the header of a block scalar that is indented by five spaces. */
   #checkBlockHeader(node: Scalar): void {
     const [header] = /^[|>]-?\d/.exec(this.#sourceOf(node)) ?? [];
     if (header === undefined) return;
@@ -252,13 +268,16 @@ class LossFinder {
     return this.#text.slice(range?.[0], range?.[1]);
   }
 
-  /** The offset of a tag or an anchor. A node's range begins after them. */
+  /** Returns the offset of a node's tag or anchor, which the node's range does not include. */
   #offsetBefore({ range }: Node, sign: string): number {
     return Math.max(0, this.#text.lastIndexOf(sign, (range?.[0] ?? 0) - 1));
   }
 }
 
-/** Only a condition can begin with `!`, so quotes do not fix the other expressions and patterns. */
+/**
+ * Returns the hint for a value that lost a leading `!`. Quoting helps only in a condition, since no other expression or
+ * pattern may begin with `!`.
+ */
 function tagHint(kind: Kind, keys: readonly string[]): string {
   if (kind === 'matcher') return 'remove the "!"; a matcher negates with != or !~, in matchers';
   const isCondition = kind === 'own' && keys.some((key) => key === 'when' || key === 'value');
@@ -267,7 +286,7 @@ function tagHint(kind: Kind, keys: readonly string[]): string {
     : 'remove the "!": this value cannot be negated';
 }
 
-/** What a value is, by the keys that lead to it. */
+/** Classifies a value by the path of keys that leads to it. */
 function kindOf(keys: readonly string[]): Kind {
   if (keys.slice(0, -1).some((key) => FREE_KEY.test(key))) {
     return keys.some((key) => PROSE_KEY.test(key)) ? 'prose' : 'other';
@@ -275,18 +294,21 @@ function kindOf(keys: readonly string[]): Kind {
   for (const [i, key] of keys.entries()) {
     if (OWN_KEY.test(key)) return 'own';
     if (MATCHER_KEY.test(key)) return 'matcher';
-    // At the top, `mute_time_intervals` is a section.
+    // At the top level, `mute_time_intervals` is a section and not a selector.
     if (SELECTOR_KEY.test(key) && i > 0) return 'selector';
   }
   return 'other';
 }
 
-/** Whether each character of such a value decides which alerts there are, or who gets them. */
+/** Whether every character of this kind of value matters, because it decides which alerts fire or who is notified. */
 function isExact(kind: Kind): boolean {
   return kind !== 'prose' && kind !== 'other';
 }
 
-/** Only queries and matchers have quotes. The value of a matcher may also have an apostrophe. */
+/**
+ * Whether a query or a matcher ends inside a quoted string. In a matcher only double quotes count, because its value
+ * may contain an apostrophe.
+ */
 function hasOpenQuote(value: string, keys: readonly string[]): boolean {
   const kind = kindOf(keys);
   const unescaped = value.replace(/\\./g, '');

@@ -1,8 +1,8 @@
 /**
- * Reads the schedule of a crontab line.
+ * Parses the schedule of a crontab line into the form that is stored.
  *
- * Promise: the result has five fields, and croner gives it the times that Debian's cron gives the written schedule. It is stored
- * in the log, where members of earlier releases read it too, so it has only forms that they know.
+ * The stored form has five fields. From it, croner computes the same times that Debian's cron computes from the written
+ * schedule. Members that run earlier releases also read it from the log, so it uses only syntax that they support.
  */
 
 import { bad, good, type Parsed } from '../parsed.ts';
@@ -24,7 +24,7 @@ const NICKNAMES: ReadonlyMap<string, string> = new Map([
 interface Field {
   readonly min: number;
   readonly max: number;
-  /** The largest step that croner takes. Like every larger step, it selects only the first value. */
+  /** The largest cron step (`/N`) that croner accepts. Like any larger step, it selects only the first value. */
   readonly stepMax: number;
   /** The names of the values, from `min` on. */
   readonly names: readonly string[];
@@ -51,7 +51,7 @@ const FIELDS: readonly Field[] = [
 ];
 
 export interface CronExpression {
-  /** The five fields as they were written, or as a nickname such as `@daily` stands for them. */
+  /** The five fields as the user wrote them. A nickname such as `@daily` is expanded. */
   readonly written: readonly string[];
   /** The form that is stored. */
   readonly expression: string;
@@ -83,7 +83,10 @@ export function parseCron(text: string): Parsed<CronExpression> {
   }
 }
 
-/** A field in the stored form; null if it selects nothing. Adds the ranges that it drops to `backwardRanges`. */
+/**
+ * Converts a field to the stored form. Returns null if the field selects nothing. Backward ranges are dropped and added
+ * to `backwardRanges`.
+ */
 function storedField(written: string, field: Field, backwardRanges: string[]): string | null {
   const items = written.split(',').flatMap((item) => {
     const stored = storedItem(item, field);
@@ -92,11 +95,14 @@ function storedField(written: string, field: Field, backwardRanges: string[]): s
   });
   if (items.length === 0) return null;
   const stored = items.join(',');
-  // A star at the start of a field has a meaning of its own, so dropping a range must not put one there.
+  // A leading star changes the meaning of a field, so dropping a range must not move a star to the front.
   return written.startsWith('*') ? stored : stored.replace(/^\*/, `${field.min}-${field.max}`);
 }
 
-/** One item of a list in the stored form; null for a backward range. Other forms and mistakes are left to croner. */
+/**
+ * Converts one item of a comma-separated list to the stored form. Returns null for a backward range. Unknown syntax is
+ * returned unchanged, for croner to accept or reject.
+ */
 function storedItem(item: string, field: Field): string | null {
   const [, range, fromText, toText, step] = /^(\*|(\w+)-(\w+))(?:\/(\d+))?$/.exec(item) ?? [];
   if (range === undefined || Number(step) === 0) return item;
@@ -105,7 +111,8 @@ function storedItem(item: string, field: Field): string | null {
     return isStepTooLarge ? `*/${field.stepMax}` : item;
   }
   const from = valueOf(fromText, field);
-  // Cron reads `sat-sun` as 6-0, which is backward. Files with such a range have always loaded here, with Sunday as its end.
+  // Cron reads `sat-sun` as 6-0, which is backward. Tocsin has always accepted such a range as ending on Sunday, and
+  // keeps doing so.
   const endsOnSunday = field === WEEKDAY && toText.toLowerCase() === 'sun' && from !== 0;
   const to = endsOnSunday ? WEEKDAY.max : valueOf(toText, field);
   if (from === null || to === null) return item;
@@ -113,17 +120,17 @@ function storedItem(item: string, field: Field): string | null {
   return isStepTooLarge || from === to ? String(from) : item;
 }
 
-/** Null unless the text is a number or a name that the field can have. */
+/** Returns the value of a number or a name such as `mon`, or null if it is not valid in this field. */
 function valueOf(text: string, { max, min, names }: Field): number | null {
   const position = names.indexOf(text.toLowerCase());
   if (position >= 0) return min + position;
   return /^\d+$/.test(text) && Number(text) >= min && Number(text) <= max ? Number(text) : null;
 }
 
-/** Null if a field that selects nothing leaves the schedule without a time. */
+/** Joins the five fields, of which null selects nothing. Returns null if the schedule then never occurs. */
 function joined(fields: readonly (string | null)[]): string | null {
   const [minute, hour, day = null, month, weekday = null] = fields;
-  // One of the two day fields is enough, unless that field begins with a star.
+  // Cron needs only one of the two day fields to match, unless one of them begins with a star.
   const needsOneDay = (day ?? weekday)?.startsWith('*') === false;
   const all = needsOneDay ? [minute, hour, day ?? '*', month, weekday ?? '*'] : fields;
   return all.includes(null) ? null : all.join(' ');
@@ -151,7 +158,8 @@ function hintForFields(fields: readonly string[]): string {
   if (fields.length < 6) return HINT;
   const compact = fields.join(' ').replace(/ ?([,/-]) ?/g, '$1');
   if (compact.split(' ').length === 5) return `a space ends a field: write '${compact}'`;
-  // Quartz and Spring begin with the second; a crontab goes on with a user or a command.
+  // A sixth field is either a user or command from a crontab, or comes from Quartz or Spring, whose schedules begin
+  // with seconds.
   const sixth = fields[5] ?? '';
   if (!/^(?:[\d*?,/#L-]|sun|mon|tue|wed|thu|fri|sat)+$/i.test(sixth)) {
     return `leave the user and the command out: write '${fields.slice(0, 5).join(' ')}'`;

@@ -1,11 +1,13 @@
 /**
- * The times of cron expressions in a time zone.
+ * Computes when a cron schedule is due in a time zone.
  *
- * Promise: a schedule is due when Debian's cron would run it, also when the clocks change.
- * - If its minute or its hour begins with a star, it follows the clock: a skipped time is not due, and a repeated time is due twice.
- * - Any other schedule has fixed times: a skipped time is due at the jump, and a repeated time is due the first time only.
+ * A schedule is due when Debian's cron would run it, including at changes of daylight saving time:
+ * - If its minute or hour begins with a star, it follows the local clock. A skipped time is not due, and a repeated
+ *   time is due twice.
+ * - Any other schedule has fixed times. A skipped time is due at the jump, and a repeated time is due only the first
+ *   time.
  *
- * croner only walks the calendar here, because it has other rules for a change of the clocks.
+ * croner handles such changes differently, so it is used only to walk the calendar.
  */
 
 import { Cron as Calendar } from 'croner';
@@ -14,13 +16,15 @@ import { DAY_MS, HOUR_MS, SECOND_MS, YEAR_MS } from './durations.ts';
 import { findZone, type Zone } from './zone-database.ts';
 import { instantsOf, offsetAt } from './zone.ts';
 
-/** The search for the next time ends here. The rarest day, 29 February on a given weekday, comes within 40 years. */
+/**
+ * How far ahead to search for the next time. The rarest day, 29 February on a given weekday, occurs within 40 years.
+ */
 const SEARCH_MS_MAX = 41 * YEAR_MS;
 
-/** No zone sets its clocks back by more. */
+/** No time zone sets its clocks back by more than this. */
 const SHIFT_MS_MAX = 3 * HOUR_MS;
 
-/** Expressions whose calendar is kept, and schedules whose last result is. */
+/** The capacity of each of the two caches below. A full cache is cleared. */
 const CACHED_MAX = 4_096;
 const calendars = new Map<string, Calendar>();
 const lastResults = new Map<
@@ -37,11 +41,12 @@ export function hasAnyTime(expression: string): boolean {
   return true;
 }
 
-/** The first time of a schedule after an instant, in epoch milliseconds. */
+/** Returns the first time after `after` at which the schedule is due. Both times are in epoch milliseconds. */
 export function nextCronTime(cron: Cron, after: number): number {
   const key = `${cron.expression} ${cron.zone}`;
   const last = lastResults.get(key);
-  // After an update of the zone files, the last result may be wrong.
+  // The cached result is used only with the same zone object, because an update of the zone files may have made it
+  // wrong.
   const zone = cron.zone === 'UTC' ? null : findZone(cron.zone);
   if (last?.zone === zone && last.after <= after && after < last.dueAt) return last.dueAt;
   const dueAt = firstAfter(cron.expression, cron.zone, after);
@@ -52,7 +57,7 @@ export function nextCronTime(cron: Cron, after: number): number {
 function firstAfter(expression: string, zone: string, after: number): number {
   const [minute = '', hour = ''] = expression.split(' ');
   const followsClock = [minute, hour].some((field) => /^[*?/]/.test(field));
-  // Shortly before the clocks go back, local times that have passed will come again.
+  // Use the smaller offset: shortly before the clocks go back, local times that have already passed will occur again.
   const offset = Math.min(offsetAt(after, zone), offsetAt(after + SHIFT_MS_MAX, zone));
   let earliest = Infinity;
   let local = nextLocal(expression, after + offset);
@@ -72,7 +77,7 @@ function firstAfter(expression: string, zone: string, after: number): number {
   return after + YEAR_MS;
 }
 
-/** The instant at which the clocks of a zone jump over a local time. */
+/** Returns the instant at which the clocks of a zone jump forward over the local time `local`. */
 function jumpOver(local: number, zone: string): number {
   const offset = offsetAt(local - DAY_MS, zone);
   let [before, after] = [local - offsetAt(local + DAY_MS, zone), local - offset];
@@ -84,7 +89,10 @@ function jumpOver(local: number, zone: string): number {
   return after;
 }
 
-/** Local times are written as if they were UTC. */
+/**
+ * Returns the schedule's next local time after `local`, or null. Local times are epoch milliseconds as if the zone were
+ * UTC.
+ */
 function nextLocal(expression: string, local: number): number | null {
   const calendar =
     calendars.get(expression) ?? cache(calendars, expression, calendarOf(expression));
@@ -93,7 +101,7 @@ function nextLocal(expression: string, local: number): number | null {
 
 function calendarOf(expression: string): Calendar {
   const [, , dayOfMonth = '', , dayOfWeek = ''] = expression.split(' ');
-  // As in Vixie cron, either day may match only if neither field begins with a star.
+  // As in Vixie cron, both day fields must match if either begins with a star. Otherwise one match is enough.
   const domAndDow = dayOfMonth.startsWith('*') || dayOfWeek.startsWith('*');
   return new Calendar(expression, { utcOffset: 0, domAndDow, sloppyRanges: true });
 }

@@ -1,6 +1,6 @@
 /**
- * Spans of time as Prometheus writes them: `1h30m`, `90s`, `1d`, `100ms`. A year is 365 days, a
- * day 24 hours, as in prometheus/common `model.ParseDuration`.
+ * Parses and formats durations as Prometheus writes them: `1h30m`, `90s`, `1d`, `100ms`. A year is 365 days and a day
+ * is 24 hours, as in `model.ParseDuration` of prometheus/common.
  */
 
 import { bad, good, type Parsed } from '../parsed.ts';
@@ -11,14 +11,14 @@ export const HOUR_MS = 60 * MINUTE_MS;
 export const DAY_MS = 24 * HOUR_MS;
 export const YEAR_MS = 365 * DAY_MS;
 
-/** Go keeps a duration in 63 bits of nanoseconds; a longer one is a mistake in any file. */
+/** The longest duration that Go can hold, in 63 bits of nanoseconds. A longer duration is rejected as a mistake. */
 const DURATION_MAX_MS = 9_223_372_036_854;
 
 const UNITS_MS = [YEAR_MS, 7 * DAY_MS, DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS, 1];
 export const DURATION =
   /^(?:(\d+)y)?(?:(\d+)w)?(?:(\d+)d)?(?:(\d+)h)?(?:(\d+)m)?(?:(\d+)s)?(?:(\d+)ms)?$/;
 
-/** Milliseconds of a Prometheus duration; `0` needs no unit. */
+/** Parses a Prometheus duration into milliseconds. `0` needs no unit. */
 export function parseDuration(text: string): Parsed<number> {
   if (text === '0') return good(0);
   const match = text === '' ? null : DURATION.exec(text);
@@ -31,7 +31,7 @@ export function parseDuration(text: string): Parsed<number> {
 
 export const GO_DURATION = /^\+?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:w|d|h|ms|m|s|us|µs|μs|ns))+$/;
 const GO_UNITS_MS = new Map([
-  // Alertmanager's flags have days and weeks.
+  // Go has no days and weeks, but Alertmanager's flags accept them.
   ['w', 7 * DAY_MS],
   ['d', DAY_MS],
   ['h', HOUR_MS],
@@ -39,15 +39,15 @@ const GO_UNITS_MS = new Map([
   ['s', SECOND_MS],
   ['ms', 1],
   ['us', 1e-3],
-  // The micro sign, and the Greek letter.
+  // Go accepts both the micro sign and the Greek letter mu.
   ['µs', 1e-3],
   ['μs', 1e-3],
   ['ns', 1e-6],
 ]);
 
 /**
- * Milliseconds of a Go duration (`1.5s`, `1h`), which a few keys of Alertmanager take, or of a
- * Prometheus one. Fractions of a millisecond are rounded up.
+ * Parses a Go duration such as `1.5s`, which a few keys of Alertmanager take, or a Prometheus duration. Returns
+ * milliseconds, rounded up.
  */
 export function parseGoDuration(text: string): Parsed<number> {
   if (!GO_DURATION.test(text)) return parseDuration(text);
@@ -58,7 +58,7 @@ export function parseGoDuration(text: string): Parsed<number> {
   return bounded(text, Math.ceil(sum));
 }
 
-/** A duration in its usual form: `5m`, `1h30m`, `0s`. */
+/** Formats a duration as Prometheus does: `5m`, `1h30m`, `0s`. */
 export function durationText(durationMs: number): string {
   const names = ['y', 'w', 'd', 'h', 'm', 's', 'ms'];
   let restMs = durationMs;
@@ -94,7 +94,7 @@ function durationHint(text: string): string {
   return `write ${durationText(meantMs)}`;
 }
 
-/** In the order of {@link UNITS_MS}. */
+/** The words that users write for each unit, in the order of {@link UNITS_MS}. */
 const UNIT_WORDS = [
   /^(?:y|yrs?|years?)$/,
   /^(?:w|wks?|weeks?|weekly)$/,
@@ -105,9 +105,12 @@ const UNIT_WORDS = [
   /^(?:ms|msecs?|milliseconds?)$/,
 ];
 
-/** The milliseconds that a person means by `5 min`, `1,5h`, `30s1m` or `weekly`; null if that is unclear. */
+/**
+ * Guesses how many milliseconds a user means by an invalid duration such as `5 min`, `1,5h`, `30s1m` or `weekly`.
+ * Returns null if that is unclear.
+ */
 function meantDuration(text: string): number | null {
-  // `1,500ms` can have a decimal comma or a separator of thousands.
+  // `1,500ms` is ambiguous: the comma may be a decimal comma or a thousands separator.
   if (text.length > 40 || /,\d{3}/.test(text)) return null;
   const words = text.toLowerCase().replace(/^(?=[a-z]+ly$)/, '1');
   const parts = [...words.matchAll(/(\d*[.,]?\d+) ?([a-z]+) ?/gy)];

@@ -1,7 +1,9 @@
 /**
- * The time zone of this machine, by Go's rules: `TZ` is the name of a zone or the path of its file,
- * with or without a colon; without `TZ` the content of `/etc/localtime` counts; all else is UTC.
- * Node.js goes by the name of that link, which is wrong when a container has a file mounted over it.
+ * Finds the time zone of this machine by Go's rules. `TZ` holds the name of a zone or the path of a zone file, with an
+ * optional leading colon. Without `TZ`, the content of `/etc/localtime` is used. If that fails, the zone is UTC.
+ *
+ * Node.js uses the target name of the link `/etc/localtime` instead, which is wrong if a container mounts a file over
+ * it.
  */
 
 import { findZone, isZoneName, nodeZoneName, rulesInFile } from './zone-database.ts';
@@ -9,9 +11,9 @@ import type { ZoneRules } from './zone-file.ts';
 import { offsetAt } from './zone.ts';
 
 export interface MachineZone {
-  /** As Go prints the location. */
+  /** The name of the zone, as Go prints a location. */
   readonly name: string;
-  /** Null if `name` is that of a zone that Node.js has. */
+  /** The rules from the zone file. Null if there is no file, and the built-in zone of Node.js called `name` is used. */
   readonly rules: ZoneRules | null;
 }
 
@@ -26,12 +28,12 @@ export function machineZone(tz: string | undefined = process.env['TZ']): Machine
 }
 
 /**
- * The name of a zone whose clocks are those of this machine in the year of `nowMs` and in the next,
- * so that other members can read them; null if there is none.
+ * Returns the name of a zone that other members can use in place of this machine's zone. It has the same offsets in the
+ * year of `nowMs` and in the next year. Returns null if no such zone exists.
  */
 export function machineZoneName(nowMs: number, { name, rules } = machineZone()): string | null {
   const named = nodeZoneName(name);
-  // The name that Node.js prefers may be an old one, for which the machine has no file.
+  // Node.js may prefer an outdated name for the zone, for which the machine has no file.
   if (named !== null && (rules === null || findZone(named)?.rules !== null)) return named;
   if (named !== null || rules === null) return name;
   const instants = testInstants(rules, new Date(nowMs).getUTCFullYear());
@@ -43,7 +45,10 @@ export function machineZoneName(nowMs: number, { name, rules } = machineZone()):
   return [...likely, ...fixed, ...Intl.supportedValuesOf('timeZone')].find(isSame) ?? null;
 }
 
-/** One instant of each week, and each hour of the weeks in which the clocks change. */
+/**
+ * Returns the instants, in epoch seconds, at which two zones are compared: one a week for two years, and every hour of
+ * a week in which the clocks change.
+ */
 function testInstants(rules: ZoneRules, year: number): readonly number[] {
   const week = 7 * 86_400;
   const weeks = Array.from({ length: 105 }, (_, i) => Date.UTC(year, 0) / 1_000 + i * week);

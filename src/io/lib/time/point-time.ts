@@ -1,24 +1,24 @@
 /**
- * The time of a point, and whether the point is recent enough to be evaluated.
+ * Interprets the timestamp of a Graphite point, and decides whether the point is recent enough to be evaluated.
  *
- * Promise: a point goes into the log with its own time, unless that time is further back than a
- * limit (docs/adr/0014). A time in the future means a wrong clock, not a late point.
+ * A point is logged with its own timestamp, unless that is older than a limit (docs/adr/0014). A timestamp in the
+ * future means that the sender's clock is wrong, so such a point is never late.
  */
 
 import { NO_TIME } from '../../../commands/observe.ts';
 
-/** The end of what the log can hold as a time, in seconds: the year 10889. */
+/** The latest time that the log can hold, in epoch seconds: the year 10889. */
 const TIME_SECONDS_MAX = 281_474_976_710;
 
-/** Seconds of the year 5138: a larger number is in milliseconds. */
+/** A larger timestamp is taken to be in milliseconds. As seconds, this number is the year 5138. */
 const SECONDS_MAX = 100_000_000_000;
 
-/** The time of a current point: later than every limit. */
+/** Stands for the timestamp "now". It is later than every limit, so such a point is never late. */
 export const NOW_SECONDS = Infinity;
 
 /**
- * Converts a time in seconds, in milliseconds, or -1 for now, to seconds since 1970. NaN for an
- * invalid time.
+ * Converts a timestamp in seconds or milliseconds to epoch seconds, and -1 to {@link NOW_SECONDS}. Returns NaN for an
+ * invalid timestamp.
  */
 export function pointSeconds(time: number): number {
   if (time >= 0 && time <= SECONDS_MAX) return time;
@@ -27,12 +27,15 @@ export function pointSeconds(time: number): number {
   return seconds > 0 && seconds <= TIME_SECONDS_MAX ? seconds : NaN;
 }
 
-/** The time of a point as the log holds it, from seconds since 1970 or {@link NOW_SECONDS}. */
+/**
+ * Converts epoch seconds to the milliseconds that the log holds. Returns `NO_TIME` for {@link NOW_SECONDS} or a time
+ * out of range.
+ */
 export function loggedTime(seconds: number): number {
   return seconds > 0 && seconds <= TIME_SECONDS_MAX ? Math.round(seconds * 1_000) : NO_TIME;
 }
 
-/** Whether a point with this received time can be evaluated at `nowMs`. */
+/** Classifies a point by its timestamp as received. `no-time` means that the timestamp is invalid. */
 export function lateness(
   time: number,
   { nowMs, limitMs }: { readonly nowMs: number; readonly limitMs: number },
@@ -42,7 +45,7 @@ export function lateness(
   return seconds < lateBeforeSeconds(nowMs, limitMs) ? 'late' : 'on-time';
 }
 
-/** Points from before this are late, in seconds since 1970; 0 ms means no limit. */
+/** Returns the time in epoch seconds before which points are late. If `limitMs` is 0, no point is late. */
 export function lateBeforeSeconds(nowMs: number, limitMs: number): number {
   return limitMs === 0 ? -Infinity : (nowMs - limitMs) / 1_000;
 }

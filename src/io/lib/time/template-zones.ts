@@ -1,16 +1,16 @@
 /**
- * Offsets and abbreviations of time zones for templates, from the zone files of this machine, as in Go.
- * A zone without a file has the rules inside Node.js.
+ * Provides the offsets and abbreviations of time zones to templates. Like Go, it reads the zone files of this machine.
+ * For a zone without a file, it falls back to the rules built into Node.js.
  *
- * Promise: each zone has the abbreviation that the tz database has, which is what Go prints; one without
- * a name has its offset, such as `+04`.
+ * The abbreviations are the ones in the tz database, which is what Go prints. A zone without an abbreviation gets its
+ * offset, such as `+04`.
  */
 
 import { machineZone, type MachineZone } from './machine-zone.ts';
 import { findZone, isZoneName } from './zone-database.ts';
 import type { ZoneOffset, Zones } from '../../template/values.ts';
 
-/** The zones, with `local` as the one called Local. */
+/** Returns the time zones for templates. The name `Local` refers to `local`. */
 export function zonesWith(local: MachineZone): Zones {
   return {
     localName: local.name,
@@ -28,16 +28,17 @@ export function zonesWith(local: MachineZone): Zones {
 
 export const timeZones: Zones = zonesWith(machineZone());
 
-/** Since then all clock changes are on a whole minute of UTC. */
+/** Since 1973, every clock change has happened on a whole minute of UTC. */
 const WHOLE_MINUTES_SINCE = Date.UTC(1973, 0) / 1_000;
 const DAY = 86_400;
 const MINUTE = 60;
-/** Moments of a zone whose offsets are cached. */
+/** The maximum number of instants per zone for which the offset is cached. A full cache is cleared. */
 const OFFSETS_MAX = 4_096;
 
 /**
- * An offset takes a tenth of a millisecond to find, and a notification may print thousands of times: they
- * share the offset of their day, or of their minute on a day with a clock change.
+ * Returns the offset at an instant, from the cache if possible. Computing an offset takes a tenth of a millisecond, and
+ * one notification may print thousands of times. So offsets are cached per day, or per minute on a day with a clock
+ * change.
  */
 function offsetNear(formats: Formats, epochSeconds: number): ZoneOffset {
   if (epochSeconds < WHOLE_MINUTES_SINCE) return offsetAt(formats, epochSeconds);
@@ -66,16 +67,19 @@ function offsetAt(formats: Formats, epochSeconds: number): ZoneOffset {
 
 interface Formats {
   readonly name: string;
-  /** The zone for which the name is an alias, or the name itself. */
+  /** The canonical name of the zone, if `name` is an alias. Otherwise equal to `name`. */
   readonly zone: string;
   readonly offset: Intl.DateTimeFormat;
-  /** Locales in which Node.js has abbreviations for zones. */
+  /** One format for each locale in which Node.js has abbreviations of zones. */
   readonly names: readonly Intl.DateTimeFormat[];
-  /** By epoch seconds. */
+  /** The cached offsets, by epoch seconds. */
   readonly offsets: Map<number, ZoneOffset>;
 }
 
-/** The cache is small: templates name a few zones, and computing each takes a millisecond. */
+/**
+ * The maximum number of zones whose formats are cached. Templates use few zones, and creating the formats of one takes
+ * a millisecond.
+ */
 const ZONES_MAX = 64;
 const known = new Map<string, Formats>();
 
@@ -142,7 +146,10 @@ function offsetText(offsetSeconds: number): string {
 
 const HOUR = 3_600;
 
-/** Names that Node.js does not have or has others for, by the offset in seconds; none for a number. */
+/**
+ * The abbreviations that Node.js lacks or spells differently, by zone and offset in seconds. An offset without an entry
+ * is printed as a number.
+ */
 const OWN_NAMES: Readonly<Record<string, Readonly<Record<number, string>>>> = {
   ...sameName('CST', 8, 'Asia/Shanghai Asia/Taipei Asia/Macau Asia/Chongqing Asia/Harbin'),
   ...sameName('MST', -7, 'America/Dawson America/Hermosillo America/Mazatlan America/Whitehorse'),

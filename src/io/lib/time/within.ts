@@ -1,4 +1,4 @@
-/** Limits waiting: for a promise that may never settle, and for a time to pass. */
+/** Helpers for waiting with a timeout or until a signal is aborted. */
 
 import type { Clock } from '../../ports/system.ts';
 

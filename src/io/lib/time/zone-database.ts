@@ -1,8 +1,8 @@
 /**
- * Time zones by name, from the zone files of this machine, which Go and cron read too.
+ * Finds time zones by name in the zone files of this machine, which Go and cron also read.
  *
- * Promise: a zone that has no file here has the rules inside Node.js, which may be older. An update of the files takes
- * effect within a minute, and at once with a reload.
+ * A zone without a file uses the rules built into Node.js, which may be older. An update of the files takes effect
+ * within a minute, or at once with a reload.
  */
 
 import { readFileSync, statSync } from 'node:fs';
@@ -15,14 +15,16 @@ export interface Zone {
   readonly rules: ZoneRules | null;
 }
 
-/** Where Go looks, in its order. */
+/** The folders in which Go looks for zone files, in Go's order. */
 const FOLDERS = [
   '/usr/share/zoneinfo',
   '/usr/share/lib/zoneinfo',
   '/usr/lib/locale/TZ',
   '/etc/zoneinfo',
 ];
-/** A name is a path below a folder of zones, and cannot leave that folder. */
+/**
+ * A valid zone name. The name is used as a path below a zone folder, and the pattern keeps it from leaving that folder.
+ */
 const NAME = /^[A-Za-z][\w+-]{0,40}(?:\/[\w+-]{1,40}){0,3}$/;
 /** Real zone files have at most some kilobytes. */
 const FILE_BYTES_MAX = 1024 * 1024;
@@ -33,7 +35,10 @@ const CACHED_ZONES_MAX = 1_024;
 const cached = new Map<string, Zone | null>();
 let cachedSince = performance.now();
 
-/** Null for a name that neither this machine nor Node.js knows. The result is a new object after each reading of the files. */
+/**
+ * Returns the zone, or null if neither this machine nor Node.js knows the name. Each time the file is read again, the
+ * result is a new object, so callers can use its identity to invalidate their caches.
+ */
 export function findZone(name: string): Zone | null {
   if (performance.now() - cachedSince > CACHED_MS) forgetZones();
   let zone = cached.get(name);
@@ -45,15 +50,15 @@ export function findZone(name: string): Zone | null {
   return zone;
 }
 
-/** The next use of each zone reads its file again. */
+/** Clears the cache, so that each zone's file is read again on its next use. */
 export function forgetZones(): void {
   cached.clear();
   cachedSince = performance.now();
 }
 
 /**
- * Whether the tz database has this name. Node.js knows further names, such as BST for Bangladesh. Those names are refused
- * as input, but {@link findZone} still finds them, because a log of an earlier release may have them.
+ * Whether the tz database has this name. Node.js knows additional names, such as BST for Bangladesh. They are rejected
+ * as input, but {@link findZone} still finds them, because a log from an earlier release may contain them.
  */
 export function isZoneName(name: string): boolean {
   const zone = findZone(name);
@@ -64,7 +69,9 @@ export function isZoneName(name: string): boolean {
 const ONLY_IN_NODE =
   /^(?:(?!CET|EET|EST|GMT|HST|MET|MST|PRC|ROC|ROK|UCT|UTC|WET)[A-Z]{3}|SystemV\/.*)$/i;
 
-/** Null if the file cannot be read, or is no zone file. Go ignores such a file too. */
+/**
+ * Returns the rules in a zone file, or null if the file is unreadable or not a zone file. Go also ignores such a file.
+ */
 export function rulesInFile(file: string): ZoneRules | null {
   try {
     const stats = statSync(file, { throwIfNoEntry: false });
@@ -75,7 +82,9 @@ export function rulesInFile(file: string): ZoneRules | null {
   }
 }
 
-/** The name that Node.js has for a zone, whatever its spelling; null for an unknown zone. */
+/**
+ * Returns Node.js's canonical name for a zone, or null if the zone is unknown. Undefined selects this machine's zone.
+ */
 export function nodeZoneName(timeZone: string | undefined): string | null {
   try {
     return new Intl.DateTimeFormat('en-US', { timeZone }).resolvedOptions().timeZone;

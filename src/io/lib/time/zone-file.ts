@@ -1,7 +1,7 @@
-/** Reads a compiled time zone, such as `/etc/localtime`: the format TZif of RFC 8536. Pure. */
+/** Parses a compiled time zone file, such as `/etc/localtime`, in the TZif format of RFC 8536. It does no I/O. */
 
 export interface ZoneTime {
-  /** East of UTC. */
+  /** Positive east of UTC. */
   readonly offsetSeconds: number;
   readonly abbreviation: string;
 }
@@ -12,12 +12,12 @@ const HEADER_BYTES = 44;
 const HOUR = 3_600;
 const DAY = 24 * HOUR;
 
-/** Null for other bytes. */
+/** Returns the rules of the zone, or null if the bytes are not a valid zone file. */
 export function readZoneFile(bytes: Buffer): ZoneRules | null {
   if (bytes.toString('latin1', 0, 4) !== 'TZif') return null;
   try {
     const first = readBlock(bytes, 0, 4);
-    // Later versions repeat the data with wider times, and add a rule for all further years.
+    // From version 2 on, a file repeats the data with 64-bit times, and adds a rule for all later years.
     const { changes, end, initial } = bytes[4] === 0 ? first : readBlock(bytes, first.end, 8);
     const later = bytes[4] === 0 ? null : readRule(bytes.toString('latin1', end).trim());
     return (seconds) => {
@@ -71,7 +71,9 @@ const TIME = '([-+]?[\\d:]+)';
 const CHANGE = `,(M\\d+\\.\\d\\.\\d|J?\\d+)(?:/${TIME})?`;
 const RULE = new RegExp(`^${NAME}${TIME}(?:${NAME}${TIME}?${CHANGE}${CHANGE})?$`);
 
-/** A rule as POSIX writes it, with offsets west of UTC: `CET-1CEST,M3.5.0,M10.5.0/3`. */
+/**
+ * Parses a POSIX TZ rule such as `CET-1CEST,M3.5.0,M10.5.0/3`, or returns null. POSIX offsets are positive west of UTC.
+ */
 function readRule(text: string): ZoneRules | null {
   const [, name, west = '', summerName, summerWest, ...changes] = RULE.exec(text) ?? [];
   if (name === undefined) return null;
@@ -85,7 +87,7 @@ function readRule(text: string): ZoneRules | null {
     const year = new Date(seconds * 1_000).getUTCFullYear();
     const start = dayIn(year, startDay) + secondsOf(startTime) - winter.offsetSeconds;
     const end = dayIn(year, endDay) + secondsOf(endTime) - summer.offsetSeconds;
-    // In the south the summer spans the new year.
+    // In the southern hemisphere, summer time spans the new year.
     const isSummer =
       start < end ? seconds >= start && seconds < end : seconds >= start || seconds < end;
     return isSummer ? summer : winter;
@@ -97,7 +99,10 @@ function secondsOf(text: string): number {
   return (text.startsWith('-') ? -1 : 1) * (hours * HOUR + minutes * 60 + seconds);
 }
 
-/** The start of a day, in seconds: `M3.5.0` is the last Sunday of March, `J60` always March 1. */
+/**
+ * Returns the start of a POSIX rule's day in epoch seconds. `M3.5.0` is the last Sunday of March, and `J60` is always
+ * March 1.
+ */
 function dayIn(year: number, day: string): number {
   const startOf = (month: number, date: number): number => Date.UTC(year, month - 1, date) / 1_000;
   if (/^\d/.test(day)) return startOf(1, Number(day) + 1);

@@ -1,24 +1,28 @@
 /**
- * Local times in an IANA time zone, by the zone files of this machine or else the rules inside Node.js.
+ * Converts between instants and local times in an IANA time zone. It uses the zone files of this machine, or else the
+ * rules built into Node.js.
  *
- * Promise: a local time that the clocks skipped has no result, and one that they showed twice has
- * both, so that callers do not guess. Two members may have different rules, so only the leader reads
- * local times, when it decides, and never the fold.
+ * A local time that the clocks skipped maps to no instant, and a repeated local time maps to two, so callers need not
+ * guess.
+ *
+ * Two members may have different rules. Therefore the fold never computes local times; only the leader does, when it
+ * makes a decision.
  */
 
 import type { LocalTime, LocalTimeIn } from '../../../projections/suppressors/muting.ts';
 import { DAY_MS } from './durations.ts';
 import { findZone, isZoneName, nodeZoneName, type Zone } from './zone-database.ts';
 
-/** The name of a zone, with `local` for that of this machine; null where no such zone is known. */
+/** Returns the name under which a zone is known, or null if it is unknown. `local` selects this machine's zone. */
 export function zoneNamed(name: string): string | null {
   if (name === 'local') return nodeZoneName(undefined);
   return isZoneName(name) ? (findZone(name)?.name ?? null) : null;
 }
 
 /**
- * By how many milliseconds the clocks of a zone are ahead of UTC at an instant. An unknown zone counts as UTC: a leader
- * with older rules than the member that read the configuration must still decide.
+ * Returns how many milliseconds the clocks of a zone are ahead of UTC at an instant. An unknown zone counts as UTC,
+ * because a leader must keep deciding even if its zone files are older than the files of the member that read the
+ * configuration.
  */
 export function offsetAt(epochMs: number, name: string): number {
   const zone = name === 'UTC' ? null : findZone(name);
@@ -33,16 +37,19 @@ export function offsetAt(epochMs: number, name: string): number {
   return epochMs < offsets.changesAt ? offsets.before : offsets.after;
 }
 
-/** Clocks change at most once in a day. */
+/** The offsets of a zone during one UTC day, before and after `changesAt`. Clocks change at most once a day. */
 interface DayOffsets {
-  /** The reading of the zone's file from which the offsets come. */
+  /** The zone object from which the offsets were computed. It is replaced when the zone's file is read again. */
   readonly zone: Zone;
   readonly before: number;
   readonly changesAt: number;
   readonly after: number;
 }
 
-/** Asking the rules takes up to a hundred times as long, and each escalating group asks for its schedules. */
+/**
+ * Caches offsets by day and zone. Evaluating the rules takes up to a hundred times as long, and every escalating group
+ * needs the offsets for its schedules.
+ */
 const days = new Map<string, DayOffsets>();
 const DAYS_KNOWN_MAX = 16_384;
 
@@ -83,7 +90,7 @@ function formattedOffset(epochMs: number, zone: string): number {
   return local - Math.floor(epochMs / 1_000) * 1_000;
 }
 
-/** The calendar fields that time intervals compare; an empty zone is UTC. */
+/** Returns the calendar fields with which time intervals are compared. An empty zone means UTC. */
 export const localTimeIn: LocalTimeIn = (epochMs, zone): LocalTime => {
   const local = new Date(epochMs + offsetAt(epochMs, zone === '' ? 'UTC' : zone));
   const [year, month] = [local.getUTCFullYear(), local.getUTCMonth() + 1];
@@ -99,8 +106,8 @@ export const localTimeIn: LocalTimeIn = (epochMs, zone): LocalTime => {
 };
 
 /**
- * The instants at which the clocks of a zone show a time; `local` has its fields as milliseconds since 1970
- * as if they were UTC. Empty for a time that was skipped, two for one that was shown twice.
+ * Returns the instants at which the clocks of a zone show the time `local`, which is in epoch milliseconds as if the
+ * zone were UTC. The result is empty for a skipped time, and has two instants for a repeated time.
  */
 export function instantsOf(local: number, zone: string): readonly number[] {
   const offsets = [local - DAY_MS, local, local + DAY_MS].map((at) => offsetAt(at, zone));
@@ -112,7 +119,7 @@ export function instantsOf(local: number, zone: string): readonly number[] {
 
 const formats = new Map<string, Intl.DateTimeFormat>();
 
-/** Creating a format takes a thousand times as long as using it. */
+/** Returns the cached format for a zone. Creating a format takes a thousand times as long as using it. */
 function formatFor(zone: string): Intl.DateTimeFormat {
   const known = formats.get(zone);
   if (known !== undefined) return known;
