@@ -1,4 +1,4 @@
-# An Alertmanager file as many teams have one. Tocsin takes it unchanged:
+# A typical Alertmanager configuration. Tocsin accepts it unchanged:
 #
 #   tocsin check config examples/alertmanager.yml
 global:
@@ -18,7 +18,7 @@ route:
   group_interval: 5m
   repeat_interval: 4h
   routes:
-    # The dead man's switch: if this one stops, the external service sends a notification.
+    # A dead man's switch: Watchdog always fires, and an external service alerts you if its notifications stop.
     - matchers: [alertname = Watchdog]
       receiver: dead-mans-switch
       group_wait: 0s
@@ -42,7 +42,7 @@ route:
       receiver: team-ops
       group_by: ['...']
       mute_time_intervals: [nightly-window, holidays]
-    # The deprecated forms are still read.
+    # The deprecated keys `match` and `match_re` work too.
     - match:
         team: data
       match_re:

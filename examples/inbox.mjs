@@ -1,6 +1,6 @@
 /**
- * An inbox for notifications: takes Alertmanager webhooks and prints each alert in them, with a link to its
- * history in the web interface.
+ * A webhook receiver for trying out Tocsin. It prints each alert of each notification, with a link to the alert
+ * in the web interface.
  * Usage: node examples/inbox.mjs [PORT], default 9095. `tocsin demo` runs it beside the node.
  */
 
@@ -8,10 +8,10 @@ import { createServer } from 'node:http';
 import { pathToFileURL } from 'node:url';
 import { styleText } from 'node:util';
 
-/** A notification is a few kilobytes; whatever sends more is not an alerter. */
+/** The largest body that the inbox accepts. A typical notification has only a few kilobytes. */
 const BODY_BYTES_MAX = 16 * 1024 * 1024;
 
-/** Listens on 127.0.0.1 and resolves to the server; rejects when the port is taken. */
+/** Starts the inbox on 127.0.0.1 and resolves to its server. Rejects if the port is in use. */
 export function startInbox(port, print) {
   const server = createServer((request, response) => void answer(request, response, print));
   return new Promise((resolve, reject) => {
@@ -51,12 +51,12 @@ function lineOf(notification, { status, labels, annotations, fingerprint }) {
   return firing ? `${line}\n         why: ${linkTo(notification, fingerprint)}` : line;
 }
 
-/** The page shows the alert while it fires, and its history afterwards. */
+/** Returns the URL of the alert's page, which shows the alert while it fires and its history afterwards. */
 function linkTo({ externalURL }, fingerprint) {
   return printable(`${externalURL}/#/alerts/${fingerprint}`);
 }
 
-/** Labels are other people's text: no control character of theirs reaches the terminal. */
+/** Replaces control characters, so that a label from an untrusted client cannot control the terminal. */
 function printable(text) {
   return String(text).replace(/\p{Cc}/gu, '?');
 }

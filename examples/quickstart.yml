@@ -1,12 +1,12 @@
-# What `tocsin demo` and `npm start` run: one node that monitors its machine, and notifies a small inbox
+# The configuration of `tocsin demo` and `npm start`. One node monitors this machine and notifies a small inbox
 # (examples/inbox.mjs), which prints every notification in the same terminal.
 
 route:
   receiver: inbox
   group_by: [alertname]
   group_wait: 1s        # how long a new group waits for more alerts
-  group_interval: 5s    # how often a group may be notified again after a change
-  repeat_interval: 4h   # how often it is notified again without a change
+  group_interval: 5s    # the shortest time between notifications about a group that changes
+  repeat_interval: 4h   # the time until an unchanged group is notified again
 
 receivers:
   - name: inbox
@@ -14,12 +14,12 @@ receivers:
       - url: http://127.0.0.1:9095/
 
 monitors:
-  # Samples this host and sends it as carbon lines, together with a demo wave: 0 to 100 and back in
-  # 40 seconds, so that an alert fires and resolves within a minute.
+  # Samples the load, CPU, memory and disk of this machine. `demo` adds the series demo.wave, which goes
+  # from 0 to 100 and back in 40 seconds, so that an alert fires and resolves within a minute.
   - {name: host, host: {interval: 1s, demo: true}}
 
 checks:
-  # Always firing on purpose: when its notifications stop, the pipeline from readings to receivers is broken.
+  # This check always fires, on purpose. If its notifications stop, the path from readings to receivers is broken.
   - name: Watchdog
     series: host.uptime_seconds
     above: 0

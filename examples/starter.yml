@@ -1,5 +1,5 @@
 # Tocsin's configuration: an Alertmanager file, plus checks.
-# After a change: tocsin check config tocsin.yml, then restart the node or send it SIGHUP.
+# After an edit, run `tocsin check config tocsin.yml`. Then send the node SIGHUP, or restart it.
 
 route:
   receiver: team
@@ -9,20 +9,20 @@ route:
   repeat_interval: 4h     # the pause before an unchanged group is notified again
 
 receivers:
-  # Alerts show at http://127.0.0.1:9093/. To be notified, uncomment an integration,
+  # You can see alerts at http://127.0.0.1:9093/. To be notified, uncomment an integration,
   # then try it with: tocsin check receiver team
   - name: team
     # webhook_configs: [{url: 'https://hooks.example.com/alerts'}]
     # slack_configs: [{api_url_file: slack-url.txt, channel: '#alerts', send_resolved: true}]
     # pagerduty_configs: [{routing_key_file: pagerduty-key.txt}]
 
-# Checks judge the Graphite lines that arrive on port 2003. In bash:
+# Checks evaluate the Graphite lines that arrive on port 2003. To send a line from bash:
 #   echo "servers.web1.cpu 97" > /dev/tcp/127.0.0.1/2003
 # Prometheus needs no check: it pushes its alerts to port 9093.
 checks:
   - name: HighCpu
     series: 'servers.*.cpu'
     above: 90             # or below: 10, outside: [10, 90], missing: 10m
-    # for: 5m             # fire only after a breach of this length
+    # for: 5m             # fire only if the value stays above 90 for this long
     severity: warning
     annotations: {summary: '{{ $labels.series }} is at {{ $value }}'}

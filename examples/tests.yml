@@ -1,16 +1,16 @@
-# Tests of examples/tocsin.yml: what goes in, and who is notified of it. docs/testing.md describes the keys.
+# Tests of examples/tocsin.yml: each gives some input, and says who must be notified. docs/testing.md describes the keys.
 #
 #   tocsin test examples/tests.yml
 
 config: tocsin.yml
 tests:
-  # The values of a series are written as for `promtool test rules`, one for each interval.
+  # The values of a series are written as for `promtool test rules`. One value arrives at each interval.
   - name: a silent server notifies the pager and the chat
     interval: 30s
     series: {servers.web-1.load.1min: '1x4 _x10'}
     end: 7m
     expect:
-      # All notifications to the receivers that are named here; a further one is a failure.
+      # List all notifications of each receiver that you name. Any further notification fails the test.
       pages:
         - {to: ops-pager, at: 5m..5m40s, firing: [ServerSilent]}
         - {to: ops-chat, at: 5m30s..6m, reason: first notification, firing: [ServerSilent]}

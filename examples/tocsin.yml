@@ -1,25 +1,25 @@
-# A configuration of Tocsin. The sections `route`, `receivers`, `inhibit_rules`, `time_intervals`
-# and `global` are those of Prometheus Alertmanager, key by key; `monitors` and `checks` are ours.
+# An example configuration. The sections `route`, `receivers`, `inhibit_rules`, `time_intervals` and
+# `global` have the same keys as in Prometheus Alertmanager. Tocsin adds `monitors`, `checks` and the limits.
 #
-#   tocsin check config examples/tocsin.yml      names file, line and mend of every mistake
-#   tocsin start --config examples/tocsin.yml …  applies it; SIGHUP or POST /-/reload applies it anew
+#   tocsin check config examples/tocsin.yml      reports each mistake with its line and a fix
+#   tocsin start --config examples/tocsin.yml …  applies the file; SIGHUP or POST /-/reload reloads it
 
 # --- What to watch -------------------------------------------------------------------------------
-# Readings reach Tocsin in three ways: pushed in carbon's line format, pushed by Prometheus as
-# alerts, or polled by the monitors below. A cluster needs only one of its nodes to get each one.
+# Data reaches Tocsin in three ways: senders push carbon lines, Prometheus pushes alerts, and the
+# monitors below poll for readings. In a cluster, it is enough if each line or alert reaches one member.
 monitors:
-  # Asks Graphite-web's render API; every series that comes back is a series here, with its name.
+  # Polls Graphite-web's render API. Checks see each returned series under the name that Graphite gives it.
   - name: graphite
     graphite:
       url: http://graphite.example.com:8080
       targets: ['servers.*.load.*', 'servers.*.disk.*.free_percent']
       interval: 30s
-      # For sums and summarize(): judge a point only after its step has ended.
+      # For sums and summarize(): evaluate a point only after its step has ended.
       # skip_open_step: true
       # Tokens, headers, TLS and proxies, with the keys of a receiver's http_config.
       # http_config: {authorization: {credentials_file: graphite-token.txt}}
 
-  # Requests a page; any 2xx within the timeout is healthy, unless expect_status says otherwise.
+  # Requests a URL. By default, any 2xx within the timeout is healthy; expect_status lists other statuses instead.
   - name: shop
     http:
       url: https://shop.example.com/health
@@ -27,26 +27,26 @@ monitors:
       timeout: 5s
       expect_status: [200, 204]
 
-# --- What may be remembered ------------------------------------------------------------------------
-# Beyond a limit new series, alerts and silences are refused; what is known goes on. These are the defaults.
+# --- How much to keep ----------------------------------------------------------------------------
+# At a limit, Tocsin rejects new series, alerts or silences. Existing ones are not affected. These are the defaults.
 max_series: 2000000
 max_alerts: 1000000
 max_silences: 100000
-# A series without a reading for so long is forgotten, and an alert about it ends.
+# A series that has no reading for this long is forgotten, and its alerts resolve.
 series_expiry: 1d
 
 # --- When to alert -------------------------------------------------------------------------------
-# A check looks at every series that its pattern matches, each on its own. The alert has the
-# labels `alertname` (the name of the check), `series` (the name that matched), `severity`, and
-# those under `labels`. Two checks may share a name as long as some label differs.
+# A check evaluates each series that matches its pattern separately. The alert has the labels
+# `alertname` (the name of the check), `series` (the name of the series) and `severity`, plus the
+# labels under `labels`. Two checks may have the same name if some other label differs.
 checks:
-  # * and ? stay between two dots, {a,b} is a choice, [0-9] a range.
+  # In a pattern, * and ? never match a dot, {a,b} is a choice, and [0-9] is a range.
   - name: HighLoad
     series: 'servers.*.load.{1min,5min}'
     above: 8
-    # Once in breach, stay so until the value is at most this: no flapping around 8.
+    # The breach lasts until the value is 6 or less, so a value that hovers around 8 does not flap.
     recover: 6
-    # The breach must last this long; shorter ones cause no notification.
+    # The alert fires only when the breach has lasted this long.
     for: 5m
     severity: warning
     labels: {team: ops}
@@ -64,14 +64,14 @@ checks:
     annotations:
       summary: '{{ $labels.series }} is down to {{ $value }} percent'
 
-  # The same name, more urgent: the inhibition rule below then holds the warning back.
+  # A more urgent check with the same name. While it fires, the inhibition rule below mutes the warning.
   - name: DiskAlmostFull
     series: 'servers.*.disk.*.free_percent'
     below: 3
     severity: critical
     labels: {team: ops}
 
-  # Tagged series are written name;tag=value, and match when they have at least these tags.
+  # Tagged series are written name;tag=value, and match if they have these tags, whatever other tags they have.
   - name: RoomTemperature
     series: 'temperature.celsius;room=rack-*'
     outside: [15, 27]
@@ -80,24 +80,24 @@ checks:
     severity: critical
     labels: {team: ops}
 
-  # No reading for this long: the machine, the network, or the agent on it is gone.
+  # Fires if a series has no reading for this long, because its machine, network or agent is down.
   - name: ServerSilent
     series: 'servers.*.load.1min'
     missing: 3m
     severity: critical
     labels: {team: ops}
 
-# --- Whom to tell --------------------------------------------------------------------------------
-# The tree is walked from the top; the deepest route that matches wins. The root takes the rest.
+# --- Whom to notify ------------------------------------------------------------------------------
+# An alert goes down this tree to the deepest route that matches it. If none matches, the root route applies.
 route:
   receiver: ops-chat
-  # Alerts that agree in these labels go into one notification.
+  # Alerts with the same values for these labels form a group, and share one notification.
   group_by: [alertname, team]
-  # Wait this long for others to join the first notification of a group …
+  # Wait this long for more alerts before the first notification of a group.
   group_wait: 30s
-  # … then tell about changes at most this often …
+  # After that, notify of changes in the group at most this often.
   group_interval: 5m
-  # … and, without changes, again after this long.
+  # If nothing changes, repeat the notification after this long.
   repeat_interval: 4h
   routes:
     - matchers: [severity = "critical"]
@@ -115,17 +115,17 @@ receivers:
       - url: http://chat-relay.example.com:8080/ops
   - name: ops-pager
     webhook_configs:
-      # A URL in a file stays out of the log and out of every backup of it.
+      # With url_file, the secret URL is stored neither in Tocsin's log nor in its backups.
       - url_file: /etc/tocsin/pager-url
         http_config:
           authorization:
             credentials_file: /etc/tocsin/pager-token
 
-# When every attempt to notify an integration has failed for five minutes, another receiver is notified. It
-# should not depend on what the others depend on.
+# Notifies this receiver when every attempt to notify some integration has failed for five minutes.
+# Choose a receiver that is unlikely to fail together with the others.
 # delivery_failures: {receiver: ops-pager, after: 5m}
 
-# While the critical alert of a series fires, its warning says nothing new.
+# Mutes the warning about a series while the critical alert about the same series fires.
 inhibit_rules:
   - source_matchers: [severity = "critical"]
     target_matchers: [severity = "warning"]
@@ -134,6 +134,6 @@ inhibit_rules:
 time_intervals:
   - name: night
     time_intervals:
-      # A range cannot go over midnight, so it is two.
+      # A range cannot cross midnight, so the night needs two ranges.
       - times: [{start_time: '22:00', end_time: '24:00'}, {start_time: '00:00', end_time: '07:00'}]
         location: Europe/Berlin

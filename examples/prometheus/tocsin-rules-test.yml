@@ -1,4 +1,5 @@
-# promtool test rules tocsin-rules-test.yml: each alert of tocsin-rules.yml fires in its state, and only there.
+# Tests that each alert of tocsin-rules.yml fires in the situation that it describes, and in no other.
+# Run them with: promtool test rules tocsin-rules-test.yml
 rule_files: [tocsin-rules.yml]
 evaluation_interval: 1m
 

@@ -1,12 +1,12 @@
-# Alerts for Prometheus on every state in which Tocsin cannot deliver, or is about to.
+# Prometheus rules that alert when Tocsin cannot deliver notifications, or is close to that. In prometheus.yml:
 #
 #   scrape_configs:
 #     - job_name: tocsin
 #       static_configs: [{targets: ['a.example.com:9093', 'b.example.com:9093', 'c.example.com:9093']}]
 #   rule_files: [tocsin-rules.yml]
 #
-# Send these alerts by a path that does not depend on the same cluster: a second entry under
-# `alerting.alertmanagers` of Prometheus, and for TocsinWatchdog a service that alerts when it stops.
+# Do not rely on the monitored cluster to deliver these alerts. Add a second entry under `alerting.alertmanagers`
+# in Prometheus, and route TocsinWatchdog to an external service that alerts you when its notifications stop.
 groups:
   - name: tocsin
     rules:
@@ -24,7 +24,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: No member of Tocsin answers
-          description: Nobody is notified. Start the members; what they had accepted is still there.
+          description: Nobody is notified. Start the members. The data that they had accepted is not lost.
 
       - alert: TocsinNoLeader
         expr: sum by (job) (tocsin_raft_role{job="tocsin", role="leader"}) == 0
@@ -36,7 +36,7 @@ groups:
             Tocsin decides nothing and sends no notifications until a majority of the members runs and can reach each other.
             `tocsin status` shows who answers.
 
-      # A new leader waits for its start delay: raise the 60 seconds if that is longer.
+      # A new leader decides nothing during its start delay. If that delay is over 60 seconds, raise the threshold.
       - alert: TocsinDecidesNothing
         expr: >-
           tocsin_group_tick_overdue_seconds{job="tocsin"} > 60
@@ -46,8 +46,8 @@ groups:
         annotations:
           summary: 'The leader {{ $labels.instance }} has left a group undecided for {{ $value | humanizeDuration }}'
           description: >-
-            Its decisions are refused, or it has more groups than it can decide. Its log names refused decisions; a restart
-            lets another member lead.
+            Notifications are late, because the leader's decisions are rejected or it has more groups than it can handle.
+            Its log names rejected decisions. Restart it to let another member lead.
 
       # --- A receiver is not notified -------------------------------------------------------------
       - alert: TocsinCannotNotify
@@ -57,10 +57,10 @@ groups:
         annotations:
           summary: 'Every attempt to notify {{ $labels.receiver }} by {{ $labels.integration }} fails'
           description: >-
-            For {{ $value | humanizeDuration }}. `tocsin status` shows the last answer. What is owed is sent once the receiver
-            takes it.
+            It has been failing for {{ $value | humanizeDuration }}. `tocsin status` shows the last answer. The waiting
+            notifications are sent as soon as the receiver accepts them.
 
-      # Each tick of a group replaces its waiting notification, so the age stays below group_interval.
+      # Each flush of a group replaces its waiting notification, so the waiting time never exceeds group_interval.
       - alert: TocsinNotificationsLate
         expr: >-
           max by (job, receiver, integration, index) (max_over_time(tocsin_delivery_owed_seconds{job="tocsin"}[2m])) > 20
@@ -70,7 +70,7 @@ groups:
         annotations:
           summary: 'Notifications for {{ $labels.receiver }} keep waiting, for {{ $value | humanizeDuration }} or longer'
           description: >-
-            The receiver is slow, or takes only a part of what it gets. More can be sent to it at once with
+            The receiver is slow, or accepts only some of its notifications. To send more of them at once, raise
             --send-concurrency.
 
       - alert: TocsinNotificationsRejected
@@ -78,17 +78,17 @@ groups:
           max by (job, integration) (increase(tocsin_notifications_total{job="tocsin", outcome="rejected"}[10m])) > 0
         labels: {severity: critical}
         annotations:
-          summary: 'A receiver has refused notifications by {{ $labels.integration }} for good'
+          summary: 'A receiver has permanently rejected notifications by {{ $labels.integration }}'
           description: >-
-            They are not tried again before their group decides anew.
+            They are not tried again until the next flush of their group.
             GET /tocsin/v1/notifications?status=rejected lists them with the answer.
 
       - alert: TocsinAnswersUnreadable
         expr: max by (job, integration) (increase(tocsin_notifications_unreadable_total{job="tocsin"}[1h])) > 0
         labels: {severity: warning}
         annotations:
-          summary: 'A receiver answers notifications by {{ $labels.integration }} with what cannot be read'
-          description: After three copies it gets one each repeat_interval, because it is unknown whether it accepts them.
+          summary: 'A receiver gives unreadable answers to notifications by {{ $labels.integration }}'
+          description: Tocsin cannot tell whether they arrive. It sends three copies, and then one more every repeat_interval.
 
       - alert: TocsinIntegrationUnsupported
         expr: tocsin_integrations_unsupported{job="tocsin"} > 0
@@ -97,7 +97,7 @@ groups:
         annotations:
           summary: 'The build on {{ $labels.instance }} cannot send to {{ $value }} integrations of the configuration'
           description: >-
-            While it leads, they are not notified, with the reason "this build has no such integration". Upgrade this member.
+            While this member leads, those integrations are not notified, with the reason "this build has no such integration". Upgrade this member.
 
       - alert: TocsinAlertsOmitted
         expr: sum by (job, limit) (increase(tocsin_notification_alerts_omitted_total{job="tocsin"}[1h])) > 0
@@ -106,7 +106,7 @@ groups:
           summary: 'Notifications leave out alerts because of the limit {{ $labels.limit }}'
           description: The receiver is notified of the group, but not of all its alerts. Group by more labels.
 
-      # --- What should be notified does not arrive -------------------------------------------------
+      # --- Alerts or readings do not get in --------------------------------------------------------
       - alert: TocsinRefusesAllInput
         expr: max_over_time(tocsin_refusing_all_input{job="tocsin"}[2m]) == 1
         labels: {severity: critical}
@@ -123,15 +123,15 @@ groups:
           summary: '{{ $labels.instance }} refuses new alerts because of max_alerts'
           description: Nobody is notified of them. Raise max_alerts, or find the sender that fires so many.
 
-      # Every member shows the same. A short wait, until the leader has given more room, is usual in a storm.
+      # Every member reports the same number. In a storm, it is normal for alerts to wait briefly for more capacity.
       - alert: TocsinAlertsDeferred
         expr: max by (job) (tocsin_alerts{job="tocsin", state="deferred"}) > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: 'Tocsin has no room for {{ $value }} alerts of checks'
+          summary: 'Tocsin has no capacity for {{ $value }} alerts of checks'
           description: >-
-            Nobody is notified of them until there is room. The log of the leader names the limit: raise max_alerts, or
+            Nobody is notified of them until there is capacity. The log of the leader names the limit: raise max_alerts, or
             --max-old-space-size in NODE_OPTIONS. See "Deferred alerts" in docs/limits.md.
 
       - alert: TocsinReadingsLost
@@ -141,7 +141,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'Tocsin has lost readings: {{ $labels.reason }}'
-          description: A breach that only they showed is not noticed.
+          description: If a breach showed only in the lost readings, no alert fires for it.
 
       - alert: PrometheusCannotReachTocsin
         expr: >-
@@ -167,7 +167,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.instance }} runs and knows no leader, or lacks a part of the log'
+          summary: '{{ $labels.instance }} is running, but knows no leader or lacks a part of the log'
 
       - alert: TocsinClusterRecovered
         expr: time() - (tocsin_cluster_last_recovery_timestamp_seconds{job="tocsin"} > 0) < 3600
@@ -193,7 +193,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} has refused its configuration file'
-          description: The configuration before it is still applied. `tocsin check config FILE` names the problem.
+          description: The previous configuration is still in force. `tocsin check config FILE` names the problem.
 
       - alert: TocsinHeapFilling
         expr: max by (job, member) (tocsin_member_heap_used_ratio{job="tocsin"}) >= 0.75
@@ -204,7 +204,7 @@ groups:
           description: >-
             From 80 % on new series are refused, and from 85 % on all input. Raise --max-old-space-size in NODE_OPTIONS.
 
-      # A member that refuses what is known, too, has TocsinRefusesAllInput.
+      # A member that also rejects input for existing series and alerts raises TocsinRefusesAllInput instead.
       - alert: TocsinStateFull
         expr: >-
           sum by (job, instance, limit) (rate(tocsin_state_refused_total{job="tocsin", limit!="max_alerts"}[5m])) > 0
@@ -213,7 +213,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} refuses input because of {{ $labels.limit }}'
-          description: What is new is refused, and what is known goes on. See "State" in docs/limits.md.
+          description: New series, alerts or silences are rejected. Existing ones are not affected. See "State" in docs/limits.md.
 
       # --- Something looks healthy because it is not watched --------------------------------------
       # The first readings of a new check may take a while.
@@ -234,7 +234,7 @@ groups:
         annotations:
           summary: 'No instance of the check {{ $labels.check }} has a value'
           description: >-
-            Its series have stopped or report less often than stale_after, or its inputs do not join. `tocsin definition ls checks` shows the reason.
+            Its series have stopped or report less often than stale_after, or its inputs have no captured values in common. `tocsin definition ls checks` shows the reason.
 
       - alert: TocsinMonitorFailing
         expr: max by (job, monitor) (tocsin_monitor_failing{job="tocsin"}) == 1
@@ -250,4 +250,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'Tocsin cannot evaluate {{ $value }} of its Prometheus rules'
-          description: Their alerts neither begin nor end. `tocsin status` names them, and /tocsin/v1/rules has the errors.
+          description: These rules neither fire nor resolve alerts. `tocsin status` names them, and /tocsin/v1/rules has the errors.
