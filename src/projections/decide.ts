@@ -1,11 +1,10 @@
 /**
- * The decisions that are due: for each group whose tick has come, which integrations to notify and
- * which not, with the reason.
+ * Makes the leader's decisions. For each group whose tick is due, it decides which integrations to notify and which
+ * not, and gives the reason.
  *
- * Promise: a pure function of the state and the time. It writes nothing: the leader appends its
- * result, which takes effect when it is folded. It uses no network, and time zones only through the
- * function that it gets. It works in steps; groups that it has not reached are still due in the
- * next call, and no decision is made twice.
+ * The result is a pure function of the state and the time. Nothing is written here: the leader appends the decisions to
+ * the log, and they take effect when they are folded. Time zones are read only through `localTimeIn`. A call may stop
+ * early; the groups that it did not reach are still due at the next call, and no group is decided twice.
  */
 
 import {
@@ -44,35 +43,38 @@ import { hasDue, oldestDue, someDue } from './store/timers.ts';
 
 export interface DecideOptions {
   readonly localTimeIn: LocalTimeIn;
-  /** Integration types that this build can send. */
+  /** The integration types that this build can send. */
   readonly senders: ReadonlySet<string>;
-  /** The most groups at once, so that one entry stays small. */
+  /** The most groups to decide in one call, so that the log entry stays small. */
   readonly groupsMax: number;
-  /** Only groups whose tick had come by this time; `now` when left out. */
+  /** Only groups whose tick was due by this time are decided. Defaults to `now`. */
   readonly dueBy?: number;
   /**
-   * Called before the first group, when what all groups share is prepared. Its result is called after
-   * each group: whether to return the decisions so far. Without it all of them are made.
+   * Starts a time budget. It is called once before the first group, after the shared preparation. The function that it
+   * returns is called after each group, and returns true to stop early. Without a budget, all due groups are decided.
    */
   readonly startBudget?: () => () => boolean;
-  /** Called with the number of alerts that are not muted and do not fit into a decision. */
+  /** Called with the number of unmuted alerts that were left out of a decision because it would be too large. */
   readonly onOmitted?: (count: number) => void;
 }
 
 /**
- * Due groups are taken in the cheapest order until one has waited this long. Groups with a very short `group_interval` are
- * always due, and in that order they would keep the other groups waiting.
+ * Due groups are normally taken in whichever order is cheapest. Once a group has waited this long, they are taken
+ * oldest first. Otherwise groups with a very short `group_interval`, which are always due, could starve the others.
  */
 const ANY_ORDER_MS = 1_000;
 
-/** The decisions that are due at `now`, those of the longest-waiting groups first. */
+/**
+ * Returns the decisions that are due at `now`. If there is a backlog, the groups that have waited longest come first.
+ */
 export function* decide(
   state: State,
   now: number,
   options: DecideOptions,
 ): Steps<readonly Flush[]> {
   const dueBy = options.dueBy ?? now;
-  // Steps have a time to keep, so none may wait for the whole of a backlog.
+  // With escalations, always take the oldest timers first: a step must be on time, and cannot wait until a backlog is
+  // cleared.
   const escalates = state.config?.command.config.escalations !== undefined;
   const isBehind = hasDue(state.flushTimers, dueBy - ANY_ORDER_MS);
   const due = (escalates || isBehind ? oldestDue : someDue)(
@@ -80,14 +82,17 @@ export function* decide(
     dueBy,
     options.groupsMax,
   ).filter(({ key }) => integrationOfTimer(key) === null);
-  // A tick also takes the steps that are due, so a group is decided once.
+  // If both timers of a group are due, decide it once, as a tick. A tick also takes the escalation steps that are due.
   const timers = new Map(due.map(({ key }) => [groupOfTimer(key), key]));
   const isTickDue = (key: string): boolean => (get(state.groups, key)?.nextFlush ?? 0) <= dueBy;
   const keys = [...timers].map(([key, timer]) => (key === timer || isTickDue(key) ? key : timer));
   return yield* decideGroups(state, now, keys, options);
 }
 
-/** The decision about each of these groups as it would be at `now`, whether its tick has come or not. A key may be that of its second timer. */
+/**
+ * Returns the decision that each of the given groups would get at `now`, whether or not its tick is due. Each of `keys`
+ * is the key of a group or of its off-tick timer.
+ */
 export function* decideGroups(
   state: State,
   now: number,
@@ -112,7 +117,7 @@ export function* decideGroups(
 
 const REPLACED: Reason = 'every alert was replaced, and its successor still fires';
 
-/** What the decisions of one call share. */
+/** The caches and counters that all decisions of one call share. */
 interface Turn {
   readonly suppressions: Suppressions;
   readonly digests: DigestCounts;
@@ -189,7 +194,8 @@ function* flushOf(
       },
     );
     verdicts = yield* digests.applied(all.slice(0, VERDICTS_MAX), group, firing);
-    // A group that only waits for ends withholds nothing.
+    // A group without alerts exists only to send owed resolutions. Do not record verdicts that merely withhold a
+    // notification.
     if (group.alerts.length === 0)
       verdicts = verdicts.filter(
         (each) => each.notify || each.reason === HELD || each.reason === STILL_SENDING,
@@ -200,7 +206,8 @@ function* flushOf(
   }
   let flush = fittedFlush({ ...about, muted: named(muted), verdicts });
   if (flush.muted.length < muted.length && mutedEnds.length > 0) {
-    // Only alerts that a decision names leave their group, so the resolved ones go first.
+    // Not all muted alerts fit into the decision. List the resolved ones first, because a resolved alert can leave its
+    // group only if a decision lists it.
     yield;
     flush = fittedFlush({ ...about, muted: named(mutedEnds.concat(mutedFiring)), verdicts });
   }
@@ -210,8 +217,8 @@ function* flushOf(
 }
 
 /**
- * The muted alerts and causes that a decision can name. The others are muted as well; a decision
- * that is too large for an entry could never be committed.
+ * Truncates the muted alerts and their causes to what a decision can hold, because a decision that exceeds the size of
+ * an entry could never be committed. The omitted alerts stay muted.
  */
 function named(muted: readonly Muted[]): readonly Muted[] {
   const causesMax = Math.max(1, Math.floor(LIMITS.causesPerDecision / (muted.length + 1)));
@@ -231,8 +238,8 @@ interface Case {
 }
 
 /**
- * Whether to notify, and why: the order of Alertmanager's `DedupStage.needsUpdate`, with a reason
- * for each refusal.
+ * Returns the reason to notify an integration, or the reason not to. The checks follow the order of Alertmanager's
+ * `DedupStage.needsUpdate`.
  */
 function reasonFor(state: State, now: number, each: Case): Reason {
   const { group, name, node, integration, firing, resolved } = each;
@@ -247,7 +254,7 @@ function reasonFor(state: State, now: number, each: Case): Reason {
   if (hasNew(firing, certainlyNotified(told, doubt))) return 'new alerts added';
   if (integration.sendResolved && hasEnded(resolved, told, doubt)) return 'some alerts resolved';
   if (repeatsAt(state, node, told.at) > now) return 'nothing new, repeat interval not elapsed';
-  // A replaced alert is never the reason for a repeat.
+  // An alert that an edit has replaced may be listed as firing, but never causes a repeat.
   const open = firing.filter((fingerprint) => get(state.alerts, fingerprint)?.resolved !== true);
   if (open.length === 0) return REPLACED;
   const isAcknowledged = (key: string): boolean => get(state.acks, key) !== undefined;
@@ -258,27 +265,27 @@ function reasonFor(state: State, now: number, each: Case): Reason {
   return isSilent ? 'every alert is stale or acknowledged' : 'repeat interval elapsed';
 }
 
-/**
- * The time from which the next decision repeats a notification of `notifiedAt` although nothing is
- * new.
- */
+/** Returns the time from which a notification sent at `notifiedAt` is repeated although nothing has changed. */
 export function repeatsAt(
   state: Pick<State, 'facts'>,
   { route }: Pick<RouteNode, 'route'>,
   notifiedAt: number,
 ): number {
-  // Gaps do not count, because in a gap there is no reading that confirms the alert.
+  // Gaps in which no node was listening do not count towards the interval, because no reading could confirm the alert
+  // then.
   return notifiedAt + route.repeatIntervalMs + gapsSince(state.facts, notifiedAt);
 }
 
-/** A receiver that may have been notified of a firing alert must be notified of its end. */
+/**
+ * Returns the reason for a group whose alerts have all resolved. If the receiver may have been notified of a firing
+ * alert, it must be notified of the resolution.
+ */
 function allResolved(
   told: LastNotified | undefined,
   doubt: UncertainDelivery | undefined,
   integration: Integration,
   resolved: readonly string[],
 ): Reason {
-  // Usually there is no uncertain delivery, and a new group has no last notification.
   const mayKnow = [...(told?.firing ?? []), ...(doubt?.maybe ?? [])];
   const earlier = new Set(told?.unresolved);
   if (mayKnow.length === 0 && !resolved.some((each) => earlier.has(each)))
@@ -289,8 +296,8 @@ function allResolved(
 }
 
 /**
- * Whether there is an end that was not notified, or not since the alert may have been notified
- * again.
+ * Whether a resolution still has to be notified. That includes a resolution that was notified before, if an attempt
+ * with an unknown outcome may have reported the alert as firing again since.
  */
 function hasEnded(
   resolved: readonly string[],

@@ -1,9 +1,9 @@
 /**
- * What a leader appends next: timers, decisions, attempts; and when it has to check again.
+ * Computes the commands that the leader should append next (clock entries for due timers, decisions and attempts), and
+ * when it must check again.
  *
- * Promise: a pure function of the state, the time and the running attempts of the process. If
- * nothing is due, the result is empty. The node and the test scenarios both use it, so they behave
- * alike.
+ * The result is a pure function of the state, the time, and the attempts that the process is running. It is empty if
+ * nothing is due. The node and the test scenarios both use this file, so they behave alike.
  */
 
 import type { Command } from '../commands/command.ts';
@@ -27,20 +27,22 @@ import { notificationId } from './transaction.ts';
 import { hasRule } from './rules.ts';
 
 /**
- * Due groups that are searched at once: with many alerts a turn of a node decides fewer, and
- * searches again.
+ * The most due groups to fetch in one call. If the groups have many alerts, the node's time budget ends the call
+ * earlier, and the next call fetches the rest again.
  */
 const GROUPS_MAX = 256;
 /**
- * The default number of concurrent attempts for one integration. A higher number lets more of them
- * share an entry of the log: with many notifications 256 cost a fifth less than 64. Alertmanager
- * has no such limit.
+ * The default limit of concurrent attempts for one integration. With a higher limit, more attempts share a log entry:
+ * under heavy load, 256 costs a fifth less than 64. Alertmanager has no such limit.
  */
 export const SENDS_PER_INTEGRATION = 256;
-/** Attempts of all integrations together, unless a single one may have more than half of them. */
+/**
+ * The limit of concurrent attempts for all integrations together. It is raised to twice the limit for one integration
+ * if that is higher.
+ */
 const SENDS_MAX = 1_024;
 
-/** `most` is what the process can have under way at all. */
+/** Returns the limits of concurrent attempts. `most` is the highest total that the process can sustain. */
 export function sendLimits(
   perIntegration: number = SENDS_PER_INTEGRATION,
   most = Infinity,
@@ -48,33 +50,33 @@ export function sendLimits(
   return { perIntegration, total: Math.min(most, Math.max(2 * perIntegration, SENDS_MAX)) };
 }
 /**
- * While a breach is pending or a reading is awaited, the log gets an entry at least this often, because after a restart the
- * last entry shows since when no node has listened.
+ * While a breach is pending or a reading is awaited, the leader appends an entry at least this often. After a restart,
+ * the time of the last entry then shows when the cluster stopped listening.
  */
 const SIGN_OF_LIFE_MS = 10_000;
 
 export interface NextOptions extends Pick<DecideOptions, 'onOmitted' | 'startBudget'> {
-  /** The name of the node, which the attempts carry. */
+  /** The name of this node, which is recorded in each attempt. */
   readonly node: string;
-  /** Integration types that this build can send. */
+  /** The integration types that this build can send. */
   readonly senders: ReadonlySet<string>;
   readonly localTimeIn: LocalTimeIn;
   readonly nextCronTime: NextCronTime;
-  /** The integration of each running attempt of this process. */
+  /** One integration key for each attempt that this process is running. */
   readonly underWay: readonly string[];
-  /** The queue of attempts, reused from one call to the next; created when left out. */
+  /** The queue of attempts, which should be reused from one call to the next. If omitted, a new queue is built. */
   readonly queue?: AttemptQueue;
   readonly limits?: SendLimits;
-  /** The time of the last entry. */
+  /** The time of the last applied entry. */
   readonly appliedAt: number;
-  /** No flush before this time. */
+  /** No decision is made before this time. */
   readonly holdUntil: number;
 }
 
 /**
- * Timers first, because a decision needs a state in which every deadline up to its tick has taken
- * effect. What was due at the last entry does not wait for later deadlines: when many alerts end,
- * another one passes during each commit.
+ * Returns the commands to append now. Due timers come first, because a decision must see the effect of every timer up
+ * to its tick. Work that was already due at the last entry does not wait for later timers. Otherwise it could starve:
+ * while many alerts expire, another timer falls due during every commit.
  */
 export function* nextCommandsInSteps(
   state: State,
@@ -94,7 +96,10 @@ export function* nextCommandsInSteps(
   return needsClock ? [{ kind: 'clock' }, ...commands] : commands;
 }
 
-/** The end of a window goes first and alone: it changes what the next decisions hold. */
+/**
+ * Returns the due digests if there are any, and otherwise the due group decisions. Digests go first and alone, because
+ * ending a digest window changes which notifications the next decisions hold back.
+ */
 function* dueDecisions(
   state: State,
   now: number,
@@ -113,20 +118,23 @@ function* dueAttempts(
   return queue.due(state, now, { node, underWay, limits });
 }
 
-/** The same without pauses, for scenarios and tools. */
+/** Like {@link nextCommandsInSteps}, but runs to completion without yielding. Used by test scenarios and tools. */
 export function nextCommands(state: State, now: number, options: NextOptions): readonly Command[] {
   return finished(nextCommandsInSteps(state, now, options));
 }
 
-/** Given the index of an entry, the first attempts of the notifications that its decisions owe. */
+/**
+ * Given the log index of an entry, returns the first attempt of each notification that the entry's decisions create.
+ */
 export type FirstAttempts = (index: number) => readonly Attempt[];
 
 /**
- * The attempts that may end the entry with `commands`, which saves their notifications a commit (docs/adr/0042); null if
- * they need a later entry. `commands` and `queue` are those of {@link nextCommandsInSteps} for `state`.
+ * Prepares attempts to append to the same entry as the decisions in `commands`, which saves the notifications one
+ * commit (docs/adr/0042). Returns null if the attempts need a later entry. `commands` must be the result of
+ * {@link nextCommandsInSteps} for `state` and `queue`.
  *
- * It is all of them or none. The fold counts the ids, and skips a decision that an earlier entry has outdated, so an attempt
- * may begin another notification of its entry than it was counted for.
+ * Either all notifications of the entry get an attempt or none does. The fold numbers the notifications and skips
+ * outdated decisions, so an attempt may end up starting a different notification of the entry than was planned.
  */
 export function firstAttempts(
   state: State,
@@ -146,8 +154,8 @@ export function firstAttempts(
 }
 
 /**
- * When something falls due if nothing is appended before; Infinity for never. Attempts that are due
- * and were not started wait for an outcome, which is an entry.
+ * Returns the time at which something next falls due if nothing is appended before, or Infinity. Attempts that are
+ * already due but could not start are ignored: they wait for an outcome, which is itself an entry.
  */
 export function nextWakeAt(
   state: State,
@@ -159,10 +167,11 @@ export function nextWakeAt(
   return Math.min(deadline, flush, queue.update(state).next(now));
 }
 
-/** Whether an entry is due only to record that the node listens. */
+/** Whether the leader must append an entry just to record that it is still listening. */
 export function owesSignOfLife(state: State, now: number, appliedAt: number): boolean {
   if (!hasRule(state, 'gaps') || now - appliedAt < SIGN_OF_LIFE_MS) return false;
-  // Every duration of an expression check or a heartbeat leaves gaps out.
+  // Heartbeats and expression checks exclude gaps from all their durations, so they always need to know when a gap
+  // began.
   if (state.heartbeats.size > 0) return true;
   if (hasRule(state, 'resumedWaits') && hasMissingCheck(state)) return true;
   return state.config?.command.config.expressionChecks !== undefined || hasPending(state.breaches);
@@ -176,5 +185,5 @@ function hasMissingCheck({ config }: State): boolean {
   return found;
 }
 
-/** By list of checks, because a leader asks with every tick. */
+/** Caches whether a list of checks has a `missing` check, because the leader asks at every tick. */
 const withMissing = new WeakMap<object, boolean>();

@@ -1,9 +1,9 @@
 /**
- * The fold: state = all commands so far, in their order.
+ * The fold, which builds the state by applying all commands of the log in order.
  *
- * Promise: the same log gives the same state, page for page, on every node and in every replay. It
- * uses no clock: the time is the `at` of the entry. First the deadlines up to `at` take effect,
- * then the commands of the entry. Deferred alerts take the capacity that is left.
+ * The same log gives the same state, page for page, on every node and in every replay. The fold reads no clock: the
+ * current time is the `at` of the entry. For each entry, the timers due by `at` fire first, then the commands are
+ * applied, and finally deferred alerts fire if there is capacity left.
  */
 
 import type { Batch, Command } from '../commands/command.ts';
@@ -65,18 +65,18 @@ import { allDue, hasDue } from './store/timers.ts';
 import { Transaction, type SeriesIndex } from './transaction.ts';
 import type { Transition } from './transitions.ts';
 
-/** What one entry did. */
+/** The result of folding one entry. */
 export interface Applied {
   /**
-   * The batch without repeated requests; the same object when there are none. Counters of commands
-   * use these.
+   * The batch without the requests that were duplicates, or the original object if there were none. Metrics count the
+   * commands of this batch.
    */
   readonly batch: Batch;
-  /** The transitions, for time lines and logs. */
+  /** The transitions that the entry caused, for timelines and logs. */
   readonly transitions: readonly Transition[];
 }
 
-/** Indexes the names of all series. */
+/** Builds the index from series names to series ids. */
 export function* seriesIdsOf(state: State): Steps<NameIndex> {
   const ids = new NameIndex();
   for (const [id, name] of rowsOf(state.series)) {
@@ -86,13 +86,16 @@ export function* seriesIdsOf(state: State): Steps<NameIndex> {
   return ids;
 }
 
-/** The present state, with the index of series that every input needs. */
+/**
+ * Holds the current state and folds entries into it. It also keeps the index of series names, which every reading
+ * needs.
+ */
 export class Projection {
   #state: State;
   readonly #build: Build;
   readonly #series: SeriesIndex;
 
-  /** `ids` is the index of the state's series, if it already exists. */
+  /** Pass `ids` if the index of the state's series names has already been built. */
   constructor(
     state: State,
     build: Build = THIS_BUILD,
@@ -102,7 +105,8 @@ export class Projection {
     this.#build = build;
     const recorded = { readTime: 0, bits: new Int32Array(0) };
     this.#series = { ids, watchers: new WeakMap(), withoutBreach: new IdSet(), recorded };
-    // Before a node serves, because their first use cannot pause.
+    // Compile the expression checks now, before the node serves requests, because compiling cannot yield to the event
+    // loop.
     expressionChecksOf(state);
   }
 
@@ -110,12 +114,15 @@ export class Projection {
     return this.#state;
   }
 
-  /** The id of a series, or -1. */
+  /** Returns the id of a series, or -1 if the series is unknown. */
   seriesId(name: string): number {
     return this.#series.ids.get(name) ?? -1;
   }
 
-  /** The checks of the series that the fold has seen under these checks. */
+  /**
+   * Returns the cache of which of `checks` match each series. It covers only the series that the fold has seen since
+   * these checks were loaded.
+   */
   watchers(checks: Checks): Readonly<Watchers> {
     return this.#series.watchers.get(checks) ?? [];
   }
@@ -125,7 +132,10 @@ export class Projection {
     return this.fold(index, batch).transitions;
   }
 
-  /** The same, and the batch has in place of each refresh the push that it was folded as. */
+  /**
+   * Like {@link fold}, but in the returned batch each `refresh` command is replaced by the full push that it stands
+   * for.
+   */
   applyExpanding(index: number, batch: Batch): Applied {
     const expansions: Transaction['expansions'] = new Map();
     const { transitions } = finished(this.foldInSteps(index, batch, expansions));
@@ -136,7 +146,7 @@ export class Projection {
     return { batch: { at: batch.at, commands }, transitions };
   }
 
-  /** Folds attempts as the last commands of the entry that was just folded: no further deadline takes effect. */
+  /** Folds attempts as if they were the last commands of the entry that was just folded. No further timers fire. */
   applyAttempts(index: number, at: number, attempts: readonly Attempt[]): readonly Transition[] {
     const tx = new Transaction(this.#state, this.#series, { index, at });
     for (const command of attempts) attempt(tx, command);
@@ -150,9 +160,8 @@ export class Projection {
   }
 
   /**
-   * The same in steps of some milliseconds at most, since one entry may change every row, such as a
-   * configuration with other groups. Until the last step, the state is that before the entry; an
-   * interrupted fold has no effect.
+   * Like {@link fold}, but yields every few milliseconds, because one entry can change every row; a reload that
+   * regroups all alerts does. The state changes only at the very end, so an abandoned fold has no effect.
    */
   *foldInSteps(
     index: number,
@@ -162,7 +171,8 @@ export class Projection {
     const tx = new Transaction(this.#state, this.#series, { index, at: batch.at });
     tx.expansions = expansions;
     const [first] = batch.commands;
-    // The record of a gap by a new leader comes first, because deadlines must not count the gap.
+    // Fold a new leader's `lead` command before firing timers. It records the gap in which no node listened, and timers
+    // must not count that gap.
     const leads = first?.kind === 'lead';
     if (leads) yield* postpone(tx, resumeListening(tx, first));
     yield* fireTimers(tx);
@@ -175,7 +185,8 @@ export class Projection {
       this.#state = state;
       return { batch: took, transitions: tx.transitions };
     }
-    // A second transaction, because only finished tables know their sizes.
+    // Fire deferred alerts in a second transaction, because the sizes of the tables are known only after the first has
+    // finished.
     const rest = new Transaction(state, this.#series, { index, at: batch.at });
     yield* fireDeferred(rest);
     yield* reviewGroups(rest);
@@ -184,6 +195,7 @@ export class Projection {
   }
 }
 
+/** Does the work on alerts, groups and escalations that reducers have queued for the end of the entry. */
 function* reviewGroups(tx: Transaction): Steps<void> {
   if (tx.endedSuccessors.size + tx.replacedToReview.size > 0) yield* releaseReplaced(tx);
   if (tx.alertsToMove.size > 0) yield* moveAlerts(tx, tx.alertsToMove);
@@ -193,8 +205,8 @@ function* reviewGroups(tx: Transaction): Steps<void> {
 }
 
 /**
- * Folds the commands from `first` on, without repeated requests; returns the commands that took
- * effect, which is the same list when no request is repeated.
+ * Folds the commands from index `first` on, skipping requests that were already folded. Returns the commands that were
+ * not skipped, which is the original list if there was no duplicate.
  */
 function* reduceFrom(
   first: number,
@@ -209,7 +221,7 @@ function* reduceFrom(
     if (command.kind === 'request') isRepetition = !beginRequest(tx, command);
     else if (isRepetition) continue;
     else yield* reduce(tx, command, build);
-    // Most are short, and an entry holds thousands of them.
+    // Most commands are quick, but an entry can hold thousands of them.
     yield;
     if (isRepetition) kept ??= commands.slice(0, i);
     else kept?.push(command);
@@ -217,11 +229,14 @@ function* reduceFrom(
   return kept ?? commands;
 }
 
-/** A deadline takes some 300 bytes until its entry is folded, and those of all series can be at the same time. */
+/**
+ * The most timers that fire in one entry. Each takes about 300 bytes until the entry is folded, and the timers of all
+ * series can be due at once.
+ */
 const DEADLINES_PER_ENTRY = 32_768;
 
 /**
- * The deadlines up to the entry's time take effect, in the order of their times. Those beyond the limit stay due, so the
+ * Fires the timers that are due by the time of the entry, earliest first. Timers beyond the limit stay due, so the
  * leader appends another entry at once.
  */
 function* fireTimers(tx: Transaction): Steps<void> {
@@ -278,7 +293,10 @@ function* fireTimers(tx: Transaction): Steps<void> {
   }
 }
 
-/** A step of log time must not change when pending rows are due, nor for how long they last. */
+/**
+ * Shifts the stored times after log time has jumped forward by `stepMs`, so that the jump neither makes anything due
+ * earlier nor shortens it.
+ */
 function* postpone(tx: Transaction, stepMs: number): Steps<void> {
   if (stepMs <= 0) return;
   yield* postponeAlerts(tx, stepMs);

@@ -1,6 +1,6 @@
 /**
- * Which commands, and which parts of them, every member can read: a leader appends only these while
- * members may run the previous build.
+ * Strips the commands and fields that members on the previous build cannot decode. Until an upgrade is finalized, the
+ * leader appends only what every member can read.
  */
 
 import type { Command, CommandKind } from '../commands/command.ts';
@@ -38,7 +38,7 @@ type RuleForEveryKind = Record<
 
 const DEFINITIONS: readonly RuleDefinition[] = Object.values(RULES satisfies RuleForEveryKind);
 
-/** The commands without what a member may not be able to read. */
+/** Returns the commands without the kinds and fields that need a newer reducer version than the cluster has. */
 export function readableCommands(
   { reducers }: Pick<State, 'reducers'>,
   commands: readonly Command[],
@@ -54,12 +54,12 @@ export function readableCommands(
   }, commands);
 }
 
-/** The readings without the times of their points, while a member may not be able to read times. */
+/** Returns the readings without their timestamps if the cluster's reducer version does not support timestamps yet. */
 export function readableReadings(state: Pick<State, 'reducers'>, readings: Observe): Observe {
   return hasRule(state, 'pointTimes') ? readings : withoutRule(readings, RULES.pointTimes);
 }
 
-/** A command without the fields that came with a rule; the same object if it has none. */
+/** Returns the command without the fields that a fold rule introduced, or the same object if it has none of them. */
 export function withoutRule<T extends Command>(
   command: T,
   { fields = [], strip }: RuleDefinition,
@@ -68,7 +68,7 @@ export function withoutRule<T extends Command>(
   return fields.some((field) => field in stripped) ? without(stripped, fields) : stripped;
 }
 
-/** A command without some of its fields; all others are as they were. */
+/** Returns a shallow copy of the command without the given fields. */
 export function without<T extends object>(command: T, fields: readonly string[]): T {
   const kept = Object.entries(command).filter(([field]) => !fields.includes(field));
   return Object.fromEntries(kept) as T;

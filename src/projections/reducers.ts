@@ -1,27 +1,29 @@
 /**
- * The reducer version: the rules by which the commands of a log are folded. A command of the log
- * switches it, so that all members change their rules at the same command.
+ * Handles the reducer version, which selects the fold rules that apply to a log. A command in the log switches the
+ * version, so all members switch at the same command.
  *
- * Promise: a log is never folded by rules that this build does not have. rules.ts lists those of each
- * version.
+ * A build refuses to fold a log whose version it does not support. `rules.ts` lists the rules of each version.
  */
 
 import type { SetReducers } from '../commands/membership.ts';
 import type { State } from './state.ts';
 import type { Transaction } from './transaction.ts';
 
-/** The highest version that this build can run, and the one at which it creates a cluster. */
+/** The highest reducer version that this build supports. New clusters start with this version. */
 export const REDUCERS_MAX: number = 9;
 
-/** The versions that a build supports. The simulator runs several builds in one cluster. */
+/**
+ * Describes which reducer versions a build supports. It is a parameter so that the simulator can run several builds in
+ * one cluster.
+ */
 export interface Build {
   readonly reducersMax: number;
 }
 
-/** The build that this code is. */
+/** The reducer versions that this build supports. */
 export const THIS_BUILD: Build = { reducersMax: REDUCERS_MAX };
 
-/** The log continues with rules that this build does not have. */
+/** Thrown when the log switches to a reducer version that this build does not support. */
 export class UnsupportedReducerVersion extends Error {
   readonly code = 'newer-fold';
   readonly version: number;
@@ -36,13 +38,14 @@ export class UnsupportedReducerVersion extends Error {
   }
 }
 
-/** The version by which the next command is folded; the one that a manifest names. */
+/** Returns the reducer version that applies to the next command. A snapshot's manifest records this version. */
 export function reducerVersionOf(state: State): number {
   return state.reducers.version;
 }
 
 /**
- * Folds the switch to another version. It only rises, because folded entries are not folded again.
+ * Folds a switch of the reducer version. The version can only rise, because entries that were already folded are never
+ * folded again.
  */
 export function setReducers(tx: Transaction, { version }: SetReducers, build: Build): void {
   if (version > build.reducersMax) throw new UnsupportedReducerVersion(tx.index, version, build);

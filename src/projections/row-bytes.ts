@@ -1,33 +1,36 @@
 /**
- * Heap bytes of one row of each kind, for the memory budget of a node. The fold does not depend on
- * them. They are measured, and must be measured again when a row changes.
+ * The heap size in bytes of one row of each kind, for a node's memory budget. The fold does not depend on these
+ * figures. They were measured, and must be measured again when a row changes.
  */
 
 export const ROW_BYTES = {
   /** A series with a short name. */
   series: 100,
   /**
-   * A breach takes 104 bytes, its timer 100, and the list of a series 60, or 90 with its value and 150 with the time of its newest point. These
-   * two figures lie between the cases.
+   * Averages for a breach and for its timer. Measured: a breach takes 104 bytes and its timer 100. The breach list of a
+   * series takes 60, or 90 with the newest value, or 150 with the time of the newest point.
    */
   breach: 150,
   breachTimer: 80,
-  /** The alert of a check, with its breach and its share of a decision and of a notification. */
+  /** An alert of a check, including its breach and its share of a decision and a notification. */
   checkAlert: 1_500,
 
   // The rows of expression checks.
-  /** Without its samples, and with its share of the list of its series. */
+  /** A track, excluding its samples and including its share of the track list of its series. */
   track: 170,
   instance: 100,
-  /** With its key, and its place in the list of its check. */
+  /** An instance of a check with named inputs, including its key and its item in the check's list of instances. */
   namedInstance: 500,
   levelAlert: 170,
-  /** One `held` that is true, also while it is evaluated. */
+  /** One `held()` condition that is currently true, including the memory needed to evaluate it. */
   held: 80,
 
-  // The rows that a reload creates, at the peak of its fold.
+  // A group. This figure and the following ones are for rows that a reload creates, at the peak of its memory use.
   group: 1_100,
-  /** For each character of the text of a group, which is also in its key, stored twice. */
+  /**
+   * The extra bytes for each character of a group's `text`, which is also part of the group's key. The key is stored
+   * twice.
+   */
   groupCharacter: 3,
   groupMember: 60,
   notification: 600,

@@ -1,6 +1,7 @@
 /**
- * The rules of the fold that came after version 1, each with the reducer version that has it first.
- * Old logs are folded without them for ever, and a leader appends only what every member can read.
+ * Lists every change to the fold since version 1, as a fold rule with the reducer version that introduced it. Entries
+ * written under an older version are always folded without the rule. The leader appends only commands that every member
+ * can decode.
  */
 
 import type { Command } from '../commands/command.ts';
@@ -12,29 +13,41 @@ import { FAILURES_SERIES } from './tables/failures.ts';
 
 export interface RuleDefinition {
   readonly since: number;
-  /** A kind of command, and fields of commands, that earlier builds cannot read. */
+  /** A kind of command that builds before this rule cannot decode. `fields` lists such fields of commands. */
   readonly kind?: Command['kind'];
   readonly fields?: readonly string[];
-  /** For a field deeper in a command: the command without that field, or the same object if it has none. */
+  /**
+   * Removes a nested field that earlier builds cannot decode. Returns the same object if the command does not have the
+   * field.
+   */
   readonly strip?: (command: Command) => Command;
-  /** The part of a configuration that needs the rule, in the words of the file. */
+  /** The configuration setting that needs this rule, worded for an error message. */
   readonly setting?: string;
-  /** Whether a configuration has that part; by default, whether it has one of `fields`. */
+  /** Whether a configuration uses `setting`. The default is to check whether the command has one of `fields`. */
   readonly usedBy?: (command: ApplyConfig) => boolean;
-  /** Earlier releases accept the setting and ignore it, so a file that has it keeps working. */
+  /**
+   * Present if earlier releases accept the setting and ignore it. A file that already has the setting must then keep
+   * working.
+   */
   readonly wasIgnored?: true;
-  /** With `wasIgnored`: no notification depends on the setting, so a reload may also add it. */
+  /**
+   * Present, together with `wasIgnored`, if no notification depends on the setting. A reload may then add the setting
+   * before the cluster has the rule.
+   */
   readonly onlyAffectsViews?: true;
 }
 
 export const RULES = {
   /** Time in which no node listened does not count towards `for`, `missing` and repeats (ADR 18). */
   gaps: { since: 2 },
-  /** Commands carry the clock offset of their sender, and log time can be set (ADR 18). */
+  /** Commands carry the clock offset of the node that proposed them, and log time can jump forward (ADR 18). */
   clockOffsets: { since: 2 },
-  /** A receiver whose answers cannot be read gets three copies, then one each `repeat_interval`. */
+  /**
+   * A receiver whose responses cannot be parsed gets three copies of a notification, and then one per
+   * `repeat_interval`.
+   */
   unreadableAnswers: { since: 2 },
-  /** Annotations keep empty values. */
+  /** Annotations with an empty value are kept. */
   emptyAnnotations: { since: 2 },
 
   /** The audit table records actions with their actors (ADR 25). */
@@ -42,25 +55,25 @@ export const RULES = {
 
   /** Outcomes carry a receipt, and the delay that the receiver asks for. */
   receipts: { since: 4, fields: ['retryAfterMs', 'receipt'] },
-  /** The texts of template files are part of the configuration. */
+  /** The contents of template files are stored with the configuration. */
   templates: { since: 4, fields: ['templates'], setting: 'templates', wasIgnored: true },
   /** Notifications that Alertmanager has sent can be imported. */
   imports: { since: 4, kind: 'imported' },
-  /** Series without readings are forgotten, and the limits of the state hold. */
+  /** Series that get no readings are forgotten, and the limits on series, alerts and silences are enforced. */
   stateLimits: {
     since: 4,
     kind: 'forgetSeries',
     fields: ['limits', 'generation'],
     setting: 'max_series, series_expiry, max_alerts or max_silences',
   },
-  /** The state has the integrations that fail, and the back-off has jitter (ADR 30). */
+  /** The state tracks failing integrations, and the retry back-off has jitter (ADR 30). */
   failures: {
     since: 4,
     setting: 'delivery_failures',
     usedBy: ({ config }) =>
       config.checks.some(({ series }) => series === `${FAILURES_SERIES};integration=*`),
   },
-  /** A webhook can have a body of its own. A leader of version 1 would send the default one. */
+  /** A webhook can have a custom payload. A leader of version 1 would send the default payload instead. */
   webhookPayloads: {
     since: 4,
     setting: 'payload of a webhook',
@@ -77,31 +90,40 @@ export const RULES = {
   /** The state counts what each silence has withheld. */
   withheldCounts: { since: 5 },
 
-  /** Ends that no receiver accepts, large notifications and imports expire (ADR 38). */
+  /**
+   * Resolved alerts that no receiver accepts are eventually dropped. Large notifications and imports expire too (ADR
+   * 38).
+   */
   rowExpiry: { since: 6 },
-  /** A reload that changes no `missing` check leaves their timers as they are. */
+  /** A reload that changes no `missing` check leaves the timers of these checks unchanged. */
   stableMissingTimers: { since: 6 },
   /** Snapshots store a large chunk in parts. */
   chunkParts: { since: 6 },
 
   /** Alerts of checks are deferred while the state has no capacity for them (ADR 41). */
   deferrals: { since: 7, kind: 'room' },
-  /** Very many deadlines of one instant are spread over several entries. */
+  /** If very many timers are due at once, they are spread over several entries. */
   deadlineLimit: { since: 7 },
-  /** A decision or an attempt allows for the outcomes, alerts and reloads that overtook it. */
+  /**
+   * Folding a decision or an attempt takes into account the outcomes, alerts and reloads that were folded after the
+   * leader made it.
+   */
   overtaking: { since: 7 },
 
-  /** The state has the newest reading of each series in breach, not only the first. */
+  /** The state stores the newest reading of each series in breach, in addition to the first. */
   newestValues: { since: 8 },
-  /** A tick that fell into an attempt is decided when the attempt ends. */
+  /** If a group's tick comes while an attempt is running, the group is decided again when the attempt ends. */
   missedTicks: { since: 8 },
-  /** The back-off grows by half and counts from the start of an attempt, as in Alertmanager. */
+  /** The back-off grows by a factor of 1.5 and counts from the start of an attempt, as in Alertmanager. */
   quickRetries: { since: 8 },
-  /** Imported silences keep their times. */
+  /** Imported silences keep their original timestamps. */
   importedTimes: { since: 8, fields: ['updatedAt'] },
   /** Routes have labels. */
   routeLabels: { since: 8, fields: ['routeLabels'], setting: 'labels of routes', wasIgnored: true },
-  /** Monitors have more settings. An earlier leader would poll without credentials, or judge open steps. */
+  /**
+   * Monitors support `http_config` and `skip_open_step`. An older leader would poll without credentials, or evaluate
+   * incomplete Graphite steps.
+   */
   monitorSettings: {
     since: 8,
     setting: 'http_config or skip_open_step of a monitor',
@@ -110,7 +132,7 @@ export const RULES = {
   },
   /** A silence also counts the notifications that it has withheld. */
   withheldNotifications: { since: 8 },
-  /** The audit has an action for a node that has merged into the cluster (ADR 46). */
+  /** The audit table records when a node merges into the cluster (ADR 46). */
   merges: { since: 8 },
   /** Checks have expressions, named inputs, levels and policies, with the tables `tracks` and `instances`. */
   expressionChecks: {
@@ -126,7 +148,7 @@ export const RULES = {
     setting: 'a prometheus monitor',
     usedBy: ({ config }) => config.monitors.some(({ type }) => type === 'prometheus'),
   },
-  /** Jobs ping, and the state has the table `heartbeats`. */
+  /** Heartbeats receive pings from jobs, and are stored in the table `heartbeats`. */
   heartbeats: {
     since: 8,
     kind: 'ping',
@@ -135,11 +157,11 @@ export const RULES = {
   },
   /** Clusters that forward alerts announce themselves, and the state has the table `senders`. */
   senders: { since: 8, kind: 'sender' },
-  /** A shard continues the alerts of series that have moved to it. */
+  /** When series move between shards, the new shard continues their alerts. */
   takeOvers: { since: 8, kind: 'takeOver' },
-  /** The leader records the times of cron at which heartbeats are due. */
+  /** The leader records when each heartbeat with a `cron` schedule is next due. */
   heartbeatSchedules: { since: 8, kind: 'schedule' },
-  /** Monitors run on other members than the leader, which records those that it hears. */
+  /** Monitors can run on followers, and the leader records which members are reachable. */
   pollers: {
     since: 8,
     kind: 'pollers',
@@ -154,14 +176,14 @@ export const RULES = {
     setting: 'a tcp monitor',
     usedBy: ({ config }) => config.monitors.some(({ type }) => type === 'tcp'),
   },
-  /** Checks and heartbeats have routes of their own. */
+  /** Checks and heartbeats can define their own routes. */
   ownRoutes: {
     since: 8,
     setting: 'routes of a check',
     usedBy: ({ config }) =>
       config.route.routes.some(({ isOfDefinition }) => isOfDefinition === true),
   },
-  /** Receivers can use Twilio and ntfy. An earlier leader would withhold their notifications. */
+  /** Receivers can use Twilio and ntfy. An older leader would not send these notifications. */
   phoneChannels: {
     since: 8,
     setting: 'twilio_configs or ntfy_configs',
@@ -170,9 +192,12 @@ export const RULES = {
         integrations.some(({ type }) => type === 'twilio' || type === 'ntfy'),
       ),
   },
-  /** A push of an unchanged alert is stored as its fingerprint and its end (ADR 51). */
+  /** A push that changes only `endsAt` is stored in the log as just the fingerprint and the new `endsAt` (ADR 51). */
   refreshes: { since: 8, kind: 'refresh' },
-  /** Receivers can forward alerts, and their groups have no `group_wait`. An earlier leader would let the alerts expire. */
+  /**
+   * Receivers can forward alerts to another alerter, without `group_wait`. An older leader would let the forwarded
+   * alerts expire.
+   */
   forwarding: {
     since: 8,
     setting: 'forward_configs',
@@ -186,19 +211,25 @@ export const RULES = {
   unacks: { since: 8, kind: 'unack' },
   overrides: { since: 8, kind: 'override' },
   cancelledOverrides: { since: 8, kind: 'cancelOverride' },
-  /** The state has a key that signs the links in messages, in the table `secrets`. */
+  /** The table `secrets` stores the key that signs acknowledgement links. */
   ackLinks: { since: 8, kind: 'linkKey' },
-  /** The leader decides the end of a digest's window. */
+  /** Receivers can collect notifications into digests, and the leader decides when a digest window ends. */
   digests: { since: 8, kind: 'digest' },
   /** The API defines checks, heartbeats, monitors, receivers and time intervals, in the table `definitions`. */
   definitions: { since: 8, kind: 'define' },
-  /** A file can hold all that the API owns. An earlier member cannot decode such lists. */
+  /**
+   * Lists in the configuration can be long enough to hold all definitions of the API. An older member cannot decode
+   * such lists.
+   */
   longLists: {
     since: 8,
     setting: 'over 4,096 time intervals, or routes in one list',
     usedBy: ({ config }) => config.timeIntervals.length > 4_096 || hasLongList(config.route),
   },
-  /** Members cut a prefix from names, and monitors add one. Earlier members would name these series otherwise. */
+  /**
+   * Members strip a prefix from series names, and monitors can add a prefix. Older members would give these series
+   * different names.
+   */
   hostedGraphite: {
     since: 8,
     setting: 'hosted_graphite, or series_prefix of a monitor',
@@ -206,9 +237,9 @@ export const RULES = {
       config.hostedGraphite !== undefined ||
       config.monitors.some((each) => sets(each, 'series_prefix')),
   },
-  /** A cluster owns a part of all series, and a reload releases those that move. */
+  /** A cluster can be a shard that owns only some series. A reload releases the series that move to another shard. */
   shards: { since: 8, setting: 'shard', usedBy: ({ config }) => config.shard !== undefined },
-  /** Groups escalate, and receivers make promises of delivery. */
+  /** On-call is available: people, schedules, escalations, fallbacks, guaranteed resolutions and digests. */
   onCall: {
     since: 8,
     setting: 'people, schedules, escalations, ack_timeout, fallback, resolved_contract or digest',
@@ -220,27 +251,45 @@ export const RULES = {
       ),
   },
 
-  /** An edit of a check or a heartbeat passes its alerts on to their successors, and is not notified as a recovery. */
+  /**
+   * When an edit of a check or a heartbeat changes its alerts, they continue in successor alerts instead of being
+   * notified as resolved.
+   */
   successors: { since: 9 },
-  /** Several sources can fire one label set. The alert takes the routes of each, and ends with its last source. */
+  /**
+   * Several sources can fire the same label set. The alert follows the routes of all sources, and resolves when the
+   * last source stops.
+   */
   sharedAlerts: { since: 9 },
-  /** While an alert fires, a `held` that has lasted keeps its time through a silence of its series. */
+  /**
+   * While an alert fires, a `held()` that has already reached its duration is not reset when its series stops
+   * reporting.
+   */
   lastingHolds: { since: 9 },
   /** A composite alert of Hosted Graphite's API has the metric and the value of the series that triggered it. */
   compositeCauses: { since: 9 },
 
-  /** With on-call keys, what was notified follows a moved or renamed integration, and overrides follow a renamed schedule or person. */
+  /**
+   * If on-call is configured, the record of past notifications follows a moved or renamed integration, and overrides
+   * follow a renamed schedule or person.
+   */
   pairedReloads: { since: 9 },
-  /** An escalation, a fallback or a digest goes on when its alerts, or their successors, get other groups. */
+  /** An escalation, a fallback or a digest continues when its alerts, or their successors, move to other groups. */
   movedGroups: { since: 9 },
 
-  /** The state knows which replicas lack each label set of a rule, and which replicas fail. */
+  /** For each Prometheus rule, the state records which replicas fail and which replicas lack each label set. */
   ruleReplicas: { since: 9 },
-  /** Stale alerts of rules are not repeated. An earlier member cannot decode the reason. */
+  /** Notifications are not repeated for stale alerts of Prometheus rules. An older member cannot decode that reason. */
   staleAlerts: { since: 9 },
-  /** An edited, renamed or moved rule keeps its label sets, and passes their alerts on at its first result. */
+  /**
+   * A Prometheus rule that is edited, renamed or moved keeps its label sets. Its first result links their alerts to
+   * successors.
+   */
   ruleSuccessors: { since: 9 },
-  /** Rule groups can allow partial answers and add parameters. An earlier member cannot decode such a group. */
+  /**
+   * Prometheus rule groups can allow partial responses and add query parameters. An older member cannot decode such a
+   * group.
+   */
   ruleGroupQueries: {
     since: 9,
     setting: 'params or partial_response_strategy: warn of a rule group',
@@ -250,45 +299,69 @@ export const RULES = {
       ),
   },
 
-  /** A message that a service has only accepted is unconfirmed, and is followed in the table `followed`. */
+  /**
+   * A notification that a service has accepted but not yet delivered is `unconfirmed`. The table `followed` lists it
+   * for status polling.
+   */
   followedMessages: { since: 9 },
 
-  /** An escalation records its start if its group has notified before. */
+  /**
+   * An escalation records its start time if its group has notified before, so that earlier deliveries do not count for
+   * it.
+   */
   ownDeliveries: { since: 9 },
 
-  /** A digest does not repeat what the digest before it has delivered. */
+  /** A digest does not repeat what the previous digest delivered. */
   digestsOnce: { since: 9 },
 
-  /** An alert with long texts or many routes takes more of the capacity for alerts of checks. */
+  /** An alert with long labels or annotations, or with many routes, uses more of the capacity for alerts of checks. */
   largeAlerts: { since: 9 },
-  /** A push whose end is less than a second ahead of log time ends its alert. */
+  /** A push whose `endsAt` is less than a second ahead of log time resolves its alert. */
   nearEnds: { since: 9 },
-  /** After a long gap a wait for readings or pings has the time left that it had, and senders get time to return. */
+  /**
+   * After a long gap, a wait for readings or pings continues with its remaining time, and forwarding clusters get time
+   * to reconnect.
+   */
   resumedWaits: { since: 9 },
-  /** The alerts of shards do not expire during a resize, until the new owners have had time to raise them. */
+  /**
+   * While the number of shards changes, forwarded alerts do not expire until their new shards have had time to raise
+   * them.
+   */
   heldMoves: { since: 9 },
-  /** A shard takes over the alert of a series that it has read, unless the readings have shown a recovery. */
+  /**
+   * A shard accepts the hand-over of an alert even if it already has readings of the series, unless those readings show
+   * a recovery.
+   */
   lateTakeOvers: { since: 9 },
-  /** The state names the definitions of the API that the file has replaced with different ones. */
+  /** The state records which definitions of the API a reload has replaced with different definitions from the file. */
   replacedDefinitions: { since: 9 },
 
-  /** Secret links read the calendars of schedules, and the state has the table `calendarLinks`. */
+  /** Secret links give access to the calendars of schedules, and are stored in the table `calendarLinks`. */
   calendarLinks: { since: 9, kind: 'calendarLink' },
   revokedCalendarLinks: { since: 9, kind: 'revokeCalendarLink' },
 
-  /** Escalations and deadlines of delivery pause while their alerts dip, and acknowledgements with a duration outlast dips. */
+  /**
+   * Escalations and delivery deadlines pause while their alerts are briefly resolved. Acknowledgements with a duration
+   * survive such a dip.
+   */
   pauses: {
     since: 9,
     setting: 'resume_within of an escalation',
     usedBy: ({ config }) =>
       config.escalations?.some(({ resumeWithinMs }) => resumeWithinMs !== undefined) === true,
   },
-  /** A hand-over does not wait for a tick, and a person who is off call gets only resolutions. */
+  /**
+   * A hand-over at a shift change does not wait for the group's next tick, and a person who is off call gets only
+   * resolutions.
+   */
   promptHandOvers: { since: 9 },
-  /** After an expiry or `unack`, an escalation starts without waiting for `group_interval`. */
+  /** When an acknowledgement expires or is withdrawn, an escalation starts without waiting for `group_interval`. */
   promptRestarts: { since: 9 },
 
-  /** Windows hold points by their own time, named inputs are evaluated step by step, and incomplete totals decide nothing. */
+  /**
+   * Windows order points by their timestamps, named inputs are evaluated one series step at a time, and an incomplete
+   * total neither fires nor resolves an alert.
+   */
   timedWindows: {
     since: 9,
     setting:
@@ -296,11 +369,14 @@ export const RULES = {
     usedBy: ({ config }) => config.expressionChecks?.some(needsPointTimes) === true,
   },
 
-  /** The state has the coarse time of the last reading of each series, and the time of the last edit of each check. */
+  /** The state records roughly when each series was last read, and when each check was last edited. */
   readTimes: { since: 9 },
   /** After an edit of a monitor, its health is unknown until its next result. */
   editedPolls: { since: 9 },
-  /** A plain check keeps its `stale_after`, after which views show that a series has no value. */
+  /**
+   * A plain check stores its `stale_after`. After that time without a reading, views show the series as having no
+   * value.
+   */
   plainStaleAfter: {
     since: 9,
     setting: 'values of stale_after in checks with only a threshold',
@@ -310,9 +386,11 @@ export const RULES = {
     onlyAffectsViews: true,
   },
 
-  /** Readings carry the times that their senders gave them, and checks order points by these times (ADR 14). */
+  /**
+   * Readings carry the timestamps that their senders gave them, and checks order points by these timestamps (ADR 14).
+   */
   pointTimes: { since: 9, fields: ['times', 'replaces'] },
-  /** Checks leave series out. An earlier member cannot decode such a check. */
+  /** Checks can exclude series. An older member cannot decode such a check. */
   exclusions: {
     since: 9,
     setting: 'exclude of a check',
@@ -322,7 +400,9 @@ export const RULES = {
       ),
   },
 
-  /** Pings carry a run id and the end of their body, and a heartbeat keeps its open runs and its last pings. */
+  /**
+   * Pings carry a run id and the tail of their body. A heartbeat stores its unfinished runs and its most recent pings.
+   */
   pingDetails: { since: 9, fields: ['runId', 'outputEnd'] },
 } as const satisfies Readonly<Record<string, RuleDefinition>>;
 
@@ -336,15 +416,18 @@ function sets({ settings }: { readonly settings: string }, key: string): boolean
 
 export type Rule = keyof typeof RULES;
 
-/** Whether a rule holds in a state, or at a reducer version. */
+/** Whether a fold rule applies in the given state, or at the given reducer version. */
 export function hasRule(at: Pick<State, 'reducers'> | number, rule: Rule): boolean {
   return (typeof at === 'number' ? at : at.reducers.version) >= RULES[rule].since;
 }
 
-/** What a user runs to get the rules of a newer version. */
+/** The command that a user runs to switch the cluster to the newest reducer version. */
 export const FINALIZE_COMMAND = 'tocsin members finalize';
 
-/** The sentence that refuses `what` until the cluster has a rule; null once it has. */
+/**
+ * Returns the error message that refuses `what` because the cluster does not have the fold rule yet, or null if it has
+ * the rule.
+ */
 export function ruleRefusal(
   state: Pick<State, 'reducers'>,
   rule: Rule,

@@ -1,6 +1,4 @@
-/**
- * The limits of what the state holds, with the defaults for limits that the configuration omits.
- */
+/** The limits on the size of the state, and their defaults. */
 
 import type { StateLimits } from '../commands/config.ts';
 import { expressionChecksOf } from './conditions/compiled-checks.ts';
@@ -19,8 +17,9 @@ export function stateLimitsOf({ config }: Pick<State, 'config'>): StateLimits {
 }
 
 /**
- * After how long without a reading a series is forgotten, in milliseconds: as configured, and at least
- * twice as long as any check may wait, so that an alert about missing readings can fire and be seen.
+ * Returns how long a series is kept without a reading, in milliseconds. That is `series_expiry`, but at least twice the
+ * longest time that any check waits, so that an alert about missing readings can fire and be seen before its series is
+ * forgotten.
  */
 export function seriesExpiryMs(state: Pick<State, 'config' | 'facts'>): number {
   let waitMs = 0;

@@ -1,9 +1,9 @@
 /**
- * The shape of the state: the tables that the log projects, and their rows.
+ * Exports the types of the state and of its rows.
  *
- * Promise: plain data only (maps with text keys, arrays, text, finite numbers, true, false, null),
- * so that a page has one canonical encoding and one hash on every node. Rows are never changed in
- * place. Derived data (compiled globs, the index of names) is not part of it.
+ * The state is plain data: objects with string keys, arrays, strings, finite numbers, booleans and null. So each page
+ * has one canonical encoding, and the same hash on every node. Rows are never changed in place. Derived data, such as
+ * compiled globs and the index of series names, is not part of the state.
  */
 
 export type { State } from './tables.ts';

@@ -1,10 +1,9 @@
 /**
- * The tables of the state: one line for each, from which everything else is derived: the type and
- * the initial value of `State`, what a `Transaction` writes, the pages of a snapshot, and what
- * tools print.
+ * Lists the tables of the state. The type and initial value of `State`, the writes of a `Transaction`, the pages of a
+ * snapshot and the output of tools are all derived from this list.
  *
- * The name of a table is the first part of the paths of its pages, so it never changes. The order is
- * that in which tools print.
+ * Never rename a table: its name is the first part of the paths of its stored pages. Tools print the tables in the
+ * order of this list.
  */
 
 import { ACKS } from './tables/acks.ts';
@@ -89,12 +88,12 @@ type Tables = typeof TABLES;
 
 export type TableName = keyof Tables;
 
-/** The names of the tables that are stored in one way. */
+/** The names of the tables that have the layout `Wanted`. */
 export type NameOf<Wanted extends Layout> = {
   [Name in TableName]: Tables[Name]['layout'] extends Wanted ? Name : never;
 }[TableName];
 
-/** All tables as the log has made them. Plain data, which is never changed in place. */
+/** The contents of all tables after folding the log. It is plain data, and is never changed in place. */
 export type State = { readonly [Name in TableName]: Tables[Name]['initial'] };
 
 export function namesOf<Wanted extends Layout>(layout: Wanted): readonly NameOf<Wanted>[] {
@@ -102,12 +101,15 @@ export function namesOf<Wanted extends Layout>(layout: Wanted): readonly NameOf<
   return names.filter((name): name is NameOf<Wanted> => TABLES[name].layout === layout);
 }
 
-/** The definition of a table by its name, such as one in the path of a page; undefined for no table. */
+/** Returns the definition of the table `name`, or undefined if there is no such table. */
 export function definitionOf(name: string): Tables[TableName] | undefined {
   return Object.hasOwn(TABLES, name) ? TABLES[name as TableName] : undefined;
 }
 
-/** The other form in which a table stores and shows its rows; undefined where it is that of the fold. */
+/**
+ * Returns the conversion between a table's rows in memory and its rows in snapshots and tools, or undefined if they
+ * have the same form.
+ */
 export function formOf(name: string): StoredForm<unknown> | undefined {
   const definition: TableDefinition | undefined = definitionOf(name);
   return definition !== undefined && 'form' in definition ? definition.form : undefined;

@@ -1,9 +1,8 @@
 /**
- * One entry being folded: the frozen state before it, and the rows that it changes.
+ * A transaction collects the writes of one entry on top of the immutable state before that entry.
  *
- * Promise: reducers read plain rows, never drafts, and see what the entry has already written; all
- * writes become one Immer `produce` at the end; an entry that writes nothing returns the same state
- * object.
+ * Reducers read plain rows, never Immer drafts, and see what the entry has already written. All writes are applied with
+ * one Immer `produce` at the end. An entry that writes nothing returns the same state object.
  */
 
 import { produce, setAutoFreeze, type Draft } from 'immer';
@@ -24,7 +23,7 @@ import { visitRow } from './store/visited.ts';
 type KeyedName = NameOf<'keyed'>;
 type NumberedName = NameOf<'numbered'>;
 export type TimersName = NameOf<'timers'>;
-/** The draft of a state, in which only whole tables are replaced. */
+/** A state whose tables can be replaced, but not modified. */
 type Writable = { -readonly [Name in keyof State]: State[Name] };
 
 type KeyedRow<Name extends KeyedName> = State[Name] extends Table<infer Row> ? Row : never;
@@ -34,31 +33,37 @@ const KEYED = namesOf('keyed');
 const NUMBERED = namesOf('numbered');
 const TIMERS = namesOf('timers');
 
-/** Changes of timers that a long walk collects before they are made: some 3 MB, and several for each page. */
+/**
+ * A long scan buffers up to this many timer changes before they are applied. That is about 3 MB, and enough to apply
+ * several changes to each page at once.
+ */
 const TIMER_CHANGES_MAX = 32_768;
 
 /**
- * The index of series names, which is derived from `state.series`, because every reading needs it.
+ * Lookup structures for series. They are derived from the state and kept between entries, because every reading needs
+ * them.
  */
 export interface SeriesIndex {
   readonly ids: NameIndex;
   readonly watchers: WeakMap<Checks, Watchers>;
-  /** Series that certainly have no breach, no undecided check and no row of `newestPoints`, as nearly all. The set may lack some such series. */
+  /**
+   * The ids of series that are known to have no row in `breaches`, `undecided` or `newestPoints`. That is true of
+   * nearly all series. This is a cache, so some such series may be missing from it.
+   */
   readonly withoutBreach: IdSet;
-  /** Series that certainly have this read time already, with a bit for each: see `series/read-times.ts`. */
+  /** A bitmap of the series whose stored read time is known to equal `readTime` already: see `series/read-times.ts`. */
   readonly recorded: { readTime: number; bits: Int32Array };
 }
 
 /**
- * Whether states are frozen to their depth as they are made. Freezing detects a reducer that
- * changes a state, and takes as long as the fold; it is on by default and can be turned off for
- * speed.
+ * Turns deep freezing of new states on or off. Freezing catches a reducer that mutates a state, but takes as long as
+ * the fold itself. It is on by default.
  */
 export function freezeStates(isOn: boolean): void {
   setAutoFreeze(isOn);
 }
 
-/** Tables to which the entry has not written have no writes. */
+/** Whether the entry has written to a table. `written` is undefined if the entry has not touched the table. */
 function hasRows(written: { readonly size: number } | undefined): boolean {
   return written !== undefined && written.size > 0;
 }
@@ -71,44 +76,72 @@ export class Transaction {
   /** The time of the entry. */
   readonly at: number;
   readonly transitions: Transition[] = [];
-  /** Rows that the entry has created, for the limits: the tables have their sizes only after it. */
+  /**
+   * The number of rows that this entry has created. Limit checks need these counts, because the sizes of tables are
+   * updated only when the entry finishes.
+   */
   readonly added = { alerts: 0, groups: 0, calendarLinks: 0 };
-  /** Keys of `instances` that are evaluated at the end of the entry, each with the reason. */
+  /**
+   * The keys of the rows of `instances` to evaluate at the end of the entry, each with what triggered the evaluation.
+   */
   readonly instancesToJudge = new Map<string, 'reading' | 'timer' | 'start'>();
-  /** Ids of the series that have left a row of `instances` whose check has a `held`, by the key of that row. */
+  /**
+   * For each key in `instances` whose check uses `held()`, the ids of the series that have left the instance in this
+   * entry.
+   */
   readonly seriesLeft = new Map<string, Set<number>>();
-  /** Keys of groups whose escalation may have lost its last open alert; they are reviewed at the end of the entry. */
+  /**
+   * The keys of the groups whose escalation may have lost its last open alert. They are reviewed at the end of the
+   * entry.
+   */
   readonly escalationsToReview = new Set<string>();
-  /** Alerts that somebody has acknowledged in this entry, and that had no acknowledgement before. */
+  /** The fingerprints of the alerts that were newly acknowledged in this entry. */
   readonly answeredAlerts = new Set<string>();
-  /** Schedules whose overrides this entry has changed. */
+  /** The names of the schedules whose overrides this entry has changed. */
   readonly changedSchedules = new Set<string>();
-  /** Whether an alert has resolved in this entry that had paused an escalation by inhibiting its alerts. */
+  /** Whether this entry has resolved an alert whose inhibition had paused an escalation. */
   hasEndedInhibition = false;
-  /** Alerts that have fired again, perhaps in groups of routes that they no longer take; they leave those at the end of the entry. */
+  /**
+   * The fingerprints of alerts that have fired again, and may still be in groups of routes that no longer match them.
+   * They leave those groups at the end of the entry.
+   */
   readonly alertsToMove = new Set<string>();
-  /** For each successor that has ended, the replaced alerts that waited for it. */
+  /**
+   * Maps each successor that has resolved in this entry to the replaced alerts that were waiting for its resolution.
+   */
   readonly endedSuccessors = new Map<string, readonly string[]>();
-  /** Replaced alerts that may have lost their last successor; they are reviewed at the end of the entry. */
+  /**
+   * The fingerprints of replaced alerts that may have lost their last successor. They are reviewed at the end of the
+   * entry.
+   */
   readonly replacedToReview = new Set<string>();
-  /** Replaced alerts that have got a successor; their escalations follow the successors at the end of the entry. */
+  /**
+   * The fingerprints of replaced alerts that have gained a successor. Their escalations move to the successors at the
+   * end of the entry.
+   */
   readonly linkedAlerts = new Set<string>();
-  /** The alerts that have begun to fire during an edit, each with the number of its predecessors; null outside of an edit. */
+  /**
+   * While an edit of the configuration is folded, maps each alert that has begun to fire to the number of alerts that
+   * it replaces. Null at other times.
+   */
   begunAlerts: LargeMap<string, number> | null = null;
   /** Whether an edit in this entry has replaced an alert. */
   hasReplacedAlerts = false;
-  /** True during a reload, until it routes all alerts again: the groups still belong to the former routes. */
+  /** True during a reload until all alerts are routed again. Until then, the groups still belong to the old routes. */
   isRegroupDue = false;
-  /** If set, collects the push that each refresh was folded as. */
+  /** If not null, collects the full push that each `refresh` command stood for. */
   expansions: Map<RefreshAlerts, PushAlerts> | null = null;
-  /** Rows that the entry writes, by table; null removes a row. */
+  /** The rows that the entry has written, by table. A null row marks a removal. */
   readonly #keyed: { readonly [Name in KeyedName]?: LargeMap<string, KeyedRow<Name>> } = {};
   readonly #breaches: LargeMap<number, NumberedRow<'breaches'>> = new LargeMap();
   readonly #numbered: { readonly [Name in NumberedName]?: LargeMap<number, NumberedRow<Name>> } = {
     breaches: this.#breaches,
   };
   readonly #timers: { readonly [Name in TimersName]?: TimerChange[] } = {};
-  /** The timers before these changes, once earlier ones of this entry are made. */
+  /**
+   * Each timer table with the changes that this entry has already applied. The changes in `#timers` are still to be
+   * applied on top.
+   */
   readonly #changedTimers: { [Name in TimersName]?: Timers } = {};
   readonly #owned = new WeakSet<object>();
   #notifications = 0;
@@ -157,7 +190,7 @@ export class Transaction {
     return get(this.base[table] as Table<KeyedRow<Name>>, key);
   }
 
-  /** False when there is certainly no row: cheaper than a look-up for each key. */
+  /** Returns false if the table is certainly empty. Checking this once is cheaper than looking up each key. */
   mayHaveRows(table: KeyedName): boolean {
     return this.base[table].size > 0 || hasRows(this.#keyed[table]);
   }
@@ -167,8 +200,8 @@ export class Transaction {
   }
 
   /**
-   * Changes a row by `recipe`, and returns the new row. Throws when there is none. The recipe takes
-   * effect at once, on a draft of this row only, which must not be used afterwards.
+   * Changes a row with an Immer recipe, and returns the new row. Throws if the row does not exist. The recipe runs at
+   * once on a draft of this one row; do not keep the draft.
    */
   update<Name extends KeyedName>(
     table: Name,
@@ -186,7 +219,10 @@ export class Transaction {
     this.#writtenTo(table).set(key, null);
   }
 
-  /** All rows of a table as of now; the caller may write while it walks them. */
+  /**
+   * Iterates over all rows of a table, including this entry's writes so far. The caller may write to the table while
+   * iterating.
+   */
   *entries<Name extends KeyedName>(
     table: Name,
   ): Generator<readonly [key: string, row: KeyedRow<Name>]> {
@@ -194,8 +230,8 @@ export class Transaction {
   }
 
   /**
-   * The same with undefined for each row that is passed over, for a walk that may follow many writes of its entry: it
-   * can pause there too.
+   * Like `entries`, but also yields undefined for each row that is skipped. After many writes in the same entry there
+   * can be long runs of skipped rows, and this lets the caller yield to the event loop during them.
    */
   walk<Name extends KeyedName>(
     table: Name,
@@ -204,7 +240,10 @@ export class Transaction {
     return this.#writtenTo(table).over(entries(this.base[table] as Table<KeyedRow<Name>>));
   }
 
-  /** The rows that `selects` takes as of now, in no fixed order. Where they are few it is much faster than a walk. */
+  /**
+   * Returns the current rows for which `selects` is true, in no particular order. If few rows match, this is much
+   * faster than `entries`.
+   */
   *selected<Name extends KeyedName>(
     table: Name,
     selects: (row: KeyedRow<Name>) => boolean,
@@ -230,14 +269,17 @@ export class Transaction {
     return rowAt(this.base[pages] as Pages<NumberedRow<Name>>, id);
   }
 
-  /** As `rowAt` for breaches, which every reading asks for: without a look-up by name. */
+  /**
+   * Like `rowAt('breaches', id)`, but faster, because every reading calls it. It avoids looking up the table by name.
+   */
   breachesAt(id: number): NumberedRow<'breaches'> | undefined {
     const { withoutBreach } = this.series;
     if (withoutBreach.has(id)) return undefined;
     const written = this.#breaches.get(id);
     if (written !== undefined) return written ?? undefined;
     const row = rowAt(this.base.breaches, id);
-    // Only the state before the entry adds to the set, which thus stays true if the fold is interrupted.
+    // Add a series to `withoutBreach` only if it has no rows in the state before the entry either. Then the set stays
+    // correct if the fold is abandoned.
     if (row !== undefined) return row;
     const undecided = rowAt(this.base.undecided, id) ?? this.rowAt('undecided', id);
     const newest = rowAt(this.base.newestPoints, id) ?? this.rowAt('newestPoints', id);
@@ -257,7 +299,7 @@ export class Transaction {
     this.#writtenIn(pages).set(id, null);
   }
 
-  /** As {@link walk}, for pages. */
+  /** Like {@link walk}, for a table with numbered rows. */
   rows<Name extends NumberedName>(
     pages: Name,
   ): Generator<readonly [id: number, row: NumberedRow<Name>] | undefined> {
@@ -265,7 +307,7 @@ export class Transaction {
     return this.#writtenIn(pages).over(rowsOf(this.base[pages] as Pages<NumberedRow<Name>>));
   }
 
-  /** As {@link rows}, but only those with these ids; all for null. */
+  /** Like {@link rows}, but only for the given ids. If `ids` is null, yields all rows. */
   *rowsAmong<Name extends NumberedName>(
     pages: Name,
     ids: readonly number[] | null,
@@ -277,7 +319,7 @@ export class Transaction {
     }
   }
 
-  /** The rows that this entry has written; null for a removed one. */
+  /** Returns the rows of a numbered table that this entry has written. A null row marks a removal. */
   writtenRows<Name extends NumberedName>(
     pages: Name,
   ): Iterable<readonly [id: number, row: NumberedRow<Name> | null]> {
@@ -292,7 +334,7 @@ export class Transaction {
     this.#changesOf(timers).push({ key, at, set: false });
   }
 
-  /** Clears every timer whose key starts with `prefix`, those that this entry has set as well. */
+  /** Clears every timer whose key starts with `prefix`, including timers that this entry has set. */
   *clearTimersOf(timers: TimersName, prefix: string): Steps<void> {
     const all = yield* this.#makeChanges(timers);
     for (const directories of Object.values(all)) {
@@ -304,8 +346,8 @@ export class Transaction {
   }
 
   /**
-   * The pause of a walk that changes a timer for each row. It makes the changes when they are many, because a list of
-   * millions takes more memory than the timers themselves.
+   * Yields to the event loop in a scan that changes a timer for each row. If many timer changes are buffered, it
+   * applies them first, because millions of buffered changes would take more memory than the timers themselves.
    */
   *pauseAmong(timers: TimersName): Steps<void> {
     if ((this.#timers[timers]?.length ?? 0) >= TIMER_CHANGES_MAX) yield* this.#makeChanges(timers);
@@ -313,18 +355,18 @@ export class Transaction {
   }
 
   /**
-   * A writable copy of a list for this entry, made only once: an entry that adds a thousand
-   * alerts to one group must not copy the group a thousand times.
+   * Returns a copy of `list` that this entry may mutate, or `list` itself if it already is such a copy. So an entry
+   * that adds a thousand alerts to one group copies the group's list only once.
    */
   own(list: readonly string[]): string[] {
-    // If states are frozen, a recipe on the row has also frozen the copy.
+    // If freezing is on, an `update` of the row may have frozen the copy. It must then be copied again.
     if (this.#owned.has(list) && !Object.isFrozen(list)) return list as string[];
     const copy = list.slice();
     this.#owned.add(copy);
     return copy;
   }
 
-  /** An id that no other notification has. */
+  /** Returns a new, unique notification id. */
   newNotificationId(): string {
     return notificationId(this.index, this.#notifications++);
   }
@@ -333,10 +375,10 @@ export class Transaction {
     this.transitions.push(transition);
   }
 
-  /** The state after the entry; the state before it when nothing was written. */
+  /** Applies all writes and returns the new state. Returns the previous state object if nothing was written. */
   *finish(): Steps<State> {
     if (!this.#isDirty()) return this.base;
-    // Whole tables are created outside of Immer, which would otherwise traverse them.
+    // Build the new tables outside of Immer, which would otherwise traverse every row.
     const tables: Partial<Writable> = {};
     for (const name of KEYED) yield* this.#finishKeyed(tables, name);
     for (const name of NUMBERED) {
@@ -381,7 +423,7 @@ export class Transaction {
     return ((this.#timers as Record<TimersName, TimerChange[] | undefined>)[timers] ??= []);
   }
 
-  /** The timers with all changes so far. */
+  /** Applies the buffered changes to a timer table, and returns the updated table. */
   *#makeChanges(timers: TimersName): Steps<Timers> {
     const before = this.#changedTimers[timers] ?? this.base[timers];
     const after = yield* changedTimersInSteps(before, this.#changesOf(timers).splice(0));
@@ -406,7 +448,10 @@ export class Transaction {
   }
 }
 
-/** The id of a notification: the log index of its decision, and how many that entry has made before it. */
+/**
+ * Returns the id of a notification. It consists of the log index of its decision, and the number of notifications that
+ * the same entry created before it.
+ */
 export function notificationId(index: number, before: number): string {
   return `${index}.${before}`;
 }

@@ -1,10 +1,9 @@
 /**
- * Transitions: one record for each change that a reducer made, with its ids, its actor and its
- * reason. Timelines, streams, metrics and logs read them, and derive nothing from commands or
- * states.
+ * Defines transitions. A transition records one change that a reducer made, with the ids involved, the actor and the
+ * reason. Timelines, streams, metrics and logs read transitions instead of deriving changes from commands or states.
  *
- * Promise: a transition is never an input of the fold, and a command without effect causes only an
- * `ignored`. The scheduled end of a silence is not a transition, because nothing is folded then.
+ * A transition is never an input of the fold. A command that has no effect causes only an `ignored` transition. A
+ * silence that reaches its scheduled end causes no transition, because nothing is folded at that time.
  */
 
 import type { Actor } from '../commands/actor.ts';
@@ -59,7 +58,7 @@ export type Transition =
 interface PollChanged {
   readonly kind: 'poll';
   readonly monitor: string;
-  /** The name of its rule group, or empty. */
+  /** The name of the Prometheus rule group, or empty if the change concerns no rule group. */
   readonly group: string;
   readonly node: string;
   readonly problem: string | null;
@@ -68,13 +67,13 @@ interface PollChanged {
 export interface LeaderBegan {
   readonly kind: 'leader';
   readonly node: string;
-  /** The time of the last sign of a leader before it; 0 in an empty log. */
+  /** When the previous leader was last known to be active; 0 if the log was empty. */
   readonly previousAt: number;
-  /** How long there was no leader, without steps of log time. */
+  /** How long the cluster had no leader, excluding jumps of log time. */
   readonly leaderlessMs: number;
 }
 
-/** A gap so long that monitors and senders get their full time again. */
+/** No node was listening for so long that the timeouts for readings and pushed alerts start again. */
 interface ListeningGap {
   readonly kind: 'gap';
   readonly quietMs: number;
@@ -91,9 +90,9 @@ interface DefinitionChanged {
   readonly kind: 'definition';
   readonly of: DefinitionKind;
   readonly name: string;
-  /** `taken over`: a reload has made it the file's. */
+  /** `taken over` means that a reload has claimed a definition of the API, so the file owns it now. */
   readonly change: 'created' | 'changed' | 'deleted' | 'taken over';
-  /** With `taken over`: the file's definition differs from the one that the API had. */
+  /** Present with `taken over` if the file's definition differs from the definition that the API had. */
   readonly isReplaced?: true;
   readonly actor: Actor | null;
 }
@@ -101,13 +100,16 @@ interface DefinitionChanged {
 interface SilenceSet {
   readonly kind: 'silence';
   readonly id: string;
-  /** The silence that was edited: this one, or the one that it replaces; null for a new one. */
+  /**
+   * The id of the silence that the client edited. It equals `id` for an update in place, and is the old id if this
+   * silence replaces another. Null for a new silence.
+   */
   readonly edits: string | null;
   readonly silence: Silence;
   readonly actor: Actor | null;
 }
 
-/** A silence ended before its time. */
+/** A silence was ended before its scheduled end. */
 interface SilenceEnded {
   readonly kind: 'expired';
   readonly id: string;
@@ -120,11 +122,11 @@ interface BreachBegan {
   readonly kind: 'breach';
   readonly check: Check;
   readonly series: string;
-  /** The reading in breach; null when the breach is a missing reading. */
+  /** The reading that began the breach; null if the breach is that readings are missing. */
   readonly value: number | null;
   /** When the alert will fire if the breach lasts. */
   readonly firesAt: number;
-  /** Present if it began on another shard. */
+  /** Present if the breach began on another shard and was handed over. */
   readonly isTakenOver?: true;
 }
 
@@ -135,7 +137,7 @@ interface BreachEnded {
   readonly series: string;
 }
 
-/** A breach has lasted, and its alert fires only when the state has capacity for it. */
+/** A breach has lasted for `for`, but its alert must wait until the state has capacity for it. */
 interface AlertDeferred {
   readonly kind: 'deferred';
   readonly check: Check;
@@ -143,12 +145,15 @@ interface AlertDeferred {
   readonly limit: AlertLimit;
 }
 
-/** The same three for an alert that belongs to no plain check; `check` is the name of what raises it. */
+/**
+ * An alert became pending, cleared before it fired, or was deferred. These transitions are for all sources except plain
+ * checks. `check` is the name of the source.
+ */
 export type PendingChanged = { readonly check: string; readonly labels: Labels } & (
   | {
       readonly kind: 'alertPending';
       readonly value: number | null;
-      /** When it will fire if the breach lasts; null if that depends on further readings. */
+      /** When the alert will fire if the breach lasts; null if that depends on further readings. */
       readonly firesAt: number | null;
       readonly isTakenOver?: true;
     }
@@ -157,9 +162,9 @@ export type PendingChanged = { readonly check: string; readonly labels: Labels }
 );
 
 interface Pinged extends Ping {
-  /** Those of the heartbeat's alert. */
+  /** The labels of the heartbeat's alert. */
   readonly labels: Labels;
-  /** For an end after a start: how long the job ran. */
+  /** How long the job ran, if this ping ends a run whose start was reported. Otherwise null. */
   readonly durationMs: number | null;
 }
 
@@ -181,13 +186,19 @@ interface SenderChanged {
   readonly change: SenderChange;
 }
 
-/** A forwarded alert did not expire, because its sender could not refresh it or because it may be moving. */
+/**
+ * A forwarded alert was kept from expiring, because the cluster that forwards it is silent, or because the alert may be
+ * moving to another shard.
+ */
 interface AlertHeld {
   readonly kind: 'held';
   readonly fingerprint: string;
   readonly labels: Labels;
   readonly sender: string;
-  /** Present if the sender is not silent, and the alert waits for another shard to raise it. */
+  /**
+   * Present if the alert is kept because another shard may raise it, rather than because the forwarding cluster is
+   * silent.
+   */
   readonly isMoving?: true;
 }
 
@@ -197,20 +208,20 @@ interface HeartbeatOverdue {
   readonly heartbeat: string;
   readonly labels: Labels;
   readonly reason: 'late' | 'overrun';
-  /** When the grace began: when the ping was due, or the job started. */
+  /** When the grace period began: the time at which the ping was due, or at which the job started. */
   readonly dueAt: number;
   readonly graceMs: number;
-  /** 0 for never. */
+  /** The time of the last ping; 0 if there never was one. */
   readonly lastPingAt: number;
 }
 
-/** A Prometheus rule began to fail, or has a result again. */
+/** A Prometheus rule began to fail, or has recovered. */
 interface RuleHealthChanged {
   readonly kind: 'ruleHealth';
   readonly monitor: string;
   readonly group: string;
   readonly rule: string;
-  /** Null when it has recovered. */
+  /** Why the rule fails; null if it has recovered. */
   readonly error: string | null;
 }
 
@@ -223,14 +234,11 @@ interface AlertFired {
   readonly labels: Labels;
   /** The name of its check; null for a pushed alert. */
   readonly check: string | null;
-  /**
-   * The reading that began the breach; null for a pushed alert, and when the breach is a missing
-   * reading.
-   */
+  /** The reading that began the breach. Null for a pushed alert, and if the breach is that readings are missing. */
   readonly value: number | null;
-  /** Who pushed it; null for the alert of a check. */
+  /** The client that pushed the alert; null for an alert of a check. */
   readonly pushedBy: string | null;
-  /** Its start, according to its sender. */
+  /** When the alert began, according to its source. */
   readonly startsAt: number;
   /** The annotations of a check are templates, which are rendered when they are shown. */
   readonly annotations: Labels;
@@ -242,33 +250,42 @@ interface AlertResolved {
   readonly fingerprint: string;
   readonly labels: Labels;
   readonly cause: ResolvedCause;
-  /** Who pushed its end; null for every other cause. */
+  /** The client that pushed the resolution; null unless the cause is `pushed`. */
   readonly pushedBy: string | null;
-  /** The fingerprints of its successors; only for the cause `replaced`. */
+  /** The fingerprints of the alert's successors. Present only if the cause is `replaced`. */
   readonly replacedBy?: readonly string[];
 }
 
-/** Why an alert has ended. Only the first two causes say that its problem is over. */
+/** Why an alert resolved. Only `recovered` and `pushed` mean that the problem is over. */
 export type ResolvedCause =
-  /** Its source has evaluated current data, and found no breach. */
+  /** The alert's source evaluated current data and found no breach. */
   | 'recovered'
-  /** Its client has pushed its end. */
+  /** The client pushed the alert as resolved. */
   | 'pushed'
-  /** Its client has not pushed it again in time, its rule has had no result for `series_expiry`, or its replicas fail. */
+  /**
+   * The client did not push the alert again in time. For a Prometheus rule: it had no result for `series_expiry`, or
+   * its replicas fail.
+   */
   | 'expired'
-  /** A person has removed or narrowed its definition. */
+  /** A user removed the alert's definition, or changed it so that it no longer produces the alert. */
   | 'check changed'
-  /** An edit has given it other labels, and the problem goes on in its successors. */
+  /** An edit changed the alert's labels. The problem continues in the successor alerts. */
   | 'replaced'
   | RemovalCause;
 
-/** Why a source ends an alert that has no successor. */
+/** The causes with which a source can resolve an alert that has no successor. */
 export type EndCause = Exclude<ResolvedCause, 'pushed' | 'replaced'>;
 
-/** Why a series is removed. An alert that is `released` to another shard is removed with it, and no end is notified. */
+/**
+ * Why a series is removed. If it is `released` to another shard, its alerts are removed without a resolved
+ * notification.
+ */
 export type RemovalCause = 'series forgotten' | 'released';
 
-/** A resolved alert left a group although an integration has not accepted its end, which it may never get. */
+/**
+ * A resolved alert was dropped from a group although an integration has not accepted the resolution. That integration
+ * may never learn of it.
+ */
 interface AlertDropped {
   readonly kind: 'dropped';
   readonly fingerprint: string;
@@ -286,13 +303,16 @@ type AckChanged = {
 } & (
   | {
       readonly kind: 'acknowledged';
-      /** Present if nobody has acted: the alert has returned, and its suspended acknowledgement holds again. */
+      /** Present if no user acted: the alert fired again, which reinstated its suspended acknowledgement. */
       readonly isRestored?: true;
     }
   | { readonly kind: 'unacknowledged'; readonly cause: AckEndCause }
 );
 
-/** `suspended`: the alert has resolved, and the acknowledgement holds again if the alert returns soon. */
+/**
+ * Why an acknowledgement ended. `suspended` means that the alert has resolved, and the acknowledgement applies again if
+ * the alert fires again soon.
+ */
 export type AckEndCause = 'by hand' | 'expired' | 'resolved' | 'suspended';
 
 type OverrideChanged = {
@@ -307,7 +327,7 @@ type CalendarLinkChanged = {
   readonly actor: Actor | null;
 } & ({ readonly kind: 'calendarLinkCreated' } | { readonly kind: 'calendarLinkRevoked' });
 
-/** A step was taken, or the escalation of a group has paused, resumed, moved or ended. */
+/** The escalation of a group took a step, paused, resumed, moved to another group, or ended. */
 type EscalationChanged = {
   readonly group: string;
   readonly groupLabels: Labels;
@@ -320,69 +340,84 @@ type EscalationChanged = {
   | { readonly kind: 'escalationEnded'; readonly cause: EscalationEndCause }
 );
 
-/** What became of its last open alert, or that a reload has taken its policy or its group. */
+/**
+ * Why an escalation ended: its last open alert was acknowledged, resolved or muted, or a reload removed its policy or
+ * its group.
+ */
 export type EscalationEndCause = 'acknowledged' | 'resolved' | 'muted' | 'reload';
 
 /** The decision about one integration of a group. */
 interface Decided {
   readonly kind: 'decision';
   readonly flush: Flush;
-  /** Its key; the name of the receiver where that has no integrations. */
+  /** The key of the integration, or the name of the receiver if the receiver has no integrations. */
   readonly integration: string;
   readonly notify: boolean;
   readonly reason: Reason | 'the receiver has no integrations';
-  /** The notification that is owed from here on; null when it is withheld. */
+  /** The id of the notification that the integration is now owed; null if the decision withholds it. */
   readonly notification: string | null;
 }
 
-/** A notification is owed, an attempt began or ended, or the notification was given up. */
+/** A notification was created, an attempt began or ended, or the notification was given up. */
 interface NotificationChanged {
   readonly kind: 'notification';
   readonly id: string;
-  /** The notification as it is now. */
+  /** The notification after the change. */
   readonly row: Notification;
-  /** As text: why it is owed, which node attempts it, or the answer of the receiver. */
+  /** A description for people: why the notification is owed, which node attempts it, or what the receiver answered. */
   readonly detail: string;
-  /** The end of an attempt; absent where this is not about one. */
+  /** The outcome, if this transition is the end of an attempt. */
   readonly outcome?: FinalOutcome;
-  /** Present if a service has accepted the notification. The attempt ends later, with `outcome`. */
+  /**
+   * Present if a service has accepted the notification for later delivery. A later transition reports the `outcome`.
+   */
   readonly acceptance?: Outcome;
-  /** Present if `outcome` ends an attempt that a service had accepted. No further attempt follows. */
+  /**
+   * Present if `outcome` is the final status of a notification that a service had accepted. No further attempt follows.
+   */
   readonly wasAccepted?: true;
-  /** Set exactly where the status is `replaced`. */
+  /** Why the notification was given up. Present if and only if its status is `replaced`. */
   readonly givenUp?: GivenUp;
 }
 
-/** Why a notification was replaced before it was delivered, according to the reducer. */
+/** Why a notification was given up before it was delivered. */
 export interface GivenUp {
   readonly cause: GivenUpCause;
-  /** The notification of the newer decision; null if that withholds, and for every other cause. */
+  /**
+   * The id of the notification that replaces it. Null if the newer decision sends nothing, and for every cause other
+   * than `newer decision`.
+   */
   readonly replacedBy: string | null;
 }
 
 export type GivenUpCause =
-  /** Its group was decided again; the new decision replaces it. */
+  /** The group was decided again, and the new decision supersedes the notification. */
   | 'newer decision'
-  /** Its group was decided again, and its receiver no longer has the integration. */
+  /** The group was decided again, and its receiver no longer has the integration. */
   | 'integration gone'
-  /** A configuration was applied that has no such group any more. */
+  /** A reload removed the notification's group. */
   | 'reload'
-  /** An attempt failed, and its group had been removed meanwhile. */
+  /** An attempt failed, and the group had been removed in the meantime. */
   | 'group gone'
-  /** The last alerts of its group were dropped. */
+  /** The last alerts of the group were dropped, because their resolution could not be delivered for too long. */
   | 'alerts dropped'
-  /** It was owed by an escalation that has ended. */
+  /** The notification belonged to an escalation that has ended. */
   | 'escalation ended'
-  /** It was owed by an escalation that has paused. A step is sent when the escalation resumes. */
+  /**
+   * The notification belonged to an escalation that has paused. If it was a step, it is sent when the escalation
+   * resumes.
+   */
   | 'escalation paused'
-  /** It was owed to a person who is no longer on call. */
+  /** The notification was for a person who is no longer on call. */
   | 'off call';
 
 /** A command had no effect. */
 interface CommandIgnored {
   readonly kind: 'ignored';
   readonly command: Command['kind'];
-  /** What it was about: the id of a group, a notification, a silence or a node; or whose readings. */
+  /**
+   * What the command was about: the id of a group, a notification, a silence or a node, or the source of its readings.
+   */
   readonly subject: string;
   readonly why: string;
 }

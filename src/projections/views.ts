@@ -1,9 +1,9 @@
 /**
- * Views of the state for APIs and pages: alerts with their status, due notifications, in the
- * expected order.
+ * Read-only views of the state for the API and the web interface: alerts with their status, pending alerts, running
+ * attempts and members.
  *
- * Promise: pure. The texts of alerts are templates; `io/template` renders them when they are shown or
- * sent.
+ * All functions are pure. The annotations of checks are returned as templates; `io/template` renders them when they are
+ * shown or sent.
  */
 
 import { senderOf } from '../commands/senders.ts';
@@ -22,11 +22,11 @@ import type { Origin } from './tables/alerts.ts';
 import type { AlertLimit } from './transitions.ts';
 import { valueOf } from './series/values.ts';
 
-/** What the annotations of an alert are rendered from. */
+/** The inputs for rendering the annotations of an alert. */
 export interface AlertTexts {
   readonly annotations: Labels;
   readonly labels: Labels;
-  /** The reading of a check; null for a pushed alert, whose texts are not templates. */
+  /** The reading of the check. Null for a pushed alert, whose annotations are not templates. */
   readonly value: number | null;
 }
 
@@ -36,15 +36,18 @@ export interface AlertView {
   readonly texts: AlertTexts;
   readonly generatorUrl: string;
   readonly startsAt: number;
-  /** 0 when the end is not known. */
+  /** When the alert ended or will expire; 0 if that is not known. */
   readonly endsAt: number;
   readonly updatedAt: number;
   readonly receivers: readonly string[];
-  /** Why it is muted in every group that it is in; none if it is not. */
+  /** The causes that mute the alert. Empty unless the alert is muted in all of its groups. */
   readonly causes: readonly Cause[];
 }
 
-/** `suppressions` are those of the same state, at the time for which the alert is shown. */
+/**
+ * Returns the view of an alert. `suppressions` must be computed from the same state, for the time at which the alert is
+ * shown.
+ */
 export function alertView(
   state: State,
   fingerprint: string,
@@ -65,7 +68,7 @@ export function alertView(
   };
 }
 
-/** Why an alert is muted in every group that it is in; none if it is not. */
+/** Returns the causes that mute an alert. The list is empty unless the alert is muted in all of its groups. */
 export function causesOf(
   state: State,
   fingerprint: string,
@@ -80,33 +83,37 @@ export function textsOf(state: State, alert: Alert): AlertTexts {
   return { annotations: alert.annotations, labels: alert.labels, value: valueOf(state, alert) };
 }
 
-/** Whether it fires at a log time. */
+/** Whether the alert is firing at log time `now`. */
 export function isFiring(alert: Alert, now: number): boolean {
   if (alert.resolved) return false;
   if (alert.endsAt === 0 || logTimeOf(alert.endsAt, alert) > now) return true;
-  // Only the fold knows whether a forwarded alert expires or is held.
+  // The alert's `endsAt` has passed. A forwarded alert still counts as firing, because the fold may hold it instead of
+  // letting it expire.
   return senderOf(alert.generatorUrl) !== null;
 }
 
 export interface PendingView {
-  /** Absent for a plain check. */
+  /** The kind of the alert's source. Absent for a plain check. */
   readonly kind?: NonNullable<Origin['kind']>;
-  /** The name of its check, heartbeat or rule. */
+  /** The name of the check, heartbeat or Prometheus rule. */
   readonly check: string;
-  /** Empty if it is not about one series. */
+  /** The name of the series; empty if the alert is not about a single series. */
   readonly series: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly since: number;
-  /** 0 while its alert is deferred, or if it is open-ended. */
+  /** When the alert will fire; 0 if it is deferred, or if `isOpenEnded` is set. */
   readonly firesAt: number;
-  /** Whether further readings decide when it fires, as under `for: N of M`. */
+  /** True if the time of firing depends on further readings, as with `for: N of M`. */
   readonly isOpenEnded?: boolean;
-  /** The limit that defers its alert; null while `for` has not elapsed. */
+  /** The limit that keeps the alert from firing; null while `for` has not elapsed. */
   readonly deferredBy: AlertLimit | null;
   readonly value: number;
 }
 
-/** The pending and the deferred alerts of every kind, for the API and the status page. Undefined is a pause. */
+/**
+ * Yields the pending and deferred alerts of all sources, for the API and the status page. It yields undefined where the
+ * caller may yield to the event loop.
+ */
 export function* pendingAlerts(state: State): Generator<PendingView | undefined> {
   const limit = limitReached(state);
   for (const alert of waitingAlertsInSteps(state)) yield alert && pendingView(alert, limit);
@@ -133,7 +140,7 @@ export interface OpenAttempt {
   readonly notification: Notification;
 }
 
-/** Attempts that have started and have no outcome. */
+/** Returns the attempts that have started and have no outcome yet. */
 export function* openAttemptsInSteps(state: State): Steps<readonly OpenAttempt[]> {
   const open: OpenAttempt[] = [];
   for (const [id, notification] of entries(state.notifications)) {
@@ -143,7 +150,7 @@ export function* openAttemptsInSteps(state: State): Steps<readonly OpenAttempt[]
   return open;
 }
 
-/** The same at once, for tools and tests. */
+/** Like {@link openAttemptsInSteps}, but runs to completion without yielding. Used by tools and tests. */
 export function openAttempts(state: State): readonly OpenAttempt[] {
   return finished(openAttemptsInSteps(state));
 }
@@ -153,7 +160,7 @@ export interface MemberView extends Member {
   readonly node: string;
 }
 
-/** The members of the cluster, by name and then by node id; without those that were removed. */
+/** Returns the members of the cluster, sorted by name and then by node id. Removed members are left out. */
 export function membersOf(state: State): readonly MemberView[] {
   const views: MemberView[] = [];
   for (const [node, member] of entries(state.members)) {
@@ -167,9 +174,9 @@ export function isRemoved(state: State, node: string): boolean {
   return get(state.members, node)?.removed === true;
 }
 
-/** Labels as an object that has no prototype, so that a label may have any name. */
+/** Converts labels to an object. It has no prototype, so that a label can have any name, even `__proto__`. */
 export function labelsObject(labels: Labels): Readonly<Record<string, string>> {
-  // A third of the size of `Object.create(null)`, which is a hash table.
+  // This takes a third of the memory of `Object.create(null)`, which creates a hash table.
   const object = Object.setPrototypeOf({}, null) as Record<string, string>;
   for (const [name, value] of labelPairs(labels)) object[name] = value;
   return object;

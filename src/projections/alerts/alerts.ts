@@ -1,9 +1,9 @@
 /**
- * The projection of alerts: one row per label set that fires or has just been resolved, whether a
- * check raised it or a client pushed it. From here on both are treated alike.
+ * Folds the table of alerts. It has one row for each label set that is firing or has recently resolved. Alerts that a
+ * check raised and alerts that a client pushed are treated alike from here on.
  *
- * Promise: pushed alerts merge as in Alertmanager (`alert.Merge`); an alert joins its groups when
- * it begins to fire and leaves them when its end has been notified, or was offered for a day.
+ * Pushed alerts merge as in Alertmanager (`alert.Merge`). An alert joins its groups when it begins to fire. It leaves
+ * them once its resolution has been notified, or could not be delivered for a day.
  */
 
 import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../commands/alerts.ts';
@@ -54,7 +54,7 @@ export function* pushAlerts(tx: Transaction, command: PushAlerts): Steps<void> {
   }
 }
 
-/** Folds a refresh as the push that it stands for. */
+/** Folds a `refresh` command by expanding each of its alerts to the full push that it stands for. */
 export function* refreshAlerts(tx: Transaction, command: RefreshAlerts): Steps<void> {
   const clock = byClientClock(command.offsetMs);
   const perStep = alertsPerStep(tx);
@@ -83,7 +83,8 @@ function pushAlert(
   const own = rowOfPushed(tx, pushed, clock);
   const isRaised = before !== undefined && before.origin !== null;
   const isShared = isRaised && !isOver(before) && hasRule(tx, 'sharedAlerts');
-  // A client can end only its own push, and Prometheus repeats an end for some minutes.
+  // Ignore a pushed resolution if another source fires the alert or an edit has replaced it. A client may resolve only
+  // what it pushed itself, and Prometheus keeps repeating a resolution for some minutes.
   if (own.resolved && (isShared || before?.replacedBy !== undefined)) return;
   if (before === undefined) tx.added.alerts++;
   else if (isRaised) countCheckAlert(tx, -1);
@@ -91,7 +92,8 @@ function pushAlert(
   if (isShared && !before.resolved) after = withPushInFront(tx, key, before, after);
   const begins = !after.resolved && (before === undefined || before.resolved);
   if (begins) {
-    // The successors of a replaced alert go on after this push has ended.
+    // The push revives a replaced alert. Remember its successors, because they may still be firing when the push
+    // resolves.
     if (before?.replacedBy !== undefined) after = { ...after, continuedIn: before.replacedBy };
     beginFiring(tx, key, after, { check: null, value: null, pushedBy });
   } else if (after.resolved && before !== undefined && !before.resolved) {
@@ -102,7 +104,10 @@ function pushAlert(
   }
 }
 
-/** Fills in the times that the sender left out (Alertmanager API v2, `POST /alerts`). */
+/**
+ * Converts a pushed alert to a row. Times that the client omitted are filled in as by Alertmanager's `POST
+ * /api/v2/alerts`.
+ */
 function rowOfPushed(tx: Transaction, pushed: PushedAlert, clock: ByClientClock): Alert {
   const endsByTimeout = pushed.endsAt === 0;
   const now = clientTimeOf(tx.at, clock);
@@ -121,15 +126,15 @@ function rowOfPushed(tx: Transaction, pushed: PushedAlert, clock: ByClientClock)
     wakeAt: 0,
     groups: [],
   };
-  // A literal that begins with a spread is created much more slowly, and uses more memory.
+  // The optional field is spread last, because an object literal that begins with a spread is much slower and uses more
+  // memory.
   return clock.offsetMs === undefined ? row : { ...row, ...clock };
 }
 
 /**
- * Merges the stored alert with the pushed one: if their times overlap, the earlier start is kept,
- * and so is a later explicit end when the push has none; otherwise the new alert replaces the old
- * one. Times of one client are compared as it sent them, and are interpreted by its clock offset at
- * the last push.
+ * Merges a push into the stored alert. If their time ranges overlap, the earlier `startsAt` is kept, and a later
+ * explicit `endsAt` survives a push that has none. If they do not overlap, the push replaces the alert. Times are
+ * compared as the client sent them, and converted to log time with the clock offset of the last push.
  */
 function merged(tx: Transaction, before: Alert | undefined, pushed: Alert): Alert {
   if (before === undefined) return pushed;
@@ -138,7 +143,7 @@ function merged(tx: Transaction, before: Alert | undefined, pushed: Alert): Aler
   const row: Alert = {
     labels: reuseIfEqual(before.labels, pushed.labels),
     annotations: reuseIfEqual(before.annotations, pushed.annotations),
-    // Keeps the existing string object instead of an equal new one.
+    // Reuse the stored string if the new one is equal, to save memory.
     generatorUrl: before.generatorUrl === generatorUrl ? before.generatorUrl : generatorUrl,
     origin,
     startsAt,
@@ -153,7 +158,10 @@ function merged(tx: Transaction, before: Alert | undefined, pushed: Alert): Aler
   return before.firedIndex === undefined ? clocked : { ...clocked, firedIndex: before.firedIndex };
 }
 
-/** A new row of an alert, with what links the row before it to groups, to further sources and to replaced alerts. */
+/**
+ * Returns an alert's new `row` with the fields carried over from its previous row that link it to groups, escalations,
+ * other sources and replaced alerts.
+ */
 export function withLinks(row: Alert, before: Alert | undefined): Alert {
   if (before === undefined) return row;
   const { awaitedBy, continuedIn, dip, formerOrigins, hasPausedEscalation, others, replaces } =
@@ -201,10 +209,10 @@ export function reuseIfEqual(before: Labels, pushed: Labels): Labels {
   return before === pushed || sameLabels(before, pushed) ? before : pushed;
 }
 
-/** The origin of an alert: a check with its reading, or the client that pushed it. */
+/** Who fired an alert: either a check, with its reading, or the client that pushed it. */
 type Source = Pick<Extract<Transition, { kind: 'firing' }>, 'check' | 'value' | 'pushedBy'>;
 
-/** Begins an occurrence of an alert, which joins the groups of its routes. */
+/** Starts a new occurrence of an alert: stores it as firing, and adds it to the groups of its routes. */
 export function beginFiring(tx: Transaction, key: string, alert: Alert, source: Source): void {
   const { check, pushedBy, value } = source;
   const { annotations, generatorUrl, labels, startsAt } = alert;
@@ -222,7 +230,7 @@ function hasFurtherRecipients({ config }: Transaction): boolean {
   return config !== null && directoryOf(config.command.config).hasFurtherRecipients;
 }
 
-/** Ends an occurrence of an alert; `ended` is its resolved row. */
+/** Ends the current occurrence of an alert. `ended` is the alert's row, already marked as resolved. */
 export function resolveAlert(
   tx: Transaction,
   key: string,
@@ -252,9 +260,9 @@ function withWakeUp(tx: Transaction, key: string, alert: Alert): Alert {
 }
 
 /**
- * Ensures that a timer exists that is not later than the next deadline of the alert, and returns
- * its time. A timer that is too early is not moved, so an alert that is pushed every minute moves
- * its timer once in four minutes.
+ * Makes sure that the alert has a timer no later than its next deadline, and returns the time of the timer. A timer
+ * that is too early is left in place. So an alert that is pushed every minute moves its timer only once in four
+ * minutes.
  */
 function wakeUpAt(tx: Transaction, key: string, alert: Alert): number {
   const { wakeAt } = alert;
@@ -268,7 +276,10 @@ function wakeUpAt(tx: Transaction, key: string, alert: Alert): number {
   return dueAt;
 }
 
-/** Called when its timer fires: a pushed alert may have expired, a resolved one may be removed. */
+/**
+ * Handles the timer of an alert. Resolves a pushed alert that has expired, removes a resolved alert that is no longer
+ * needed, or sets the timer again.
+ */
 export function alertDue(tx: Transaction, key: string): void {
   const stored = tx.get('alerts', key);
   if (stored === undefined) return;
@@ -284,7 +295,8 @@ export function alertDue(tx: Transaction, key: string): void {
     const endsAt = clientTimeOf(expiresAt, alert);
     resolveAlert(tx, key, { ...alert, endsAt, resolved: true, updatedAt: tx.at }, 'expired');
   } else if (!alert.resolved && expiresAt > logTimeOf(alert.endsAt, alert)) {
-    // The gaps so far are compensated; the next one counts from here.
+    // Gaps in which no node listened have extended the alert. Store the later `endsAt`, and reset `updatedAt` so that
+    // the same gaps are not added twice.
     const updatedAt = hasRule(tx, 'gaps') ? tx.at : alert.updatedAt;
     const endsAt = clientTimeOf(expiresAt, alert);
     tx.put('alerts', key, withWakeUp(tx, key, { ...alert, endsAt, updatedAt }));
@@ -301,10 +313,11 @@ export function alertDue(tx: Transaction, key: string): void {
 }
 
 /**
- * When a pushed alert ends, in log time, unless it is pushed again; 0 when nothing but its check
- * can end it. Its sender could not renew it during a gap, so it gets `resolve_timeout` from the end
- * of the gap; after a short gap, in which a sender may not have missed a push, its end moves by the
- * length of the gap.
+ * Returns the log time at which a pushed alert expires unless it is pushed again, or 0 for an alert that only its check
+ * can resolve.
+ *
+ * A client cannot renew an alert during a gap in which no node listens. So after a long gap, the alert lasts at least
+ * `resolve_timeout` from the end of the gap. After a short gap, its expiry moves by the length of the gap.
  */
 function expiryOf(tx: Transaction, alert: Alert): number {
   const { gaps, listeningSince } = tx.facts;
@@ -313,12 +326,12 @@ function expiryOf(tx: Transaction, alert: Alert): number {
   if (endsAt === 0) return 0;
   if (alert.updatedAt < listeningSince) return Math.max(endsAt, listeningSince + timeoutMs);
   const lostMs = lostSince(tx.facts, alert.updatedAt);
-  // Without a gap nothing was lost, and the end stays where it is.
+  // The extension is capped at `resolve_timeout` after the last gap. Without a gap, the expiry does not move.
   const latest = (gaps?.at(-1)?.until ?? 0) + timeoutMs;
   return Math.max(endsAt, Math.min(endsAt + lostMs, latest));
 }
 
-/** Called when log time was set forward: the end of the alert moves by the same amount. */
+/** Delays the expiry of all firing pushed alerts after log time has jumped forward by `stepMs`. */
 export function* postponeAlerts(tx: Transaction, stepMs: number): Steps<void> {
   for (const [key, alert] of tx.entries('alerts')) {
     yield;

@@ -1,7 +1,8 @@
 /**
- * The capacity for alerts of checks, and the index of the breaches whose alerts wait for it (docs/adr/0041).
+ * Limits the number of alerts that checks can raise, and indexes the deferred breaches, whose alerts wait for capacity
+ * (docs/adr/0041). Capacity is measured in rows: an ordinary alert takes one.
  *
- * Promise: a deferred breach has no timer and is not read again until it ends or there is capacity for it.
+ * A deferred breach has no timer. It costs no work until it ends or capacity becomes available.
  */
 
 import type { Labels } from '../../commands/labels.ts';
@@ -19,22 +20,25 @@ type Limited = Pick<State, 'config' | 'facts' | 'reducers'>;
 /** A group with its notification takes about four times the memory of an alert. */
 const ROWS_OF_GROUP = 4;
 
-/** What alerts and groups take of the capacity. */
+/** Returns how many rows of capacity the given numbers of alerts and groups take. */
 export function rowsTaken(alerts: number, groups: number): number {
   return alerts + ROWS_OF_GROUP * groups;
 }
 
 /**
- * Bytes of one row of capacity, of a name or value without its characters, and of an alert in a notification without its
- * texts. The fold depends on them, so they do not follow the measurements in `row-bytes.ts`.
+ * Sizes in bytes: `row` is one row of capacity, `text` is the overhead of a label name or value, and `notified` is an
+ * alert in a notification without its labels and annotations. The fold depends on these figures, so they must not
+ * change with the measurements in `row-bytes.ts`.
  */
 const BYTES = { row: 1_500, text: 8, notified: 600 } as const;
-/** An alert of up to this many rows counts as one row: the capacity has a margin for it. */
+/**
+ * An alert whose size is up to this many rows is charged as one row, because the capacity includes a margin for that.
+ */
 const USUAL_ROWS_MAX = 4;
 
 /**
- * The further rows of capacity that a large alert takes. The alerts of a check share their texts in the fold, but a snapshot
- * has a copy of the texts for each alert, and another copy for each notification of the alert.
+ * Returns the extra rows of capacity that a large alert takes. In memory, the alerts of a check share their strings.
+ * But a snapshot copies the strings for each alert, and again for each notification of the alert.
  */
 export function extraRowsOf({ annotations, groups, labels }: Alert): number {
   const labelBytes = lengthOf(labels) + BYTES.text * labels.length;
@@ -49,7 +53,10 @@ function lengthOf(texts: Labels): number {
   return length;
 }
 
-/** Called after a new alert has joined its groups, so that one entry cannot fire thousands of large alerts. */
+/**
+ * Subtracts the extra rows of a new large alert from the capacity, so that one entry cannot fire thousands of large
+ * alerts. Call this after the alert has joined its groups.
+ */
 export function chargeLargeAlert(tx: Transaction, fingerprint: string): void {
   const { room } = tx.facts;
   if (room === undefined || !hasRule(tx, 'largeAlerts')) return;
@@ -58,7 +65,7 @@ export function chargeLargeAlert(tx: Transaction, fingerprint: string): void {
   if (extraRows > 0) tx.facts = { ...tx.facts, room: Math.max(0, room - extraRows) };
 }
 
-/** Folds the capacity that a leader has set. */
+/** Folds the `room` command, with which the leader sets the capacity. */
 export function setAlertCapacity(tx: Transaction, { rows }: SetRoom): void {
   if (hasRule(tx, 'deferrals')) {
     tx.facts = { ...tx.facts, room: rows };
@@ -68,15 +75,17 @@ export function setAlertCapacity(tx: Transaction, { rows }: SetRoom): void {
   }
 }
 
-/** The limit that prevents another alert of a check; null if there is capacity. */
+/** Returns the limit that keeps a check from raising another alert, or null if there is capacity. */
 export function limitReached(state: State): AlertLimit | null {
   return limitAt(state, state.alerts.size, state.groups.size, true);
 }
 
 /**
- * The same during an entry; `isNew` is false for an alert that has a row and needs only groups. Rows that the entry has
- * removed still count: their capacity is freed at its end. A `factor` over 1 is for successors: it multiplies
- * `max_alerts`, and lets the first alerts of an entry exceed the limit of memory.
+ * Like {@link limitReached}, but while an entry is being folded. Rows that the entry has removed still count, because
+ * their capacity is freed only at its end.
+ *
+ * Pass false for `isNew` if the alert already has a row and only needs groups. Pass a `factor` above 1 for a successor
+ * alert: it multiplies `max_alerts`, and exempts the first alerts of the entry from the memory limit.
  */
 export function limitReachedIn(tx: Transaction, isNew = true, factor = 1): AlertLimit | null {
   const { added, base } = tx;
@@ -86,7 +95,10 @@ export function limitReachedIn(tx: Transaction, isNew = true, factor = 1): Alert
   return isExempt ? null : limit;
 }
 
-/** A deferred successor makes its edit look like a recovery. So many alerts, each with a group, take a few megabytes. */
+/**
+ * The number of successor alerts that one entry may raise beyond the memory limit. Deferring a successor would make an
+ * edit of its check look like a recovery. This many alerts, each with a group, take only a few megabytes.
+ */
 const SUCCESSORS_BEYOND_MEMORY = 1_000;
 
 function limitAt(
@@ -102,13 +114,19 @@ function limitAt(
   return rowsTaken(alerts, groups) >= (state.facts.room ?? Infinity) ? 'memory' : null;
 }
 
-/** Called when an alert of a check is added (1), or is removed or replaced by a pushed one (-1). */
+/**
+ * Updates the count of alerts that checks have raised: 1 if an alert is added, -1 if it is removed or replaced by a
+ * pushed alert.
+ */
 export function countCheckAlert(tx: Transaction, change: 1 | -1): void {
   const { checkAlerts } = tx.facts;
   if (checkAlerts !== undefined) tx.facts = { ...tx.facts, checkAlerts: checkAlerts + change };
 }
 
-/** Called after a switch of the reducers: earlier versions did not count. */
+/**
+ * Initializes the count of alerts that checks have raised. Called after a switch of the reducer version, because
+ * earlier versions did not keep the count.
+ */
 export function* countCheckAlerts(tx: Transaction): Steps<void> {
   if (!hasRule(tx, 'deferrals') || tx.facts.checkAlerts !== undefined) return;
   let checkAlerts = 0;
@@ -123,7 +141,10 @@ export function deferredCount({ facts }: Pick<State, 'facts'>): number {
   return facts.deferred ?? 0;
 }
 
-/** Called after a breach of a series has become deferred (1), or has ceased to be (-1). */
+/**
+ * Updates the count and the index of deferred breaches, after a breach of `series` has become deferred (1) or is no
+ * longer deferred (-1).
+ */
 export function countDeferred(tx: Transaction, series: number, change: 1 | -1): void {
   const { deferred: before = 0, ...facts } = tx.facts;
   const deferred = before + change;

@@ -1,8 +1,8 @@
 /**
- * The projection of decisions, each of which uses up one tick of one group.
+ * Folds decisions (`flush` commands). Each decision consumes one tick of one group.
  *
- * Promise: a decision takes effect once. Its tick must be the next one of the group, so the
- * decision of a second leader about the same tick changes nothing.
+ * A decision takes effect only if it names the group's next tick. So if a second leader decides the same tick again,
+ * its decision is ignored.
  */
 
 import { integrationKey } from '../../commands/config.ts';
@@ -44,11 +44,14 @@ import type { Transaction } from '../transaction.ts';
 import type { GivenUp } from '../transitions.ts';
 import { countWithheld } from '../suppressors/withheld.ts';
 
-/** How long a group offers the end of an alert to an integration that does not accept it. */
+/** How long a group keeps trying to deliver a resolution to an integration that does not accept it. */
 const END_OFFERED_MS = 24 * 3_600_000;
 const ALERTS_DROPPED: GivenUp = { cause: 'alerts dropped', replacedBy: null };
 
-/** Folds a decision: creates the owed notifications, and records the withheld ones. */
+/**
+ * Folds a decision: creates the notifications that it orders, and records the notifications that it withholds. An
+ * outdated decision is ignored.
+ */
 export function* flush(tx: Transaction, command: Flush): Steps<void> {
   const key = command.group;
   const group = tx.get('groups', key);
@@ -56,8 +59,8 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
     group === undefined ||
     (command.isOffTick === true ? offTickAt(group) : group.nextFlush) !== command.tick
   ) {
-    // The tick was used up before, or a reload has restarted the ticks: the state does not show
-    // which.
+    // Either another decision has consumed this tick, or a reload has restarted the group's ticks. The state does not
+    // show which.
     const is = group === undefined ? 'of a group that is gone' : 'not the next one of its group';
     const why = `its tick is ${is}: ${key}`;
     tx.note({ kind: 'ignored', command: 'flush', subject: key, why });
@@ -102,7 +105,10 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
   if (group.departed !== undefined) yield* reviewDeparted(tx, key);
 }
 
-/** A decision between ticks changes only what its verdicts notify, and what an escalation that it ends has owed. */
+/**
+ * Folds a decision that was made between two ticks. It affects only the integrations that it notifies. If it ends the
+ * escalation, the escalation's undelivered notifications are dropped too.
+ */
 function* offTick(tx: Transaction, group: Group, command: Flush): Steps<void> {
   const { group: key, verdicts } = command;
   const ids = verdicts.map(({ notify }) => (notify ? tx.newNotificationId() : null));
@@ -117,7 +123,11 @@ function* offTick(tx: Transaction, group: Group, command: Flush): Steps<void> {
   tx.put('groups', key, after.escalation === undefined ? withoutOwedSteps(tx, after) : after);
 }
 
-/** Notes each verdict, and adds its notification to `owed` unless an earlier one stays there. Returns the group with their deadlines and doubts. */
+/**
+ * Records a transition for each verdict. For each verdict to notify, creates the notification and adds it to `owed`,
+ * unless `owed` already has one for that integration. Returns the group with updated delivery deadlines and uncertain
+ * deliveries.
+ */
 function* oweDecided(
   tx: Transaction,
   group: Group,
@@ -134,7 +144,8 @@ function* oweDecided(
     const id = ids[position] ?? null;
     const content =
       id === null || owed[integration] !== undefined ? null : yield* contents.of(verdict);
-    // A muted end has been undone since the decision.
+    // The notification would be empty: it was to report only a muted alert's resolution, and that alert has fired again
+    // since the decision.
     const isVoid = isInUse && content?.alerts.length === 0;
     const notification = id === null || isVoid ? null : (owed[integration] ?? id);
     tx.note({ kind: 'decision', flush: command, integration, notify, reason, notification });
@@ -149,6 +160,7 @@ function* oweDecided(
   return after;
 }
 
+/** Folds a decision that was made at a tick of the group, and schedules the next tick. */
 function* tick(tx: Transaction, group: Group, command: Flush): Steps<void> {
   const key = command.group;
   const owed: Record<string, string> = {};
@@ -159,7 +171,7 @@ function* tick(tx: Transaction, group: Group, command: Flush): Steps<void> {
   );
   const undecided = undecidedBy(tx, group, command);
   for (const integration of undecided) keeps.add(integration);
-  // Each verdict to notify uses an id, also if the earlier notification stays.
+  // Every verdict to notify consumes a notification id, even if an earlier notification stays in its place.
   const ids = command.verdicts.map(({ notify }) => (notify ? tx.newNotificationId() : null));
   for (const [integration, id] of Object.entries(group.owed)) {
     const position = command.verdicts.findIndex((each) => each.integration === integration);
@@ -167,15 +179,17 @@ function* tick(tx: Transaction, group: Group, command: Flush): Steps<void> {
       position === -1
         ? withoutVerdict(tx, group, integration)
         : { cause: 'newer decision', replacedBy: ids[position] ?? null };
-    // A notification with a running attempt stays, also if the attempt was running when the
-    // decision was made; one that only waits is replaced or dropped.
+    // Keep a notification whose attempt is running now, or was running when the leader decided. Replace or drop a
+    // notification that is only waiting.
     if (keeps.has(integration) || !replaceNotification(tx, id, givenUp)) owed[integration] = id;
   }
-  // An attempt may have ended since the decision, which has decided nothing for that integration.
+  // Count an attempt that was running when the leader decided, even if it has ended since, because the decision skipped
+  // that integration.
   const isStillSending =
     Object.keys(owed).length > 0 || (keeps.size > 0 && hasRule(tx, 'overtaking'));
   const told: Record<string, LastNotified> = { ...group.told };
-  // The decision of a missed tick can have no verdict either.
+  // No verdicts normally means that the receiver has no integrations. But a catch-up decision after a missed tick can
+  // also have none, and leaves integrations `undecided`.
   if (command.verdicts.length + undecided.length === 0 && group.alerts.length > 0) {
     const reason = 'the receiver has no integrations';
     const integration = group.receiver;
@@ -209,7 +223,8 @@ function* tick(tx: Transaction, group: Group, command: Flush): Steps<void> {
     owed,
     nextFlush,
     flushed: true,
-    // An integration that is still being notified of an alert must be notified of its end later.
+    // Keep resolved alerts while a notification is being sent or held. It may report them as firing, and then their
+    // resolution must follow later.
     leaving:
       isStillSending || group.held !== undefined ? [] : yield* leavingMembers(tx, group, command),
     last: { index: tx.index, at: tx.at, muted, verdicts: verdicts.map(storedVerdict) },
@@ -218,18 +233,22 @@ function* tick(tx: Transaction, group: Group, command: Flush): Steps<void> {
   if (Object.keys(owed).length === 0 && group.held === undefined)
     yield* removeResolved(tx, key, flushed);
   else if (hasRule(tx, 'rowExpiry')) yield* dropOverdue(tx, command, flushed);
-  // The attempt may have ended since the decision was made.
+  // The attempt that made an integration miss this tick may have ended since the leader decided. If so, decide again at
+  // once.
   if (keeps.size > 0) catchUp(tx, key);
 }
 
-/** `isReached` has had its effect when the decision is folded. */
+/**
+ * Returns the verdict to store in the group. `isReached` is dropped, because it matters only while the decision is
+ * folded.
+ */
 function storedVerdict(verdict: Verdict): Verdict {
   if (verdict.isReached === undefined) return verdict;
   const { isReached: _isReached, ...stored } = verdict;
   return stored;
 }
 
-/** The integrations that the decision of a missed tick leaves to the regular one. */
+/** Returns the integrations that an extra tick skips, because they wait for the group's regular tick. */
 function undecidedBy(tx: Transaction, group: Group, { verdicts }: Flush): readonly string[] {
   if (group.regularTick === undefined) return [];
   return integrationsOf(routingOf(configOf(tx).command.config), group.receiver)
@@ -237,19 +256,24 @@ function undecidedBy(tx: Transaction, group: Group, { verdicts }: Flush): readon
     .filter((name) => !verdicts.some(({ integration }) => integration === name));
 }
 
+/** Returns why an owed notification is given up when the group's new decision has no verdict for its integration. */
 function withoutVerdict(tx: Transaction, group: Group, integration: string): GivenUp {
   const { config } = configOf(tx).command;
   const exists = directoryOf(config).isInUse && recipientOf(config, integration) !== undefined;
   if (!exists) return { cause: 'integration gone', replacedBy: null };
   const isOfStep =
     group.fallbacks?.[integration] === undefined && receiverOfKey(integration) !== group.receiver;
-  // The person has gone off call, and a step has named them again in the same decision: their `after` begins anew.
+  // The person went off call, and a step named them again in the same decision. Their `after` delay starts again, so
+  // the old notification is dropped.
   const reach = group.escalation?.reached.find((each) => each.integration === integration);
   if (isOfStep && reach?.status === 'waiting' && hasRule(tx, 'pauses')) return OFF_CALL;
   return isOfStep ? ESCALATION_ENDED : { cause: 'newer decision', replacedBy: null };
 }
 
-/** A muted alert that has resolved since the decision stays for those who are promised its end. */
+/**
+ * Returns the resolved alerts that can leave the group once this decision's notifications are delivered. A muted alert
+ * that resolved after the leader decided must stay if an integration is guaranteed its resolution.
+ */
 function* leavingMembers(tx: Transaction, group: Group, command: Flush): Steps<readonly string[]> {
   const waits = (key: string, { receiver }: Recipient): boolean =>
     isPromisedEnds(group, key, receiver) &&
@@ -265,7 +289,11 @@ function* leavingMembers(tx: Transaction, group: Group, command: Flush): Steps<r
   );
 }
 
-/** A reload in the millisecond of a tick restarts the group with the same tick, so the tick does not show that a decision is outdated. */
+/**
+ * Whether a decision was made for other integrations than the receiver has now. Normally a reload changes the group's
+ * tick, which invalidates the decision. But a reload in the very millisecond of a tick restarts the group with the same
+ * tick.
+ */
 function isForOtherIntegrations(tx: Transaction, group: Group, command: Flush): boolean {
   const { receiver } = group;
   const { at, command: applied } = configOf(tx);
@@ -281,7 +309,11 @@ function isForOtherIntegrations(tx: Transaction, group: Group, command: Flush): 
   );
 }
 
-/** A definition restarts no tick, so only the content of a decision shows that it is outdated. */
+/**
+ * Whether a change of a definition through the API has made the decision outdated, by removing one of its integrations
+ * or moving one of its alerts. Such a change does not restart the group's ticks, so the content of the decision must be
+ * checked.
+ */
 function* isOvertakenByDefinition(tx: Transaction, group: Group, command: Flush): Steps<boolean> {
   const { config } = configOf(tx).command;
   if (config.defined === undefined) return false;
@@ -296,8 +328,9 @@ function* isOvertakenByDefinition(tx: Transaction, group: Group, command: Flush)
 }
 
 /**
- * Removes the alerts that have been resolved for a day and for two ticks. Otherwise one integration
- * that always fails keeps all alerts of its receiver, until `max_alerts` refuses those of every other.
+ * Drops the resolved alerts whose resolution has been undeliverable for at least a day and two ticks. Otherwise an
+ * integration that always fails would keep all alerts of its receiver in the state, until `max_alerts` rejects the
+ * alerts of every other receiver.
  */
 function* dropOverdue(tx: Transaction, command: Flush, group: Group): Steps<void> {
   const { group: key } = command;
@@ -306,7 +339,7 @@ function* dropOverdue(tx: Transaction, command: Flush, group: Group): Steps<void
   for (const [i, fingerprint] of (yield* resolvedMembers(tx, command)).entries()) {
     if (i % MEMBERS_PER_STEP === 0) yield;
     const alert = tx.get('alerts', fingerprint);
-    // It may have left since the decision was made.
+    // The alert may have left the group since the leader decided.
     if (alert === undefined || !alert.groups.includes(key)) continue;
     if (!isOverdue(tx, alert, offeredMs)) continue;
     overdue.push(fingerprint);
@@ -319,18 +352,27 @@ function* dropOverdue(tx: Transaction, command: Flush, group: Group): Steps<void
   for (const id of Object.values(group.owed)) replaceNotification(tx, id, ALERTS_DROPPED);
 }
 
-/** The wait for a digest does not count. */
+/**
+ * Returns how long the group tries to deliver a resolution before it drops the alert: a day, but at least two ticks and
+ * two digest windows.
+ */
 function offeredMsOf(tx: Transaction, group: Group): number {
   const heldMs = Math.max(0, ...Object.keys(group.held ?? {}).map((each) => windowMs(tx, each)));
   return Math.max(END_OFFERED_MS, 2 * intervalOf(tx, group), 2 * heldMs);
 }
 
-/** Gaps do not count, because nothing is sent in a gap. */
+/**
+ * Whether an alert has been resolved for `offeredMs`. Gaps in which no node was running do not count, because nothing
+ * could be sent then.
+ */
 function isOverdue(tx: Transaction, { updatedAt }: Alert, offeredMs: number): boolean {
   return tx.at - updatedAt - gapsSince(tx.facts, updatedAt) >= offeredMs;
 }
 
-/** Forgets the departed alerts whose end nobody waits for any more, or was offered for a day. */
+/**
+ * Removes a departed alert from the group once no integration is owed its resolution, or once the resolution has been
+ * undeliverable for a day.
+ */
 function* reviewDeparted(tx: Transaction, key: string): Steps<void> {
   const group = tx.get('groups', key);
   if (group?.departed === undefined) return;
@@ -353,7 +395,10 @@ function* reviewDeparted(tx: Transaction, key: string): Steps<void> {
   for (const id of Object.values(group.owed)) replaceNotification(tx, id, ALERTS_DROPPED);
 }
 
-/** Resolved alerts, notified or muted: once the flush has ended, they are no longer needed. */
+/**
+ * Returns the alerts of a decision that are resolved, whether they are muted or not. The group no longer needs them
+ * once the decision's notifications are delivered.
+ */
 function* resolvedMembers(tx: Transaction, command: Flush): Steps<readonly string[]> {
   const { group: key, muted, resolved } = command;
   const members: string[] = [];
@@ -362,15 +407,15 @@ function* resolvedMembers(tx: Transaction, command: Flush): Steps<readonly strin
     if (i % MEMBERS_PER_STEP === 0) yield;
     const alert = tx.get('alerts', fingerprint);
     if (alert === undefined || !isOver(alert)) continue;
-    // It may have left since the decision was made.
+    // The alert may have left the group since the leader decided.
     if (alert.groups.includes(key) || !hasRule(tx, 'overtaking')) members.push(fingerprint);
   }
   return members;
 }
 
 /**
- * The next tick on the grid of the group after `now`: a late flush does not shift the
- * later ticks.
+ * Returns the first tick after `now` that is a whole number of intervals after `tick`. So a late decision does not
+ * shift the later ticks.
  */
 function tickAfter(tick: number, intervalMs: number, now: number): number {
   const missed = Math.max(0, Math.floor((now - tick) / intervalMs));

@@ -1,4 +1,7 @@
-/** The alerts of a group as a decision sees them: firing, resolved or muted, the longest-lasting first. */
+/**
+ * Classifies the alerts of a group for a decision as firing, resolved or muted. Each list is sorted by start time,
+ * oldest first.
+ */
 
 import { causeText } from '../../commands/causes.ts';
 import type { Muted } from '../../commands/decisions.ts';
@@ -13,21 +16,25 @@ import { sorted, type Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
 import type { Suppressions } from '../suppressors/suppressions.ts';
 
-/** Alerts of one group that are processed between two pauses. */
+/** The number of alerts to classify before yielding to the event loop. */
 const ALERTS_PER_STEP = 500;
 
 export interface GroupAlerts {
   readonly alerts: DecidedAlerts;
-  /** All muted alerts; then those of them that have resolved, and the others. */
+  /** All muted alerts. The next two fields split them into resolved and firing alerts. */
   readonly muted: readonly Muted[];
   readonly mutedEnds: readonly Muted[];
   readonly mutedFiring: readonly Muted[];
+  /** The resolved alerts among the alerts that a reload has routed out of the group. */
   readonly departedEnds: readonly string[];
-  /** The replaced alerts among the firing alerts of `alerts`. They cause no notification and no escalation. */
+  /**
+   * The alerts in `alerts.firing` that an edit has replaced. They are listed as firing, but trigger neither a
+   * notification nor an escalation.
+   */
   readonly replaced: ReadonlySet<string>;
-  /** Whether the group has replaced alerts, and no other alert. */
+  /** Whether the group has at least one alert, and all of its alerts have been replaced by an edit. */
   readonly isOnlyReplaced: boolean;
-  /** Its alerts without the replaced alerts that `alerts` leaves out. */
+  /** The number of alerts in the group, excluding the replaced alerts that `alerts` leaves out. */
   readonly count: number;
 }
 
@@ -44,7 +51,8 @@ export function* alertsNow(
   let notified: ReadonlySet<string> | undefined;
   let [visited, waiting] = [0, 0];
   const resolved: string[] = [];
-  // Muted alerts are forwarded too, and the decision must not say otherwise.
+  // A route that only forwards ignores muting. Muted alerts are forwarded too, so the decision must not list them as
+  // muted.
   const mutes = !onlyForwards(configOf(state).command.config, routeOfGroup(state, group).route);
   for (const [fingerprint, alert] of yield* rowsOf(state, group.alerts)) {
     if (mutes) yield* suppressions.lookInto(alert.labels);
@@ -70,7 +78,8 @@ export function* alertsNow(
     }
     if (++visited % ALERTS_PER_STEP === 0) yield;
   }
-  // A replaced alert counts as firing only beside other news, so that no message says "all resolved" while its problem goes on.
+  // Replaced alerts are listed as firing only alongside other alerts, where they keep a notification from saying "all
+  // resolved" while the problem continues. If there are no other alerts, list nothing.
   if (replaced.size >= firing.length + resolved.length) {
     firing = [];
     replaced.clear();
@@ -85,7 +94,7 @@ export function* alertsNow(
   return { alerts, muted, mutedEnds, mutedFiring, departedEnds, replaced, isOnlyReplaced, count };
 }
 
-/** The alerts that the last notification of some integration may have listed as firing. */
+/** Returns the alerts that any integration of the group may currently believe to be firing. */
 function notifiedAsFiring(state: State, { doubts = {}, owed, told }: Group): ReadonlySet<string> {
   return new Set([
     ...Object.values(told).flatMap(({ firing }) => firing),

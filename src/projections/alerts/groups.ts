@@ -1,10 +1,10 @@
 /**
- * The projection of groups: which alerts are notified together, when, and what was notified.
+ * Folds the table of groups. A group records which alerts are notified together, when its next tick is, and what each
+ * integration was last sent.
  *
- * Promise: timing as in Alertmanager's dispatcher. A new group waits `group_wait`, counted from
- * the start of its alert; afterwards it has a tick every `group_interval` (see `flushes.ts`).
- * Resolved alerts are removed when their end was notified or needs no notification, or when
- * `flushes.ts` drops them.
+ * The timing is that of Alertmanager's dispatcher. A new group waits for `group_wait`, unless its alert is already
+ * older than that. Afterwards it has a tick every `group_interval` (see `flushes.ts`). A resolved alert is removed once
+ * its resolution was notified or needs no notification, or when `flushes.ts` drops it as undeliverable.
  */
 
 import { castDraft } from 'immer';
@@ -50,7 +50,7 @@ import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 import { withFields } from '../store/with-fields.ts';
 
-/** Called when log time was set forward: the ticks of groups move by the same amount. */
+/** Delays the ticks, escalations and deadlines of all groups after log time has jumped forward by `stepMs`. */
 export function* postponeGroups(tx: Transaction, stepMs: number): Steps<void> {
   for (const [key, group] of tx.entries('groups')) {
     yield;
@@ -70,14 +70,17 @@ export function* postponeGroups(tx: Transaction, stepMs: number): Steps<void> {
   yield* postponeDigests(tx, stepMs);
 }
 
-/** Adds an alert to the groups of its routes; returns all groups that now have it. */
+/**
+ * Adds an alert to the group of each route that matches it. Returns the keys of all groups that now contain the alert.
+ */
 export function joinGroups(tx: Transaction, fingerprint: string, alert: Alert): readonly string[] {
   if (tx.config === null || tx.isRegroupDue) return alert.groups;
   const routing = routingOf(tx.config.command.config);
   const joined = routesOfAlert(routing, alert).map((node) =>
     joinGroup(tx, node, fingerprint, alert),
   );
-  // A definition may have got other routes since the alert resolved.
+  // The alert may still be in other groups, because its definition may have changed its routes since the alert
+  // resolved. Fix that at the end of the entry.
   const hasPast =
     alert.awaitedBy !== undefined || alert.groups.some((key) => !joined.includes(key));
   if (hasPast && tx.config.command.config.defined !== undefined) tx.alertsToMove.add(fingerprint);
@@ -87,8 +90,9 @@ export function joinGroups(tx: Transaction, fingerprint: string, alert: Alert): 
 }
 
 /**
- * If the first push of an alert is its end, the alert joins the groups whose receivers another
- * alerter had notified of it, because they must be notified of the end.
+ * Handles an alert whose first push is already resolved. The alert joins only the groups for which an imported
+ * notification reported it as firing, because those receivers are owed the resolution. Returns the keys of these
+ * groups.
  */
 export function joinToEnd(tx: Transaction, fingerprint: string, alert: Alert): readonly string[] {
   if (tx.config === null || !tx.mayHaveRows('imported')) return alert.groups;
@@ -101,10 +105,16 @@ export function joinToEnd(tx: Transaction, fingerprint: string, alert: Alert): r
     .map((node) => joinGroup(tx, node, fingerprint, alert));
 }
 
-/** All new groups share these: a reload makes every group anew, and holds the old ones meanwhile. */
+/**
+ * Empty values that all new groups share. That saves memory during a reload, which creates every group again while the
+ * old groups still exist.
+ */
 const NEW_GROUP: Pick<Group, 'told' | 'owed' | 'leaving'> = { told: {}, owed: {}, leaving: [] };
 
-/** Puts an alert into the group of one route, where it is not in yet: its row says in which groups it is. */
+/**
+ * Adds an alert to its group on one route, and creates the group if necessary. Returns the key of the group. The alert
+ * is not added twice if `alert.groups` already lists the group.
+ */
 export function joinGroup(
   tx: Transaction,
   node: RouteNode,
@@ -136,12 +146,12 @@ export function joinGroup(
     tx.setTimer('flushTimers', key, nextFlush);
     return key;
   }
-  // A group that only waits for ends begins anew.
+  // A group that has no alerts, and was kept only for owed resolutions or a pause, starts with `group_wait` again.
   const isFirst = group.alerts.length === 0;
   const wasEmptied = isEmptied(group);
   const alerts = tx.own(group.alerts);
   if (!alert.groups.includes(key)) alerts.push(fingerprint);
-  // An entry that adds many alerts to a group has already created its row.
+  // If this entry has already copied the group's list, it was changed in place and the row needs no new copy.
   const holder = alerts === group.alerts ? group : { ...group, alerts };
   const joined = withImported(tx, holder, [[fingerprint, alert]]);
   const isSooner =
@@ -156,7 +166,10 @@ export function joinGroup(
   return key;
 }
 
-/** The outcome of an attempt is unknown: until the next delivery its content is uncertain. */
+/**
+ * Records that an attempt had an unknown outcome. Until the next delivery, the group assumes that the integration may
+ * or may not have received its content.
+ */
 export function markUncertain(
   tx: Transaction,
   id: string,
@@ -176,7 +189,10 @@ export function markUncertain(
   });
 }
 
-/** The notification that a group owes in place of `id`: an attempt can outlast its group, which may then begin again. */
+/**
+ * Returns the notification that the group owes the integration, if it is another one than `id`. That happens when a
+ * group is removed and created again while an attempt is running.
+ */
 function newerOwed(
   tx: Transaction,
   group: Group,
@@ -187,14 +203,14 @@ function newerOwed(
   return owed !== id && hasRule(tx, 'overtaking') ? owed : undefined;
 }
 
-/** The group as it is when nothing that an integration received is uncertain. */
+/** Returns the group without the integration's record of uncertain deliveries. */
 function withoutUncertain(group: Group, integration: string): Group {
   const { doubts = {}, ...rest } = group;
   const { [integration]: _settled, ...others } = doubts;
   return isEmpty(others) ? rest : { ...rest, doubts: others };
 }
 
-/** Called when a notification was delivered or accepted: records its content as last notified. */
+/** Records a delivered or accepted notification as the last notification of its integration. */
 export function* markNotified(
   tx: Transaction,
   key: string,
@@ -203,13 +219,15 @@ export function* markNotified(
 ): Steps<void> {
   const group = tx.get('groups', key);
   if (group === undefined) return;
-  // This delivery says nothing about the attempts of a newer notification.
+  // If a newer notification is owed, keep the uncertain deliveries: they may stem from its attempts, which this
+  // delivery does not settle.
   const isLast = newerOwed(tx, group, integration, told.notification) === undefined;
   const last = withUnresolved(configOf(tx).command.config, group, integration, told);
   const recorded = yield* withReplaced(tx, group, integration, last);
   const certain = isLast ? withoutUncertain(group, integration) : group;
   yield* settle(tx, key, integration, told.notification, {
-    // The deadline of an accepted notification runs until its delivery is confirmed.
+    // If the notification was only accepted, its delivery deadline keeps running until the service confirms the
+    // delivery.
     ...(told.unconfirmed === undefined
       ? withDelivery(tx, key, certain, integration)
       : withFallbackSent(certain, integration)),
@@ -217,7 +235,10 @@ export function* markNotified(
   });
 }
 
-/** A notification lists a successor in place of the alert that it replaces, but the integration still waits for the end of both. */
+/**
+ * Adds to `told.unresolved` the replaced alerts that were announced to the integration earlier. A notification lists a
+ * successor instead of the alert that it replaces, but the integration is still owed the resolution of both.
+ */
 function* withReplaced(
   tx: Transaction,
   group: Group,
@@ -229,7 +250,8 @@ function* withReplaced(
   let count = 0;
   for (const fingerprint of announcedTo(group, integration)) {
     if (++count % MEMBERS_PER_STEP === 0) yield;
-    // Its successors may have ended during the attempt, so `replacedBy` does not show every replaced alert.
+    // Test `resolved` rather than `replacedBy`, which is cleared if the successors resolved while the attempt was
+    // running.
     if (tx.get('alerts', fingerprint)?.resolved === true) ended.push(fingerprint);
   }
   if (ended.length === 0) return told;
@@ -238,7 +260,10 @@ function* withReplaced(
   return unresolved.length === 0 ? told : { ...told, unresolved };
 }
 
-/** Called when a notification will never be delivered: the next tick decides again. */
+/**
+ * Records that a notification will never be delivered. The group keeps its resolved alerts, so that the next tick can
+ * decide about them again.
+ */
 export function* markFailed(
   tx: Transaction,
   key: string,
@@ -249,6 +274,10 @@ export function* markFailed(
   if (group !== undefined) yield* settle(tx, key, integration, id, { ...group, leaving: [] });
 }
 
+/**
+ * Removes a finished notification from the group's `owed`. If nothing else is owed, removes the resolved alerts that
+ * were notified.
+ */
 function* settle(
   tx: Transaction,
   key: string,
@@ -268,8 +297,9 @@ function* settle(
 }
 
 /**
- * The ends that an integration and all others were notified of. A decision that finds an attempt running lets no alert
- * leave, so with a slow receiver each further notification would repeat them.
+ * Returns the resolved alerts that were notified to `integration` and to all other integrations, and so can leave the
+ * group. A decision lets no alert leave while an attempt is running. Without this check, every notification to a slow
+ * receiver would repeat the same resolutions.
  */
 function* endsNotifiedToAll(
   tx: Transaction,
@@ -288,17 +318,20 @@ function* endsNotifiedToAll(
   return withoutAwaited(configOf(tx).command.config, group, ends, () => true);
 }
 
-/** Alerts of a group that are read between two pauses: a group may have a quarter of a million. */
+/**
+ * The number of a group's alerts to read before yielding to the event loop. A group can have a quarter of a million
+ * alerts.
+ */
 export const MEMBERS_PER_STEP = 1_024;
 
-/** Removes resolved alerts, and the group when it is empty. */
+/** Removes the resolved alerts in `group.leaving`, and removes the group if it is then empty. */
 export function* removeResolved(tx: Transaction, key: string, group: Group): Steps<void> {
-  // The usual case, without a copy of a group that may have a hundred thousand alerts.
+  // Usually nothing leaves. Return early to avoid copying a group that may have a hundred thousand alerts.
   if (group.leaving.length === 0 && group.alerts.length > 0) return;
   yield* removeMembers(tx, key, { ...group, leaving: [] }, group.leaving);
 }
 
-/** Removes those of `members` that are still resolved, and the group when it is empty. */
+/** Removes each alert in `members` from the group, unless it has fired again. Removes the group if it is then empty. */
 export function* removeMembers(
   tx: Transaction,
   key: string,
@@ -327,7 +360,10 @@ export function* removeMembers(
   tx.put('groups', key, { ...forgotten(rest, left), alerts, leaving });
 }
 
-/** Stops waiting for the ends of these departed alerts, and removes the group if nothing is left. */
+/**
+ * Removes the alerts in `done` from the group's departed alerts, whose resolutions it owes. Removes the group if
+ * nothing is left.
+ */
 export function* removeDeparted(
   tx: Transaction,
   key: string,
@@ -342,7 +378,10 @@ export function* removeDeparted(
   else tx.put('groups', key, withDeparted(forgotten(group, left), departed));
 }
 
-/** The group without these alerts. What was notified of them is forgotten, except for `awaited`. */
+/**
+ * Returns the group without the alerts in `members`. The group also forgets that it has notified them, except for the
+ * alerts in `awaited`, whose resolution is still owed.
+ */
 export function withoutMembers(
   group: Group,
   members: readonly string[],
@@ -356,7 +395,10 @@ export function withoutMembers(
   };
 }
 
-/** Called when the last alert has left a group, and at the tick of an emptied group. */
+/**
+ * Removes a group that has no alerts left. If it has a paused escalation or deadline, a reduced row is kept until the
+ * pause ends.
+ */
 export function removeUnlessPaused(tx: Transaction, key: string, group: Group): void {
   const emptied = emptiedRowOf(tx, group);
   if (emptied === null) return removeGroup(tx, key, group);
@@ -374,12 +416,15 @@ export function removeGroup(tx: Transaction, key: string, group: Group): void {
   forgetImported(tx, group);
 }
 
-/** The time between two ticks of a group. */
+/** Returns the time between two ticks of a group: its `group_interval`. */
 export function intervalOf(state: Pick<State, 'config'>, group: Group): number {
   return group.formerIntervalMs ?? routeOfGroup(state, group).route.groupIntervalMs;
 }
 
-/** A removed alert no longer counts as notified: if it fires again, it is notified again. */
+/**
+ * Returns the group with the alerts in `left` erased from its records of past notifications. If such an alert fires
+ * again, it is notified again.
+ */
 function forgotten(group: Group, left: ReadonlySet<string>): Group {
   if (left.size === 0) return group;
   const told = Object.entries(group.told).map(([integration, each]): [string, LastNotified] => {

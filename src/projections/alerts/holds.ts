@@ -1,9 +1,10 @@
 /**
- * Holds the alerts of a silent sender, which would otherwise expire and pass for recovered.
+ * Holds the alerts of a forwarding cluster (a sender) that has gone silent. Otherwise they would expire, and look as if
+ * they had recovered.
  *
- * Promise: a forwarded alert expires only while its sender announces itself on time and has had time to refresh it. So
- * none expires between the death of a sender and the deadline at which it counts as down. No alert is held for longer
- * than a week after its last refresh.
+ * A forwarded alert expires only if its sender announces itself on time and has had time to refresh the alert. So no
+ * alert expires between the failure of a sender and the moment it is declared down. An alert is held for at most a week
+ * after its last refresh.
  */
 
 import { SENDER_KEEP_MS, senderOf } from '../../commands/senders.ts';
@@ -14,20 +15,26 @@ import type { Sender } from '../tables/senders.ts';
 import type { Transaction } from '../transaction.ts';
 import { isMoving } from '../senders/moves.ts';
 
-/** Bounds the work for the alerts of a sender that stays down. */
+/** The shortest time between two checks of a held alert. It limits the work while a sender stays down. */
 const RECHECK_MS_MIN = 5_000;
 
-/** A held alert has no end until it is pushed again. Every other pushed alert has one. */
+/**
+ * Whether a pushed alert is being kept from expiring. A held alert has `endsAt` 0 until it is pushed again; every other
+ * pushed alert has an `endsAt`.
+ */
 export function isHeld({ endsAt, origin, resolved }: Alert): boolean {
   return origin === null && !resolved && endsAt === 0;
 }
 
-/** Whether an announcement is missing at a listening time. */
+/** Whether a sender's periodic announcement is overdue at `now`, which is a listening time. */
 export function isSilent({ since, state, terms }: Sender, now: number): boolean {
   return state === 'up' ? now - since > 1.5 * terms.periodMs : state !== 'left';
 }
 
-/** Called for an alert that would expire now. Returns the log time at which to ask again, or 0 if it may expire. */
+/**
+ * Decides whether to hold an alert that would expire now. Returns the log time at which to check again, or 0 to let the
+ * alert expire.
+ */
 export function hold(tx: Transaction, fingerprint: string, alert: Alert): number {
   const sender = senderOf(alert.generatorUrl);
   const row = sender === null ? undefined : tx.get('senders', sender);
@@ -47,7 +54,10 @@ export function hold(tx: Transaction, fingerprint: string, alert: Alert): number
   return tx.at + Math.min(leftMs, Math.max(RECHECK_MS_MIN, 2 * row.terms.periodMs));
 }
 
-/** The time left until a hold ends even if the shards never agree, or a sender keeps failing. */
+/**
+ * Returns how much longer the alert can be held at most. This bound applies even if the shards never agree on their
+ * membership, or the sender keeps failing.
+ */
 function longestHoldMs(tx: Transaction, { updatedAt }: Alert): number {
   if (!hasRule(tx, 'heldMoves')) return Infinity;
   return updatedAt + gapsSince(tx.facts, updatedAt) + SENDER_KEEP_MS - tx.at;

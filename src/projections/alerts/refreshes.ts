@@ -1,7 +1,7 @@
 /**
- * What a refresh means: a push of a stored alert, as it is stored, with another end.
+ * Defines refreshes. A refresh is the short form of a push that repeats a stored alert and changes only its `endsAt`.
  *
- * Promise: where {@link isRefreshOf} holds, the refresh and the full push give the same state.
+ * If {@link isRefreshOf} returns true, folding the refresh gives the same state as folding the full push.
  */
 
 import {
@@ -16,8 +16,9 @@ import type { Alert, State } from '../state.ts';
 import { get } from '../store/table.ts';
 
 /**
- * Whether the fold applies a refresh to this row. Its sender may have seen an older row, so a refresh never revives an alert
- * or takes one from a check, and the end of an earlier occurrence does not resolve it.
+ * Whether the fold applies a refresh to this row. The node that proposed the refresh may have seen an older row. So a
+ * refresh never revives a resolved alert, never replaces the alert of a check, and never resolves an alert with the
+ * `endsAt` of an earlier occurrence.
  */
 export function takesRefresh(row: Alert, endsAt: number): boolean {
   if (row.origin !== null) return false;
@@ -32,14 +33,16 @@ export function pushOf(row: Alert, endsAt: number): PushedAlert {
   return { labels, annotations, startsAt, endsAt, generatorUrl };
 }
 
-/** The end that a refresh has for this push. */
+/** Returns the `endsAt` that a refresh stores for this push, or `NO_TIMES` if the client sent no times. */
 export function refreshEndOf({ endsAt, startsAt }: PushedAlert): number {
   return startsAt === 0 && endsAt === 0 ? NO_TIMES : endsAt;
 }
 
 /**
- * The push that a refresh stands for, without the alerts that the fold ignores. A leader appends no refresh after a push of the
- * same alert in one entry, so the state before the entry serves, unless that entry ends the alert or a check takes it over.
+ * Returns the full push that a refresh stands for, without the alerts that the fold ignores.
+ *
+ * `state` can be the state before the entry, because a leader never puts a refresh after a push of the same alert in
+ * one entry. The result is inexact only if that entry resolves the alert or a check fires it.
  */
 export function expandRefresh(state: Pick<State, 'alerts'>, refresh: RefreshAlerts): PushAlerts {
   const { ends, fingerprints, offsetMs, source } = refresh;
@@ -50,7 +53,7 @@ export function expandRefresh(state: Pick<State, 'alerts'>, refresh: RefreshAler
   return { kind: 'alerts', source, alerts, ...(offsetMs === undefined ? {} : { offsetMs }) };
 }
 
-/** Whether a push of this row's labels can be written as a refresh. */
+/** Whether `pushed`, which has the same labels as `row`, can be written to the log as a refresh. */
 export function isRefreshOf(row: Alert, pushed: PushedAlert): boolean {
   return (
     pushed.endsAt !== NO_TIMES &&
@@ -62,8 +65,9 @@ export function isRefreshOf(row: Alert, pushed: PushedAlert): boolean {
 }
 
 /**
- * The merge keeps the earlier start, if the later one lies within the stored alert. Without an end that depends on
- * `resolve_timeout`, which a what-if may change.
+ * Whether merging the push would leave the row's `startsAt` unchanged. A later `startsAt` is discarded if it lies
+ * within the stored alert. For a push without `endsAt` this returns false, because the result then depends on
+ * `resolve_timeout`, which a what-if replay may change.
  */
 function keepsStart(row: Alert, { endsAt, startsAt }: PushedAlert): boolean {
   if (startsAt === row.startsAt || (startsAt === 0 && endsAt === 0)) return true;

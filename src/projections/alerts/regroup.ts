@@ -1,13 +1,13 @@
 /**
- * What a new configuration does to groups: every alert is routed again and all timers restart, as
- * in Alertmanager.
+ * Rebuilds the groups after a reload. As in Alertmanager, every alert is routed again and all group timers restart.
  *
- * Promise: a group that is the same one for its receiver keeps its last notifications and its owed
- * ones. Owed notifications of a removed group are not sent; it stays without alerts while somebody waits
- * for the end of one (`on-call/departed.ts`). The old rows are held until the entry is
- * folded, so the new ones share their texts, and an alert that stays in its groups is not copied: a
- * reload that changes no group fits into the memory that a full node has left. With on-call keys a group
- * may also go on under other keys: see `reload/moves.ts`.
+ * Guarantees:
+ * - A group with the same receiver and the same Alertmanager group key keeps its past and owed notifications.
+ * - The owed notifications of a removed group are not sent. The group stays, without alerts, while an integration is
+ *   owed a resolution (see `on-call/departed.ts`).
+ * - If on-call is configured, a group can also continue under other keys (see `reload/moves.ts`).
+ * - A reload that changes no group fits into the memory that a full node has left. The old rows exist until the entry
+ *   is folded, so the new rows share their strings, and an alert that stays in its groups is not copied.
  */
 
 import type { Config } from '../../commands/config.ts';
@@ -39,7 +39,7 @@ import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
 import type { Transaction } from '../transaction.ts';
 
-/** Routes every alert that fires, or whose end is not notified yet, by the new tree. */
+/** Routes every alert through the new routing tree, if the alert is firing or its resolution is not notified yet. */
 export function* regroup(
   tx: Transaction,
   routing: Routing,
@@ -48,7 +48,7 @@ export function* regroup(
 ): Steps<void> {
   tx.isRegroupDue = false;
   const previous = new PreviousGroups();
-  /** The groups that there were, then those that alerts join. */
+  /** The keys of the old groups, followed by the keys of the new groups that alerts join. */
   const keys = new LargeMap<string, true>();
   for (const row of tx.walk('groups')) {
     yield* tx.pauseAmong('flushTimers');
@@ -74,8 +74,8 @@ export function* regroup(
     });
     const isSame =
       joined.length === alert.groups.length && joined.every((key, i) => key === alert.groups[i]);
-    // The keys differ from one another, because each begins with the position of its route.
-    // An unchanged row is written too: the order of writes is that of the next walk in this entry.
+    // `joined` has no duplicates, because each key begins with the position of its route. Write the row even if it is
+    // unchanged, because the order of writes determines the order of the next scan in this entry.
     tx.put('alerts', fingerprint, isSame ? alert : { ...alert, groups: joined });
   }
   const moved = yield* continuations(tx, { before, keys, pairing, previous });
@@ -90,7 +90,8 @@ export function* regroup(
     inherit(tx, key, group, owing, yield* departedFrom(tx, owing, group));
   }
   for (const key of moved?.emptied ?? []) yield settleEmptied(tx, key);
-  // Beyond the routes, so that no alert joins such a group.
+  // A removed group that still owes resolutions gets a key with a position beyond all routes, so that no alert can join
+  // it.
   let position = routing.nodes.length;
   for (const groups of moved?.removed ?? previous.all) {
     yield;
@@ -114,23 +115,26 @@ export function* regroup(
   }
 }
 
-/** Whether a reload puts the alert into groups. */
+/** Whether a reload routes the alert again. It skips resolved alerts that have already left all their groups. */
 export function isGrouped(alert: Alert): boolean {
   return !alert.resolved || alert.groups.length > 0;
 }
 
 /**
- * Routes may have moved in the tree; a group with the same receiver and labels is the same group.
+ * The groups before a reload. They are looked up by receiver and Alertmanager group key, because their routes may have
+ * moved in the tree.
  */
 class PreviousGroups {
-  /** The lists of groups that are the same, in the order in which they began. */
+  /**
+   * One list for each combination of receiver and Alertmanager group key, in the order in which they were first added.
+   */
   readonly all: Group[][] = [];
   readonly #byReceiver = new Map<string, LargeMap<string, Group[]>>();
 
-  /** Those of the routes of the API's definitions, by key. */
+  /** The groups whose routes belong to a definition of the API, by key. */
   readonly defined = new LargeMap<string, Group>();
 
-  /** Only the keys that are not the route and the text of their group. */
+  /** The key of each group whose key cannot be rebuilt from its `route` and `text`. */
   readonly #otherKeys = new Map<Group, string>();
 
   keyOf(group: Group): string {
@@ -142,7 +146,7 @@ class PreviousGroups {
     if (group.route >= FIRST_DEFINED_ROUTE) this.defined.set(key, group);
     const { receiver, text } = group;
     const same = this.of(receiver, text);
-    // One that only waits for ends comes last.
+    // A group without alerts, which only owes resolutions, goes behind the groups that have alerts.
     if (same?.[0]?.alerts.length === 0) return void same.unshift(group);
     if (same !== undefined) return void same.push(group);
     const byText = this.#byReceiver.get(receiver) ?? new LargeMap();
@@ -159,7 +163,10 @@ class PreviousGroups {
 
 type Place = readonly [node: RouteNode, identity: GroupIdentity];
 
-/** The groups of an alert. The routes of the API are no part of the file, so the ends that they owe stay with them. */
+/**
+ * Returns the groups that an alert belongs in after the reload. A resolved alert stays in its groups on routes that the
+ * API defined, because a reload of the file does not change these routes.
+ */
 function placesOf(
   tx: Transaction,
   routing: Routing,
@@ -181,7 +188,8 @@ function placesOf(
   const others = routesOfAlert(routing, alert)
     .filter((node) => !places.some(([kept]) => kept === node))
     .map((node): Place => [node, sharedIdentity(node, alert, previous)])
-    // The groups that had it stay for its resolution, and no other group was told of it.
+    // A resolved or replaced alert that Tocsin raised joins no new group, because no new group has notified it. Its old
+    // groups are kept to send its resolution.
     .filter(
       ([{ route }, { text }]) => !joinsNoGroup || wasIn(tx, alert, receivers, route.receiver, text),
     );
@@ -201,7 +209,9 @@ function wasIn(
   });
 }
 
-/** The group of an alert on a route, with the strings that the state has already in place of equal new ones. */
+/**
+ * Returns the identity of an alert's group on a route. Strings that the state already has are reused, to save memory.
+ */
 function sharedIdentity(node: RouteNode, alert: Alert, previous: PreviousGroups): GroupIdentity {
   const { key, labels, text } = groupOf(node, alert.labels);
   return {
@@ -211,7 +221,10 @@ function sharedIdentity(node: RouteNode, alert: Alert, previous: PreviousGroups)
   };
 }
 
-/** The alerts of an old group that its successor does not have, and whose end somebody waits for. */
+/**
+ * Returns the alerts of group `old` that are not in the group that continues it, and whose resolution is still owed.
+ * Increments their `awaitedBy`.
+ */
 function* departedFrom(tx: Transaction, old: Group, successor?: Group): Steps<readonly string[]> {
   if (!usesOnCall(configOf(tx).command.config, old)) return [];
   const stay = new Set(successor?.alerts);
@@ -221,7 +234,10 @@ function* departedFrom(tx: Transaction, old: Group, successor?: Group): Steps<re
   return departed;
 }
 
-/** Keeps a removed group under `key` for the integrations that wait for ends; false if none does. */
+/**
+ * Keeps a removed group under `key`, without alerts, so that it can send the resolutions that it owes. Returns false
+ * and keeps nothing if it owes none.
+ */
 function* keepForEnds(tx: Transaction, key: string, old: Group): Steps<boolean> {
   const departed = yield* departedFrom(tx, old);
   if (departed.length === 0) return false;
@@ -255,7 +271,10 @@ function* keepForEnds(tx: Transaction, key: string, old: Group): Steps<boolean> 
   return true;
 }
 
-/** Stores `group` under `key`, with all that `old` has notified, owes, holds and escalates. */
+/**
+ * Stores `group` under `key`, carrying over from `old` its past and owed notifications, held digests, deadlines,
+ * fallbacks and escalation.
+ */
 export function inherit(
   tx: Transaction,
   key: string,
@@ -282,7 +301,7 @@ export function inherit(
     ...(held === undefined ? {} : { held }),
   });
   for (const id of Object.values(owed)) {
-    // A final notification may have been removed.
+    // The row of a finished notification may already have been removed.
     if (tx.get('notifications', id) === undefined) continue;
     tx.update('notifications', id, (row) => {
       row.group = key;

@@ -1,8 +1,8 @@
 /**
- * The checks of both kinds, and how many series and alerts each has.
+ * Lists the plain and the expression checks, and counts the series and the alerts of each.
  *
- * Promise: a name is matched once for each file; later counts read only the names that have changed, and the series of
- * the definitions that have. The caches change no result.
+ * Each series name is matched once per configuration file. Later counts read only the names that were added or removed,
+ * and the series of changed definitions. The caches never affect a result.
  */
 
 import {
@@ -39,7 +39,7 @@ export type AnyCheck = CompiledCheck | CompiledExpressionCheck;
 
 export interface CheckInput {
   readonly name: string;
-  /** As it was written. */
+  /** The pattern as the user wrote it. */
   readonly pattern: string;
   readonly glob: Glob;
 }
@@ -56,7 +56,7 @@ export function inputsOf(compiled: AnyCheck): readonly CheckInput[] {
 
 const byNameOf = new WeakMap<AppliedConfig, ReadonlyMap<string, readonly AnyCheck[]>>();
 
-/** Plain checks come first, and each kind has the order of the configuration. */
+/** Returns all checks, grouped by name. Plain checks come first, and each kind is in the order of the configuration. */
 export function checksByName(state: Configured): ReadonlyMap<string, readonly AnyCheck[]> {
   const { config, facts } = state;
   const known = config === null ? undefined : byNameOf.get(config);
@@ -71,14 +71,17 @@ export function checksByName(state: Configured): ReadonlyMap<string, readonly An
   return byName;
 }
 
-/** One item of {@link checksByName}, without the cost of all after each change of a definition. */
+/**
+ * Returns the checks with one name. Unlike {@link checksByName}, it does not rebuild the whole map after each change of
+ * a definition.
+ */
 export function checksNamed(state: Configured, name: string): readonly AnyCheck[] {
   const isNamed = ({ check }: AnyCheck): boolean => check.name === name;
   const plain = checksOf(state.config, state.facts).all.filter(isNamed);
   return [...plain, ...expressionChecksOf(state).all.filter(isNamed)];
 }
 
-/** The checks with a pattern that matches a series; one with several such inputs is repeated. */
+/** Returns the checks that match a series. A check appears once for each of its inputs that matches. */
 export function checksWatching(state: Configured, series: string): readonly AnyCheck[] {
   const others = expressionChecksOf(state).feedsOf(series);
   return [
@@ -87,13 +90,16 @@ export function checksWatching(state: Configured, series: string): readonly AnyC
   ];
 }
 
-/** The number of series of each input. A series that several inputs match counts once in `all`. */
+/**
+ * The number of series that a check matches, in total and for each input. A series that matches several inputs counts
+ * once in `all`.
+ */
 interface Matches {
   readonly all: number;
   readonly byInput: readonly number[];
 }
 
-/** By the id of the check. */
+/** Returns the series counts of the check with this id. */
 export type SeriesCounts = (id: number) => Matches;
 
 interface Counted {
@@ -103,10 +109,13 @@ interface Counted {
 }
 
 const NO_MATCHES: Matches = { all: 0, byInput: [] };
-/** The last count by the lineage of its checks. */
+/**
+ * Caches the last counts. The key is the `lineage` of the checks' index, which stays the same when only a few checks
+ * change.
+ */
 const counted = new WeakMap<object, Counted>();
 
-/** Work between two pauses, in names and visited rows: about a millisecond. */
+/** The number of names and rows to visit before yielding to the event loop. That takes about a millisecond. */
 const WORK_PER_STEP = 1_024;
 
 export function* seriesCounts(state: State): Steps<SeriesCounts> {
@@ -115,7 +124,7 @@ export function* seriesCounts(state: State): Steps<SeriesCounts> {
   return (id) => plain.get(id) ?? others.get(id) ?? NO_MATCHES;
 }
 
-/** The series of one check, without a count of the others. */
+/** Counts the series of one check, without counting the series of all others. */
 export function* seriesCountOf(compiled: AnyCheck, series: State['series']): Steps<Matches> {
   const countOf = function* (globs: readonly Glob[]): Steps<number> {
     let count = 0;
@@ -128,7 +137,10 @@ export function* seriesCountOf(compiled: AnyCheck, series: State['series']): Ste
   return { all: globs.length > 1 ? yield* countOf(globs) : (byInput[0] ?? 0), byInput };
 }
 
-/** The counts of these checks among the series of the last count, or among none. */
+/**
+ * Returns a starting point for an incremental count: the counts of these checks among the series that existed at the
+ * last count. If many checks are new, it starts from no series.
+ */
 function* lastCounts(
   { all, index }: Checks | ExpressionChecks,
   series: State['series'],
@@ -148,7 +160,8 @@ function* lastCounts(
 function* plainCounts(checks: Checks, series: State['series']): Steps<Counted['byCheck']> {
   const before = yield* lastCounts(checks, series);
   if (before.series === series || checks.all.length === 0) return before.byCheck;
-  // Series with the same checks share a list, so a thousand checks on one pattern cost no more than one.
+  // Sum the changes for each distinct list of checks first. Series with the same checks share that list, so a thousand
+  // checks on one pattern cost no more than one.
   const changes = new Map<Watching, number>();
   yield* forChangedNames(before.series, series, (name, change) => {
     const watching = watchingOf(checks, name);
@@ -192,7 +205,7 @@ function* expressionCounts(
   return byCheck;
 }
 
-/** Calls `take` with 1 for each name that was added, and with -1 for each that was removed. */
+/** Calls `take` with 1 for each series name that was added, and with -1 for each name that was removed. */
 function* forChangedNames(
   before: State['series'],
   after: State['series'],
@@ -212,7 +225,10 @@ function* forChangedNames(
   }
 }
 
-/** The inputs that match no series. The check of `delivery_failures` has none while all is well, and is left out, as are the series of other shards. */
+/**
+ * Returns the inputs of a check that match no series. Two kinds of input are expected to match nothing, and are left
+ * out: the input of `delivery_failures`, and inputs whose series belong to other shards.
+ */
 export function unmatchedInputs(
   state: Configured,
   compiled: AnyCheck,
@@ -227,7 +243,7 @@ export function unmatchedInputs(
   );
 }
 
-/** The names of the checks with an input that matches no series, each once. */
+/** Returns the distinct names of the checks that have an input which matches no series. */
 export function* unmatchedChecks(state: State): Steps<readonly string[]> {
   const counts = yield* seriesCounts(state);
   const names: string[] = [];
@@ -240,7 +256,7 @@ export function* unmatchedChecks(state: State): Steps<readonly string[]> {
 }
 
 export interface AlertCounts {
-  /** With the deferred ones. */
+  /** The number of pending alerts, including deferred alerts. */
   pending: number;
   firing: number;
 }
@@ -251,7 +267,7 @@ type Add = (checkId: number, isFiring: boolean) => void;
 const NO_TALLY: AlertTally = new Map();
 const tallies = new WeakMap<object, AlertTally>();
 
-/** By the id of the check; a check without alerts is absent. */
+/** Counts the pending and firing alerts of all checks, by check id. A check without alerts is absent. */
 export function* alertCounts(state: State): Steps<AlertTally> {
   const sums = new Map<number, AlertCounts>();
   const addPage = <Row>(
@@ -272,7 +288,7 @@ export function* alertCounts(state: State): Steps<AlertTally> {
   return sums;
 }
 
-/** The alerts of one check, from the rows of its own series and instances. */
+/** Counts the pending and firing alerts of one check, reading only the rows of its own series and instances. */
 export function* alertCountOf(compiled: AnyCheck, state: State): Steps<Readonly<AlertCounts>> {
   const counts = { pending: 0, firing: 0 };
   const add: Add = (id, isFiring) => {

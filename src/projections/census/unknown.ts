@@ -1,8 +1,9 @@
 /**
- * How many instances of each check are unknown: they have no value, or were not evaluated since an edit.
+ * Counts the unknown instances of each check. An instance is unknown if it has no value, or has not been evaluated
+ * since its check was edited.
  *
- * Promise: the count of all checks reads each series once, and matches only names whose reading is old. Where that takes
- * long, its result is reused for a while, so that views which ask often take a small share of the processor.
+ * A count of all checks reads each series once, and matches only the names whose last reading is old. With many series
+ * the result is reused for a while, so that frequent queries use only a small share of the processor.
  */
 
 import { expressionChecksOf, type CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
@@ -43,23 +44,23 @@ import {
 
 export interface UnknownInstances {
   count: number;
-  /** One of them: the id of its series, or the values of its captures. */
+  /** One unknown instance as an example: the id of its series, or its captured values. */
   readonly example: number | readonly string[];
   readonly cause: UnknownCause;
 }
 
-/** By the id of the check; a check without unknown instances is absent. */
+/** The unknown instances of each check, by check id. A check without unknown instances is absent. */
 export type UnknownTally = ReadonlyMap<number, Readonly<UnknownInstances>>;
 
-/** Work between two pauses, in visited rows: about a millisecond. */
+/** The number of rows to visit before yielding to the event loop. That takes about a millisecond. */
 const ROWS_PER_STEP = 1_024;
-/** A count of more series is reused, for a millisecond for each hundred series. */
+/** With more series than this, a count is reused for one millisecond per `SERIES_PER_REUSED_MS` series. */
 const EXACT_SERIES_MAX = 50_000;
 const SERIES_PER_REUSED_MS = 100;
 
 const lastCounts = new WeakMap<AppliedConfig, readonly [at: number, tally: UnknownTally]>();
 
-/** The verdicts on the instances of one state at one log time. */
+/** Computes the status of the instances of checks, in one state and at one log time. */
 export class Verdicts {
   readonly #state: State;
   readonly #now: number;
@@ -70,7 +71,7 @@ export class Verdicts {
     this.#now = listeningTime(state.facts, at);
   }
 
-  /** For a plain check or a single pattern. */
+  /** Returns the status of a series under a plain check, or under an expression check with a single pattern. */
   ofSeries(compiled: AnyCheck, id: number): Verdict {
     if ('glob' in compiled) return plainVerdict(this.#state, compiled, id, this.#now);
     const track = rowAt(this.#state.tracks, id)?.find(({ checkId }) => checkId === compiled.id);
@@ -102,7 +103,7 @@ export class Verdicts {
   }
 }
 
-/** The instances of a check with named inputs. */
+/** Yields the instances of a check with named inputs. */
 export function* namedInstancesOf(
   { instances }: State,
   { formula, id }: CompiledExpressionCheck,
@@ -115,7 +116,7 @@ export function* namedInstancesOf(
   }
 }
 
-/** The number of instances of a check that has so many series. */
+/** Returns the number of instances of a check, given the number of its series. */
 export function instanceCountOf({ instances }: State, compiled: AnyCheck, series: number): number {
   if ('glob' in compiled || !compiled.check.isNamed) return series;
   if (compiled.formula.captures.length === 0) return 1;
@@ -138,7 +139,9 @@ function add(
   else known.count += count;
 }
 
-/** The count of one check, from the rows of its own series and instances. `at` is a log time. */
+/**
+ * Counts the unknown instances of one check at log time `at`, reading only the rows of its own series and instances.
+ */
 export function* unknownCountOf(state: State, compiled: AnyCheck, at: number): Steps<UnknownTally> {
   const tally: Tally = new Map();
   const verdicts = new Verdicts(state, at);
@@ -153,7 +156,7 @@ export function* unknownCountOf(state: State, compiled: AnyCheck, at: number): S
   return tally;
 }
 
-/** The count of all checks. */
+/** Counts the unknown instances of all checks at log time `at`. */
 export function* unknownCounts(state: State, at: number): Steps<UnknownTally> {
   const tally: Tally = new Map();
   if (state.config === null) return tally;
@@ -201,10 +204,12 @@ function* addTracks(tally: Tally, state: State, verdicts: Verdicts): Steps<void>
   }
 }
 
-/** The checks of the names of each page, as far as they were needed: at most 8 MB for a million series. */
+/**
+ * Caches which checks match each name of a page. It is filled on demand, and takes at most 8 MB for a million series.
+ */
 const matched = new WeakMap<Checks, WeakMap<Page<string>, (Watching | undefined)[]>>();
 
-/** Series with the same checks and the same read time. */
+/** A set of series that have the same checks and the same read time, and so the same status. */
 interface Alike {
   count: number;
   readonly firstId: number;
@@ -263,9 +268,9 @@ function addAlike(
 }
 
 export interface UnknownChecks {
-  /** The names of the checks of which every instance is unknown, each once. A check that matches nothing is left out. */
+  /** The distinct names of the checks whose instances are all unknown. A check that matches no series is left out. */
   readonly names: readonly string[];
-  /** The number of unknown instances by the name of their check; a check without any is absent. */
+  /** The number of unknown instances, by the name of the check. A check without any is absent. */
   readonly instances: ReadonlyMap<string, number>;
 }
 

@@ -1,8 +1,8 @@
 /**
- * The state of an instance of a check. Every view takes it from here.
+ * Determines the status (verdict) of an instance of a check. All views get it from here.
  *
- * Promise: an instance is `ok` only if its check, as it is now, has evaluated it, and it has a value that is not in
- * breach. The verdict depends on the state and the time alone, so every member gives the same.
+ * An instance is `ok` only if the current version of its check has evaluated it, and it has a value that is not in
+ * breach. The status depends only on the state and the time, so all members report the same.
  */
 
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
@@ -20,7 +20,7 @@ import { FAILURES_SERIES } from '../tables/failures.ts';
 import type { CheckEdit } from '../tables/read-times.ts';
 import { breachOf, isDeferred, type Breach } from '../tables/series.ts';
 
-/** The most urgent is first. */
+/** The possible statuses, the most urgent first. */
 export const VERDICTS = [
   'firing',
   'deferred',
@@ -43,7 +43,7 @@ function verdictOf(phase: LevelAlert['phase'], isEvaluated: boolean, hasValue: b
   return hasValue ? 'ok' : 'no-value';
 }
 
-/** The verdict on a series of a plain check. `now` is a listening time, here and below. */
+/** Returns the status of a series under a plain check. Throughout this file, `now` is a listening time. */
 export function plainVerdict(
   state: State,
   compiled: CompiledCheck,
@@ -60,17 +60,18 @@ function phaseOf(breach: Breach): LevelAlert['phase'] {
   return breach.firesAt === 0 ? 'firing' : 'pending';
 }
 
-/** The verdict on all series of a plain check that have this read time and no breach. */
+/** Returns the status, under a plain check, of any series that has this read time and no breach. */
 export function verdictWithoutBreach(
   state: State,
   { check, id }: CompiledCheck,
   readTime: number,
   now: number,
 ): Verdict {
-  // Earlier versions record no read time. The series of `delivery_failures` get a reading only when they change.
+  // Assume `ok` where the read time says nothing: older reducer versions do not record it, and the series of
+  // `delivery_failures` get a reading only when they change.
   if (!hasRule(state, 'readTimes') || check.series.startsWith(`${FAILURES_SERIES};`)) return 'ok';
   const isEvaluated = readTime > NOT_READ && readTime >= (editOf(state, id)?.readTime ?? 0);
-  // Silence is the value of a `missing` check.
+  // A `missing` check always has a value, because the absence of readings is what it measures.
   const hasValue = check.condition.kind === 'missing' || now - readTime <= staleAgeOf(check);
   return verdictOf('clear', isEvaluated, hasValue);
 }
@@ -79,7 +80,7 @@ export function editOf(state: State, checkId: number): CheckEdit | undefined {
   return rowAt(state.checkEdits, checkId);
 }
 
-/** An instance of an expression check, and what its formula gives at present. */
+/** An instance of an expression check, with the current result of its formula. */
 interface Evaluated {
   readonly compiled: CompiledExpressionCheck;
   readonly instance: Instance | NamedInstance;
@@ -88,7 +89,10 @@ interface Evaluated {
   readonly isEvaluated: boolean;
 }
 
-/** Whether the fold has evaluated the instance of a single pattern since the last edit. `readAt` is a log time. */
+/**
+ * Whether the fold has evaluated the series of a single-pattern check since the check's last edit. `readAt` is the log
+ * time of the series' last reading.
+ */
 export function isSeriesEvaluated(
   state: State,
   { check, formula, id }: CompiledExpressionCheck,
@@ -97,11 +101,12 @@ export function isSeriesEvaluated(
 ): boolean {
   const edit = editOf(state, id);
   if (edit === undefined || readAt >= edit.at) return true;
-  // A timer evaluates it after `stale_after`, but `missing` knows nothing until its own duration has passed.
+  // Without a reading, a timer evaluates the series after `stale_after`. A `missing()` has no result until its own
+  // duration has passed too.
   return now >= edit.readTime + Math.max(check.staleAfterMs, formula.missingMs);
 }
 
-/** The same for an instance of named inputs. */
+/** Like {@link isSeriesEvaluated}, for an instance of a check with named inputs. */
 export function* isNamedEvaluated(
   state: State,
   { formula, id }: CompiledExpressionCheck,
@@ -110,7 +115,8 @@ export function* isNamedEvaluated(
 ): Steps<boolean> {
   const edit = editOf(state, id);
   if (edit === undefined || judgedAt >= edit.at) return true;
-  // A reload may have started the row again without an edit, such as for a new annotation.
+  // A reload can reset `judgedAt` without being an edit, for example by changing an annotation. So also look for a
+  // reading after the edit.
   for (const input of formula.inputs.keys()) {
     for (const [, samples] of seriesOf(input)) {
       if ((samples[READ_AT_LOG_TIME] as number) >= edit.at) return true;
@@ -120,7 +126,7 @@ export function* isNamedEvaluated(
   return false;
 }
 
-/** The verdict on each level of an instance. */
+/** Returns the status of each level of an instance. */
 export function levelVerdicts(evaluated: Evaluated): readonly Verdict[] {
   const { compiled, evaluation, instance, isEvaluated } = evaluated;
   const { check, formula } = compiled;
@@ -128,9 +134,9 @@ export function levelVerdicts(evaluated: Evaluated): readonly Verdict[] {
   return check.levels.map((_, level) => {
     const alert = instance.alerts.find((each) => each.level === level);
     let result = resultOfLevel(check, level, found.value, found.when, alert);
-    // A total that looks like a breach only because it is incomplete shows neither a breach nor health.
+    // A total that looks like a breach only because some of its series are missing counts as having no value.
     if (result === 1 && isOpenResult(check, level, found, alert)) result = NaN;
-    // A breach has no alert if the fold has not seen it.
+    // If the value is in breach but there is no alert, the fold has not evaluated that value yet.
     return verdictOf(alert?.phase ?? 'clear', isEvaluated && result !== 1, !Number.isNaN(result));
   });
 }

@@ -1,10 +1,9 @@
 /**
- * The projection of audit events: the newest ones, in a ring buffer.
+ * Records audit events. The newest events are kept in a ring buffer in the state.
  *
- * Promise: an event is recorded exactly when its command took effect, on every member alike, so it
- * is kept across changes of the leader, restarts and the retention of the log. The name that a
- * client gives and the authenticated actor have separate fields. Reducer versions before 3 record
- * nothing.
+ * An event is recorded if and only if its command takes effect, and identically on every member. So events survive
+ * changes of the leader, restarts, and the deletion of old log entries. The name that a client claims is stored
+ * separately from the authenticated actor. Reducer versions before 3 record nothing.
  */
 
 import { actorOf, type Actor } from '../../commands/actor.ts';
@@ -39,19 +38,19 @@ export function audit(tx: Transaction, event: Audited): void {
   if (number > LIMITS.auditEvents) tx.removeRow('audit', number - LIMITS.auditEvents);
 }
 
-/** Folds a request of an administrator. */
+/** Folds an `admin` command, which only records an administrator's action. */
 export function admin(tx: Transaction, command: Admin): void {
   const { action, actor, detail, subject } = command;
   tx.note(command);
   audit(tx, { action, actor, detail, subject });
 }
 
-/** The number of the newest event; 0 before the first, when the field is absent. */
+/** Returns the number of the newest event, or 0 if there is none yet. */
 function newestAudited({ audited = 0 }: Pick<Facts, 'audited'>): number {
   return audited;
 }
 
-/** Events with numbers below `before`, the newest first, at most `limit`. */
+/** Returns up to `limit` events with numbers below `before`, newest first. */
 export function auditEvents(
   state: Pick<State, 'audit' | 'facts'>,
   { before, limit }: { readonly before: number; readonly limit: number },
@@ -66,12 +65,15 @@ export function auditEvents(
   return found;
 }
 
-/** How many events are kept. */
+/** Returns how many events the state currently holds. */
 export function auditedCount({ facts }: Pick<State, 'facts'>): number {
   return Math.min(newestAudited(facts), LIMITS.auditEvents);
 }
 
-/** The number of the oldest event that is kept, or of the first one that will be. */
+/**
+ * Returns the number of the oldest event that is still kept. If there is no event yet, returns the number that the
+ * first event will get.
+ */
 export function oldestAudited(state: Pick<State, 'facts'>): number {
   return newestAudited(state.facts) - auditedCount(state) + 1;
 }

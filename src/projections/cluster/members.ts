@@ -1,8 +1,8 @@
 /**
- * The projection of members: the announcement of each node, and the removed members.
+ * Folds the table of members: what each node has announced about itself, and which nodes were removed. Raft decides who
+ * votes; this table only holds names and addresses.
  *
- * Promise: a removed node id never becomes a member again while it is among the last removed ones.
- * Raft decides who votes; this table has the names and addresses.
+ * A removed node id cannot become a member again for as long as it is among the most recently removed ids.
  */
 
 import { LIMITS } from '../../commands/limits.ts';
@@ -11,7 +11,7 @@ import type { Member } from '../state.ts';
 import { compareStrings } from '../store/compare-strings.ts';
 import type { Transaction } from '../transaction.ts';
 
-/** Folds an announcement, which replaces the earlier one of the node. */
+/** Folds a node's announcement, which replaces its previous announcement. */
 export function setMember(tx: Transaction, command: SetMember): void {
   const { kind: _kind, node, ...said } = command;
   const before = tx.get('members', node);
@@ -28,9 +28,7 @@ export function setMember(tx: Transaction, command: SetMember): void {
   });
 }
 
-/**
- * Folds the removal of a node, which is stored so that the node is refused when it tries to rejoin.
- */
+/** Folds the removal of a node. The row is kept and marked, so that the node is refused if it tries to rejoin. */
 export function forgetMember(tx: Transaction, { node }: ForgetMember): void {
   const member = tx.get('members', node);
   if (member === undefined || member.removed) {

@@ -1,9 +1,10 @@
 /**
- * The projection of requests: a request that a node forwarded to a leader takes effect once,
- * however often it was repeated for lack of an answer.
+ * Deduplicates requests. A node forwards a request to the leader again if it gets no answer, and the request must still
+ * take effect only once.
  *
- * Promise: each request of the latest incarnation of a node has its own number. A request below all
- * open ones, or of an earlier incarnation, counts as done, because no client waits for it.
+ * Each request of a node has a unique number within the node's incarnation (its current run). A request also counts as
+ * done if it is older than all requests that the node still waits for, or comes from an earlier incarnation, because no
+ * client waits for it.
  */
 
 import { LIMITS } from '../../commands/limits.ts';
@@ -11,14 +12,16 @@ import type { BeginRequest } from '../../commands/membership.ts';
 import type { Requests } from '../state.ts';
 import type { Transaction } from '../transaction.ts';
 
-/** Identifies a request by the node, its incarnation and the number. */
+/** Identifies a request among the requests of one node. */
 export type RequestNumber = Pick<BeginRequest, 'incarnation' | 'sequence'>;
 
-/** Folds the beginning of a request; returns whether the following commands take effect. */
+/**
+ * Folds the start of a request. Returns true if the commands that follow it must be applied, and false if the request
+ * is a duplicate.
+ */
 export function beginRequest(tx: Transaction, command: BeginRequest): boolean {
   const { node, incarnation, sequence, settledBelow } = command;
-  // The last requests of a removed node: they may take effect twice, which is better than not at
-  // all.
+  // A removed node has no row to check for duplicates. Apply its last requests anyway: twice is better than not at all.
   if (tx.get('members', node)?.removed === true) return true;
   const before = tx.get('requests', node);
   if (before !== undefined && incarnation < before.incarnation) return false;
@@ -32,7 +35,7 @@ export function beginRequest(tx: Transaction, command: BeginRequest): boolean {
   return isNew;
 }
 
-/** Whether a request took effect, or no client waits for it any more. */
+/** Whether a request has taken effect, or was abandoned by its client. */
 export function isDone(row: Requests | undefined, request: RequestNumber): boolean {
   if (row === undefined || request.incarnation > row.incarnation) return false;
   return (
@@ -44,7 +47,10 @@ export function isDone(row: Requests | undefined, request: RequestNumber): boole
 
 const NONE: Requests = { incarnation: 0, settledBelow: 0, applied: [] };
 
-/** Removes the numbers that `settledBelow` covers, and the lowest ones beyond the limit. */
+/**
+ * Compacts the list of applied requests. Numbers up to `settledBelow` are dropped, and so are the lowest numbers if the
+ * list is too long. `settledBelow` is raised past the dropped numbers.
+ */
 function withoutSettled(
   settledBelow: number,
   applied: readonly number[],

@@ -1,9 +1,14 @@
 /**
- * Records when a check was created, or was changed in what it evaluates. Its earlier results say nothing about it then.
+ * Records when a check was created, or was edited in a way that changes which readings are in breach. After such an
+ * edit, earlier results say nothing about the check.
  *
- * Promise: a change that means the same is no edit: another spelling or order, or a move between the file and the API.
- * Neither is a change of annotations, routes, `for`, `keep_firing_for` or `cooldown`, nor a further pattern in `exclude`.
- * No series is read or written.
+ * These changes do not count as edits:
+ * - a different spelling or order with the same meaning;
+ * - a move between the file and the API;
+ * - a change of annotations, routes, `for`, `keep_firing_for` or `cooldown`;
+ * - an additional pattern in `exclude`.
+ *
+ * Recording an edit reads and writes no series.
  */
 
 import type { Condition } from '../../commands/config.ts';
@@ -19,7 +24,7 @@ import { listChanges } from '../store/list-changes.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 
-/** Folds a change of the configuration, and records the edits of checks that it makes. */
+/** Runs `change`, which changes the configuration, and records the edits of checks that it makes. */
 export function* withCheckEdits(tx: Transaction, change: Steps<void>): Steps<void> {
   const before: Configured = { config: tx.config, facts: tx.facts };
   yield* change;
@@ -50,19 +55,22 @@ export function* withCheckEdits(tx: Transaction, change: Steps<void>): Steps<voi
   }
   for (const [id, removed] of replaced) {
     yield tx.removeRow('checkEdits', id);
-    // The period of read times may become longer, and they must not go back.
+    // Removing a plain check counts too. It can make read times coarser, and `editReadTime` keeps them from moving
+    // backwards.
     hasPlainEdit ||= 'glob' in removed;
   }
   if (hasPlainEdit) tx.facts = { ...tx.facts, editReadTime: readTime };
 }
 
-/** Whether a pattern has left `exclude`, so that the check may have series that it has never evaluated. */
+/** Whether a pattern was removed from `exclude`. The check may then match series that it has never evaluated. */
 function dropsExclusion(before: AnyCheck, after: AnyCheck): boolean {
   const kept = new Set(after.check.exclude);
   return before.check.exclude?.some((pattern) => !kept.has(pattern)) === true;
 }
 
-/** Equal for two checks that find the same breaches in the same readings, apart from `exclude`. */
+/**
+ * Returns a key that is equal for two checks if they find the same breaches in the same readings, apart from `exclude`.
+ */
 function breachKeyOf(compiled: AnyCheck): string {
   if ('glob' in compiled) {
     const { check, glob } = compiled;
@@ -84,13 +92,16 @@ function breachKeyOf(compiled: AnyCheck): string {
   ]);
 }
 
-/** Empty parts and the order of tags do not count. */
+/** Returns a glob in a canonical form that ignores empty parts and the order of tags. */
 function globMeaning({ parts, tags }: Glob): unknown {
   const path = parts.map(({ text }) => text).filter((text) => text !== '');
   return [path, tags.map(({ name, value }) => `${name}=${value.text}`).sort()];
 }
 
-/** The keys of an object have another order in a snapshot than in the log. `recover` only matters during a breach. */
+/**
+ * Returns a condition in a canonical form. It is an array, because the keys of an object have a different order in a
+ * snapshot than in the log. `recover` is left out, because it matters only during a breach.
+ */
 function conditionMeaning({ high, kind, low, missingMs }: Condition): unknown {
   return [kind, low, high, missingMs];
 }

@@ -1,9 +1,9 @@
 /**
- * The projection of the configuration: assigns ids to checks, removes the rows of removed checks,
- * starts `missing` checks on new series, and routes all alerts again.
+ * Folds a new configuration: assigns ids to checks, removes the rows of removed checks, starts the timers of `missing`
+ * checks, and routes all alerts again.
  *
- * Promise: a check with the same labels keeps its breaches after all other changes; the next
- * reading is judged by the new condition.
+ * A check whose labels are unchanged keeps its breaches, whatever else changes. The next reading is evaluated against
+ * the new condition.
  */
 
 import type { ApplyConfig, Check, Config } from '../../commands/config.ts';
@@ -35,7 +35,7 @@ import type { Facts, State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 
-/** Folds a configuration that was applied, in steps: it may concern every series and every alert. */
+/** Folds the `config` command. It yields regularly, because a reload may touch every series and every alert. */
 export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void> {
   const { actor, origin, source, externalUrl, limits, routeLabels, templates } = command;
   const file = fileConfigOf(command.config);
@@ -70,7 +70,8 @@ export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void>
   yield* reloadRules(tx, rulesBefore);
   yield* compileExpressionChecks(tx, expressionsBefore);
   const conditions = new ConditionsReload(tx, { plain: before, expressions: expressionsBefore });
-  // It may fold readings, for which the rows of expression checks must match the configuration.
+  // `forgetFailures` may fold readings, and that requires the rows of expression checks to match the configuration. So
+  // if the checks have changed, it runs after they are updated.
   if (!conditions.hasChanges) yield* forgetFailures(tx, config, pairing);
   yield* conditions.run();
   if (conditions.hasChanges) yield* forgetFailures(tx, config, pairing);
@@ -81,7 +82,7 @@ export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void>
   yield* reloadHeartbeats(tx, heartbeatsBefore);
 }
 
-/** Some milliseconds of work. */
+/** The number of checks to process before yielding to the event loop. */
 const CHECKS_PER_STEP = 2_048;
 
 function* keysOfChecks({ checks, expressionChecks = [] }: Config): Generator<string> {
@@ -89,7 +90,10 @@ function* keysOfChecks({ checks, expressionChecks = [] }: Config): Generator<str
   for (const check of expressionChecks) yield expressionCheckKey(check);
 }
 
-/** Gives new checks their ids, and removes those of removed checks. Before version 4 all earlier ids were kept. */
+/**
+ * Assigns ids to new checks. If `forgetsGone` is true, also drops the ids of removed checks; reducer versions before 4
+ * kept them.
+ */
 function* withCheckIds(facts: Facts, keys: Iterable<string>, forgetsGone: boolean): Steps<Facts> {
   const { checkIds: before } = facts;
   const checkIds: Record<string, number> = forgetsGone ? {} : { ...before };
@@ -103,7 +107,7 @@ function* withCheckIds(facts: Facts, keys: Iterable<string>, forgetsGone: boolea
   return { ...facts, checkIds, nextCheckId };
 }
 
-/** Whether a reload from one list of checks to another sets the timer of each watched series again. */
+/** Whether a reload that changes the checks from `before` to `after` must reset the `missing` timers of all series. */
 export function setsMissingTimers(
   state: Pick<State, 'reducers'>,
   before: readonly Check[],
@@ -112,7 +116,7 @@ export function setsMissingTimers(
   return !hasRule(state, 'stableMissingTimers') || missingOf(before) !== missingOf(after);
 }
 
-/** All that the timers of `missing` checks depend on. */
+/** Returns a string that covers everything on which the timers of `missing` checks depend. */
 function missingOf(checks: readonly Check[]): string {
   const missing = checks.filter(({ condition }) => condition.kind === 'missing');
   return JSON.stringify(
@@ -121,13 +125,13 @@ function missingOf(checks: readonly Check[]): string {
 }
 
 /**
- * Starts the timers of series to which a `missing` check now applies. A pattern without wildcards
- * names a series that must exist: it has a timer even if it never had a reading.
+ * Resets the timers of all series that a `missing` check matches. A pattern without wildcards names a series that must
+ * exist, so that series gets a timer even if it has never had a reading.
  */
 function* watchMissing(tx: Transaction, checks: Checks): Steps<void> {
   const missing = checks.all.filter(({ check }) => check.condition.kind === 'missing');
   if (missing.length === 0 && !(yield* isAnyWatched(tx))) return;
-  // Each of these series gets its timers below; the old ones would accumulate.
+  // Clear all old timers first. Each series gets new timers below, and the old ones would otherwise accumulate.
   yield* tx.clearTimersOf('foldTimers', MISSING_TIMER);
   for (const { glob } of missing) requireSeries(tx, glob.literal);
   for (const row of tx.rows('series')) {

@@ -1,4 +1,7 @@
-/** `stale_after` of plain checks in commands. Builds before version 9 ignore the key, and cannot decode its field. */
+/**
+ * Strips `stale_after` of plain checks from commands. Builds before reducer version 9 ignore that setting in the file,
+ * and cannot decode it in a command.
+ */
 
 import type { Command } from '../../commands/command.ts';
 import type { Check } from '../../commands/config.ts';
@@ -8,7 +11,7 @@ export function hasStaleAfter(check: Check | undefined): check is Check {
   return check?.staleAfterMs !== undefined;
 }
 
-/** The same object for a command without the field. */
+/** Returns the command without `stale_after` in its plain checks, or the same object if it has none. */
 export function withoutStaleAfter(command: Command): Command {
   if (command.kind === 'config' && command.config.checks.some(hasStaleAfter)) {
     const checks = command.config.checks.map(checkWithout);

@@ -1,9 +1,9 @@
 /**
- * By how much a configuration or a change of definitions would enlarge the state: the groups of its routes, the timers of its `missing` checks, and
- * the breaches and tracks that its checks can have.
+ * Estimates how much a new configuration or a change of definitions would grow the state: through the groups of its
+ * routes, the timers of its `missing` checks, and the breaches and tracks that its checks could have.
  *
- * Promise: it writes nothing and holds nothing for each row, so it also runs where memory is short. A configuration
- * that keeps all groups and timers and adds or changes no check has no growth, and no row is read for it.
+ * The estimate writes nothing and allocates nothing per row, so it can run even when memory is short. It reads no rows
+ * at all for a configuration that keeps all groups and timers and adds or changes no check.
  */
 
 import type { Check, Config, Route } from '../../commands/config.ts';
@@ -36,21 +36,24 @@ import { entries, get } from '../store/table.ts';
 import { textHash } from '../store/text-hash.ts';
 
 export interface Growth {
-  /** Groups after the reload. It may be a hundredth too low where there are a million. */
+  /** The number of groups after the reload. With a million groups, it may be about 1% too low. */
   readonly groups: number;
-  /** Timers of `missing` checks that the fold would set. */
+  /** The number of timers of `missing` checks that the fold would set. */
   readonly timers: number;
-  /** What the additional rows take of the heap, with the work of the fold; 0 or less without any. */
+  /** The heap bytes that the additional groups and timers need; 0 or negative if there are none. */
   readonly bytes: number;
-  /** What all new groups and timers take while the fold still holds those that they replace. */
+  /** The heap bytes that are needed during the fold, while both the new rows and the rows that they replace exist. */
   readonly foldBytes: number;
-  /** By how much more the breaches of all series can take; 0 or less without further checks. */
+  /** The increase of the worst-case memory of breaches; 0 or negative if no checks are added. */
   readonly breaches: WorstBytes;
-  /** Whether most of the growth is for expression checks. */
+  /** Whether expression checks cause most of the growth. */
   readonly isOfTracks: boolean;
 }
 
-/** Groups are counted by so many bits of a hash of their keys, because the keys themselves may not fit. */
+/**
+ * Distinct groups are counted by this many bits of a hash of their keys, because the keys themselves might not fit into
+ * memory.
+ */
 const HASH_BITS = 26;
 
 type GroupGrowth = Pick<Growth, 'groups' | 'bytes' | 'foldBytes'>;
@@ -62,7 +65,10 @@ export function* growthBy(config: Config, state: State): Steps<Growth> {
   return yield* growthWith(groups, applied.checks, config.checks, config, state, 'reload');
 }
 
-/** Reads only the series of the checks that change. The groups of their own routes are not counted. */
+/**
+ * Estimates the growth that a change of definitions causes. It reads only the series of the changed checks, and does
+ * not count the groups of their own routes.
+ */
 export function* growthByDefine(changes: readonly DefinitionChange[], state: State): Steps<Growth> {
   const applied = configOf(state).command.config;
   const config = withLists(applied, changedLists(applied, changes));
@@ -74,7 +80,10 @@ function sameGroups({ groups }: State): GroupGrowth {
   return { groups: groups.size, bytes: 0, foldBytes: 0 };
 }
 
-/** `old` are the plain checks that `next` replace. */
+/**
+ * Adds the growth of timers, breaches and tracks to the growth of groups. The plain checks in `next` replace the plain
+ * checks in `old`.
+ */
 function* growthWith(
   { bytes, foldBytes, groups }: GroupGrowth,
   old: readonly Check[],
@@ -100,7 +109,10 @@ function* growthWith(
   };
 }
 
-/** Matches the series only against patterns whose checks have changed. */
+/**
+ * Returns the increase of the worst-case memory of breaches. Series are matched only against the patterns of changed
+ * checks.
+ */
 function* breachesBy(
   before: readonly Check[],
   after: readonly Check[],
@@ -133,7 +145,7 @@ function* breachesBy(
   return { worst, largest };
 }
 
-/** Whether two trees put all alerts into the same groups. */
+/** Whether two routing trees put every alert into the same groups. */
 function* groupsAlike(a: Route, b: Route): Steps<boolean> {
   if (groupingOf(a) !== groupingOf(b)) return false;
   for (const [i, child] of a.routes.entries()) {
@@ -182,7 +194,10 @@ function missingChecks(checks: readonly Check[]): readonly Check[] {
 
 const NO_TIMERS = { before: 0, after: 0 };
 
-/** A series has one timer for each `missing` check that watches it. */
+/**
+ * Counts the timers of `missing` checks before and after the change. A series has one timer for each such check that
+ * matches it.
+ */
 function* timersOf(
   state: State,
   before: readonly Check[],

@@ -1,8 +1,8 @@
 /**
- * What a change of some checks does to breaches, tracks and instances.
+ * Updates breaches, tracks and instances after the API has changed some checks.
  *
- * Promise: the result is that of a reload, but only series that an old or a new pattern matches are read or written, and
- * no timer of another check is set.
+ * The result is the same as after a reload, but it is cheaper: only the series that match an old or a new pattern are
+ * read or written, and the timers of other checks are not touched.
  */
 
 import type { Check } from '../../commands/config.ts';
@@ -23,7 +23,9 @@ import { listChanges } from '../store/list-changes.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 
-/** Applies `next`, in which only the checks with these names differ. */
+/**
+ * Applies the configuration `next`. Its checks must differ from the current ones only in the checks listed in `names`.
+ */
 export function* changeChecks(
   tx: Transaction,
   next: AppliedConfig,
@@ -73,7 +75,7 @@ function withIds(facts: Facts, before: readonly string[], after: readonly string
   const gone = before.filter((key) => !wanted.has(key));
   const added = after.filter((key) => !Object.hasOwn(facts.checkIds, key));
   if (gone.length + added.length === 0) return facts;
-  // V8 takes twice as long to spread an object with thousands of keys.
+  // Copy with a loop: V8 takes twice as long to spread an object with thousands of keys.
   const checkIds: Record<string, number> = {};
   for (const key in facts.checkIds) checkIds[key] = facts.checkIds[key] as number;
   let { nextCheckId } = facts;
@@ -82,7 +84,10 @@ function withIds(facts: Facts, before: readonly string[], after: readonly string
   return { ...facts, checkIds, nextCheckId };
 }
 
-/** The checks of all other series are the same, and to find them again would delay their next readings. */
+/**
+ * Carries the cache of each series' checks over to the new configuration, except for the series in `ids`. The checks of
+ * all other series are unchanged, and matching them again would delay their next readings.
+ */
 function keepWatchers(
   tx: Transaction,
   before: Checks,
@@ -102,7 +107,10 @@ function isMissing({ check }: CompiledCheck): boolean {
   return check.condition.kind === 'missing';
 }
 
-/** The time of an old timer is not stored, so it stays until it is due, and then has no effect. */
+/**
+ * Starts the timers of new or changed `missing` checks on the series in `ids`. The timers of removed checks cannot be
+ * cleared, because their times are not stored. They fire later and have no effect.
+ */
 function* watchMissing(
   tx: Transaction,
   ids: readonly number[],

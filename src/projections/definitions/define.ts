@@ -1,9 +1,9 @@
 /**
- * The projection of definitions that the API changes.
+ * Folds the `define` command, with which the API creates, changes and deletes definitions.
  *
- * Promise: all changes of a command take effect, or none. They alter the applied configuration as a reload would, but
- * restart no timer of anything else. A changed check keeps its alerts; a deleted one resolves them, and its receivers
- * learn of that.
+ * Either all changes of a command take effect or none does. They update the applied configuration as a reload would,
+ * but do not restart unrelated timers. A changed check keeps its alerts. The alerts of a deleted check resolve, and
+ * their receivers are notified.
  */
 
 import {
@@ -35,7 +35,10 @@ import { refusalOfDefine, usesOf } from './refusals.ts';
 import { reroute } from './reroute.ts';
 import { definitionsOf } from './take-over.ts';
 
-/** Ids of commands that took effect. A member must have far fewer open at once. */
+/**
+ * The number of request ids of successful `define` commands that the state remembers. A member looks its id up after
+ * the commit, so it must have far fewer requests than this in flight.
+ */
 export const DEFINE_REQUESTS_KEPT = 256;
 
 const AUDITED = {
@@ -44,7 +47,7 @@ const AUDITED = {
   deleted: 'deleteDefinition',
 } as const;
 
-/** Whether a command that was just committed took effect. */
+/** Whether a `define` command that was just committed took effect, rather than being refused by the fold. */
 export function wasDefined({ facts }: Pick<State, 'facts'>, { request }: Define): boolean {
   return facts.defineRequests?.includes(request) === true;
 }
@@ -106,7 +109,10 @@ function store(
   });
 }
 
-/** The configuration after the changes, and the names of the definitions whose alerts take other routes. */
+/**
+ * Returns the configuration with the changes applied, and the names of the definitions whose alerts must be routed
+ * again.
+ */
 function* changedConfig(
   tx: Transaction,
   config: MergedConfig,

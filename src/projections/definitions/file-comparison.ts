@@ -1,8 +1,8 @@
 /**
- * Whether a file has the same definition under a name as the API has.
+ * Compares a definition of the API with the definition of the same name in a configuration file.
  *
- * Promise: it compares what the two mean. The order of keys, matchers and inputs, the spelling of durations and expressions,
- * and defaults that are written out make no difference.
+ * The comparison is by meaning. It ignores the order of keys, matchers and inputs, the spelling of durations and
+ * expressions, and whether defaults are written out.
  */
 
 import type { ApplyConfig, Config, Receiver, Route } from '../../commands/config.ts';
@@ -25,12 +25,12 @@ interface Named {
   readonly name: string;
 }
 
-/** By `LIST/NAME`. Checks of a file may share a name. */
+/** Items keyed by `LIST/NAME`. Each value is a list, because several checks in a file can have the same name. */
 type ItemsByName = ReadonlyMap<string, readonly Named[]>;
 
 const ITEMS_PER_STEP = 2_048;
 
-/** The comparison of a new file with the definitions in the applied configuration. */
+/** Returns a function that tells whether a definition of the API means the same as its namesake in the new `file`. */
 export function* fileComparison(
   applied: MergedConfig,
   file: Config,
@@ -67,7 +67,10 @@ function* itemsByName(itemsOf: (list: ListName) => readonly Named[]): Steps<Item
   return byName;
 }
 
-/** The routes of the file's checks and heartbeats. Each selects its definition by `alertname`. */
+/**
+ * Returns the routes that belong to the file's checks and heartbeats, by name. The name is taken from the route's
+ * `alertname` matcher.
+ */
 function* ownRoutesByName(file: Config): Steps<ReadonlyMap<string, readonly RouteNode[]>> {
   const byName = new Map<string, RouteNode[]>();
   for (const node of (yield* nodeOf(file.route, null, [])).children) {

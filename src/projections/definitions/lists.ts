@@ -1,7 +1,8 @@
 /**
- * The lists of the applied configuration, in which the items of the API follow those of the file.
+ * Manipulates the lists of the applied configuration, such as its checks and receivers. Each list has the items of the
+ * file first, followed by the items of the API.
  *
- * Promise: a list that does not change stays the same object, and so does each item, so what is compiled of it is kept.
+ * Lists and items that do not change keep their object identity, so that caches of their compiled forms stay valid.
  */
 
 import type { ApplyConfig, Config } from '../../commands/config.ts';
@@ -21,7 +22,7 @@ interface Named {
 type Lists = Readonly<Record<ListName, readonly Named[]>>;
 
 export const LIST_NAMES: readonly ListName[] = Object.values(LISTS_OF).flat();
-/** A configuration without any has no such field. */
+/** The lists that are omitted from a configuration when they are empty. */
 const OPTIONAL_LISTS: readonly ListName[] = ['expressionChecks', 'heartbeats'];
 
 const NONE: readonly never[] = [];
@@ -31,14 +32,14 @@ export function itemsIn(config: Config, list: ListName): readonly Named[] {
   return config[list] ?? NONE;
 }
 
-/** The items of a list that the API owns. */
+/** Returns the items of a list that the API owns. */
 export function definedIn(config: MergedConfig, list: ListName): readonly Named[] {
   return config.defined === undefined
     ? NONE
     : itemsIn(config, list).slice(config.defined.ofFile[list]);
 }
 
-/** How many items each list of a file has. */
+/** Returns the number of items in each list of a configuration file. */
 export function countsOf(file: Config): Defined['ofFile'] {
   const pairs = LIST_NAMES.map((list) => [list, itemsIn(file, list).length]);
   const counts = Object.fromEntries(pairs) as Defined['ofFile'];
@@ -53,7 +54,7 @@ export function withLists(config: Config, lists: Partial<Lists>): Config {
   return Object.fromEntries(pairs) as Config;
 }
 
-/** The configuration of the file, without what the API owns. */
+/** Returns the configuration of the file alone, without the definitions of the API. */
 export function fileConfigOf(config: MergedConfig): Config {
   const { defined, ...rest } = config;
   if (defined === undefined) return config;
@@ -68,14 +69,14 @@ export function fileConfigOf(config: MergedConfig): Config {
   return file;
 }
 
-/** The command that applies the file again. */
+/** Returns the command that would apply the current configuration file again. */
 export function fileCommandOf({ command }: Pick<AppliedConfig, 'command'>): ApplyConfig {
   return { kind: 'config', ...command, config: fileConfigOf(command.config) };
 }
 
 const namesByList = new WeakMap<readonly Named[], ReadonlySet<string>>();
 
-/** Whether a file has this name. The names of people count as those of receivers. */
+/** Whether the file has a definition of this kind and name. A person counts as a receiver. */
 export function isInFile(file: Config, kind: DefinitionKind, name: string): boolean {
   return LISTS_OF[kind].some((list) => {
     const items = itemsIn(file, list);
@@ -85,7 +86,10 @@ export function isInFile(file: Config, kind: DefinitionKind, name: string): bool
   });
 }
 
-/** The lists that these changes alter. A changed item keeps its place, and a new one comes last. */
+/**
+ * Applies `changes`, and returns only the lists that they alter. A changed item keeps its position, and a new item is
+ * appended.
+ */
 export function changedLists(config: Config, changes: readonly DefinitionChange[]): Partial<Lists> {
   const lists: Partial<Record<ListName, readonly Named[]>> = {};
   for (const list of LIST_NAMES) {
@@ -101,7 +105,10 @@ export function changedLists(config: Config, changes: readonly DefinitionChange[
   return lists;
 }
 
-/** Small numbers beside each other are searched much faster than the names of thousands of objects. */
+/**
+ * Caches the hashes of the names in each list. Searching an array of small integers is much faster than comparing the
+ * names of thousands of objects.
+ */
 const hashesByList = new WeakMap<readonly Named[], readonly number[]>();
 
 function hashOfName({ name }: Named): number {
@@ -123,7 +130,10 @@ function withItem(list: readonly Named[], name: string, item: Named | undefined)
   return after;
 }
 
-/** The same list if nothing changes. Undefined deletes a name. */
+/**
+ * Returns the list with the `wanted` items replaced or added; a name that maps to undefined is deleted. Returns the
+ * same list if nothing changes.
+ */
 function changedList(
   before: readonly Named[],
   wanted: Map<string, Named | undefined>,

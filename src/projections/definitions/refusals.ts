@@ -1,8 +1,10 @@
 /**
- * Why a change of definitions, or a reload, cannot take effect. The member that gets a request asks first, to give the
- * answer; the fold asks again, because another change may have come between.
+ * Validates a change of definitions, or a reload, and explains why it is refused. The member that receives a request
+ * validates it first, to answer the client. The fold validates it again, because another change may have been committed
+ * in between.
  *
- * Promise: a name has one owner, nothing refers to what does not exist, and each refusal names the other side.
+ * The checks ensure that each name has one owner (the file or the API), and that nothing refers to a missing object.
+ * Each refusal names what the change conflicts with.
  */
 
 import type { Config } from '../../commands/config.ts';
@@ -29,23 +31,23 @@ export interface DefinitionRefusal {
   readonly code:
     /** The cluster has no configuration yet. */
     | 'not-ready'
-    /** The file has that name. */
+    /** The configuration file owns a definition of that name. */
     | 'file'
-    /** It has another version than the expected one, or a reload came between. */
+    /** The definition's version is not the expected one, or the configuration was reloaded in the meantime. */
     | 'changed'
     | 'not-found'
-    /** It refers to something that does not exist, or by fallbacks to itself. */
+    /** The definition refers to something that does not exist, or its fallbacks form a cycle. */
     | 'unknown'
-    /** Its inputs would lie on several shards. */
+    /** The inputs of the check would be spread over several shards. */
     | 'invalid'
     | 'in-use'
-    /** Another definition has its key, or would raise the same alert. */
+    /** Another definition has the same heartbeat key, or would raise the same alert. */
     | 'taken'
     | 'limit';
   readonly message: string;
 }
 
-/** The definitions of a state, or of an entry that is being folded. */
+/** Read access to the definitions, either in a state or in a transaction. */
 export interface DefinitionsView {
   readonly config: AppliedConfig | null;
   readonly get: (key: string) => DefinitionRow | undefined;
@@ -61,7 +63,10 @@ export function definitionsIn(state: Pick<State, 'config' | 'definitions'>): Def
   };
 }
 
-/** What a definition refers to, as `DefinitionRow` has it. */
+/**
+ * Returns the receivers, time intervals and escalations that a definition refers to, in the format of
+ * `DefinitionRow.uses`.
+ */
 export function usesOf({ model, routes }: Pick<Definition, 'model' | 'routes'>): readonly string[] {
   const ofRoute = (route: WrittenRoute): readonly string[] => [
     ...(route.receiver === undefined ? [] : [`receivers/${route.receiver}`]),
@@ -74,6 +79,7 @@ export function usesOf({ model, routes }: Pick<Definition, 'model' | 'routes'>):
   return [...new Set([...routes.flatMap(ofRoute), ...ofReceiver])];
 }
 
+/** Returns why the changes of a `define` command must be refused, or null if they can take effect. */
 export function* refusalOfDefine(
   view: DefinitionsView,
   { changes, readWith }: Pick<Define, 'changes' | 'readWith'>,
@@ -142,7 +148,10 @@ function refusalOfChange(
   return { code: 'not-found', message: `${singular(kind)} not found: ${name}` };
 }
 
-/** There was none before, so a new one has a changed receiver. Each receiver is visited once. */
+/**
+ * Returns an error message if the changes create a cycle of fallbacks, or null. There was no cycle before, so the
+ * search starts only from the changed receivers. Each receiver is visited once.
+ */
 function fallbackCycle({ receivers }: Config, changes: readonly DefinitionChange[]): string | null {
   const starts = changes.filter((each) => each.definition?.model.receivers?.fallback !== undefined);
   if (starts.length === 0) return null;
@@ -195,7 +204,10 @@ function* inUse(
   return { code: 'in-use', message };
 }
 
-/** The first by key, because the order of a table differs between members. */
+/**
+ * Describes the first definition that refers to an object that `selects` accepts, or returns null. "First" means by
+ * key, because members iterate over a table in different orders.
+ */
 function* firstUse(
   view: DefinitionsView,
   selects: (key: string, used: string) => boolean,
@@ -214,7 +226,10 @@ function* firstUse(
   return { user: titleOf(first[1].kind, first[1].name) + more, used: titleOfUse(first[2]) };
 }
 
-/** Why a file cannot be applied beside the definitions that it does not take over; null if it can. */
+/**
+ * Returns why a configuration file conflicts with the definitions that the API would keep, or null if the file can be
+ * applied.
+ */
 export function* refusalOfFile(view: DefinitionsView, file: Config): Steps<string | null> {
   const config = view.config?.command.config;
   if (config?.defined === undefined) return null;
@@ -230,7 +245,10 @@ export function* refusalOfFile(view: DefinitionsView, file: Config): Steps<strin
   return `this configuration removes ${use.used}, which ${use.user} of the API uses: keep it, or first change or delete that definition`;
 }
 
-/** The lists of a file, each followed by the items of the API that it does not take over. */
+/**
+ * Returns the file's configuration with the API's definitions appended to its lists, except definitions whose names the
+ * file now has.
+ */
 export function withRemaining(file: Config, applied: MergedConfig): Config {
   const pairs = Object.entries(LISTS_OF).flatMap(([kind, lists]) =>
     lists.map((list) => {
@@ -244,7 +262,6 @@ export function withRemaining(file: Config, applied: MergedConfig): Config {
   return withLists(file, Object.fromEntries(pairs));
 }
 
-/** Whether a configuration has what an item of `uses` names. */
 interface Named {
   readonly name: string;
   readonly isPerson?: boolean;
@@ -252,6 +269,7 @@ interface Named {
 
 const referableByList = new WeakMap<readonly Named[], ReadonlySet<string>>();
 
+/** Returns a function that tells whether the configuration has the object that an item of `uses` names. */
 export function referable({
   escalations = [],
   receivers,
@@ -275,7 +293,10 @@ export function referable({
 
 type Clashing = Pick<Config, 'expressionChecks' | 'heartbeats'>;
 
-/** The configuration had no clash before, so changed checks can only clash with heartbeats of their names. */
+/**
+ * Narrows the configuration to the checks and heartbeats that the changes could bring into conflict. There was no
+ * conflict before, so if only checks change, they can conflict only with heartbeats of the same names.
+ */
 function mayClash(config: Clashing, changes: readonly DefinitionChange[]): Clashing {
   if (changes.some(({ kind }) => kind === 'heartbeats')) return config;
   const expressionChecks = changes.flatMap((each) => each.definition?.model.expressionChecks ?? []);
@@ -284,7 +305,10 @@ function mayClash(config: Clashing, changes: readonly DefinitionChange[]): Clash
   return { expressionChecks, heartbeats: all.filter(({ name }) => names.has(name)) };
 }
 
-/** What the reader refuses within one file. */
+/**
+ * Returns an error message if two heartbeats have the same key, or a check and a heartbeat would raise the same alert;
+ * otherwise null. The configuration reader makes the same checks within one file.
+ */
 function clashIn({ expressionChecks = [], heartbeats }: Clashing): string | null {
   if (heartbeats === undefined) return null;
   const [names, byKey] = [new Set<string>(), new Map<string, string>()];
@@ -304,7 +328,10 @@ function clashIn({ expressionChecks = [], heartbeats }: Clashing): string | null
   return `the check and the heartbeat ${JSON.stringify(namesake.name)} would raise the same alert: rename one`;
 }
 
-/** A step of an escalation names both alike. */
+/**
+ * Returns an error message if a receiver has the name of a schedule, or null. An escalation step could not tell the two
+ * apart.
+ */
 function clashWithSchedule(
   { schedules = [] }: Config,
   receivers: Config['receivers'],

@@ -1,8 +1,13 @@
-/** The words for definitions of the API that a reload has replaced: in its answer, the log and the status. */
+/**
+ * Words the warning that a reload has replaced definitions of the API. It appears in the response to the reload, in the
+ * log and in the status.
+ */
 
 import { singular, type DefinitionKind } from '../../commands/definitions.ts';
 
-/** One sentence for each name, and one for the others of `count`. */
+/**
+ * Returns one sentence for each definition in `first`, and one more for the remaining definitions if `count` is larger.
+ */
 export function replacementWarnings(
   first: readonly { readonly kind: DefinitionKind; readonly name: string }[],
   count: number,

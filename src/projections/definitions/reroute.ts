@@ -1,8 +1,8 @@
 /**
- * Moves firing alerts to the groups of their routes, after a definition has got other routes.
+ * Moves firing alerts to their new groups after the API has changed the routes of their check or heartbeat.
  *
- * Promise: no other alert moves, and a group that stays keeps its timers unless its route now waits less. A resolved alert
- * stays where its end is owed, until it fires again.
+ * Other alerts do not move. A group that remains keeps its timers, unless its route now has a shorter wait. A resolved
+ * alert stays in the group that owes its resolution, until it fires again.
  */
 
 import { labelValue } from '../../commands/labels.ts';
@@ -21,7 +21,7 @@ import { sorted, type Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 import { FIRST_DEFINED_ROUTE } from '../match/own-routes.ts';
 
-/** `names` are those of checks and heartbeats. */
+/** Routes the alerts of the checks and heartbeats in `names` again. */
 export function* reroute(tx: Transaction, names: ReadonlySet<string>): Steps<void> {
   const own = yield* tx.selected('alerts', ({ labels }) =>
     names.has(labelValue(labels, 'alertname')),
@@ -39,7 +39,7 @@ export function* reroute(tx: Transaction, names: ReadonlySet<string>): Steps<voi
   }
 }
 
-/** Puts those of these alerts that fire into the groups of their routes, and into no other. */
+/** Moves each firing alert in `alerts` into the groups of its current routes, and out of all other groups. */
 export function* moveAlerts(tx: Transaction, alerts: ReadonlySet<string>): Steps<void> {
   const routing = routingOf(configOf(tx).command.config);
   const leaving = new Map<string, string[]>();
@@ -65,12 +65,15 @@ export function* moveAlerts(tx: Transaction, alerts: ReadonlySet<string>): Steps
     yield* leave(tx, key, yield* moveNotified(tx, key, members));
 }
 
-/** The order of a table differs between members. */
+/** Sorts the keys, because members iterate over a table in different orders. */
 function inOrder(keys: ReadonlySet<string>): Steps<readonly string[]> {
   return sorted([...keys], compareStrings);
 }
 
-/** An alert may have returned to a group that still waited for its end. */
+/**
+ * Handles an alert that has returned to a group from which it had been routed away. The group no longer lists it as
+ * departed.
+ */
 function* endDepartures(tx: Transaction, fingerprint: string): Steps<void> {
   const alert = tx.get('alerts', fingerprint);
   if (alert?.awaitedBy === undefined) return;
@@ -83,6 +86,10 @@ function* endDepartures(tx: Transaction, fingerprint: string): Steps<void> {
   }
 }
 
+/**
+ * Takes `alerts` out of group `key`. The group keeps as departed the alerts whose resolution it still owes, and is
+ * removed if nothing is left.
+ */
 function* leave(tx: Transaction, key: string, alerts: readonly string[]): Steps<void> {
   yield* tx.pauseAmong('flushTimers');
   const stored = tx.get('groups', key);
@@ -108,7 +115,10 @@ function* leave(tx: Transaction, key: string, alerts: readonly string[]): Steps<
   for (const id of Object.values(rest.owed)) replaceNotification(tx, id, RELOAD);
 }
 
-/** Applies to a group what its route may have changed: the escalation, and a shorter wait for the next tick. */
+/**
+ * Applies changes of a route to its group: reviews the escalation, and brings the next tick forward if the route now
+ * waits less.
+ */
 function followRoute(tx: Transaction, key: string): void {
   const group = tx.get('groups', key);
   if (group === undefined || group.route < FIRST_DEFINED_ROUTE) return;

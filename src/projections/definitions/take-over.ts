@@ -1,8 +1,8 @@
 /**
- * What a reload does to the definitions of the API.
+ * Merges a reloaded configuration file with the definitions of the API.
  *
- * Promise: a name that the file has is the file's from that entry on. The others stay, and their routes inherit from the
- * new root.
+ * If the file has a definition of the same name, the file claims it and owns it from that entry on. The other
+ * definitions stay with the API, and their routes inherit from the file's new root route.
  */
 
 import type { ApplyConfig, Config } from '../../commands/config.ts';
@@ -18,7 +18,7 @@ import { countsOf, isInFile } from './lists.ts';
 import { RoutePlacer, withoutUnusedRoutes } from '../match/own-routes.ts';
 import { withRemaining, type DefinitionsView } from './refusals.ts';
 
-/** The replaced definitions that a warning names. */
+/** The most replaced definitions that the warning lists by name. */
 export const REPLACED_NAMED_MAX = 100;
 
 export function definitionsOf(tx: Transaction): DefinitionsView {
@@ -29,13 +29,17 @@ export function definitionsOf(tx: Transaction): DefinitionsView {
   };
 }
 
-/** Removes the rows that `file` takes over, and returns it with the remaining definitions. */
+/**
+ * Removes the definitions that `file` claims from the API. Returns the file's configuration merged with the remaining
+ * definitions.
+ */
 export function* withDefinitions(
   tx: Transaction,
   file: Config,
   { routeLabels, source }: ApplyConfig,
 ): Steps<MergedConfig> {
-  // Each member reloads the same file, so only another file ends the warning.
+  // Clear the warning about replaced definitions only when a different file is loaded, because every member reloads the
+  // same file.
   if (tx.facts.replaced !== undefined && source !== tx.config?.command.source) {
     const { replaced: _replaced, ...facts } = tx.facts;
     tx.facts = facts;
@@ -60,7 +64,8 @@ export function* withDefinitions(
     const row = tx.get('definitions', definitionKey(own.kind, own.name));
     if (row !== undefined)
       all.push({ ...own, routes: placer.place(row.name, row.routes, own.routes ?? []) });
-    // A deleted one may still owe ends. The copy gets nodes under the new root.
+    // The groups of a deleted definition may still owe resolutions, so keep its routes. They are copied so that their
+    // nodes are rebuilt under the new root.
     else if (own.routes === null) all.push({ ...own });
   }
   const routes = yield* withoutUnusedRoutes(tx, all);

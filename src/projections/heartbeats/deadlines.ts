@@ -1,22 +1,28 @@
-/** When a heartbeat is due, and when it is down. A gap counts towards neither `interval` nor `grace`. */
+/**
+ * Computes when a heartbeat's next ping is due, and when the heartbeat goes down. Gaps in which no node listened count
+ * towards neither `interval` nor `grace`.
+ */
 
 import type { Heartbeat } from '../../commands/heartbeats.ts';
 import { endOfWait, gapsSince } from '../time/gaps.ts';
 import type { Facts } from '../state.ts';
 import type { HeartbeatRow, Instant } from '../tables/heartbeats.ts';
 
-/** When the next ping is due, without grace and gaps; 0 while the time of `cron` is not recorded. */
+/**
+ * Returns when the next ping is due, ignoring `grace` and gaps. With `cron`, returns 0 until the leader has recorded
+ * the due time.
+ */
 export function dueAtOf({ cron, intervalMs }: Heartbeat, row: HeartbeatRow): number {
   return cron === null ? row.since.at + intervalMs : row.cronDueAt;
 }
 
 export interface Deadline {
-  /** A log time; Infinity for none. */
+  /** The log time of the deadline; Infinity if there is none. */
   readonly at: number;
   readonly reason: 'late' | 'overrun';
 }
 
-/** When and why a heartbeat goes down unless a ping comes first. */
+/** Returns when and why a heartbeat goes down unless a ping arrives first. */
 export function deadlineOf(facts: Facts, heartbeat: Heartbeat, row: HeartbeatRow): Deadline {
   const { cron, graceMs, intervalMs } = heartbeat;
   const after = ({ listenedAt }: Instant, ms: number): number =>
@@ -27,7 +33,10 @@ export function deadlineOf(facts: Facts, heartbeat: Heartbeat, row: HeartbeatRow
   return overrunAt < lateAt ? { at: overrunAt, reason: 'overrun' } : { at: lateAt, reason: 'late' };
 }
 
-/** A time of the calendar does not move, so only the part of a gap after it counts. */
+/**
+ * Returns the deadline of a heartbeat with `cron`. A gap does not move a time on the calendar, so only the part of a
+ * gap after the due time extends the deadline.
+ */
 function afterCron(facts: Facts, { cronDueAt }: HeartbeatRow, graceMs: number): number {
   if (cronDueAt === 0) return Infinity;
   const lostMs = (facts.gaps ?? []).reduce(

@@ -1,4 +1,4 @@
-/** The heartbeats of the applied configuration, by name and by key. */
+/** Looks up the heartbeats of the applied configuration by name, and by the hash of their ping key. */
 
 import type { Config } from '../../commands/config.ts';
 import type { Heartbeat } from '../../commands/heartbeats.ts';

@@ -1,8 +1,9 @@
 /**
- * The projection of heartbeats: pings, deadlines and reloads.
+ * Folds heartbeats: their pings, their deadlines, and changes of their definitions.
  *
- * Promise: each heartbeat of the configuration has a row. One that is not down has a timer for its deadline, or for the
- * leader to record its time of cron. One that is down has a firing alert, or a timer to try it again; only a success ends that.
+ * Every configured heartbeat has a row. While it is not down, it has a timer for its deadline, or a timer that asks the
+ * leader to compute its next `cron` time. While it is down, its alert fires, or is deferred and has a timer to try
+ * again. Only a success ping brings it back up.
  */
 
 import { isSameCron, type Heartbeat, type Ping, type Schedule } from '../../commands/heartbeats.ts';
@@ -45,7 +46,7 @@ export function ping(tx: Transaction, command: Ping): void {
   const row = hasRule(tx, 'pingDetails') ? withDetails(tx, stored, command, durationMs) : stored;
   if (signal === 'start') return store(tx, heartbeat, { ...row, started: now(tx) });
   if (end === null) {
-    // A ping to `/log` moves no timer.
+    // A ping to `/log` is only recorded, and moves no timer.
     if (row !== stored) tx.put('heartbeats', name, row);
     return;
   }
@@ -54,7 +55,7 @@ export function ping(tx: Transaction, command: Ping): void {
     ...end.runs,
     since: now(tx),
     lastPingAt: tx.at,
-    // Until a time of cron has come, it stays the next one.
+    // If the job pings before its scheduled `cron` time, that time is still the next one.
     cronDueAt: row.cronDueAt > tx.at ? row.cronDueAt : 0,
   };
   if (signal === 'fail') {
@@ -64,7 +65,7 @@ export function ping(tx: Transaction, command: Ping): void {
   store(tx, heartbeat, afterSuccess(tx, heartbeat, { ...ended, lastRun }));
 }
 
-/** The row with a ping among its recent pings, and with a start among its open runs. */
+/** Returns the row with the ping added to its recent pings. A start ping is also added to its open runs. */
 function withDetails(
   tx: Transaction,
   row: HeartbeatRow,
@@ -79,7 +80,10 @@ function withDetails(
   return { ...row, recentPings, openRuns: openRunsAfterStart(row, command, tx.at) };
 }
 
-/** A success ends the alert, unless it comes from an earlier run while the newest run has used up its grace. */
+/**
+ * Handles a success ping, which normally resolves the alert. The exception is a success of an earlier run while the
+ * newest run has exceeded `grace`: then the heartbeat is down for an overrun.
+ */
 function afterSuccess(tx: Transaction, heartbeat: Heartbeat, row: HeartbeatRow): HeartbeatRow {
   if (row.started !== null && deadlineOf(tx.facts, heartbeat, row).at <= tx.at) {
     return row.down?.reason === 'overrun' ? row : wentDown(tx, heartbeat, row, 'overrun');
@@ -88,7 +92,10 @@ function afterSuccess(tx: Transaction, heartbeat: Heartbeat, row: HeartbeatRow):
   return { ...row, down: null };
 }
 
-/** The reading that follows the ping at `index` if that was a success after a start. Its sender appends it. */
+/**
+ * Returns the reading of a job's duration, if the ping at log index `index` was a success whose start is known.
+ * Otherwise returns null. The node that proposed the ping appends this reading.
+ */
 export function durationReading(
   state: State,
   { heartbeat, runId, signal }: Ping,
@@ -96,7 +103,7 @@ export function durationReading(
 ): { readonly series: string; readonly value: number } | null {
   const row = get(state.heartbeats, heartbeat);
   if (signal !== 'success' || row === undefined) return null;
-  // One entry can have the ends of several runs.
+  // One entry can end several runs, so find the ping by its run id.
   const run =
     row.recentPings === undefined
       ? row.lastRun
@@ -108,7 +115,10 @@ export function durationReading(
   return { series: `${heartbeat}.duration_ms`, value: run.durationMs };
 }
 
-/** Folds a time of cron. A ping or a reload may have overtaken it; then the leader appends another. */
+/**
+ * Folds the `schedule` command, which records a heartbeat's next `cron` time. If a ping or a reload has made the
+ * command outdated, it is ignored and the leader appends a new one.
+ */
 export function schedule(tx: Transaction, { after, cron, dueAt, heartbeat: name }: Schedule): void {
   const [heartbeat, row] = [heartbeatsOf(tx).get(name), tx.get('heartbeats', name)];
   if (heartbeat !== undefined && row?.since.at === after && isSameCron(heartbeat.cron, cron)) {
@@ -117,7 +127,10 @@ export function schedule(tx: Transaction, { after, cron, dueAt, heartbeat: name 
   tx.note({ kind: 'ignored', command: 'schedule', subject: name, why: 'it is outdated' });
 }
 
-/** Called when its timer for `timerAt` fires. A step of log time in the same entry may have moved it. */
+/**
+ * Handles the heartbeat's timer that was set for `timerAt`. Does nothing if a jump of log time in the same entry has
+ * moved the timer.
+ */
 export function heartbeatDue(tx: Transaction, name: string, timerAt: number): void {
   const [heartbeat, stored] = [heartbeatsOf(tx).get(name), tx.get('heartbeats', name)];
   if (heartbeat === undefined || stored?.wakeAt !== timerAt) return;
@@ -129,7 +142,10 @@ export function heartbeatDue(tx: Transaction, name: string, timerAt: number): vo
   store(tx, heartbeat, at <= tx.at ? wentDown(tx, heartbeat, row, reason) : row);
 }
 
-/** Called when a configuration was applied and the alerts have their new groups; `before` are the heartbeats until then. */
+/**
+ * Creates the rows of new heartbeats, and updates the timers and alerts of existing ones. Call this after a
+ * configuration was applied and the alerts were regrouped. `before` has the heartbeats of the previous configuration.
+ */
 export function* reloadHeartbeats(
   tx: Transaction,
   before: ReadonlyMap<string, Heartbeat>,
@@ -137,7 +153,7 @@ export function* reloadHeartbeats(
 ): Steps<void> {
   for (const [name, heartbeat] of all) {
     yield* tx.pauseAmong('foldTimers');
-    // A renamed heartbeat has a row, and was not there before.
+    // A renamed heartbeat already has a row, although its name is not in `before`.
     const [last, row] = [before.get(name) ?? heartbeat, tx.get('heartbeats', name)];
     if (row === undefined) {
       store(tx, heartbeat, newRow(tx));
@@ -151,8 +167,9 @@ export function* reloadHeartbeats(
 }
 
 /**
- * Called first when a configuration was applied: ends the heartbeats that it lacks, and the alerts whose labels it changes.
- * `after` are the heartbeats from now on; for a change through the API, both maps have only the names that it changes.
+ * Removes the heartbeats that a new configuration no longer has, and ends or replaces the alerts whose labels it
+ * changes. Call this before {@link reloadHeartbeats}. For a change through the API, `before` and `after` contain only
+ * the changed names.
  */
 export function* endHeartbeats(
   tx: Transaction,
@@ -173,7 +190,10 @@ export function* endHeartbeats(
   }
 }
 
-/** An edit has given a heartbeat other labels, perhaps with another name. Its row stays, and a successor replaces its alert. */
+/**
+ * Handles an edit that changes a heartbeat's labels, and perhaps its name. The heartbeat keeps its status, and its
+ * alert is replaced by a successor with the new labels.
+ */
 function passOn(tx: Transaction, last: Heartbeat, heartbeat: Heartbeat, row: HeartbeatRow): void {
   let { down } = row;
   if (down?.isDeferred === false) {
@@ -204,7 +224,10 @@ function removeRow(tx: Transaction, name: string, row: HeartbeatRow): void {
   tx.remove('heartbeats', name);
 }
 
-/** A job pings one shard, so only the owner of its name misses a first ping. */
+/**
+ * Whether this cluster raises an alert if the heartbeat gets no ping. A job pings only one shard. So before the first
+ * ping, only the shard that owns the heartbeat's name expects it.
+ */
 export function expectsPings(
   state: Pick<State, 'config'>,
   name: string,
@@ -213,7 +236,10 @@ export function expectsPings(
   return lastPingAt !== 0 || owns(shardOf(state), name);
 }
 
-/** Called when log time was set forward. The recorded times of cron were by the clock before that. */
+/**
+ * Shifts the times of all heartbeats after log time has jumped forward. Recorded `cron` times are cleared, because they
+ * were computed with the old clock.
+ */
 export function* postponeHeartbeats(tx: Transaction, stepMs: number): Steps<void> {
   const moved = (instant: Instant): Instant => ({ ...instant, at: instant.at + stepMs });
   for (const [name, heartbeat] of heartbeatsOf(tx)) {
@@ -253,7 +279,9 @@ function wentDown(
   return { ...row, down: raised(tx, heartbeat, down) };
 }
 
-/** Fires the alert or updates its annotations. */
+/**
+ * Fires the alert of a heartbeat that is down, or updates its annotations. Returns `down` with `isDeferred` updated.
+ */
 function raised(
   tx: Transaction,
   heartbeat: Heartbeat,
@@ -262,7 +290,7 @@ function raised(
 ): Down {
   const pairs = [...labelPairs(heartbeat.annotations), ['reason', down.reason] as const];
   if (down.output !== '') pairs.push(['output', asTemplate(down.output)]);
-  // The heartbeat may have an annotation of its own with this name.
+  // Do not overwrite an `output_end` annotation that the user has defined.
   if (down.outputEnd !== undefined && !pairs.some(([name]) => name === 'output_end')) {
     pairs.push(['output_end', asTemplate(down.outputEnd)]);
   }
@@ -276,7 +304,10 @@ function alertOf({ labels, name }: Heartbeat): SourceAlert {
   return { kind: 'heartbeat', check: name, labels };
 }
 
-/** The template that prints exactly this text: all annotations of the alert are rendered, and a job's output must not run. */
+/**
+ * Escapes `text` so that it renders as itself. All annotations of the alert are rendered as templates, and a job's
+ * output must not be executed as one.
+ */
 export function asTemplate(text: string): string {
   return text.replaceAll('{{', '{{"{{"}}');
 }
@@ -291,7 +322,7 @@ function endDown(
     endAlert(tx, alertOf(heartbeat), down.isDeferred ? 'deferred' : 'firing', cause);
 }
 
-/** Writes a row with its timers, if either has changed. */
+/** Stores a heartbeat's row and updates its timers. Writes nothing if neither has changed. */
 function store(tx: Transaction, heartbeat: Heartbeat, row: HeartbeatRow): void {
   const { cron, name } = heartbeat;
   const wakeAt = wakeTimeOf(tx, heartbeat, row);
@@ -310,7 +341,7 @@ function wakeTimeOf(tx: Transaction, heartbeat: Heartbeat, row: HeartbeatRow): n
   return at === Infinity ? 0 : Math.max(at, tx.at);
 }
 
-/** 0 is no timer. */
+/** Moves a timer from one time to another. A time of 0 means that there is no timer. */
 function moveTimer(
   tx: Transaction,
   timers: TimersName,

@@ -1,8 +1,8 @@
 /**
- * The last pings of a heartbeat, which views show.
+ * Maintains the list of a heartbeat's most recent pings, which the API and the web interface show.
  *
- * Promise: the newest output of a heartbeat is kept as it came. All heartbeats share one budget for their older outputs, so with
- * very many heartbeats an older output keeps a shorter end.
+ * The newest output of each heartbeat is kept whole. Older outputs of all heartbeats share one budget, so with very
+ * many heartbeats only the last characters of an older output are kept.
  */
 
 import { lastCharacters } from '../../commands/heartbeats.ts';
@@ -10,7 +10,9 @@ import type { RecentPing } from '../tables/heartbeats.ts';
 
 const RECENT_PINGS_MAX = 20;
 
-/** Enough for 1,000 heartbeats to keep every output whole. */
+/**
+ * The budget for the older outputs of all heartbeats, in characters. It lets 1,000 heartbeats keep every output whole.
+ */
 const OLDER_OUTPUT_CHARACTERS_MAX = 20_000_000;
 
 export function withRecentPing(

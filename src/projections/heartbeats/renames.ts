@@ -1,4 +1,4 @@
-/** Which of the heartbeats that an edit removes it has only renamed. */
+/** Detects renamed heartbeats: it pairs the heartbeats that an edit removes with the heartbeats that it adds. */
 
 import type { Heartbeat } from '../../commands/heartbeats.ts';
 import { labelPairs } from '../../commands/labels.ts';
@@ -12,7 +12,10 @@ function otherLabelsOf({ labels }: Heartbeat): unknown {
   return [...labelPairs(labels)].filter(([name]) => name !== 'alertname');
 }
 
-/** What shows that a removed and an added heartbeat watch the same job, the surest sign first. Null is no sign. */
+/**
+ * Functions that compute a signature of a heartbeat, the most reliable first. A removed and an added heartbeat with the
+ * same signature probably watch the same job. Null means that the signature does not apply.
+ */
 const SIGNS: readonly ((heartbeat: Heartbeat) => string | null)[] = [
   ({ keyHash }) => (keyHash === '' ? null : keyHash),
   (each) => JSON.stringify([each.keyHash, scheduleOf(each), otherLabelsOf(each), each.annotations]),
@@ -20,8 +23,8 @@ const SIGNS: readonly ((heartbeat: Heartbeat) => string | null)[] = [
 ];
 
 /**
- * The new heartbeat for each old name that was renamed. A sign counts only if as many added as removed heartbeats have it;
- * these are then paired in the order of the configuration.
+ * Maps the old name of each renamed heartbeat to its new definition. A signature counts only if the same number of
+ * removed and added heartbeats have it. These are then paired in the order of the configuration.
  */
 export function* renamedHeartbeats(
   before: ReadonlyMap<string, Heartbeat>,

@@ -1,32 +1,37 @@
 /**
- * Which start a ping ends, when runs of one job overlap. The rules are the same as in healthchecks.
+ * Matches a success or failure ping to its start ping when runs of one job overlap. The rules are the same as in
+ * Healthchecks.io.
  *
- * Promise: only the newest start is watched for an overrun. A success with another run id leaves that start watched, while a
- * failure or a success without a run id does not. A duration is measured between a start and an end with the same run id.
+ * Only the newest start is watched for an overrun. It stays watched after a success with a different run id, but not
+ * after a failure or a success without a run id. A duration is measured between a start and an end with the same run
+ * id.
  */
 
 import type { Ping } from '../../commands/heartbeats.ts';
 import type { HeartbeatRow, OpenRun } from '../tables/heartbeats.ts';
 
-/** Beyond this many, the oldest open run of a heartbeat is forgotten, and its end has no duration. */
+/**
+ * The most unfinished runs that a heartbeat remembers. Beyond that the oldest run is forgotten, and no duration is
+ * reported when it ends.
+ */
 export const OPEN_RUNS_MAX = 64;
 
-/** The open runs after a start. A second start with the same run id replaces the first. */
+/** Returns the open runs after a start ping. A second start with the same run id replaces the first. */
 export function openRunsAfterStart(row: HeartbeatRow, start: Ping, at: number): readonly OpenRun[] {
   return [...otherRuns(row, start), { runId: start.runId ?? null, at }].slice(-OPEN_RUNS_MAX);
 }
 
 export interface EndOfRun {
-  /** Null if the start of the run is not known. */
+  /** How long the run took; null if its start is not known. */
   readonly durationMs: number | null;
-  /** The fields of the row after the end. */
+  /** The new values of these fields of the heartbeat's row. */
   readonly runs: Pick<HeartbeatRow, 'openRuns' | 'started'>;
 }
 
-/** What a success or a failure does to the runs of its heartbeat. */
+/** Ends the run that a success or failure ping belongs to. Returns its duration and the remaining runs. */
 export function endOfRun(row: HeartbeatRow, end: Ping, at: number): EndOfRun {
   const { openRuns, started } = row;
-  // A start from before the rule `pingDetails` has lost its run id, so any end belongs to it.
+  // The run id of a start was not stored before the fold rule `pingDetails`, so any ending ping matches such a start.
   if (openRuns === undefined) {
     return { durationMs: started === null ? null : at - started.at, runs: { started: null } };
   }

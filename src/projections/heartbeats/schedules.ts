@@ -1,4 +1,7 @@
-/** The times of cron that a leader has to record. */
+/**
+ * Computes, on the leader, the next due time of each heartbeat that has a `cron` schedule. The leader records these
+ * times in the log.
+ */
 
 import type { Cron, Schedule } from '../../commands/heartbeats.ts';
 import type { State } from '../state.ts';
@@ -7,10 +10,13 @@ import { existing } from '../store/table.ts';
 import { someDue } from '../store/timers.ts';
 import { heartbeatsOf } from './definitions.ts';
 
-/** The first time of a schedule after a log time. It depends on the rules of time zones, so `src/io` provides it. */
+/**
+ * Returns the first time after `after` that matches a `cron` schedule. It needs time zone rules, so `src/io` provides
+ * it.
+ */
 export type NextCronTime = (cron: Cron, after: number) => number;
 
-/** Times that one entry records. */
+/** The most due times that one entry records. */
 const SCHEDULES_MAX = 256;
 
 export function* dueSchedules(

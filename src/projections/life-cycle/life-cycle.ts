@@ -1,10 +1,12 @@
 /**
- * The life cycle of an alert that the fold raises: clear, pending, perhaps deferred, firing, and ended.
+ * The life cycle of an alert that Tocsin raises itself: clear, pending, possibly deferred, firing, and resolved.
  *
- * A source (a check, a heartbeat, a Prometheus rule, a silent shard) decides when each step is due, and keeps the phase
- * in its own rows. It takes each step through this module, which writes the alert and notes the transition.
+ * The alert's source (a check, a heartbeat, a Prometheus rule or a silent shard) decides when the phase changes, and
+ * stores the phase in its own rows. It makes each change through this file, which writes the alert and records the
+ * transition.
  *
- * Promise: every end has a cause. A source passes `recovered` only after it has evaluated current data and found no breach.
+ * Every resolution has a cause. A source may pass `recovered` only after it has evaluated current data and found no
+ * breach.
  */
 
 import type { Check } from '../../commands/config.ts';
@@ -18,13 +20,16 @@ import type { EndCause } from '../transitions.ts';
 import { raiseAlert, withdrawAlert, type Raised, type RaiseOptions } from './raised-alerts.ts';
 import type { SourceId } from './shared-alerts.ts';
 
-/** `deferred`: the alert is due to fire, and waits until the state has capacity for it. */
+/** `deferred` means that the alert should fire, but waits until the state has capacity for it. */
 export type Phase = 'clear' | 'pending' | 'deferred' | 'firing';
 
-/** How often a source without readings of its own tries a deferred alert again. */
+/** How often a deferred alert is tried again if its source gets no readings that would trigger that. */
 export const DEFERRED_RETRY_MS = 10_000;
 
-/** The alert of a plain check. Its labels are made only when it fires or ends, because most breaches do neither. */
+/**
+ * The alert of a plain check. Its labels are built only when it fires or resolves, because most breaches end before
+ * they fire.
+ */
 interface PlainAlert {
   readonly kind: 'plain';
   readonly check: Check;
@@ -34,14 +39,14 @@ interface PlainAlert {
 
 interface LabelledAlert {
   readonly kind: NonNullable<Origin['kind']>;
-  /** The name of the check, heartbeat or rule. */
+  /** The name of the check, heartbeat or Prometheus rule. */
   readonly check: string;
   readonly labels: Labels;
-  /** Only for an expression check. */
+  /** Present only for an expression check. */
   readonly checkId?: number;
 }
 
-/** One alert as one source has it. */
+/** Identifies one alert of one source. */
 export type SourceAlert = PlainAlert | LabelledAlert;
 
 export function labelsOfAlert(alert: SourceAlert): Labels {
@@ -49,15 +54,15 @@ export function labelsOfAlert(alert: SourceAlert): Labels {
 }
 
 interface Breach {
-  /** Null if the breach has no number, such as a missing reading. */
+  /** The value that began the breach; null if there is none, as when readings are missing. */
   readonly value: number | null;
-  /** When the alert fires if the breach lasts; null if further readings decide that. */
+  /** When the alert fires if the breach lasts; null if that depends on further readings. */
   readonly firesAt: number | null;
   /** Present if the breach began on another shard. */
   readonly isTakenOver?: true;
 }
 
-/** A breach has begun. */
+/** Records that a breach has begun, so that its alert is now pending. */
 export function makePending(tx: Transaction, alert: SourceAlert, breach: Breach): void {
   if (alert.kind === 'plain') {
     const { check, series } = alert;
@@ -67,17 +72,17 @@ export function makePending(tx: Transaction, alert: SourceAlert, breach: Breach)
   }
 }
 
-/** What a firing alert says. */
+/** The content that a source gives a firing alert. */
 export interface Content
   extends Pick<Raised, 'annotations' | 'startsAt'>, Pick<Origin, 'higher' | 'value'> {
   readonly generatorUrl?: string;
-  /** The alert that an edit continues with this alert, whether their labels are the same or not. */
+  /** After an edit, the earlier alert that this alert continues. The two may or may not have the same labels. */
   readonly continues?: SourceAlert | undefined;
 }
 
 /**
- * Fires an alert whose breach has lasted, or defers it at a limit of the state. An alert that already fires gets the new
- * content. Returns the new phase; `phase` is the present one.
+ * Fires an alert whose breach has lasted long enough, or defers it if the state is at a limit. An alert that is already
+ * firing gets the new content. `phase` is the current phase, and the new phase is returned.
  */
 export function fireAlert(
   tx: Transaction,
@@ -108,7 +113,8 @@ function raiseOptions(
   const source = sourceOf(isSameAlert ? continues : alert);
   const limitFactor = continues !== undefined && hasRule(tx, 'successors') ? SUCCESSOR_FACTOR : 1;
   if (alert.kind !== 'plain' || phase === 'firing') {
-    // The texts of a rule are final, and a reading would have them rendered as templates.
+    // Pass no reading for a Prometheus rule. Its annotations are already expanded, and a reading would make them be
+    // rendered as templates.
     return {
       reading: alert.kind === 'rule' ? null : value,
       limitFactor,
@@ -124,14 +130,20 @@ function raiseOptions(
   };
 }
 
-/** A replaced alert keeps its row until its successor ends, so successors may exceed `max_alerts` by this factor. */
+/**
+ * Successor alerts may exceed `max_alerts` by this factor, because each replaced alert keeps its row until its
+ * successor resolves.
+ */
 const SUCCESSOR_FACTOR = 2;
 
 function sourceOf(alert: SourceAlert): SourceId {
   return alert.kind === 'plain' ? {} : alert;
 }
 
-/** No limit defers the alerts of such series: there are few, and they matter most in a storm. */
+/**
+ * Whether `series` counts the failures of an integration that is failing now. Alerts on such series are never deferred:
+ * there are few of them, and they matter most during a storm.
+ */
 function isOfFailingIntegration(tx: Transaction, series: string): boolean {
   const integration = integrationOfSeries(series);
   return integration !== null && tx.get('failures', integration) !== undefined;
@@ -146,7 +158,10 @@ function originOf(tx: Transaction, alert: SourceAlert, { higher = [], value }: C
   return higher.length === 0 ? own : { ...own, higher };
 }
 
-/** Ends an alert in any phase. `lastValue` replaces the value of a firing alert, for its resolution. */
+/**
+ * Ends an alert in any phase: clears it if it is pending or deferred, and resolves it if it is firing. `lastValue` is
+ * the value to show in the resolution.
+ */
 export function endAlert(
   tx: Transaction,
   alert: SourceAlert,
@@ -165,18 +180,24 @@ export function endAlert(
 }
 
 export interface Replacement {
-  /** As for {@link endAlert}. */
+  /** The value to show in the resolution of the replaced alert. */
   readonly lastValue?: number | undefined;
-  /** Present if the successors cannot be evaluated yet, and so do not fire: the log time by which they will have been. */
+  /**
+   * Present if the successors cannot be evaluated yet, and so are not firing. It is the log time by which they will
+   * have been evaluated.
+   */
   readonly undecidedUntil?: number;
-  /** With `undecidedUntil`, if not even their labels are known: the name of the check that will fire the successors. */
+  /**
+   * The name of the check that will fire the successors. Present, together with `undecidedUntil`, if even their labels
+   * are not known yet.
+   */
   readonly awaitedCheck?: string;
 }
 
 /**
- * Ends a firing alert that an edit has given other labels. `successors` are the fingerprints of the alerts that report its
- * problem from now on; the caller has fired them, inside `duringEdit`. If none of them fires, the edit has narrowed the
- * definition, and the alert ends as `check changed`.
+ * Ends a firing alert whose labels an edit has changed. `successors` are the fingerprints of the alerts that report the
+ * problem from now on; the caller must already have fired them, inside `duringEdit`. If none of them fires, the edited
+ * definition no longer covers the problem, and the alert resolves with the cause `check changed`.
  */
 export function replaceAlert(
   tx: Transaction,

@@ -1,4 +1,7 @@
-/** The rows of alerts that the fold raises itself. Such an alert has no end until its source withdraws it. */
+/**
+ * Writes the rows of the alerts that Tocsin raises itself. Unlike a pushed alert, such an alert does not expire: it
+ * fires until its source withdraws it.
+ */
 
 import { fingerprint } from '../../commands/labels.ts';
 import { beginFiring, resolveAlert, reuseIfEqual, withLinks } from '../alerts/alerts.ts';
@@ -19,24 +22,30 @@ import {
 import { linkSuccessor } from './successors.ts';
 
 export interface Raised extends Claim, Pick<Alert, 'labels'> {
-  /** By default the time of the entry. */
+  /** When the alert began. Defaults to the time of the entry. */
   readonly startsAt?: number | undefined;
 }
 
 export interface RaiseOptions {
-  /** The reading that the timeline shows for the beginning of the alert, if there is one. */
+  /** The reading that the timeline shows when the alert fires, or null if there is none. */
   readonly reading: number | null;
-  /** The alert is deferred when the state has so many times `max_alerts`; null if no limit defers it. */
+  /** The alert is deferred once the state has this multiple of `max_alerts`. Null if the alert is never deferred. */
   readonly limitFactor: number | null;
-  /** Before version 9: whether an alert with these labels that already fires begins again. */
+  /**
+   * Whether to start a new occurrence if an alert with these labels is already firing. Used only before reducer version
+   * 9.
+   */
   readonly beginsAnew: boolean;
-  /** The source that the row may name for this alert: an edit can pass an alert from one source to another. */
+  /**
+   * The source that an existing row is expected to name. It can differ from the new origin, because an edit can pass an
+   * alert from one source to another.
+   */
   readonly source: SourceId;
 }
 
 /**
- * Fires an alert, or gives a firing alert these annotations and this origin without a transition. Returns null, or the
- * limit for which the alert cannot fire now.
+ * Fires an alert. If the alert is already firing, updates its annotations and origin without recording a transition.
+ * Returns null on success, or the limit that keeps the alert from firing.
  */
 export function raiseAlert(
   tx: Transaction,
@@ -52,7 +61,7 @@ export function raiseAlert(
     else shareAlert(tx, key, before, { origin, annotations, generatorUrl }, options.source);
     return null;
   }
-  // A rule leaves an alert to the client or the check that keeps it firing.
+  // A Prometheus rule does not overwrite an alert that a client or a check keeps firing.
   if (raised.origin.kind === 'rule' && before.origin?.kind !== 'rule') return null;
   if (before.origin === null || options.beginsAnew) return begin(tx, key, before, raised, options);
   update(tx, key, before, raised);
@@ -62,7 +71,7 @@ export function raiseAlert(
 function update(tx: Transaction, key: string, before: Alert, raised: Raised): void {
   const { generatorUrl, origin } = raised;
   const annotations = reuseIfEqual(before.annotations, raised.annotations);
-  // Each evaluation of a rule raises all its alerts, and most have not changed.
+  // Avoid needless writes: every evaluation of a Prometheus rule raises all its alerts again, and most are unchanged.
   const isSame =
     before.origin?.kind === 'rule' &&
     origin.kind === 'rule' &&
@@ -107,15 +116,18 @@ function begin(
 
 export interface Withdrawal {
   readonly cause: ResolvedCause;
-  /** Replaces the value of the alert's origin. */
+  /** If present, replaces the value in the alert's origin. */
   readonly lastValue?: number | undefined;
-  /** Only for the cause `replaced`. */
+  /** Present only if the cause is `replaced`. */
   readonly successors?: Pick<Alert, 'awaitedCheck' | 'undecidedUntil'> & {
     readonly replacedBy: readonly string[];
   };
 }
 
-/** A source no longer fires the alert with the fingerprint `key`. The alert is resolved, unless another source fires it. */
+/**
+ * Records that `source` no longer fires the alert with fingerprint `key`. The alert resolves unless another source
+ * still fires it.
+ */
 export function withdrawAlert(
   tx: Transaction,
   key: string,
@@ -126,7 +138,8 @@ export function withdrawAlert(
   if (stored === undefined || stored.resolved) return;
   const alert =
     successors === undefined ? stored : { ...stored, continuedIn: successors.replacedBy };
-  // Before version 9, every source but a rule ends an alert whoever fires it.
+  // Only the source that fires an alert may resolve it. Before reducer version 9 this held only for Prometheus rules;
+  // other sources resolved the alert regardless.
   const isStrict = source.kind === 'rule' || hasRule(tx, 'sharedAlerts');
   if (isStrict && !isFrom(alert.origin, source)) return leaveAlert(tx, key, alert, source);
   if (passToNextSource(tx, key, alert)) return;

@@ -1,10 +1,9 @@
 /**
- * Alerts whose labels several sources fire at once, such as a check and a client that pushes.
+ * Handles alerts that several sources fire with the same labels, such as a check and a pushing client.
  *
- * The row has the texts of one source: of the push while there is one, and otherwise of the source that fired first. The
- * remaining sources wait in `others`.
- *
- * Promise: the alert takes the routes of every source that has fired it, and it ends with its last source.
+ * The alert's row has the annotations and URL of one source: the push if there is one, and otherwise the source that
+ * fired first. The remaining sources are listed in `others`. The alert follows the routes of every source that has
+ * fired it, and resolves when the last source stops.
  */
 
 import { joinGroups } from '../alerts/groups.ts';
@@ -15,16 +14,22 @@ import type { Alert } from '../state.ts';
 import type { Claim, Origin } from '../tables/alerts.ts';
 import type { Transaction } from '../transaction.ts';
 
-/** What tells the sources of one label set apart. */
+/** The fields that distinguish the sources of one alert. */
 export type SourceId = Pick<Origin, 'checkId' | 'kind'>;
 
-/** An alert that fired before version 9 has no `checkId`, and belongs to whichever expression check has its labels. */
+/**
+ * Whether `origin` is the given source. An alert that fired before reducer version 9 has no `checkId`, and so matches
+ * any expression check.
+ */
 export function isFrom(origin: SourceId | null, { checkId, kind }: SourceId): boolean {
   if (origin === null || origin.kind !== kind) return false;
   return origin.checkId === undefined || checkId === undefined || origin.checkId === checkId;
 }
 
-/** Adds a source to an alert that another source fires, or gives the source `id` among its `others` new texts. */
+/**
+ * Adds a source to an alert that another source is already firing. If source `id` is already in `others`, updates its
+ * annotations and URL instead.
+ */
 export function shareAlert(
   tx: Transaction,
   key: string,
@@ -41,7 +46,10 @@ export function shareAlert(
   tx.put('alerts', key, { ...shared, groups: joinGroups(tx, key, shared) });
 }
 
-/** The row of a push that joins an alert which the fold has raised; `pushed` is already merged with `before`. */
+/**
+ * Returns the row of an alert that Tocsin has raised and a client now pushes too. The push becomes the main source.
+ * `pushed` must already be merged with `before`.
+ */
 export function withPushInFront(tx: Transaction, key: string, before: Alert, pushed: Alert): Alert {
   const { annotations, generatorUrl, origin, others = [] } = before;
   if (origin === null) return pushed;
@@ -49,7 +57,10 @@ export function withPushInFront(tx: Transaction, key: string, before: Alert, pus
   return { ...shared, groups: joinGroups(tx, key, shared) };
 }
 
-/** The source whose texts the row has is over. Returns false if it was the last source, so that the alert must end. */
+/**
+ * Handles the end of an alert's main source by promoting the next source in `others`. Returns false if there is none;
+ * the caller must then resolve the alert.
+ */
 export function passToNextSource(tx: Transaction, key: string, alert: Alert): boolean {
   const { offsetMs: _offsetMs, others: [next, ...others] = [], ...rest } = alert;
   if (next === undefined) return false;
@@ -60,7 +71,7 @@ export function passToNextSource(tx: Transaction, key: string, alert: Alert): bo
   return true;
 }
 
-/** A source among the `others` of an alert is over. */
+/** Removes source `id` from the alert's `others`, because it has stopped firing. */
 export function leaveAlert(tx: Transaction, key: string, alert: Alert, id: SourceId): void {
   const { others = [], ...rest } = alert;
   const own = others.find(({ origin }) => isFrom(origin, id));
@@ -69,7 +80,10 @@ export function leaveAlert(tx: Transaction, key: string, alert: Alert, id: Sourc
   tx.put('alerts', key, withoutSource(rest, remaining, own.origin));
 }
 
-/** The receivers of a source that is over are still owed the end of the alert, so the row remembers its routes. */
+/**
+ * Returns the row with the `ended` source moved to `formerOrigins`. The alert keeps that source's routes, because their
+ * receivers are still owed its resolution.
+ */
 function withoutSource(row: Alert, others: readonly Claim[], ended: Origin | null): Alert {
   const { formerOrigins: before = [] } = row;
   const routesOf = (origin: Origin | null): string => (origin === null ? '' : ownerOf(origin));

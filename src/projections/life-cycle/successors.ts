@@ -1,10 +1,11 @@
 /**
- * What links an alert that an edit has replaced to its successors: the alerts that report the same problem with other labels.
+ * Links an alert that an edit has replaced to its successors, which report the same problem under different labels.
  *
- * A replaced alert is resolved, and has `replacedBy`. Each successor lists it in `replaces`.
+ * A replaced alert is stored as resolved, with its successors in `replacedBy`. Each successor lists the replaced alert
+ * in `replaces`.
  *
- * Promise: no group notifies the end of a replaced alert before all its successors have ended. The successor of a
- * successor counts too, and the links have no cycle, because an alert that fires has no `replacedBy`.
+ * No group notifies the resolution of a replaced alert until all its successors have resolved, including successors of
+ * successors. The links cannot form a cycle, because a firing alert never has `replacedBy`.
  */
 
 import { labelValue } from '../../commands/labels.ts';
@@ -16,19 +17,22 @@ import { LargeMap } from '../store/large-map.ts';
 import { sorted, type Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 
-/** Whether the problem of an alert is over: the alert is resolved, and no successor goes on in its place. */
+/** Whether the problem that an alert reported is over: the alert is resolved, and has no successor. */
 export function isOver({ replacedBy, resolved }: Alert): boolean {
   return resolved && replacedBy === undefined;
 }
 
-/** Runs an edit of definitions. An alert that begins during the edit can take the start and the acknowledgement of a replaced alert. */
+/**
+ * Runs `edit`, which changes definitions, and meanwhile tracks the alerts that begin to fire. Only these alerts can
+ * inherit the start time and the acknowledgement of a replaced alert.
+ */
 export function* duringEdit(tx: Transaction, edit: Steps<void>): Steps<void> {
   if (hasRule(tx, 'successors')) tx.begunAlerts = new LargeMap();
   yield* edit;
   tx.begunAlerts = null;
 }
 
-/** Makes a firing alert a successor of the alert `old`, which is about to be replaced. */
+/** Makes the firing alert `key` a successor of the alert `old`, which is about to be replaced. */
 export function linkSuccessor(tx: Transaction, oldKey: string, old: Alert, key: string): void {
   const alert = tx.get('alerts', key);
   if (alert === undefined || alert.resolved) return;
@@ -36,11 +40,11 @@ export function linkSuccessor(tx: Transaction, oldKey: string, old: Alert, key: 
   replaces.push(oldKey);
   if (tx.config?.command.config.escalations !== undefined) tx.linkedAlerts.add(oldKey);
   const predecessors = tx.begunAlerts?.get(key) ?? null;
-  // An alert that fired before the edit keeps its own start and acknowledgement.
+  // An alert that was already firing before the edit keeps its own start time and acknowledgement.
   if (predecessors === null) return tx.put('alerts', key, { ...alert, replaces });
   tx.begunAlerts?.set(key, predecessors + 1);
   const startsAt = Math.min(alert.startsAt, old.startsAt);
-  // With the index of its predecessor, the successor is the same occurrence for escalations.
+  // Inherit `firedIndex`, so that escalations treat the successor as the same occurrence.
   const { firedIndex = alert.firedIndex } = old;
   const row = { ...alert, replaces, startsAt };
   tx.put('alerts', key, firedIndex === undefined ? row : { ...row, firedIndex });
@@ -51,8 +55,8 @@ export function linkSuccessor(tx: Transaction, oldKey: string, old: Alert, key: 
 }
 
 /**
- * The row of an alert whose last source has ended. If an edit has passed an earlier source to successors that still fire, the
- * problem goes on, and the alert is replaced by them.
+ * Returns the row to store for an alert whose last source has stopped. If an earlier source of the alert was edited and
+ * its successors still fire, the problem continues. The alert is then marked as replaced by these successors.
  */
 export function withContinuation(tx: Transaction, key: string, alert: Alert): Alert {
   if (alert.continuedIn === undefined) return alert;
@@ -65,7 +69,10 @@ export function withContinuation(tx: Transaction, key: string, alert: Alert): Al
   return replacedBy.length === 0 ? rest : { ...rest, replacedBy };
 }
 
-/** An alert that fires again after it was replaced keeps only the predecessors that still wait for it. */
+/**
+ * Returns the row of an alert that fires again, with `replaces` reduced to the alerts that still list it as their
+ * successor.
+ */
 export function withPredecessors(tx: Transaction, key: string, alert: Alert): Alert {
   if (alert.replaces === undefined) return alert;
   const { replaces: all, ...rest } = alert;
@@ -73,7 +80,10 @@ export function withPredecessors(tx: Transaction, key: string, alert: Alert): Al
   return replaces.length === 0 ? rest : { ...rest, replaces };
 }
 
-/** The wait for undecided successors ends when one of them has fired, or at `undecidedUntil`. The alerts that fire then are the successors. */
+/**
+ * Ends a replaced alert's wait for successors that could not be evaluated at the edit, once one of them has fired or
+ * `undecidedUntil` has passed. The candidates that fire at that moment become the successors. Returns the updated row.
+ */
 export function withSettledSuccessors(tx: Transaction, key: string, alert: Alert): Alert {
   if (alert.undecidedUntil === undefined) return alert;
   const { replacedBy: possible = [], undecidedUntil, ...rest } = alert;
@@ -86,7 +96,10 @@ export function withSettledSuccessors(tx: Transaction, key: string, alert: Alert
   return { ...rest, replacedBy };
 }
 
-/** When a replaced alert next looks whether an undecided successor has fired: after a quarter of the time since the edit. */
+/**
+ * Returns when to check again whether a possible successor has fired, or undefined if the alert waits for none. The
+ * delay is a quarter of the time since the edit, and at least a second.
+ */
 export function nextLookAt(
   { at }: Transaction,
   { undecidedUntil, updatedAt }: Alert,
@@ -97,11 +110,14 @@ export function nextLookAt(
   );
 }
 
-/** Called at the end of an entry: lets groups notify the end of each replaced alert whose last successor has ended. */
+/**
+ * Clears `replacedBy` of each replaced alert whose last successor has resolved, so that groups can notify its
+ * resolution. Called at the end of an entry.
+ */
 export function* releaseReplaced(tx: Transaction): Steps<void> {
   for (const [key, predecessors] of tx.endedSuccessors) {
     const successor = tx.get('alerts', key);
-    // It may have fired again in this entry.
+    // The successor may have fired again later in this entry.
     if (successor !== undefined && !isOver(successor)) continue;
     for (const each of predecessors) yield void tx.replacedToReview.add(each);
     if (successor === undefined) continue;
@@ -109,7 +125,7 @@ export function* releaseReplaced(tx: Transaction): Steps<void> {
     tx.put('alerts', key, rest);
   }
   yield* linkAwaitedChecks(tx);
-  // A released alert adds its own predecessors, and the iteration reaches them.
+  // Releasing an alert adds its own predecessors to the set, and this loop visits them too.
   for (const key of tx.replacedToReview) {
     yield;
     tx.replacedToReview.delete(key);
@@ -126,10 +142,13 @@ export function* releaseReplaced(tx: Transaction): Steps<void> {
   }
 }
 
-/** An alert that waited for a check takes so many of its alerts as successors. */
+/** The most alerts of an awaited check that become the successors of one replaced alert. */
 const AWAITED_SUCCESSORS_MAX = 64;
 
-/** Gives each replaced alert whose wait for a check is over the alerts of that check as its successors. */
+/**
+ * For each replaced alert that has finished waiting for an `awaitedCheck`, makes the firing alerts of that check its
+ * successors.
+ */
 function* linkAwaitedChecks(tx: Transaction): Steps<void> {
   const byCheck = new Map<string, readonly string[]>();
   for (const key of tx.replacedToReview) {
@@ -149,12 +168,12 @@ function* firstAlertsOf(tx: Transaction, check: string): Steps<readonly string[]
     'alerts',
     (each) => !each.resolved && each.origin?.check === check,
   );
-  // The order of a table differs between members.
+  // Sort the keys, because members iterate over a table in different orders.
   const keys = yield* sorted([...firing.keys()], compareStrings);
   return keys.slice(0, AWAITED_SUCCESSORS_MAX);
 }
 
-/** Alerts that are read between two pauses. */
+/** The number of alerts to read before yielding to the event loop. */
 const ALERTS_PER_STEP = 1_024;
 
 function* stillOpen(tx: Transaction, keys: readonly string[]): Steps<readonly string[]> {
@@ -167,10 +186,13 @@ function* stillOpen(tx: Transaction, keys: readonly string[]): Steps<readonly st
   return open;
 }
 
-/** Links that one search for successors follows. An alert seldom has more than one successor, or a chain of many edits. */
+/**
+ * The most links that one search for successors follows. An alert seldom has more than one successor, or a long chain
+ * of edits.
+ */
 const LINKS_MAX = 256;
 
-/** The firing alerts that go on in place of a replaced alert, also after further edits. */
+/** Returns the firing successors of a replaced alert, including successors of successors. */
 export function firingSuccessors(
   alertAt: (key: string) => Alert | undefined,
   { replacedBy = [] }: Pick<Alert, 'replacedBy'>,

@@ -1,9 +1,10 @@
 /**
- * Reads a regular expression as its alternatives, without compiling it: `(web|db)-.*` has the branches `(web)-.*` and
- * `(db)-.*`, which contain the texts `web-` and `db-`.
+ * Splits a regular expression into branches without compiling it, and finds the literal strings in each. For example,
+ * `(web|db)-.*` has the branches `(web)-.*` and `(db)-.*`, which contain `web-` and `db-`.
  *
- * Promise: a value matches a valid expression exactly if it matches one of its branches, and its {@link caseless} form
- * then contains each text of that branch. Only common syntax is read; any other gives no answer.
+ * A value matches a valid regular expression if and only if it matches one of its branches. The {@link caseless} form
+ * of the value then contains all literal strings of that branch. Only common syntax is understood; for anything else
+ * the result is null.
  */
 
 export interface Branch {
@@ -11,7 +12,7 @@ export interface Branch {
   readonly texts: readonly string[];
 }
 
-/** A part of a branch. `text` has its literal characters, and {@link GAP} for all else. */
+/** A fragment of a branch. `text` has its literal characters, with {@link GAP} in place of everything else. */
 interface Piece {
   readonly source: string;
   readonly text: string;
@@ -19,23 +20,28 @@ interface Piece {
 
 const GAP = '\n';
 
-/** Longer expressions, and those with more branches, are not read: one takes well under a millisecond. */
+/**
+ * Longer regular expressions, and those with more than `BRANCHES_MAX` branches, are not analyzed. So an analysis takes
+ * well under a millisecond.
+ */
 const EXPRESSION_MAX = 512;
 const BRANCHES_MAX = 16;
 
 const FLAGS = /^\(\?[ims]+\)/;
 const OPEN = /\((?:\?[ims]*:)?/y;
 const REPEAT = /(?:[*+?]|\{\d+(?:,\d*)?\})\??/y;
-/** Characters of ASCII that stand for themselves: several that no repeat follows, one, or an escaped one. */
+/** Matches literal ASCII characters: a run that no quantifier follows, a single character, or an escaped character. */
 const LITERAL = /[\w !"#%&',/:;<=>@~-]+(?![*+?{])|[\w !"#%&',/:;<=>@~-]|\\[!-/:-@[-^{-~]/y;
-/** Anchors, characters beyond ASCII, and classes that have no bracket inside. */
+/**
+ * Matches the other supported atoms: `.`, anchors, non-ASCII characters, and character classes without nested brackets.
+ */
 const OTHER = /[.^$]|\P{ASCII}|\\[dDsSwWbB]|\[(?!\^\])(?:[^[\]\\]|\\.)+\]/uy;
 
-/** With `(?i)`, two characters beyond ASCII match letters of it: the long s and the Kelvin sign. */
+/** Under `(?i)`, two non-ASCII characters match ASCII letters: the long s and the Kelvin sign. */
 const FOLDED: Readonly<Record<string, string>> = { '\u017F': 's', '\u212A': 'k' };
 const TO_LOWER_CASE = 0x20;
 
-/** Has the small letter of ASCII for each character that matches it with `(?i)`. */
+/** Replaces each character that matches an ASCII letter under `(?i)` with that letter in lower case. */
 export function caseless(value: string): string {
   return value.replaceAll(
     /[A-Z\u017F\u212A]/g,
@@ -64,7 +70,7 @@ class Reader {
     this.#source = source;
   }
 
-  /** Reads up to and including `end`, which is empty for the end of the expression. */
+  /** Reads alternatives up to and including `end`. An empty `end` means the end of the regular expression. */
   alternatives(end: ')' | ''): readonly Piece[] | null {
     const all: Piece[] = [];
     for (;;) {

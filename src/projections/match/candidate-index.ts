@@ -1,8 +1,9 @@
 /**
- * Finds the lists of matchers that may match the labels of an alert: silences, inhibition rules and routes.
+ * Narrows down which lists of matchers (of silences, inhibition rules or routes) may match the labels of an alert.
  *
- * Promise: each list has one slot, and that is found, once, for all labels that the list matches. A slot is found by one
- * demand of its lists. Guards that many lists share are tested once for all of them.
+ * Each list is stored in one slot, which is indexed by one demand of the list (see `demands.ts`). If a list matches
+ * some labels, a lookup of these labels returns its slot, exactly once. Guards that many lists share are tested once
+ * for all of them.
  */
 
 import { labelValue, type Labels } from '../../commands/labels.ts';
@@ -13,22 +14,30 @@ import { ByDemand, guardKey, type Demand, type NeedCounts } from './demands.ts';
 import { writtenOutSize } from './expressions.ts';
 import { matches } from './matching.ts';
 
-/** Guards of one index: each is a bit of a small integer. */
+/** The most guards that one index tests. Each guard is one bit of a small integer. */
 const GUARDS_MAX = 30;
-/** Instructions of all of them: on the longest values, half of what one list may cost. */
+/**
+ * The most regular expression instructions in all guards together. On the longest label values, that costs half of what
+ * one list of matchers may cost.
+ */
 const GUARDS_SIZE_MAX = LIMITS.expressionSteps / LIMITS.matchedText / 2;
-/** Look-ups of texts for one alert: some milliseconds. Beyond them a label counts as containing all texts. */
+/**
+ * The most substring lookups for one alert, which take a few milliseconds. Beyond that, a label is assumed to contain
+ * every substring.
+ */
 const LOOKUPS_MAX = 65_536;
-/** A look-up, or a slot that is found, counts as so many instructions. */
+/** The cost of one lookup or one slot found, in regular expression instructions. */
 const LOOKUP_WORK = 4;
 
 interface Guarded<Slot> {
   readonly slot: Slot;
-  /** The bits of the guards that all its lists have. */
+  /** A bit mask of the guards that all lists in the slot have. */
   readonly guards: number;
 }
 
-/** A label of which lists demand that it contains a text. */
+/**
+ * The lists that require one label to contain a substring: the lengths of these substrings, and the slots of the lists.
+ */
 interface Searched<Slot> {
   readonly lengths: Set<number>;
   readonly all: Guarded<Slot>[];
@@ -43,7 +52,7 @@ export class CandidateIndex<Slot> {
   readonly #rest: Guarded<Slot>[] = [];
   #work = 0;
 
-  /** `counts` has the needs of all lists. */
+  /** `counts` must already include the needs of all lists that will be added. */
   constructor(counts: NeedCounts, create: () => Slot) {
     this.#create = create;
     let sizeLeft = GUARDS_SIZE_MAX;
@@ -55,12 +64,12 @@ export class CandidateIndex<Slot> {
     }
   }
 
-  /** Instructions that the last {@link find} may have taken. */
+  /** An upper bound on the cost of the last {@link find}, in regular expression instructions. */
   get work(): number {
     return this.#work;
   }
 
-  /** The slot of the lists with this demand and these guards; a missing one is created. */
+  /** Returns the slot for the lists with this demand and these guards, creating it if necessary. */
   slotOf(demand: Demand | null, guards: readonly Matcher[]): Slot {
     const bits = guards.reduce(
       (all, each) => all | (this.#guards.get(guardKey(each))?.bit ?? 0),
@@ -83,7 +92,7 @@ export class CandidateIndex<Slot> {
     return guarded.slot;
   }
 
-  /** The slots whose lists may match, in any order. */
+  /** Returns the slots whose lists may match the labels, in no particular order. */
   find(labels: Labels): readonly Slot[] {
     this.#work = 0;
     const found = this.#rest.slice();
@@ -112,7 +121,7 @@ export class CandidateIndex<Slot> {
     this.#work += work;
     const byText = this.#byDemand.contains.get(name);
     const text = caseless(value);
-    // A text may occur many times, and a slot may have several that occur.
+    // Use a set, because a substring may occur many times, and several substrings may lead to the same slot.
     const hits = new Set<readonly Guarded<Slot>[]>();
     for (const length of lengths) {
       for (let at = 0; at + length <= text.length; at++) {
@@ -123,7 +132,7 @@ export class CandidateIndex<Slot> {
     return hits.size === 0 ? [] : new Set([...hits].flat());
   }
 
-  /** The bits of those wanted guards that the labels do not match. */
+  /** Tests the guards in the mask `wanted`, and returns a mask of the guards that the labels fail. */
   #failing(wanted: number, labels: Labels): number {
     let failing = 0;
     for (const { matcher, bit, size } of this.#guards.values()) {

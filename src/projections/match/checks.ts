@@ -1,10 +1,9 @@
 /**
- * Evaluation of checks: which of them apply to a series, and whether a value is in breach.
+ * Compiles plain checks, finds the checks that match a series, and tests whether a value is in breach.
  *
- * Promise: a pure function of the applied configuration and a name. The caches are derived from
- * configuration objects, which never change; clearing them changes no result (a test folds with and
- * without them). The cache by series id belongs to one projection, because two histories that
- * continue from one state give the same id to different names.
+ * The results are pure functions of the applied configuration and the series name. The caches are derived from
+ * immutable configuration objects, and never affect a result. The cache by series id belongs to one `Projection`,
+ * because two histories that branch from the same state may give the same id to different names.
  */
 
 import type { Check, Condition } from '../../commands/config.ts';
@@ -18,7 +17,7 @@ import { positionsIn } from '../store/list-changes.ts';
 import { finished, type Steps } from '../store/steps.ts';
 
 export interface CompiledCheck {
-  /** Stays with the check through reloads. */
+  /** The id of the check, which stays the same across reloads. */
   readonly id: number;
   readonly check: Check;
   readonly glob: Glob;
@@ -26,11 +25,11 @@ export interface CompiledCheck {
 
 export class Checks {
   readonly all: readonly CompiledCheck[];
-  /** Finds them by series; its positions are those of `all`. */
+  /** Finds the checks that match a series name. It returns indexes into `all`. */
   readonly index: GlobList;
-  /** The checks for each answer of the index, so that series with the same answer share one list. */
+  /** Caches the checks for each result of `index`, so that series with the same result share one list. */
   readonly lists = new WeakMap<readonly number[], Watching>();
-  /** The most that the breaches of one series can take, among the names that were looked up so far. */
+  /** The worst-case bytes of the breaches of one series, among the names that were looked up so far. */
   largestBytes: number;
   #byId: ReadonlyMap<number, CompiledCheck> | null = null;
 
@@ -40,35 +39,44 @@ export class Checks {
     this.largestBytes = largestBytes;
   }
 
-  /** Made on first use, which a list between two changes seldom has. */
+  /**
+   * The checks by id. The map is built on first use, because during a run of changes most lists are replaced before
+   * they need it.
+   */
   get byId(): ReadonlyMap<number, CompiledCheck> {
     return (this.#byId ??= byIdOf(this.all));
   }
 }
 
-/** The checks of a series. */
+/** The plain checks that match one series. */
 export interface Watching {
-  /** In the order of the configuration. */
+  /** The checks, in the order of the configuration. */
   readonly checks: readonly CompiledCheck[];
-  /** Values from `low` to `high` change nothing in a series without a breach. With a `missing` check there are none. */
+  /**
+   * A value from `low` to `high` changes nothing for a series that has no breach. The range is empty if one of the
+   * checks is a `missing` check.
+   */
   readonly low: number;
   readonly high: number;
-  /** What a breach of each of the checks takes of the heap. */
+  /** The heap bytes needed if the series is in breach of all these checks. */
   readonly breachBytes: number;
 }
 
-/** What a breach takes of the heap; it has a timer while `for` runs. */
+/** Returns the heap bytes of one breach. A breach has a timer while it waits for `for`. */
 export function breachBytes(hasTimer: boolean): number {
   return ROW_BYTES.breach + (hasTimer ? ROW_BYTES.breachTimer : 0);
 }
 
-/** Checks that are compiled between two pauses: some milliseconds. */
+/** The number of checks to compile before yielding to the event loop. */
 const CHECKS_PER_STEP = 64;
 
-/** Checks by series id, filled as series are seen: of one configuration and one projection. */
+/**
+ * A cache of each series' checks, by series id, filled as series are seen. It is valid for one configuration and one
+ * `Projection`.
+ */
 export type Watchers = (Watching | undefined)[];
 
-/** What makes a check the same one after a reload: the labels of its alerts. */
+/** Returns the key that identifies a check across reloads, which consists of the labels of its alerts. */
 export function checkKey(check: Check): string {
   return labelsText(check.labels);
 }
@@ -82,8 +90,8 @@ export function checksOf(config: AppliedConfig | null, facts: Facts): Checks {
 }
 
 /**
- * Compiles the checks of a configuration that replaces another one. If the checks are the same, the
- * result is the same object, so the cache by series is kept when a reload changes only other parts.
+ * Compiles the checks of a configuration that replaces `before`. If the checks are unchanged, it returns the same
+ * object, so that a reload of other settings keeps the cache of each series' checks.
  */
 export function* recompileChecks(
   before: AppliedConfig | null,
@@ -98,7 +106,10 @@ export function* recompileChecks(
   return known;
 }
 
-/** The same for a configuration that has kept the objects of most checks: only the others are compiled and indexed. */
+/**
+ * Like {@link recompileChecks}, for a configuration that reuses the objects of most checks. Only the other checks are
+ * compiled and indexed.
+ */
 export function* compileChangedChecks(
   before: AppliedConfig,
   config: AppliedConfig,
@@ -131,7 +142,7 @@ function* areCompiledIn({ all }: Checks, checks: readonly Check[]): Steps<boolea
   return true;
 }
 
-/** Reuses the parsed patterns of `known`, which are most of the work. */
+/** Compiles all checks. It reuses the parsed patterns of `known`, because parsing is most of the work. */
 function* compileAll(config: AppliedConfig, facts: Facts, known: Checks): Steps<Checks> {
   const globs = new Map(known.all.map(({ glob }) => [glob.key, glob]));
   const unchanged = new Map(known.all.map((each) => [each.check, each]));
@@ -173,12 +184,12 @@ export function byIdOf<Item extends { readonly id: number }>(
   return byId;
 }
 
-/** The checks that watch a series, in the order of the configuration. */
+/** Returns the checks that match a series, in the order of the configuration. */
 export function checksOfSeries(checks: Checks, name: string): readonly CompiledCheck[] {
   return watchingOf(checks, name).checks;
 }
 
-/** The same with the values that none of them reacts to. */
+/** Like {@link checksOfSeries}, but also returns the range of values that none of the checks reacts to. */
 export function watchingOf(of: Checks, name: string): Watching {
   const { all, index, lists } = of;
   const positions = index.matching(name);
@@ -200,8 +211,8 @@ export function watchingOf(of: Checks, name: string): Watching {
 }
 
 /**
- * Whether a value is in breach, given whether the series was in breach before (hysteresis). A
- * reading always ends a breach of `missing`.
+ * Whether a value is in breach. If the series was in breach before, the `recover` thresholds apply (hysteresis). A
+ * reading is never in breach of a `missing` check.
  */
 export function inBreach(condition: Condition, value: number, wasInBreach: boolean): boolean {
   const low = wasInBreach ? condition.recoverLow : condition.low;
@@ -218,14 +229,15 @@ export function inBreach(condition: Condition, value: number, wasInBreach: boole
   }
 }
 
-/** The labels of the alert that a check raises on a series. */
+/** Returns the labels of the alert that a check raises on a series. */
 export function alertLabels(check: Check, series: string): Labels {
   return labelsFrom([...labelPairs(check.labels), ['series', series]]);
 }
 
 /**
- * The resolution of the time of the last reading for a `missing` check, in milliseconds: a tenth
- * of its period, so that a busy series writes its row ten times a period and not every reading.
+ * Returns how precisely the time of a series' last reading is stored for its `missing` checks, in milliseconds. It is a
+ * tenth of the shortest `missing` duration, so a busy series writes its row ten times in that duration instead of at
+ * every reading.
  */
 export function seenStepMs(watching: readonly CompiledCheck[]): number {
   let step = Infinity;

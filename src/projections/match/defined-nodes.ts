@@ -1,7 +1,8 @@
 /**
- * The nodes of the routes of the API's checks and heartbeats, by owner and by position.
+ * Builds the route nodes of the checks and heartbeats that the API defines, and indexes them by definition and by
+ * position.
  *
- * Promise: a change of one definition makes only its own nodes. The caches change no result.
+ * A change of one definition rebuilds only that definition's nodes. The caches never affect a result.
  */
 
 import { definitionKey } from '../../commands/definitions.ts';
@@ -11,39 +12,43 @@ import type { OwnRoutes } from '../tables/config.ts';
 import { nodeOf, type RouteNode } from './route-nodes.ts';
 
 interface NodeMaps {
-  /** By the key of each check and heartbeat. */
+  /** The top-level route nodes of each check and heartbeat, by the key of the definition. */
   readonly byOwner: Map<string, readonly RouteNode[] | null>;
-  /** With the removed ones that may still have groups. */
+  /** All route nodes by position, including removed routes that may still have groups. */
   readonly byIndex: Map<number, RouteNode | null>;
 }
 
-/** The routes of the API's definitions, which are children of the root that it does not list. */
+/** The route nodes of the API's definitions. They act as children of the root route, but are not in its `children`. */
 export interface DefinedNodes extends NodeMaps {
   readonly list: readonly OwnRoutes[];
-  /** If there is one, the maps have only what differs from it, and null for what is gone. */
+  /** If not null, the maps of this object hold only the differences from `base`, with null for removed entries. */
   readonly base: DefinedNodes | null;
 }
 
-/** Definitions that may differ from the base of their maps. */
+/** The most definitions that may differ from `base`. With more, the maps are rebuilt in full. */
 const DIFFERING_MAX = 64;
 
 const definedByList = new WeakMap<readonly OwnRoutes[], DefinedNodes>();
-/** The last maps without a base, by the root of their file. */
+/** The most recent complete maps, which serve as `base`, by the root node of their file. */
 const lastBases = new WeakMap<RouteNode, DefinedNodes>();
 const nodesOfOwners = new WeakMap<OwnRoutes, OwnNodes>();
 
 interface OwnNodes {
   readonly key: string;
   readonly children: readonly RouteNode[];
-  /** A route that is also among the removed ones comes after them. */
+  /**
+   * All nodes of the definition. Removed routes come first, so that a current route with the same position overrides
+   * them.
+   */
   readonly all: readonly RouteNode[];
 }
 
-/** Made once for each list. */
+/** Returns the route nodes for a list of definitions. The result is cached for each list. */
 export function* definedNodesOf(list: readonly OwnRoutes[], root: RouteNode): Steps<DefinedNodes> {
   const known = definedByList.get(list);
   if (known !== undefined) return known;
-  // The empty list is a constant, which must not keep the routes of one file.
+  // Give the empty list no base. It is a shared constant, so its cache entry would keep the routes of one file alive
+  // forever.
   const last = list.length === 0 ? undefined : lastBases.get(root);
   const changes = listChanges(last?.list ?? [], list);
   const isNear = changes.added.length + changes.removed.length <= DIFFERING_MAX;
@@ -78,7 +83,7 @@ export function definedAt(defined: DefinedNodes, index: number): RouteNode | und
   return (defined.byIndex.has(index) ? defined : defined.base)?.byIndex.get(index) ?? undefined;
 }
 
-/** Undefined unless the API owns the definition with this key. */
+/** Returns the top-level route nodes of the definition `key`, or undefined if the API does not own that definition. */
 export function nodesOfOwner(defined: DefinedNodes, key: string): readonly RouteNode[] | undefined {
   return (defined.byOwner.has(key) ? defined : defined.base)?.byOwner.get(key) ?? undefined;
 }

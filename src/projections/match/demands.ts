@@ -1,14 +1,18 @@
 /**
- * What a list of matchers needs of labels, in forms by which an index finds it (`candidate-index.ts`).
+ * Derives from a list of matchers the conditions by which an index can find it (see `candidate-index.ts`). A *demand*
+ * is a condition that can be looked up in a map. A *guard* is a matcher that must be tested.
  *
- * Promise: labels that a list matches meet each of its demands and guards. The fold relies on this for routes.
+ * If a list matches some labels, these labels satisfy all its demands and guards. Routing in the fold relies on this.
  */
 
 import type { Matcher } from '../../commands/matchers.ts';
 import { branchesOf } from './branches.ts';
 import { literalsOf } from './expressions.ts';
 
-/** A label exists, and equals one of a few values or contains one in its caseless form. */
+/**
+ * Requires that the label `name` exists, and that it equals one of `values`, or contains one of them when case is
+ * ignored.
+ */
 export interface Demand {
   readonly kind: 'equals' | 'contains';
   readonly name: string;
@@ -17,13 +21,21 @@ export interface Demand {
 
 export interface Needs {
   readonly demands: readonly Demand[];
-  /** The matchers that demand nothing. `a!~"x|y"` gives `a!~"x"` and `a!~"y"`, which other lists may share. */
+  /**
+   * The matchers from which no demand can be derived. `a!~"x|y"` is split into `a!~"x"` and `a!~"y"`, which other lists
+   * may share.
+   */
   readonly guards: readonly Matcher[];
 }
 
-/** Characters of a contained text: a label is searched once for each length. */
+/**
+ * The longest substring in a `contains` demand. It is limited because a label is scanned once for each distinct length.
+ */
 const TEXT_MAX = 16;
-/** Demands of one expression, and expressions of one list that are read for their branches. */
+/**
+ * The most demands derived from one regular expression. `READ_MAX` is the most regular expressions of one list that are
+ * analyzed.
+ */
 const DEMANDS_MAX = 6;
 const READ_MAX = 4;
 
@@ -34,7 +46,8 @@ export function needsOf(matchers: readonly Matcher[]): Needs {
   for (const matcher of matchers) {
     const { name, op, value } = matcher;
     const values = op === '=' ? [value] : op === '=~' ? literalsOf(value) : null;
-    // An absent label equals the empty text, so a matcher that allows it demands no label.
+    // A missing label counts as the empty string. So a matcher that accepts the empty string cannot demand that the
+    // label exists.
     if (values !== null && !values.includes('')) {
       demands.push({ kind: 'equals', name, values });
     } else if ((op === '!=' && value === '') || (op === '=~' && value === '.+')) {
@@ -53,7 +66,10 @@ export function needsOf(matchers: readonly Matcher[]): Needs {
   return { demands, guards };
 }
 
-/** Each demand has one text of each branch: the longest ones, then the next, and so on. */
+/**
+ * Derives `contains` demands from a regular expression. Each demand has one substring from every branch: the first
+ * demand has the longest substrings, the second the next longest, and so on.
+ */
 function containedIn({ name, value }: Matcher): readonly Demand[] {
   const all = branchesOf(value)?.map(({ texts }) => shortened(texts));
   if (all === undefined || all.some((texts) => texts.length === 0)) return [];
@@ -64,7 +80,10 @@ function containedIn({ name, value }: Matcher): readonly Demand[] {
   });
 }
 
-/** Cuts long texts into several, of which the last two may overlap. The longest come first. */
+/**
+ * Cuts long strings into pieces of `TEXT_MAX` characters, of which the last two may overlap. Returns all pieces, the
+ * longest first.
+ */
 function shortened(texts: readonly string[]): readonly string[] {
   const short: string[] = [];
   for (const text of texts) {
@@ -75,7 +94,7 @@ function shortened(texts: readonly string[]): readonly string[] {
   return short.sort((a, b) => b.length - a.length);
 }
 
-/** Slots by the kind of a demand, the name of its label and each of its values. */
+/** A map from the kind of a demand, the name of its label and one of its values to a slot. */
 export class ByDemand<Slot> {
   readonly equals = new Map<string, Map<string, Slot>>();
   readonly contains = new Map<string, Map<string, Slot>>();
@@ -85,7 +104,7 @@ export class ByDemand<Slot> {
     this.#create = create;
   }
 
-  /** The slot of each value; missing ones are created. */
+  /** Returns the slot for each value of a demand, creating slots as necessary. */
   slotsOf({ kind, name, values }: Demand): readonly Slot[] {
     const byValue = this[kind].get(name) ?? new Map<string, Slot>();
     this[kind].set(name, byValue);
@@ -97,14 +116,14 @@ export class ByDemand<Slot> {
   }
 }
 
-/** Fewer lists that share a demand or a guard are faster one by one. */
+/** A demand or a guard counts as common once this many lists share it. Fewer lists are faster to test one by one. */
 const SHARING_MIN = 32;
 
 export function guardKey({ name, op, value }: Matcher): string {
   return `${op} ${name.length} ${name}${value}`;
 }
 
-/** How many lists have each demanded value and each guard. */
+/** Counts how many lists have each demanded value and each guard. */
 export class NeedCounts {
   readonly #demands = new ByDemand(() => ({ count: 0 }));
   readonly #guards = new Map<string, number>();
@@ -120,12 +139,12 @@ export class NeedCounts {
     }
   }
 
-  /** Whether many lists may be found together by this demand; true without one. */
+  /** Whether many lists share this demand. Always true for null, which stands for the lists without a demand. */
   isCommon(demand: Demand | null): boolean {
     return demand === null || this.#sharing(demand) >= SHARING_MIN;
   }
 
-  /** The guards of many lists, the most frequent first. */
+  /** Returns the guards that many lists share, the most frequent first. */
   commonGuards(): readonly Matcher[] {
     return this.#common
       .map((guard) => ({ guard, count: this.#guards.get(guardKey(guard)) as number }))
@@ -133,7 +152,10 @@ export class NeedCounts {
       .map(({ guard }) => guard);
   }
 
-  /** The demand that the fewest lists share, which gives the fewest candidates for an alert. */
+  /**
+   * Returns the demand that the fewest lists share, and that so gives the fewest candidates. Returns null if there are
+   * no demands.
+   */
   rarestOf(demands: readonly Demand[]): Demand | null {
     let rarest: Demand | null = null;
     for (const demand of demands) {
@@ -142,7 +164,7 @@ export class NeedCounts {
     return rarest;
   }
 
-  /** The most lists that share a value of this demand. */
+  /** Returns the number of lists that share the most common value of this demand. */
   #sharing(demand: Demand): number {
     return Math.max(...this.#demands.slotsOf(demand).map(({ count }) => count));
   }

@@ -1,18 +1,24 @@
-/** `exclude` of a check. It becomes part of each pattern of the check, so whatever matches a pattern leaves the series out. */
+/**
+ * Implements `exclude` of a check. The exclusions become part of each of the check's globs, so all code that matches a
+ * glob leaves the excluded series out.
+ */
 
 import type { Check } from '../../commands/config.ts';
 import { globMatches, globProblem, parseGlob, type Glob } from './glob.ts';
 
-/** The parsed patterns of each `exclude`, which the inputs of a check share. */
+/** Caches the parsed patterns of each `exclude` list, which all inputs of a check share. */
 const parsedLists = new WeakMap<readonly string[], readonly Glob[]>();
 
-/** The glob without the series that the patterns of `exclude` match. Throws for a pattern that the reader refuses. */
+/**
+ * Returns a glob that matches the same series as `glob`, except the series that `exclude` matches. Throws if a pattern
+ * is invalid.
+ */
 export function excluding(glob: Glob, exclude: Check['exclude']): Glob {
   if (exclude === undefined) return glob;
   const excluded = parsedLists.get(exclude) ?? exclude.map(validGlob);
   parsedLists.set(exclude, excluded);
   const { literal } = glob;
-  // An excluded series is not required to exist.
+  // Clear `literal` if that series is excluded, so that the check does not require it to exist.
   const isLiteralExcluded = literal !== null && excluded.some((each) => globMatches(each, literal));
   return {
     ...glob,
@@ -22,29 +28,32 @@ export function excluding(glob: Glob, exclude: Check['exclude']): Glob {
   };
 }
 
-/** The pattern of a plain check, with its `exclude`. */
+/** Returns the glob of a plain check, including its exclusions. */
 export function globOfCheck({ exclude, series }: Pick<Check, 'exclude' | 'series'>): Glob {
   return excluding(validGlob(series), exclude);
 }
 
-/** The {@link Glob.key} of the pattern of a plain check, without parsing the pattern. */
+/** Returns the {@link Glob.key} of a plain check's pattern, without parsing the pattern. */
 export function patternKey({ exclude, series }: Pick<Check, 'exclude' | 'series'>): string {
-  // No pattern has a space.
+  // A space is a safe separator, because no pattern contains one.
   return exclude === undefined ? series : [series, ...exclude].join(' ');
 }
 
-/** The glob as it would be if its check had no `exclude`. */
+/** Returns the glob without its exclusions. */
 export function withoutExclusions(glob: Glob): Glob {
   return { ...glob, key: glob.text, excluded: [] };
 }
 
-/** The pattern of `exclude` that takes a series away from a glob; undefined if the series is not excluded. */
+/**
+ * Returns the pattern of `exclude` that keeps a glob from matching `series`, or undefined if no exclusion is the
+ * reason.
+ */
 export function exclusionOf(glob: Glob, series: string): string | undefined {
   const exclusion = glob.excluded.find((each) => globMatches(each, series));
   return exclusion && globMatches(withoutExclusions(glob), series) ? exclusion.text : undefined;
 }
 
-/** Why `series` or a pattern of `exclude` is invalid; null if all are valid. */
+/** Returns why the pattern `series` or a pattern of `exclude` is invalid, or null if all are valid. */
 export function patternsProblem({
   exclude = [],
   series,

@@ -1,17 +1,16 @@
 /**
- * Regular expressions and what they cost: RE2 has no backtracking, but its work is still the
- * product of the compiled size and the length of the text.
+ * Compiles regular expressions and limits their cost. RE2 does not backtrack, but its work is still the compiled size
+ * times the length of the input.
  *
- * Promise: {@link expressionFault} refuses before it compiles what is too large to compile, and
- * names the limit (`LIMITS.expression…`). Only inputs call it: stored expressions are compiled
- * without the check. Pure.
+ * A regular expression that is too large is refused before it is compiled, with a message that names the limit. The
+ * limits are checked only on new input: regular expressions that are already stored are compiled without the check.
  */
 
 import { RE2JS, RE2Set } from 're2js';
 import { LIMITS } from '../../commands/limits.ts';
 import type { Matcher } from '../../commands/matchers.ts';
 
-/** Why an expression is refused, or null. */
+/** Returns why a regular expression is refused, or null if it is valid and within the limits. */
 export function expressionFault(expression: string): string | null {
   const fault = sizeFault(expression);
   if (fault !== null) return fault;
@@ -23,7 +22,8 @@ export function expressionFault(expression: string): string | null {
 }
 
 /**
- * Why the expressions of a list, each of which is accepted alone, are refused together, or null.
+ * Returns why the regular expressions in a list of matchers are too expensive together, or null. Each must already have
+ * been accepted on its own.
  */
 export function listFault(matchers: readonly Matcher[]): string | null {
   let steps = 0;
@@ -33,19 +33,16 @@ export function listFault(matchers: readonly Matcher[]): string | null {
   return stepsFault(steps);
 }
 
-/** The compiled expression; the last ones are cached, because several callers use the same. */
+/** Compiles a regular expression. The most recent results are cached, because several callers compile the same one. */
 export function compiledExpression(expression: string): RE2JS {
   return kept(expression).compiled;
 }
 
-/** The cost of searching for an expression in a text. */
+/** The cost of searching a string for a regular expression. */
 export interface ExpressionWork {
-  /** Instructions for each character of the text, at most. */
+  /** The most instructions that run for each character of the string. */
   readonly stepsPerCharacter: number;
-  /**
-   * Whether it can read far beyond a match, as `a.*b|a` does, so that each search reads the whole
-   * text.
-   */
+  /** Whether a search can read far beyond a match, as `a.*b|a` does. Each search may then read the whole string. */
   readonly looksFar: boolean;
 }
 
@@ -57,37 +54,37 @@ export function workOf(expression: string): ExpressionWork {
   });
 }
 
-/** Many expressions that run over a text together. */
+/** Several regular expressions that are matched against a string in one pass. */
 export interface CombinedExpressions {
-  /** The indexes of those that match the whole text, in any order. */
+  /** Returns the indexes of the regular expressions that match the whole string, in no particular order. */
   readonly matching: (text: string) => readonly number[];
 }
 
-/** The memory limit of the automaton of combined expressions; beyond it they run without one. */
+/** The memory limit of the automaton for combined regular expressions. Beyond it, they run without an automaton. */
 const COMBINED_BYTES_MAX = 1024 * 1024;
 
-/** Compiles them together. */
+/** Compiles several regular expressions into one set. */
 export function combinedExpressions(expressions: readonly string[]): CombinedExpressions {
   const set = new RE2Set(RE2Set.ANCHOR_BOTH, 0, COMBINED_BYTES_MAX);
-  // Each exactly as it was checked: in parentheses, `\Qa` would not compile.
+  // Add each regular expression unchanged, as it was validated. Wrapped in parentheses, `\Qa` would not compile.
   for (const expression of expressions) set.add(expression);
   set.compile();
   return { matching: (text) => set.match(text) };
 }
 
-/** Adds an entry, and drops the oldest one where there are too many. */
+/** Adds an entry to a cache, evicting the oldest entry if the cache is full. */
 function keep<Value>(last: Map<string, Value>, key: string, value: Value, countMax: number): void {
   const [oldest] = last.keys();
   if (last.size >= countMax && oldest !== undefined) last.delete(oldest);
   last.set(key, value);
 }
 
-/** Literal characters, and escaped punctuation. */
+/** Matches a string of only literal characters and escaped punctuation. */
 const LITERAL = /^(?:[^\\.+*?()|[\]{}^$]|\\[^\p{L}\p{N}])*$/u;
 
 /**
- * The texts that an expression matches as a whole, where it is a list of them such as `web-1|web-2`;
- * null for any other expression.
+ * If a regular expression is just a list of literal strings, such as `web-1|web-2`, returns these strings. Otherwise
+ * returns null.
  */
 export function literalsOf(expression: string): readonly string[] | null {
   const inner = /^\^?\((?:\?:)?([^()]*)\)\$?$/.exec(expression)?.[1] ?? expression;
@@ -100,7 +97,7 @@ export function literalsOf(expression: string): readonly string[] | null {
   return [...texts];
 }
 
-/** Whether an expression was refused because of a limit, and not because it is invalid. */
+/** Whether a message says that a regular expression exceeds a limit, as opposed to being invalid. */
 export function isOverLimit(fault: string): boolean {
   return /\bit (?:has|compiles to|takes) over \d+ (?:characters: use|instructions|steps)/.test(
     fault,
@@ -126,7 +123,7 @@ function stepsFault(steps: number): string | null {
 
 interface Kept {
   readonly compiled: RE2JS;
-  /** Computed when an input needs it. */
+  /** The worst-case number of instructions, computed on first use. */
   steps?: number;
   work?: ExpressionWork;
 }
@@ -142,23 +139,26 @@ function kept(expression: string): Kept {
   return fresh;
 }
 
-/** The instructions that a valid expression runs, at most, on a text of `LIMITS.matchedText` characters. */
+/**
+ * Returns the most instructions that a valid regular expression can execute on a string of `LIMITS.matchedText`
+ * characters.
+ */
 export function stepsOf(expression: string): number {
   const found = kept(expression);
   return (found.steps ??= countedSteps(found.compiled));
 }
 
-/** A class of Unicode, which has some hundred ranges, counts like so many literals. */
+/** A Unicode class has hundreds of ranges, and counts as this many literal characters. */
 const UNICODE_CLASS = 16;
 
-/** A quantifier, which takes the compiler as long as so many literals. */
+/** A quantifier takes as long to compile as this many literal characters. */
 const QUANTIFIER = 8;
 
 const REPEAT = /\{(\d+)(?:(,)(\d*))?\}/y;
 
 /**
- * About how many instructions an expression compiles to, found without compiling it. Never far too
- * low: unreadable parts count as literal text, and the compiler refuses them later.
+ * Estimates how many instructions a regular expression compiles to, without compiling it. The estimate is never much
+ * too low. Invalid syntax is counted as literal characters; the compiler rejects it later.
  */
 export function writtenOutSize(expression: string): number {
   const open: number[] = [];
@@ -186,7 +186,7 @@ export function writtenOutSize(expression: string): number {
       open.push(size);
       atom = 0;
     } else if (char === ')') {
-      // Without an opening one the expression does not compile, and its size does not matter.
+      // Without a matching `(` the regular expression is invalid, so its size does not matter.
       const before = open.pop() ?? 0;
       size += 2;
       atom = size - before;
@@ -210,7 +210,7 @@ export function writtenOutSize(expression: string): number {
   return size;
 }
 
-/** Weight and length of what follows a backslash. */
+/** Returns the estimated size and the length in characters of the escape sequence after a backslash. */
 function escapeAt(expression: string, at: number): readonly [weight: number, length: number] {
   const char = expression.charAt(at);
   const braced = /[pPx]\{[^}]*\}/y;
@@ -220,7 +220,10 @@ function escapeAt(expression: string, at: number): readonly [weight: number, len
   return [weight, length];
 }
 
-/** Where a class ends whose inside begins at `at`; the end of the text when it is never closed. */
+/**
+ * Returns the index after the character class whose content begins at `at`, or the length of the string if the class is
+ * never closed.
+ */
 function classEnd(expression: string, at: number): number {
   let end = at;
   if (expression[end] === '^') end++;
@@ -238,10 +241,7 @@ function afterName(expression: string, at: number): number {
   return close < 0 ? at : close + 1;
 }
 
-/**
- * The codes of re2js for an instruction. Every other one continues at `out` without reading a
- * character.
- */
+/** Opcodes of re2js. Every instruction with another opcode continues at `out` without consuming a character. */
 const ALT = 1;
 const ALT_MATCH = 2;
 const FAIL = 5;
@@ -256,9 +256,8 @@ interface Instruction {
 }
 
 /**
- * How many instructions a matcher that runs all threads executes for a text of the greatest length
- * in which every character matches every class: no real text needs more. Counting ends above the
- * limit.
+ * Counts the instructions executed in the worst case: all threads run over a string of the maximum length, in which
+ * every character matches every class. No real string costs more. Counting stops once the limit is exceeded.
  */
 function countedSteps(compiled: RE2JS): number {
   const program = compiled.re2().prog;
@@ -291,12 +290,15 @@ function countedSteps(compiled: RE2JS): number {
   return steps;
 }
 
-/** The search for loops takes quadratic time, so a larger expression is assumed to have such a loop. */
+/**
+ * The most instructions for which `looksFar` searches for loops, which takes quadratic time. A larger program is
+ * assumed to have such a loop.
+ */
 const ANALYSED_MAX = 256;
 
 /**
- * Whether an expression has a loop before its match is certain: it may read to the end of the text
- * without a match. Other expressions decide at most a few characters later.
+ * Whether a regular expression has a loop before its match is certain, so that it may read to the end of the string
+ * without matching. Other regular expressions decide within a few characters.
  */
 function looksFar(compiled: RE2JS): boolean {
   const instructions = compiled.re2().prog.inst as readonly Instruction[];
@@ -305,7 +307,10 @@ function looksFar(compiled: RE2JS): boolean {
     const op = instructions[pc]?.op ?? FAIL;
     return op >= RUNE && op <= RUNE_ANY_NOT_NL;
   };
-  /** What follows an instruction: all of it, or only up to the next character. */
+  /**
+   * Returns the instructions reachable from `pc`: all of them if `readsOn` is true, and otherwise only up to the next
+   * one that consumes a character.
+   */
   const after = (pc: number, readsOn: boolean): ReadonlySet<number> => {
     const seen = new Set<number>();
     const stack = [(instructions[pc] as Instruction).out];

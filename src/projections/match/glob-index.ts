@@ -1,12 +1,14 @@
 /**
- * Many globs at once: which of them match a series name.
+ * An index over many globs that finds which of them match a series name. The result is the same as calling
+ * {@link globMatches} for each glob. The cost depends on the name and on the number of similar globs, not on the total number
+ * of globs.
  *
- * Promise: the answer equals that of {@link globMatches} for each glob, and its cost depends on the
- * name and on similar globs, not on the number of all globs. Globs are merged into a trie by their
- * dot-separated parts; under one node, parts with wildcards are merged into a trie by their
- * characters. Where many parts share an alternative, as `{dc1,a}` and `{dc1,b}` do, a glob is added once for each of its
- * alternatives, so that a name leads to few nodes. A large glob is added as its outline, a small glob that matches more
- * names; each name that matches the outline is then compared with the glob itself.
+ * The globs are merged into a trie by their dot-separated parts. Under each node, the parts that have wildcards are
+ * merged into a second trie by their characters.
+ *
+ * If many parts share an alternative, as `{dc1,a}` and `{dc1,b}` do, a part is *divided*: the glob is added once for
+ * each alternative, so that a name leads to few nodes. A large glob is added as its *outline*, a small glob that
+ * matches more names. Each name that matches the outline is then tested against the real glob.
  */
 
 import { compareStrings } from '../store/compare-strings.ts';
@@ -22,7 +24,7 @@ import {
 } from './glob.ts';
 import { visitNodes } from '../store/visited.ts';
 
-/** A node after the parts of a path that several globs share. */
+/** A node of the trie over the dot-separated parts of globs. */
 interface PathNode {
   next: PartSet<PathNode> | null;
   /** Indexes of the globs that end here and have no tags. */
@@ -30,33 +32,42 @@ interface PathNode {
   tagged: TagNode | null;
 }
 
-/** A node after the tags that several globs share, in the order of the names of the tags. */
+/** A node of the trie over the tags of globs, which are sorted by name. */
 interface TagNode {
   readonly next: Map<string, PartSet<TagNode>>;
   readonly ends: number[];
 }
 
 const NONE: readonly number[] = [];
-/** How many combined answers are cached, so that similar series share one list. */
+/** The most merged results that are cached. The cache lets series with the same globs share one list. */
 const JOINED_MAX = 65_536;
-/** So many different parts may share an alternative before further ones are divided. */
+/** Once this many parts share an alternative, further parts with that alternative are divided. */
 const SHARING_MAX = 2;
-/** Nodes that divided parts may add, of up to some 500 bytes each: for one glob, and for all. Beyond them parts stay whole. */
+/**
+ * The most nodes that dividing parts may add for one glob; `COPIES_MAX` is the limit for all globs. Each node takes up
+ * to about 500 bytes. Beyond these limits, parts are not divided.
+ */
 const GLOB_COPIES_MAX = 128;
 const COPIES_MAX = 262_144;
-/** Nodes of some 300 bytes that the parts of one glob may take. Further parts are added as their outlines. */
+/**
+ * The most nodes, of about 300 bytes each, that the parts of one glob may use. Parts that do not fit are added as
+ * outlines.
+ */
 const GLOB_NODES_MAX = 320;
-/** An alternative without wildcards takes this share of the memory of a node. */
+/** The memory of an alternative without wildcards, as a fraction of a node. */
 const LITERAL_NODES = 0.25;
-/** A glob with more parts and tags is not added to the trie: each name is compared with it. */
+/** A glob with more parts and tags than this is not added to the trie. Every name is tested against it directly. */
 const PARTS_MAX = 64;
 
 export class GlobIndex {
   readonly #root = pathNode();
   readonly #joined = new Map<string, readonly number[]>();
-  /** The globs that the trie has only as outlines, without their exclusions, or not at all, by their indexes. */
+  /**
+   * The globs whose matches must be confirmed, by index. The trie has them only as outlines, or without their
+   * exclusions, or not at all.
+   */
   readonly #inexact = new Map<number, Glob>();
-  /** The indexes of the globs that the trie does not have. */
+  /** The indexes of the globs that are not in the trie. */
   readonly #unindexed: number[] = [];
   #copies = 0;
 
@@ -65,8 +76,7 @@ export class GlobIndex {
   }
 
   /**
-   * The indexes of the globs that match a series name, ascending. Equal answers may be the same
-   * list.
+   * Returns the indexes of the globs that match a series name, in ascending order. Equal results may be the same array.
    */
   matching(series: string): readonly number[] {
     const tagsAt = series.indexOf(';');
@@ -92,7 +102,7 @@ export class GlobIndex {
     return positions.length === candidates.length ? candidates : this.#join([positions]);
   }
 
-  /** Adds a glob; indexes are added in ascending order. */
+  /** Adds a glob under the index `position`. Globs must be added in ascending order of index. */
   add(glob: Glob, position: number): void {
     if (glob.parts.length + glob.tags.length > PARTS_MAX) {
       this.#inexact.set(position, glob);
@@ -151,7 +161,7 @@ export class GlobIndex {
     for (const { ends } of tagNodes) ends.push(position);
   }
 
-  /** The nodes at which the path of a series ends. */
+  /** Returns the nodes that the path of a series name, without its tags, leads to. */
   #nodesAt(series: string, pathEnd: number): ReadonlySet<PathNode> {
     let nodes: ReadonlySet<PathNode> = new Set([this.#root]);
     let start = 0;
@@ -168,7 +178,10 @@ export class GlobIndex {
     return nodes;
   }
 
-  /** A glob with a divided part may be in several lists. */
+  /**
+   * Merges lists of indexes into one sorted list without duplicates. A glob with a divided part may be in several
+   * lists.
+   */
   #join(ends: readonly (readonly number[])[]): readonly number[] {
     const positions = [...new Set(ends.flat())].sort((a, b) => a - b);
     const key = positions.join();
@@ -180,7 +193,7 @@ export class GlobIndex {
   }
 }
 
-/** About how many nodes a part needs: an alternative with wildcards has one for each step. */
+/** Estimates how many nodes a part needs. An alternative with wildcards needs one node for each of its tokens. */
 function sizeOf({ alternatives }: Part, literalSize = 1): number {
   let size = 0;
   for (const steps of alternatives)
@@ -194,7 +207,7 @@ function valuesOf({ next }: TagNode, name: string): PartSet<TagNode> {
   return values;
 }
 
-/** Adds the globs whose tags are all among those of the series. */
+/** Yields the lists of the globs whose tags all match the series' tags, which are given in `text`. */
 function* taggedEnds(nodes: ReadonlySet<PathNode>, text: string): Generator<readonly number[]> {
   const reached = new Set<TagNode>();
   for (const { tagged } of nodes) if (tagged !== null) reached.add(tagged);
@@ -202,27 +215,27 @@ function* taggedEnds(nodes: ReadonlySet<PathNode>, text: string): Generator<read
   const values = [...tagValues(text)].sort(([a], [b]) => compareStrings(a, b));
   for (const [name, value] of values) {
     visitNodes(reached.size);
-    // The iteration includes nodes that are added during it, because a glob may name one tag twice.
+    // This loop also visits the nodes that it adds, which is needed because a glob may have the same tag twice.
     for (const node of reached) node.next.get(name)?.find(value, reached);
   }
   for (const { ends } of reached) if (ends.length > 0) yield ends;
 }
 
-/** The parts at one position of several globs, each with the node after it. */
+/** The parts that several globs have at the same position, each mapped to the node that follows it. */
 class PartSet<Node> {
   readonly #byText = new Map<string, Node>();
-  /** Alternatives without wildcards. */
+  /** The nodes after the alternatives that have no wildcards, by their string. */
   readonly #literals = new Map<string, Node[]>();
-  /** The node after parts that match every text. */
+  /** The nodes after the parts that match any string. */
   readonly #always: Node[] = [];
-  /** Alternatives with wildcards, merged by their steps. */
+  /** The trie of the alternatives that have wildcards. */
   #steps: StepNode<Node> | null = null;
-  /** The node after one alternative of divided parts, by the list that has it. */
+  /** The shared node after each alternative of divided parts, keyed by that alternative's list of nodes. */
   #divided: Map<readonly Node[], Node> | null = null;
-  /** Raised for each character, so that a node is visited once for it. */
+  /** A counter that is incremented for each character, so that each node is visited only once per character. */
   #visit = 0;
 
-  /** The node after a part, created for a new part. */
+  /** Returns the node after a part, creating it if the part is new. */
   add(part: Part, make: () => Node): Node {
     const known = this.#byText.get(part.text);
     if (known !== undefined) return known;
@@ -232,13 +245,13 @@ class PartSet<Node> {
     return node;
   }
 
-  /** Whether a part that is about to be added is new and has an alternative of many others. */
+  /** Whether a part should be divided: it is new, and has an alternative that many other parts have too. */
   isShared({ alternatives, text }: Part): boolean {
     if (this.#byText.has(text)) return false;
     return alternatives.some((steps) => this.#endsOf(steps).length >= SHARING_MAX);
   }
 
-  /** The nodes after each alternative of a part. */
+  /** Adds each alternative of a part separately, and returns the node after each. */
   addDivided({ alternatives }: Part, make: () => Node): readonly Node[] {
     const divided = (this.#divided ??= new Map<readonly Node[], Node>());
     return Array.from(new Set(alternatives.map((steps) => this.#endsOf(steps))), (ends) => {
@@ -251,16 +264,15 @@ class PartSet<Node> {
     });
   }
 
-  /** Adds the nodes after the parts that match `text`. */
+  /** Adds to `found` the node after each part that matches `text`. */
   find(text: string, found: Set<Node>): void {
     visitNodes(1 + this.#always.length);
-    // Most texts are not literal parts of a pattern.
     for (const node of this.#literals.get(text) ?? []) found.add(node);
     for (const node of this.#always) found.add(node);
     if (this.#steps !== null) this.#findBySteps(this.#steps, text, found);
   }
 
-  /** The list of the nodes after an alternative, created for a new one. */
+  /** Returns the list of the nodes after an alternative, creating it if the alternative is new. */
   #endsOf(steps: readonly Step[]): Node[] {
     const literal = literalSteps(steps);
     if (literal !== null) {
@@ -274,7 +286,7 @@ class PartSet<Node> {
     return at.ends;
   }
 
-  /** Follows all possible steps for the text at once. */
+  /** Matches `text` against the trie of wildcard alternatives, following all possible paths at once. */
   #findBySteps(first: StepNode<Node>, text: string, found: Set<Node>): void {
     let reached: StepNode<Node>[] = [];
     this.#visit++;
@@ -290,7 +302,7 @@ class PartSet<Node> {
       for (const node of reached) {
         visitNodes(1 + node.others.length);
         if (node.isStar && node.children.size === 0) {
-          // A last star matches whatever follows.
+          // A trailing star matches the rest of the string, whatever it is.
           for (const end of node.ends) found.add(end);
           continue;
         }
@@ -306,10 +318,7 @@ class PartSet<Node> {
     for (const { ends } of reached) for (const node of ends) found.add(node);
   }
 
-  /**
-   * A star may also match no character, so the node after it is reached together with the one
-   * before it.
-   */
+  /** Adds a node to `reached`. A star can match zero characters, so the node after a following star is added too. */
   #reach(from: StepNode<Node>, reached: StepNode<Node>[]): void {
     for (let node: StepNode<Node> | null = from; node !== null; node = node.star) {
       if (node.visit === this.#visit) return;
@@ -319,19 +328,21 @@ class PartSet<Node> {
   }
 }
 
-/** A node after the steps that several alternatives share. */
+/** A node of the trie over the tokens of alternatives that have wildcards. */
 interface StepNode<Node> {
   readonly isStar: boolean;
-  /** By character; those of `others` have a longer key. */
+  /** The children by character. The children in `others` are here too, under keys longer than one character. */
   readonly children: Map<string, StepNode<Node>>;
-  /** The nodes after `?` and classes. */
+  /** The children after `?` and after character classes. */
   readonly others: (readonly [step: Step, behind: StepNode<Node>])[];
   star: StepNode<Node> | null;
   readonly ends: Node[];
   visit: number;
 }
 
-/** Whether a node is a star that takes this character, and nothing after it does. */
+/**
+ * Whether matching stays at this node for `char`: the node is a star, and none of its children can match the character.
+ */
 function staysAt<Node>({ children, isStar, others }: StepNode<Node>, char: string): boolean {
   return isStar && others.length === 0 && !children.has(char);
 }

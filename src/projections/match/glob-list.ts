@@ -1,8 +1,9 @@
 /**
- * The globs of one list of checks, over an index that lists share when they differ in few of them.
+ * Matches series names against the globs of one list of checks. Lists that differ in only a few globs share one
+ * {@link GlobIndex}, so a small change does not rebuild the index.
  *
- * Promise: the answers are those of a {@link GlobIndex} of the same globs. The shared index only grows, and a list ignores
- * the patterns that it lacks, so an earlier list stays valid. It refers to no list and no state.
+ * The results are the same as with a separate index. The shared index only grows, and each list ignores the patterns
+ * that it does not have, so older lists stay valid. The index keeps no list and no state alive.
  */
 
 import { positionsIn } from '../store/list-changes.ts';
@@ -10,22 +11,25 @@ import type { Steps } from '../store/steps.ts';
 import { GlobIndex } from './glob-index.ts';
 import type { Glob } from './glob.ts';
 
-/** Each pattern is in the index once, under its slot. */
+/** The shared index. It holds each distinct pattern once, under a number called its slot. */
 interface Patterns {
   readonly index: GlobIndex;
   readonly slots: Map<string, number>;
 }
 
-/** Patterns that are added between two pauses: some milliseconds. */
+/** The number of patterns to index before yielding to the event loop. */
 const ADDED_PER_STEP = 64;
-/** The index is built again when it has more patterns than this beside twice those of the list. */
+/** The index is rebuilt once it has more patterns than twice the length of the list plus this number. */
 const UNUSED_MAX = 256;
 
 export class GlobList {
   readonly #patterns: Patterns;
   readonly #globs: readonly Glob[];
   readonly #slots: Int32Array;
-  /** By slot the first position with that pattern, and by position the next one; -1 for none. */
+  /**
+   * Linked lists from slots to positions. `#first` has the first position with a slot's pattern, and `#next` the next
+   * position with the same pattern; -1 ends a list.
+   */
   readonly #first: Int32Array;
   readonly #next: Int32Array;
   readonly #answers = new WeakMap<readonly number[], readonly number[]>();
@@ -43,9 +47,10 @@ export class GlobList {
     }
   }
 
-  /** With `similar`, only the patterns that it lacks are indexed. */
+  /** Creates a list. If `similar` is given, its index is reused, and only the patterns that it lacks are added. */
   static *of(globs: readonly Glob[], similar: GlobList | null = null): Steps<GlobList> {
-    // An empty list may be a constant, which must not collect the patterns of all histories.
+    // Never share the index of an empty list. That list may be a global constant, whose index would collect the
+    // patterns of all histories.
     const isShared =
       similar !== null &&
       similar.#globs.length > 0 &&
@@ -60,17 +65,26 @@ export class GlobList {
     return new GlobList(patterns, globs, slots);
   }
 
-  /** The slots of those globs that are objects of this list, else -1. Their texts take longer to look up. */
+  /**
+   * Returns the slot of each glob that is the same object as a glob of this list, and -1 for the others. That is faster
+   * than looking up their keys.
+   */
   #slotsOf(globs: readonly Glob[]): Int32Array | undefined {
     return positionsIn(this.#globs, globs)?.map((position) => this.#slots[position] ?? -1);
   }
 
-  /** The same object for all lists that share an index: a key for what is carried from one to the next. */
+  /**
+   * An object that is the same for all lists that share an index. Callers use it as the key of caches that carry over
+   * from one list to the next.
+   */
   get lineage(): object {
     return this.#patterns;
   }
 
-  /** The positions of the globs that match a series name, ascending. Equal answers may be the same list. */
+  /**
+   * Returns the positions of the globs that match a series name, in ascending order. Equal results may be the same
+   * array.
+   */
   matching(series: string): readonly number[] {
     const slots = this.#patterns.index.matching(series);
     const known = this.#answers.get(slots);
@@ -87,7 +101,7 @@ export class GlobList {
   }
 }
 
-/** Fills `slots` until a pause is due, and returns the next position. */
+/** Fills in `slots` from position `first` until it is time to yield, and returns the next position. */
 function placeFrom(
   first: number,
   globs: readonly Glob[],

@@ -1,34 +1,41 @@
 /**
- * Graphite globs over series names, with tags: `servers.*.cpu.{user,system};dc=eu*`.
+ * Parses and matches Graphite globs over series names, including tags: `servers.*.cpu.{user,system};dc=eu*`.
  *
- * Promise: matching takes time linear in name × pattern for every pattern, because users write
- * the patterns (backtracking matchers hang on `*?*?*?`). A `*` stays within one dot-separated part,
- * as in Graphite. A pattern without tags matches only series without tags; a pattern with tags
- * matches series that have at least those. A parsed pattern takes memory in proportion to its text:
- * braces that would multiply it are matched without being expanded.
+ * As in Graphite, a `*` stays within one dot-separated part. A pattern without tags matches only series without tags. A
+ * pattern with tags matches series that have at least these tags.
+ *
+ * Users write the patterns, so their cost is bounded. Matching takes time proportional to the length of the name times
+ * the length of the pattern, even for `*?*?*?`, on which backtracking matchers hang. A parsed pattern takes memory
+ * proportional to its length: braces that would expand too much are matched without being expanded.
  */
 
 import { LIMITS } from '../../commands/limits.ts';
 import { compareStrings } from '../store/compare-strings.ts';
 import { visitNodes } from '../store/visited.ts';
 
-/** Matches one character of a name. A star matches any number of characters, and braces match one of their options. */
+/**
+ * One token of a pattern. Most tokens match one character. A star matches any number of characters, and braces match
+ * one of their options.
+ */
 export interface Step {
   readonly kind: 'char' | 'any' | 'star' | 'class' | 'braces';
   readonly char: string;
   readonly class: readonly (readonly [from: string, to: string])[];
   readonly negated: boolean;
-  /** Only braces have options. */
+  /** The options inside the braces. Present only for the kind `braces`. */
   readonly options?: Alternatives;
 }
 
 /** One dot-separated part or tag value. */
 export interface Part {
-  /** As it was written. */
+  /** The part as the user wrote it. */
   readonly text: string;
-  /** Each alternative matches the whole part. */
+  /** The part matches a string if one of these alternatives matches all of it. */
   readonly alternatives: Alternatives;
-  /** False if expanding the braces would take too much memory. The part then has one alternative, with steps of the kind `braces`. */
+  /**
+   * False if expanding the braces would take too much memory. The part then has a single alternative, with tokens of
+   * the kind `braces`.
+   */
   readonly isExpanded: boolean;
 }
 
@@ -37,13 +44,13 @@ type Alternatives = readonly (readonly Step[])[];
 export interface Glob {
   /** The pattern as it was written. */
   readonly text: string;
-  /** The text together with the texts of `excluded`: two globs with the same key match the same series. */
+  /** The pattern together with the patterns in `excluded`. Two globs with the same key match the same series. */
   readonly key: string;
-  /** The glob matches no series that one of these globs matches. They come from `exclude` of a check. */
+  /** The globs from `exclude` of a check. A series that matches one of them does not match this glob. */
   readonly excluded: readonly Glob[];
-  /** The series that a pattern without wildcards names, its tags sorted; else null. */
+  /** If the pattern has no wildcards, the name of the series that it matches, with its tags sorted. Otherwise null. */
   readonly literal: string | null;
-  /** The characters of all alternatives of all parts, if every pair of braces were expanded. */
+  /** The total length of all alternatives of all parts if every pair of braces were expanded. */
   readonly expandedLength: number;
   readonly parts: readonly Part[];
   readonly tags: readonly { readonly name: string; readonly value: Part }[];
@@ -53,16 +60,21 @@ export type ParsedGlob =
   | { readonly ok: true; readonly glob: Glob }
   | { readonly ok: false; readonly message: string; readonly position: number };
 
-/** Braces multiply: this bounds the product for one part. */
+/** The most alternatives of one part. The options of successive braces multiply. */
 const ALTERNATIVES_MAX = 1_024;
-/** Nesting of braces: far more than users write, far less than the stack of a parser allows. */
+/**
+ * The deepest nesting of braces. It is far more than users write, and far less than would overflow the parser's stack.
+ */
 const BRACE_DEPTH_MAX = 32;
-/** Expanding may make a part this many times as large, and may add {@link EXPANSION_EXTRA} steps to the pattern beyond that. */
+/**
+ * Expanding braces may make a part this many times larger. Beyond that, the whole pattern may grow by
+ * {@link EXPANSION_EXTRA} tokens.
+ */
 const EXPANSION_FACTOR = 4;
 const EXPANSION_EXTRA = 512;
-/** An empty alternative takes the memory of this many steps. */
+/** The memory overhead of one alternative, measured in tokens. */
 const ALTERNATIVE_STEPS = 4;
-/** Backtracking is the faster way to match if the part of the pattern or the part of the name has at most this length. */
+/** Backtracking is the faster way to match if either the pattern's part or the name's part is at most this long. */
 const BACKTRACKED_MAX = 128;
 
 export function parseGlob(text: string): ParsedGlob {
@@ -74,10 +86,15 @@ export function parseGlob(text: string): ParsedGlob {
   }
 }
 
-/** Parts without braces, classes and tags, as most patterns have. */
+/**
+ * Matches patterns without braces, character classes and tags. Most patterns are like that, and they are always valid.
+ */
 const PLAIN = /^[\w*?-]+(?:\.[\w*?-]+)*$/;
 
-/** The message of {@link parseGlob} for an invalid pattern, or null; in a small part of its time for most. */
+/**
+ * Returns why a pattern is invalid, or null if it is valid. For most patterns this is much faster than
+ * {@link parseGlob}.
+ */
 export function globProblem(text: string): string | null {
   if (PLAIN.test(text)) return null;
   const parsed = parseGlob(text);
@@ -85,8 +102,8 @@ export function globProblem(text: string): string | null {
 }
 
 /**
- * Why patterns that belong together, such as the inputs of one check, exceed their budget; null if they do not. Only inputs
- * call it: a stored pattern is matched whatever it expands to.
+ * Returns why a set of patterns, such as the inputs of one check, is too large, or null if it is not. This is checked
+ * only on new input: a stored pattern is matched however large it is.
  */
 export function expansionFault(globs: readonly Glob[]): string | null {
   if (globs.some(({ parts, tags }) => parts.length + tags.length > LIMITS.patternParts)) {
@@ -99,7 +116,7 @@ export function expansionFault(globs: readonly Glob[]): string | null {
 
 export const EXPANSION_HINT = 'use * or [a-z] in place of some braces, or a shorter pattern';
 
-/** Whether a series name, with its tags sorted by name, matches. */
+/** Whether a glob matches a series name. The tags in the name must be sorted. */
 export function globMatches(glob: Glob, series: string): boolean {
   const tagsAt = series.indexOf(';');
   if (tagsAt < 0 !== (glob.tags.length === 0)) return false;
@@ -123,7 +140,7 @@ export function globMatches(glob: Glob, series: string): boolean {
   return true;
 }
 
-/** The tags of a series by their names; `text` is the part after the first semicolon. */
+/** Parses the tags of a series into a map from name to value. `text` is the series name after its first semicolon. */
 export function tagValues(text: string): ReadonlyMap<string, string> {
   return new Map(
     text.split(';').map((tag) => {
@@ -149,7 +166,10 @@ export function partMatches(part: Part, text: string, start: number, end: number
   return matchesInParallel(alternatives, text, start, end);
 }
 
-/** Follows all ways to match at once. Bit N of `reached` is set if the steps so far can match the first N characters. */
+/**
+ * Matches without backtracking, by following all possibilities at once. Bit N of `reached` is set if the tokens so far
+ * can match the first N characters.
+ */
 function matchesInParallel(
   alternatives: Alternatives,
   text: string,
@@ -171,7 +191,7 @@ function matchesInParallel(
       if (reached === 0n) break;
       visitNodes(1);
       if (step.options !== undefined) reached = afterAny(step.options, reached);
-      // A star reaches every position from the lowest reached position on.
+      // After a star, every position from the lowest reached position onwards is reachable.
       else if (step.kind === 'star') reached = 2n * last - (reached & -reached);
       else reached = (reached & maskOf(step)) << 1n;
     }
@@ -180,7 +200,7 @@ function matchesInParallel(
   return (afterAny(alternatives, 1n) & last) !== 0n;
 }
 
-/** Bit N is set if the step matches the character at `start` + N. */
+/** Returns a bit mask in which bit N is set if the token matches the character at `start` + N. */
 function positionsTakenBy(step: Step, text: string, start: number, end: number): bigint {
   visitNodes((end - start) / 8);
   let bits = '0b0';
@@ -188,7 +208,10 @@ function positionsTakenBy(step: Step, text: string, start: number, end: number):
   return BigInt(bits);
 }
 
-/** A small part that matches every text that `part` matches: its first literal characters, and a star. */
+/**
+ * Returns a small part that matches at least every string that the given part matches. It consists of the part's
+ * leading literal characters and a star.
+ */
 export function outlineOfPart({ text }: Part): Part {
   const start = /^[^*?[{]{0,32}/.exec(text)?.[0] ?? '';
   const steps = [...start.split('').map(stepOfChar), STAR];
@@ -196,9 +219,8 @@ export function outlineOfPart({ text }: Part): Part {
 }
 
 /**
- * Matches with backtracking only to the last star: when a later step fails, only the last star has
- * to match one more character, because the earlier stars already allow a match of all steps before
- * it.
+ * Matches with limited backtracking. When a token fails, only the most recent star needs to consume one more character,
+ * because everything before that star has already matched.
  */
 function stepsMatch(steps: readonly Step[], text: string, start: number, end: number): boolean {
   let at = start;
@@ -224,7 +246,10 @@ function stepsMatch(steps: readonly Step[], text: string, start: number, end: nu
   return step === steps.length;
 }
 
-/** Whether a step matches this one character; false for a star and for braces, which match any number. */
+/**
+ * Whether a token matches this single character. Always false for a star and for braces, which callers handle
+ * separately.
+ */
 export function stepTakes(step: Step, char: string): boolean {
   switch (step.kind) {
     case 'char':
@@ -251,7 +276,7 @@ class GlobError extends Error {
 const NO_GLOBS: readonly Glob[] = [];
 const STAR: Step = { kind: 'star', char: '*', class: [], negated: false };
 const ANY: Step = { kind: 'any', char: '?', class: [], negated: false };
-/** All patterns share the steps of ASCII characters. */
+/** The tokens for ASCII characters, which all patterns share to save memory. */
 const ASCII_STEPS = Array.from({ length: 128 }, (_, code): Step => ({
   ...ANY,
   kind: 'char',
@@ -262,10 +287,10 @@ function stepOfChar(char: string): Step {
   return ASCII_STEPS[char.charCodeAt(0)] ?? { ...ANY, kind: 'char', char };
 }
 
-/** Steps whose braces are not expanded. */
+/** A sequence of tokens whose braces are not expanded yet. */
 interface Sequence {
   readonly steps: readonly Step[];
-  /** How many alternatives the steps expand to, and the characters of all these alternatives. */
+  /** The number of alternatives that the tokens expand to. `length` is the total length of these alternatives. */
   readonly count: number;
   readonly length: number;
 }
@@ -283,7 +308,7 @@ function expanded(steps: readonly Step[]): Alternatives {
 class Parser {
   readonly #text: string;
   #at = 0;
-  /** The end of a part: the path is split at dots, which a tag's value may contain. */
+  /** The characters that end a part. A dot ends a part of the path, but not the value of a tag. */
   #ends = '.;';
   #depth = 0;
   #expandedLength = 0;
@@ -323,14 +348,14 @@ class Parser {
     return tags;
   }
 
-  /** Reads up to one of `ends` outside of braces and brackets. */
+  /** Parses one part, up to a character of `ends` that is outside of braces and brackets. */
   #part(ends: string): Part {
     const from = this.#at;
     const { count, length, steps } = this.#sequence(ends);
     if (this.#at === from) throw new GlobError('a part of the pattern is empty', from);
     const text = this.#text.slice(from, this.#at);
     this.#expandedLength += length;
-    // The copy has no spare capacity, which would take most of the memory of a short part.
+    // Copy the array to free its spare capacity, which would be most of the memory of a short part.
     if (count === 1) return { text, alternatives: [steps.slice()], isExpanded: true };
     const extraSteps = length + count * ALTERNATIVE_STEPS - EXPANSION_FACTOR * text.length;
     if (extraSteps > this.#extraStepsLeft)
@@ -426,7 +451,10 @@ class Parser {
   }
 }
 
-/** The series that parts and tags without wildcards name, spelled as it is stored; else null. */
+/**
+ * Returns the series name that a pattern without wildcards matches, spelled as it is stored. Returns null if the
+ * pattern has wildcards.
+ */
 function literalOf(parts: Glob['parts'], tags: Glob['tags']): string | null {
   const path = parts.map(literalPart);
   const byName = tags.toSorted((a, b) => compareStrings(a.name, b.name));
@@ -440,7 +468,7 @@ function literalPart({ alternatives }: Part): string | null {
   return alternatives.length > 1 ? null : literalSteps(steps);
 }
 
-/** The text that steps without wildcards take; null for others. */
+/** Returns the string that a sequence of tokens matches, or null if it has wildcards. */
 export function literalSteps(steps: readonly Step[]): string | null {
   return steps.every(({ kind }) => kind === 'char') ? steps.map(({ char }) => char).join('') : null;
 }

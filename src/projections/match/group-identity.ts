@@ -1,7 +1,6 @@
 /**
- * The group of an alert on a route.
- *
- * Promise: the keys that receivers see are written as Alertmanager writes them.
+ * Determines which group an alert belongs to on a route. The group keys that receivers see are formatted exactly as in
+ * Alertmanager.
  */
 
 import {
@@ -16,17 +15,17 @@ import { LIMITS } from '../../commands/limits.ts';
 import type { RouteNode } from './route-nodes.ts';
 
 export interface GroupIdentity {
-  /** The key of its row: unique, even where two routes have equal matchers. */
+  /** The key of the group's row. It is unique even if two routes have the same matchers. */
   readonly key: string;
-  /** The key that receivers see. */
+  /** The Alertmanager group key, which receivers see. */
   readonly text: string;
   readonly labels: Labels;
 }
 
-/** How many groups of a route are cached; with more, the cache is cleared. */
+/** The most groups that are cached for one route. The cache is cleared when it is full. */
 const IDENTITIES_MAX = 4_096;
 
-/** Groups by the values of the labels that make them, one label after the other. */
+/** A trie of groups, with one level for the value of each `group_by` label. */
 interface Identities {
   readonly byValue: Map<string, Identities>;
   identity: GroupIdentity | null;
@@ -37,7 +36,7 @@ interface KnownGroups {
   count: number;
 }
 
-/** Nearly all alerts join an existing group. */
+/** Caches the groups of each route, because nearly all alerts join an existing group. */
 const knownGroups = new WeakMap<RouteNode, KnownGroups>();
 
 export function groupOf(node: RouteNode, labels: Labels): GroupIdentity {
@@ -75,12 +74,18 @@ function identityOf(node: RouteNode, own: Labels): GroupIdentity {
   return { key: rowKey(groupKeyOf(node, text), own), text, labels: own };
 }
 
-/** The key of the group of a route whose text is known; a long one is found by its labels only. */
+/**
+ * Returns the row key of a group from its route and its Alertmanager group key. This does not find a group whose key
+ * was truncated; that needs the labels.
+ */
 export function groupKeyOf(node: RouteNode, text: string): string {
   return `${node.index} ${text}`;
 }
 
-/** Labels may be of any length and a decision names its group, so a long key is cut. */
+/**
+ * Truncates a long key, and appends a fingerprint to keep it unique. Labels can be of any length, but the key must fit
+ * into a decision.
+ */
 function rowKey(whole: string, labels: Labels): string {
   if (whole.length <= LIMITS.groupKey) return whole;
   const suffix = `… ${fingerprint(labels)}`;

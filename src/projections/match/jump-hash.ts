@@ -1,14 +1,14 @@
 /**
- * The position of a name among `count` shards: Lamping and Veach's jump hash of its 64-bit FNV-1a.
+ * Assigns a series name to one of `count` shards, by Lamping and Veach's jump hash of the name's 64-bit FNV-1a hash.
  *
- * Promise: the result is that of `jump_fnv1a_ch` in carbon-c-relay on x86-64. The relay hashes only the path of a tagged
- * series. Numbers of 64 bits are two halves here, because BigInt would allocate for each byte.
+ * The result is the same as with `jump_fnv1a_ch` in carbon-c-relay on x86-64, which hashes only the path of a tagged
+ * series. 64-bit numbers are kept as two 32-bit halves, because BigInt would allocate for each byte.
  */
 
 const TWO_32 = 0x1_0000_0000;
 /** The FNV prime is 2^40 plus this. */
 const PRIME_LOW = 0x1b3;
-/** The halves of the multiplier of the jump hash, 2862933555777941757. */
+/** The high and low halves of the jump hash's multiplier, 2862933555777941757. */
 const JUMP_HIGH = 0x27bb2ee6;
 const JUMP_LOW = 0x87b0b0fd;
 const SEMICOLON = 0x3b;
@@ -20,7 +20,7 @@ export function jumpPosition(name: string, count: number): number {
   for (let i = 0; i < bytes.length; i++) {
     const byte = bytes.charCodeAt(i);
     if (byte === SEMICOLON) break;
-    // The relay reads a signed char, which sets all higher bits from 0x80 on.
+    // The relay reads each byte as a signed char, so bytes from 0x80 up are sign-extended.
     const signed = (byte << 24) >> 24;
     const mixed = (low ^ signed) >>> 0;
     const product = mixed * PRIME_LOW;
@@ -41,7 +41,7 @@ export function jumpPosition(name: string, count: number): number {
   return position;
 }
 
-/** One character for each byte. */
+/** Encodes a name as UTF-8, and returns a string with one character for each byte. */
 function utf8Of(name: string): string {
   if (!/[^ -~]/.test(name)) return name;
   return encodeURIComponent(name.toWellFormed()).replaceAll(/%(..)/g, (_, hex: string) =>

@@ -1,13 +1,13 @@
 /**
- * An index over lists of matchers, such as those of silences: finds the lists that match the labels
- * of an alert without testing each.
+ * An index over lists of matchers, such as the matchers of silences. It finds the lists that match the labels of an
+ * alert without testing each list.
  *
- * Promise: finds exactly the lists all of whose matchers match, in the given order. Most lists
- * are excluded by what they need of a label (`candidate-index.ts`). Lists with expressions that are
- * found together with many others are tested in sets (`matcher-set.ts`).
+ * The result is exactly the lists whose matchers all match, in their original order. Most lists are ruled out by a
+ * lookup (`candidate-index.ts`). If many lists with regular expressions remain as candidates, they are tested together
+ * in sets (`matcher-set.ts`).
  *
- * Each list may take some 50 ms for one alert with long labels, and there may be many of both. Code that checks
- * many alerts therefore calls {@link MatcherIndex.lookInto} before each, which pauses.
+ * One list can take about 50 ms for an alert with long labels, and there can be many lists and many alerts. So code
+ * that checks many alerts must call {@link MatcherIndex.lookInto} before each query, which yields to the event loop.
  */
 
 import type { Labels } from '../../commands/labels.ts';
@@ -24,10 +24,13 @@ interface Entry<Item> extends MatcherList {
   readonly needs: Needs;
 }
 
-/** Some lists of matchers, prepared once and used in each index that has them. */
+/** A batch of matcher lists that is analyzed once, and can then be reused in several indexes. */
 export class IndexPart<Item> {
   readonly entries: readonly Entry<Item>[];
-  /** By their expressions, the automata of the sets that ended with this part in the last index. */
+  /**
+   * The automata that were compiled at the end of this part when the last index was built, keyed by their regular
+   * expressions. The next index reuses them.
+   */
   automata: ReadonlyMap<string, CombinedExpressions> = new Map();
 
   constructor(items: Iterable<readonly [item: Item, matchers: readonly Matcher[]]>) {
@@ -48,11 +51,11 @@ interface Placed<Item> extends MatcherList {
   readonly item: Item;
 }
 
-/** The lists that are found together. */
+/** The lists in one slot of the candidate index, which a lookup returns together. */
 interface Candidates<Item> {
   readonly single: Placed<Item>[];
   readonly sets: MatcherSet<Placed<Item>>[];
-  /** The number of all these lists, and the sum of their sizes. */
+  /** The number of lists in the slot. `size` is the sum of their sizes. */
   count: number;
   size: number;
 }
@@ -61,41 +64,54 @@ function noCandidates<Item>(): Candidates<Item> {
   return { single: [], sets: [], count: 0, size: 0 };
 }
 
-/** Lists that are not in a set yet. */
+/** The lists of each slot that are waiting to be put into a set. */
 type Waiting<Item> = Map<Candidates<Item>, Placed<Item>[]>;
 
-/** Instructions that may run between two pauses: about ten milliseconds, and then one list more. */
+/**
+ * The number of regular expression instructions to run before yielding, which takes about ten milliseconds. One list
+ * may overshoot it.
+ */
 const WORK_MAX = 500_000;
-/** To test a list and to report its match counts as so many instructions. */
+/** The fixed cost of testing a list and reporting its match, in regular expression instructions. */
 const LIST_WORK = 64;
-/** Shorter values count as this long, because the first use of an expression also compiles it. */
+/** Shorter label values are counted as this long, because the first use of a regular expression also compiles it. */
 const LENGTH_MIN = 32;
 const PAUSE: readonly void[] = [undefined];
 const NO_PAUSE: readonly void[] = [];
 
-/** Lists and instructions of one set: some milliseconds to compile. */
+/**
+ * The most lists in one set; `SET_SIZE_MAX` is the most instructions. Such a set takes a few milliseconds to compile.
+ */
 const SET_LISTS_MAX = 128;
 const SET_SIZE_MAX = 8_192;
-/** Parts that may share a set: after a change of one part the others stay compiled. */
+/**
+ * The most parts whose lists can share a set. After a change in one part, the sets of parts outside its batch stay
+ * compiled.
+ */
 const PARTS_COMBINED = 8;
 
-/** A result is kept if so many lists were tested for it; fewer cost less than to keep it. */
+/**
+ * A result is cached only if at least this many lists were tested for it. Testing fewer lists is cheaper than caching.
+ */
 const KEPT_LISTS_MIN = 64;
-/** Results that one index keeps, and items of each: 25 MB at most. */
+/**
+ * The most results that one index caches; `KEPT_ITEMS_MAX` is the most items in a cached result. Together they take at
+ * most 25 MB.
+ */
 const KEPT_MAX = 100_000;
 const KEPT_ITEMS_MAX = 16;
 
 export class MatcherIndex<Item> {
   readonly #index: CandidateIndex<Candidates<Item>>;
-  /** The candidates of the last labels, for the query that follows. */
+  /** The candidates for the most recent labels, cached for the query that follows `lookInto`. */
   #last: { readonly labels: Labels; readonly all: readonly Candidates<Item>[] } | null = null;
-  /** The labels on which expressions run. */
+  /** The names of the labels that some regular expression is matched against. */
   readonly #scanned = new Set<string>();
-  /** What may have run since the last pause. */
+  /** An upper bound on the instructions that have run since the last yield. */
   #work = 0;
-  /** What was found in steps, for the query that follows. */
+  /** The result that `lookInto` has computed in advance, for the query that follows it. */
   #found: { readonly labels: Labels; readonly items: readonly Item[] } | null = null;
-  /** Results that took long. An alert keeps its list of labels when it is pushed again. */
+  /** Caches expensive results by the labels object. An alert keeps the same labels object when it is pushed again. */
   readonly #kept = new WeakMap<Labels, readonly Item[]>();
   #keptCount = 0;
 
@@ -103,10 +119,7 @@ export class MatcherIndex<Item> {
     this.#index = new CandidateIndex(counts, noCandidates<Item>);
   }
 
-  /**
-   * Makes an index of the wanted items of all parts. Pauses after each part, so that the caller can
-   * do other work.
-   */
+  /** Builds an index over the items of all `parts` for which `isWanted` is true. Yields after each part. */
   static *of<Item>(
     parts: readonly IndexPart<Item>[],
     isWanted: (item: Item) => boolean = () => true,
@@ -138,7 +151,10 @@ export class MatcherIndex<Item> {
     return index;
   }
 
-  /** Without `waiting`, the list is tested alone. */
+  /**
+   * Adds a list to its slot. If `waiting` is null, the list is tested on its own; otherwise it waits there to join a
+   * set.
+   */
   #add(placed: Placed<Item>, candidates: Candidates<Item>, waiting: Waiting<Item> | null): void {
     for (const { name, op } of placed.matchers) if (op.endsWith('~')) this.#scanned.add(name);
     candidates.count++;
@@ -148,7 +164,7 @@ export class MatcherIndex<Item> {
     waiting?.set(candidates, lists);
   }
 
-  /** At the end of a part: makes sets wherever `countMin` lists wait. */
+  /** Compiles sets for every slot in which at least `countMin` lists are waiting. Called at the end of each part. */
   *#addSets(part: IndexPart<Item>, waiting: Waiting<Item>, countMin: number): Steps<void> {
     const automata = new Map<string, CombinedExpressions>();
     const combine = (expressions: readonly string[]): CombinedExpressions => {
@@ -178,8 +194,8 @@ export class MatcherIndex<Item> {
   }
 
   /**
-   * Pauses wherever the work for many alerts, or for one, may have taken some milliseconds; afterwards
-   * {@link matching} is short for these labels.
+   * Prepares a query for these labels, so that the following call of {@link matching} is quick. It yields whenever the
+   * work so far, for this alert or for earlier ones, may have taken a few milliseconds.
    */
   lookInto(labels: Labels): Iterable<void> {
     if (this.#kept.has(labels)) return NO_PAUSE;
@@ -197,7 +213,10 @@ export class MatcherIndex<Item> {
     return true;
   }
 
-  /** Expressions run together only where that is short: one by one there can be a pause between them. */
+  /**
+   * Computes an expensive result in advance, yielding regularly. A set runs as a whole only if that is quick; otherwise
+   * its lists run one by one, with yields between them.
+   */
   *#inSteps(labels: Labels, length: number): Steps<void> {
     const found: Placed<Item>[] = [];
     const alone: (readonly Placed<Item>[])[] = [];
@@ -237,7 +256,7 @@ export class MatcherIndex<Item> {
     return longest;
   }
 
-  /** The items all of whose matchers match. */
+  /** Returns the items whose matchers all match the labels. */
   matching(labels: Labels): readonly Item[] {
     if (this.#found?.labels === labels) return this.#found.items;
     const kept = this.#kept.get(labels);
@@ -254,8 +273,8 @@ export class MatcherIndex<Item> {
 }
 
 /**
- * Lists such as `(web|a)-.` and `(web|b)-.` would be found together by their texts, each in a slot of its own, and so in
- * no set.
+ * Whether indexing by this demand would keep similar lists from sharing a set. For example, `(web|a)-.` and `(web|b)-.`
+ * would both be found for `web-`, but each would be in a slot of its own.
  */
 function dividesSets(demand: Demand, counts: NeedCounts): boolean {
   return demand.kind === 'contains' && demand.values.length > 1 && counts.isCommon(demand);
@@ -266,7 +285,7 @@ function inOrder<Item>(found: Placed<Item>[]): readonly Item[] {
   return found.map(({ item }) => item);
 }
 
-/** Divides lists by the limits of a set. */
+/** Splits lists into batches that are within the limits of one set. */
 function* inSets<List extends MatcherList>(lists: readonly List[]): Generator<readonly List[]> {
   let [some, size]: [List[], number] = [[], 0];
   for (const list of lists) {

@@ -1,8 +1,6 @@
 /**
- * Some lists of matchers that are tested together: their regular expressions, also the negative
- * ones, run as one automaton for each label.
- *
- * Promise: finds exactly the lists all of whose matchers match.
+ * Tests several lists of matchers together. Their regular expressions, including negated ones, are combined into one
+ * automaton for each label. The result is exactly the lists whose matchers all match.
  */
 
 import { labelValue, type Labels } from '../../commands/labels.ts';
@@ -13,11 +11,13 @@ import type { Steps } from '../store/steps.ts';
 
 export interface MatcherList {
   readonly matchers: readonly Matcher[];
-  /** Instructions of its expressions: at most so many run for each character of a label. */
+  /**
+   * The size of the list's regular expressions in instructions. At most this many run for each character of a label.
+   */
   readonly size: number;
 }
 
-/** A matcher with an expression, and the index of its list. */
+/** One use of a regular expression: the index of the list that has it, and whether the matcher is negated. */
 interface Use {
   readonly list: number;
   readonly isNegative: boolean;
@@ -26,20 +26,23 @@ interface Use {
 interface Automaton {
   readonly name: string;
   readonly combined: CombinedExpressions;
-  /** For each of its expressions. */
+  /** The uses of each of the automaton's regular expressions, by its index. */
   readonly uses: readonly (readonly Use[])[];
 }
 
-/** Fewer expressions are faster one by one, without an automaton. */
+/**
+ * The fewest uses of regular expressions on a label for which an automaton is built. Fewer are faster to run one by
+ * one.
+ */
 const COMBINED_MIN = 4;
 
 export class MatcherSet<List extends MatcherList> {
   readonly lists: readonly List[];
   readonly size: number;
   readonly #automata: Automaton[] = [];
-  /** For each list, how many of its matchers fail if the automata match nothing. */
+  /** For each list, the number of its matchers that fail if no automaton reports a match. */
   readonly #failing: number[] = [];
-  /** For each list, the matchers that are in no automaton. */
+  /** For each list, the matchers that no automaton covers. */
   readonly #others: (readonly Matcher[])[] = [];
 
   private constructor(lists: readonly List[]) {
@@ -47,7 +50,10 @@ export class MatcherSet<List extends MatcherList> {
     this.size = lists.reduce((sum, { size }) => sum + size, 0);
   }
 
-  /** Compiles in advance, one label at a time: otherwise the first alert would wait for all sets. */
+  /**
+   * Builds a set. The automata are compiled now, yielding after each, so that the first alert does not have to wait for
+   * all of them.
+   */
   static *of<List extends MatcherList>(
     lists: readonly List[],
     combine: (expressions: readonly string[]) => CombinedExpressions,
@@ -85,7 +91,7 @@ export class MatcherSet<List extends MatcherList> {
   }
 }
 
-/** By label, then by expression. */
+/** Collects the uses of regular expressions in the lists, by label name and then by regular expression. */
 function usesIn(lists: readonly MatcherList[]): ReadonlyMap<string, ReadonlyMap<string, Use[]>> {
   const byName = new Map<string, Map<string, Use[]>>();
   for (const [list, { matchers }] of lists.entries()) {

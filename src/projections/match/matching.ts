@@ -1,10 +1,10 @@
 /**
- * Matching of labels by matchers, with Alertmanager's meaning: a missing label is the empty text,
- * and a regular expression must match the whole value.
+ * Matches labels against matchers as Alertmanager does: a missing label counts as the empty string, and a regular
+ * expression must match the whole value.
  *
- * Promise: linear time for every pattern, because RE2 has no backtracking; the inputs bound the
- * cost of matchers and values (expressions.ts). Compiled expressions, and results for long values,
- * are cached by matcher object; clearing the caches changes no result.
+ * Matching takes linear time, because RE2 does not backtrack, and the size of matchers and values is limited on input.
+ * Compiled regular expressions and the results for long values are cached for each matcher. The caches never affect a
+ * result.
  */
 
 import type { RE2JS } from 're2js';
@@ -31,22 +31,24 @@ export function matches(matcher: Matcher, value: string): boolean {
 
 interface Expression {
   readonly compiled: RE2JS;
-  /** Each value that matches begins with this; to compare it is much faster than to start the engine. */
+  /**
+   * A prefix that every matching value has. Comparing it is much faster than starting the regular expression engine.
+   */
   readonly prefix: string;
   readonly answers: Map<string, boolean>;
 }
 
-/** Literal characters before `.` or a class, in an expression without alternatives: `web-` of `web-.*`. */
+/**
+ * Matches the literal characters before a `.` or a character class, in a regular expression without alternatives. For
+ * `web-.*` that is `web-`.
+ */
 const PREFIX = /^[\w:/-]+(?=[.[][^|]*$)/;
 
 const expressions = new WeakMap<Matcher, Expression>();
 
-/**
- * The length of a value from which on its result is cached: matching a shorter one is as fast as a
- * look-up.
- */
+/** Results are cached for values of at least this length. Matching a shorter value is as fast as looking it up. */
 const LONG_VALUE = 256;
-/** Cached results of one matcher. */
+/** The most results that are cached for one matcher. */
 const ANSWERS_KEPT = 256;
 
 function meets(matcher: Matcher, value: string): boolean {

@@ -1,6 +1,9 @@
-/** A series name as one part of another name, so that one `*` matches it. Different names stay different. */
+/**
+ * Escapes a series name so that it can be a single part of another name, which one `*` then matches. Different names
+ * stay different.
+ */
 
-/** In the order in which they are decoded. */
+/** The escaped characters with their codes, in the order in which they are decoded. */
 export const PART_ESCAPES = [
   ['.', '%2E'],
   [';', '%3B'],

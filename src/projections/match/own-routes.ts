@@ -1,8 +1,9 @@
 /**
- * The routes of the API's checks and heartbeats: what they inherit, and their positions.
+ * Resolves the routes of the checks and heartbeats that the API defines: what they inherit, and which position
+ * identifies each.
  *
- * Promise: a route with the same matchers and receiver keeps its position, and so its groups and their
- * timers. A route that was removed stays while it has a group, so that its receiver learns of the ends.
+ * A route whose matchers and receiver are unchanged keeps its position, and so keeps its groups and their timers. A
+ * removed route is kept while it has a group, so that its receiver still gets the resolutions.
  */
 
 import type { Route } from '../../commands/config.ts';
@@ -13,10 +14,10 @@ import type { Steps } from '../store/steps.ts';
 import type { DefinedRoute, OwnRoutes } from '../tables/config.ts';
 import type { Transaction } from '../transaction.ts';
 
-/** Beyond every position in a file, so that no route of the file moves. */
+/** The first position for routes of the API. It is beyond any position in a file, so the two never collide. */
 export const FIRST_DEFINED_ROUTE = 1_000_000_000;
 
-/** Gives routes their positions. */
+/** Assigns positions to the routes of definitions. */
 export class RoutePlacer {
   readonly #root: Route;
   #next: number;
@@ -26,12 +27,15 @@ export class RoutePlacer {
     this.#next = next;
   }
 
-  /** The lowest position that was never given. */
+  /** The lowest position that has never been assigned. */
   get next(): number {
     return this.#next;
   }
 
-  /** The routes of the definition `name`; `before` are those that it had. */
+  /**
+   * Resolves the `written` routes of the definition `name`. A route that matches one of the definition's previous
+   * routes in `before` keeps its position.
+   */
   place(
     name: string,
     written: readonly WrittenRoute[],
@@ -84,7 +88,10 @@ export function positionsOf(routes: readonly DefinedRoute[]): readonly number[] 
   return routes.flatMap((route) => [route.position, ...positionsOf(route.routes)]);
 }
 
-/** Whether two lists of routes put all alerts into the same groups, with the same ticks and escalations. */
+/**
+ * Whether two lists of routes put every alert into the same groups, with the same timing and the same escalation
+ * policies.
+ */
 export function groupAlike(a: readonly DefinedRoute[], b: readonly DefinedRoute[]): boolean {
   return (
     a.length === b.length &&
@@ -101,7 +108,7 @@ function groupingOf(route: DefinedRoute): string {
   return JSON.stringify([position, groupBy, groupByAll, route.continue, timing]);
 }
 
-/** Without the removed routes that have no group. */
+/** Returns the routes of all definitions without the removed routes that no longer have a group. */
 export function* withoutUnusedRoutes(
   tx: Transaction,
   all: readonly OwnRoutes[],
@@ -124,7 +131,10 @@ function isSettled({ removed, routes }: OwnRoutes): boolean {
   return routes !== null && removed.length === 0;
 }
 
-/** Null if nothing is left of a deleted definition. */
+/**
+ * Drops one definition's removed routes that have no group. Returns null if the definition was deleted and no route is
+ * left.
+ */
 function withoutUnused(own: OwnRoutes, hasGroup: (position: number) => boolean): OwnRoutes | null {
   const kept = new Set(positionsOf(own.routes ?? []));
   const removed = own.removed.filter((route) => {

@@ -1,7 +1,6 @@
 /**
- * Which shard owns a name.
- *
- * Promise: it depends on `shard` of the configuration alone, and a cluster without that key owns every name.
+ * Determines which shard owns a series name. That depends only on `shard` in the configuration. A cluster without that
+ * setting owns every name.
  */
 
 import type { Shard } from '../../commands/config.ts';
@@ -21,20 +20,26 @@ export function owns(shard: Shard | undefined, name: string): boolean {
   return shard === undefined || ownerOf(shard, name) === shard.name;
 }
 
-/** `b of a, b, c`; equal texts mean equal ownership. */
+/** Describes a shard, as in `b of a, b, c`. Two shards with the same description own the same names. */
 export function shardText(shard: Shard | undefined): string {
   if (shard === undefined) return 'none';
   const role = shard.of.includes(shard.name) ? 'of' : 'on standby for';
   return `${shard.name} ${role} ${shard.of.join(', ')}`;
 }
 
-/** Whether a name that `source` has sent is refused. Monitors and heartbeats make series on any shard. */
+/**
+ * Whether names of other shards are refused when they come from `source`. That applies to carbon and pushed readings.
+ * Monitors and heartbeats can create series on any shard.
+ */
 export function refusesFrom(state: Pick<State, 'config'>, source: string): boolean {
   const isSender = source === 'carbon' || source === 'push';
   return isSender && shardOf(state) !== undefined && !monitorsOf(state).has(source);
 }
 
-/** What a log line says of a dropped name. The owner comes first, because samples are cut. */
+/**
+ * Returns the log message for a name that was dropped because another shard owns it. The owner comes first, because
+ * long messages are truncated.
+ */
 export function foreignText(shard: Shard, name: string): string {
   return `shard ${ownerOf(shard, name)} owns ${name}`;
 }

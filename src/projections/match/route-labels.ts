@@ -1,4 +1,4 @@
-/** The labels that a notification has from its route (`labels` of Alertmanager 0.34). */
+/** Finds the labels that a notification gets from its route (`labels` of a route in Alertmanager 0.34). */
 
 import type { ApplyConfig } from '../../commands/config.ts';
 import { annotationsFromList, type Labels } from '../../commands/labels.ts';
@@ -15,8 +15,9 @@ export interface RouteLabelTexts {
 const NONE: RouteLabelTexts = { routeLabels: [], definedLabels: [] };
 
 /**
- * The labels of the route and of those above it, as templates. A test has no group, and a reload
- * may have moved the route: then the first route to the receiver counts.
+ * Returns the labels of a notification's route and of that route's ancestors, as unrendered templates. If the route
+ * cannot be found, the first route to the same receiver is used. That happens for a test notification, which has no
+ * group, and after a reload has moved the route.
  */
 export function routeLabelsOf(
   command: Pick<ApplyConfig, 'config' | 'routeLabels'> | undefined,
@@ -28,7 +29,7 @@ export function routeLabelsOf(
   if (routeLabels.length + routing.defined.list.length === 0) return NONE;
   const isOwn = (node: RouteNode | undefined): boolean =>
     node?.route.receiver === receiver &&
-    // After a reload, a group may be notified under its former key.
+    // Check the row key too, because after a reload a group may still be notified under its old group key.
     (groupText.startsWith(`${node.key}:`) || group.startsWith(`${node.index} ${node.key}:`));
   // The key of a group begins with the index of its route.
   const named = routeAt(routing, Number.parseInt(group, 10));
@@ -36,7 +37,7 @@ export function routeLabelsOf(
     (isOwn(named) ? named : allRoutes(routing).find(isOwn)) ??
     allRoutes(routing).find(({ route }) => route.receiver === receiver) ??
     routing.root;
-  // Parents come before their children, whose labels replace theirs.
+  // List the parent's labels first, so that the child's labels override them.
   const labelsOf = ({ index, parent, route }: RouteNode): readonly string[] => [
     ...(parent === null ? [] : labelsOf(parent)),
     ...((route as Partial<DefinedRoute>).labels ??

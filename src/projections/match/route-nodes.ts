@@ -1,4 +1,4 @@
-/** Routes as nodes of a tree, each with its position and its key. */
+/** Builds the nodes of the routing tree. Each node has a route, its position and its key. */
 
 import type { Route } from '../../commands/config.ts';
 import { matcherText } from '../../commands/matchers.ts';
@@ -6,19 +6,22 @@ import type { Steps } from '../store/steps.ts';
 import type { DefinedRoute } from '../tables/config.ts';
 
 export interface RouteNode {
-  /** Its position in the tree of the file, depth first, where the root is 0; or that of a definition's route. */
+  /**
+   * The position of the route in a depth-first walk of the file's tree, where the root is 0. A route of the API has the
+   * position that was assigned to it.
+   */
   readonly index: number;
-  /** The matchers from the root down to here: `{}/{team="x"}`. */
+  /** The matchers of all routes from the root down to this one, such as `{}/{team="x"}`. */
   readonly key: string;
   readonly route: Route;
   readonly parent: RouteNode | null;
   readonly children: readonly RouteNode[];
 }
 
-/** Routes that are prepared between two pauses: some milliseconds. */
+/** The number of routes to prepare before yielding to the event loop. */
 export const PREPARED_PER_STEP = 128;
 
-/** Appends the nodes of a subtree to `nodes`, depth first. */
+/** Builds the node of a route and the nodes of its descendants, and appends them to `nodes` depth first. */
 export function* nodeOf(
   route: Route | DefinedRoute,
   parent: RouteNode | null,

@@ -1,8 +1,8 @@
 /**
- * Evaluation of the route tree: the routes of an alert, and its group on each.
+ * Routes alerts through the routing tree.
  *
- * Promise: depth first, a matching child ends the search unless it says `continue`, and an alert
- * that matches no child stays with the parent.
+ * As in Alertmanager, the search is depth first. A matching child ends the search among its siblings unless it has
+ * `continue`. An alert that matches no child stays with the parent.
  */
 
 import type { Config, Integration, Receiver, Route } from '../../commands/config.ts';
@@ -26,12 +26,12 @@ import type { MergedConfig, OwnRoutes } from '../tables/config.ts';
 export { groupKeyOf, groupOf, type GroupIdentity } from './group-identity.ts';
 export type { RouteNode };
 
-/** The routes of a file. */
+/** The routing tree of a configuration file. */
 interface Tree {
   readonly root: RouteNode;
-  /** The position of each is its index. */
+  /** All nodes. Each is at the position that its `index` gives. */
   readonly nodes: readonly RouteNode[];
-  /** The indexes of the nodes with many children. */
+  /** A lookup structure for the children of each node that has many. */
   readonly indexes: ReadonlyMap<RouteNode, ChildIndex>;
 }
 
@@ -40,24 +40,28 @@ export interface Routing extends Tree {
   readonly receivers: ReadonlyMap<string, Receiver>;
 }
 
-/** Gives the children that may match these labels, in their order. */
+/** Returns the children that may match these labels, in their original order. */
 type ChildIndex = (labels: Labels) => readonly RouteNode[];
 
-/** Fewer children are faster to test one by one. */
+/** The fewest children for which a lookup structure is built. Fewer are faster to test one by one. */
 const INDEXED_MIN = 16;
-/** Alerts that are folded between two pauses, and routes that are tested for them: some milliseconds. */
+/**
+ * The most alerts to fold before yielding to the event loop. `ROUTES_PER_STEP` also limits the number of routes tested
+ * for them.
+ */
 const ALERTS_PER_STEP = 64;
 const ROUTES_PER_STEP = 4_096;
 
 const routings = new WeakMap<Config, Routing>();
-// A definition changes one part of a configuration, and the others stay the same objects.
+// The tree and the receivers are cached separately, because a change of a definition replaces the configuration but
+// leaves most of its parts the same objects.
 const trees = new WeakMap<Route, Tree>();
 const receiversByList = new WeakMap<Config['receivers'], Routing['receivers']>();
 const NO_OWN_ROUTES: readonly OwnRoutes[] = [];
 
 /**
- * The configuration to which groups and notifications belong. Throws without one, because then
- * there are none.
+ * Returns the applied configuration, for code that handles groups or notifications. Throws if there is none, because
+ * groups cannot exist without a configuration.
  */
 export function configOf({ config }: { readonly config: AppliedConfig | null }): AppliedConfig {
   if (config === null) throw new Error('there are groups and no configuration');
@@ -65,8 +69,8 @@ export function configOf({ config }: { readonly config: AppliedConfig | null }):
 }
 
 /**
- * The route of a group. Throws when it does not exist, because each configuration creates all
- * groups again.
+ * Returns the route of a group. Throws if it does not exist, which cannot normally happen, because every reload
+ * rebuilds all groups.
  */
 export function routeOfGroup(
   state: { readonly config: AppliedConfig | null },
@@ -81,17 +85,17 @@ export function routeAt({ defined, nodes }: Routing, index: number): RouteNode |
   return index < nodes.length ? nodes[index] : definedAt(defined, index);
 }
 
-/** The routes of the file, then those of definitions. */
+/** Returns the routes of the file, followed by the routes of the API's definitions. */
 export function allRoutes({ defined, nodes }: Routing): readonly RouteNode[] {
   return [...nodes, ...allDefined(defined)];
 }
 
-/** The routing of a configuration, made once for each configuration object. */
+/** Returns the routing of a configuration. It is built once for each configuration object. */
 export function routingOf(config: Config): Routing {
   return routings.get(config) ?? finished(routingInSteps(config));
 }
 
-/** The same in steps, for a configuration that may be new. */
+/** Like {@link routingOf}, but yields while it builds. Use it for a configuration that may be new. */
 export function* routingInSteps(config: MergedConfig): Steps<Routing> {
   const known = routings.get(config);
   if (known !== undefined) return known;
@@ -102,7 +106,7 @@ export function* routingInSteps(config: MergedConfig): Steps<Routing> {
     receiversByList.get(config.receivers) ??
     new Map(config.receivers.map((receiver) => [receiver.name, receiver]));
   receiversByList.set(config.receivers, receivers);
-  // Another caller may have made it during a pause.
+  // Another caller may have built the routing while this one had yielded.
   const routing = routings.get(config) ?? { ...tree, defined, receivers };
   routings.set(config, routing);
   return routing;
@@ -138,15 +142,18 @@ function* indexOf(children: readonly RouteNode[]): Steps<ChildIndex> {
   };
 }
 
-/** How many alerts may begin to fire between two pauses of the fold. */
+/**
+ * Returns how many alerts the fold may fire before it yields to the event loop. The number is smaller if there are many
+ * routes.
+ */
 export function alertsPerStep({ config }: { readonly config: AppliedConfig | null }): number {
   const routes = config === null ? 1 : routingOf(config.command.config).nodes.length;
   return Math.min(ALERTS_PER_STEP, Math.ceil(ROUTES_PER_STEP / routes));
 }
 
 /**
- * The routes that an alert with these labels takes, at least one. An alert of unknown `origin` may be that of a check or
- * a heartbeat with its labels.
+ * Returns the routes that an alert with these labels takes; there is always at least one. If `origin` is omitted, the
+ * alert is assumed to come from the check or heartbeat that its `alertname` names, if there is one.
  */
 export function routesOf(
   routing: Routing,
@@ -165,7 +172,7 @@ export function routesOf(
   return found;
 }
 
-/** The routes of all sources that have fired this occurrence of an alert. */
+/** Returns the routes of an alert, combined over all sources that have fired its current occurrence. */
 export function routesOfAlert(routing: Routing, alert: Alert): readonly RouteNode[] {
   const { formerOrigins, labels, origin, others } = alert;
   if (others === undefined && formerOrigins === undefined) return routesOf(routing, labels, origin);
@@ -173,7 +180,7 @@ export function routesOfAlert(routing: Routing, alert: Alert): readonly RouteNod
   return [...new Set(origins.flatMap((each) => routesOf(routing, labels, each)))];
 }
 
-/** The same for an alert that may have no row, such as a pending alert. */
+/** Like {@link routesOfAlert}, for an alert that may have no row, such as a pending alert. */
 export function routesOfLabels(
   routing: Routing,
   labels: Labels,
@@ -182,7 +189,10 @@ export function routesOfLabels(
   return row === undefined ? routesOf(routing, labels) : routesOfAlert(routing, row);
 }
 
-/** Undefined unless the API owns what raises the alert. */
+/**
+ * Returns the routes of the check or heartbeat that raises the alert, or undefined if the API does not own that
+ * definition.
+ */
 function ownNodesFor(
   { defined }: Routing,
   labels: Labels,
@@ -197,13 +207,16 @@ function ownNodesFor(
   );
 }
 
-/** The key of the check or heartbeat that raises an alert; empty for a rule. */
+/**
+ * Returns the definition key of the check or heartbeat that raises an alert. The key is empty for a Prometheus rule or
+ * a sender.
+ */
 export function ownerOf({ check, kind }: NonNullable<Alert['origin']>): string {
   if (kind === 'rule' || kind === 'sender') return '';
   return definitionKey(kind === 'heartbeat' ? 'heartbeats' : 'checks', check);
 }
 
-/** Adds the routes of a subtree; answers whether its top matched. */
+/** Adds the matching routes of a subtree to `found`. Returns whether `node` itself matched. */
 function collect(
   routing: Routing,
   node: RouteNode,
@@ -222,8 +235,8 @@ function collect(
 }
 
 /**
- * The integrations of a receiver. Files with a route to an undefined receiver are refused, but a
- * log may have such a configuration, and such a route sends no notifications.
+ * Returns the integrations of a receiver, or none if the receiver is not defined. A file that routes to an undefined
+ * receiver is refused, but a log may still contain such a configuration.
  */
 export function integrationsOf(routing: Routing, receiver: string): readonly Integration[] {
   return routing.receivers.get(receiver)?.integrations ?? [];

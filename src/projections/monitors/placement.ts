@@ -1,8 +1,8 @@
 /**
- * Which members poll a monitor.
+ * Determines which members poll a monitor.
  *
- * Promise: all members compute the same from the same state. When a member is lost, only its own monitors and rule
- * groups move; when one is added, only those move that it takes.
+ * All members compute the same placement from the same state. If a member is lost, only its own monitors and rule
+ * groups move. If a member is added, only the monitors and rule groups that it takes move.
  */
 
 import type { Monitor } from '../../commands/config.ts';
@@ -10,10 +10,10 @@ import type { Pollers } from '../../commands/polls.ts';
 import type { State } from '../state.ts';
 import { textHash } from '../store/text-hash.ts';
 
-/** What the placement depends on. */
+/** The inputs of the placement. */
 export interface Placement {
   readonly leader: string | null;
-  /** Undefined until a leader has recorded them. */
+  /** The members that can poll. Undefined until a leader has recorded them. */
   readonly pollers: Pollers | undefined;
 }
 
@@ -35,23 +35,23 @@ function indexOf({ config }: Pick<State, 'config'>): Index {
   return index;
 }
 
-/** The monitors of the applied configuration, by name. */
+/** Returns the monitors of the applied configuration, by name. */
 export function monitorsOf(state: Pick<State, 'config'>): ReadonlyMap<string, Monitor> {
   return indexOf(state).byName;
 }
 
-/** Whether a monitor runs on other members than the leader. */
+/** Whether any monitor has `poll_from`, and so may run on members other than the leader. */
 export function needsPollers(state: Pick<State, 'config'>): boolean {
   return indexOf(state).needsPollers;
 }
 
-/** The names of the members that poll a monitor or some of its rule groups, sorted. */
+/** Returns the sorted names of the members that poll a monitor, or that evaluate some of its rule groups. */
 export function membersOf(monitor: Monitor, placement: Placement): readonly string[] {
   const keys = monitor.ruleGroups?.map(({ id }) => id) ?? [monitor.name];
   return [...new Set(keys.flatMap((key) => pollersOf(monitor, key, placement)))].sort();
 }
 
-/** The monitors that a member polls, each with only the rule groups that it evaluates. */
+/** Returns the monitors that `member` polls. Each has only the rule groups that this member evaluates. */
 export function shareOf(
   member: string,
   monitors: Iterable<Monitor>,
@@ -77,7 +77,7 @@ function pollersOf(
     : rendezvous(key, pollers.voters);
 }
 
-/** The member with the highest weight for the key; none of none. */
+/** Picks one member for `key` by rendezvous hashing. The result is empty if there are no members. */
 function rendezvous(key: string, members: readonly string[]): readonly string[] {
   const keyHash = mixed(textHash(key));
   let chosen: readonly string[] = [];
@@ -89,7 +89,7 @@ function rendezvous(key: string, members: readonly string[]): readonly string[] 
   return chosen;
 }
 
-/** The finalizer of MurmurHash3: FNV alone gives similar names similar hashes. */
+/** The finalizer of MurmurHash3. It is needed because FNV alone gives similar hashes to similar names. */
 function mixed(hash: number): number {
   const first = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
   const second = Math.imul(first ^ (first >>> 13), 0xc2b2ae35);

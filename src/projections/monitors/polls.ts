@@ -1,8 +1,8 @@
 /**
- * The projection of monitors: the members that can poll, and the last result of each monitor.
+ * Folds the status of monitors: which members can poll, and the last result of each monitor.
  *
- * Promise: a row ends with its monitor, and a failure with its rule group or member. A failure keeps its start when
- * its problem changes, or another member takes the monitor over.
+ * A monitor's row is removed with the monitor, and a failure is removed with the rule group or member that it concerns.
+ * A failure keeps its start time when its error changes, or when the monitor moves to another member.
  */
 
 import type { Monitor } from '../../commands/config.ts';
@@ -20,7 +20,10 @@ export function* setPollers(tx: Transaction, command: SetPollers): Steps<void> {
   yield* prunePolls(tx);
 }
 
-/** Readings under the name of a monitor are a poll, which therefore needs no command of its own. */
+/**
+ * Records a poll if the `source` of some readings is a monitor. So a poll that returns readings needs no separate
+ * command.
+ */
 export function notePoll(tx: Transaction, source: string): void {
   if (!monitorsOf(tx).has(source) || !hasRule(tx, 'pollResults')) return;
   tx.put('polls', source, { polledAt: tx.at, failures: tx.get('polls', source)?.failures ?? [] });
@@ -42,7 +45,10 @@ export function reportPolls(tx: Transaction, { node, results }: ReportPolls): vo
   }
 }
 
-/** What a result would change in a row: whether its part fails, only the text of the problem, or nothing. */
+/**
+ * Returns what a poll's result would change in the monitor's row: `health` if a part starts or stops failing, `text` if
+ * only the error message changes, or null.
+ */
 export function pollChange(
   row: PollRow | undefined,
   { part, problem }: ReportedPoll,
@@ -67,7 +73,7 @@ function withResult(
     : [...failures, { part, problem, since: at }];
 }
 
-/** Call after a configuration was applied. */
+/** Drops the recorded pollers and results that no longer apply. Call this after a configuration was applied. */
 export function* reloadPolls(tx: Transaction): Steps<void> {
   const { pollers, ...facts } = tx.facts;
   if (pollers !== undefined && !needsPollers(tx)) tx.facts = facts;
@@ -93,7 +99,10 @@ function* prunePolls(tx: Transaction): Steps<void> {
   }
 }
 
-/** Whether this entry has changed what a monitor polls. An earlier success then says nothing about it. */
+/**
+ * Whether this entry has changed the type or the settings of a monitor. An earlier success then says nothing about its
+ * health.
+ */
 function isEdited(tx: Transaction, { name, settings, type }: Monitor): boolean {
   const before = monitorsOf(tx.base).get(name);
   if (before === undefined || !hasRule(tx, 'editedPolls')) return false;

@@ -1,4 +1,7 @@
-/** The settings of a monitor that the fold reads. The log holds them as a text that the fold cannot refuse, so a malformed setting is absent. */
+/**
+ * Reads the settings of a monitor that the fold needs. The log stores them as a JSON string that the fold cannot
+ * refuse, so a malformed setting is treated as absent.
+ */
 
 import type { Monitor } from '../../commands/config.ts';
 
@@ -10,13 +13,13 @@ function settingOf({ settings }: Pick<Monitor, 'settings'>, key: string): unknow
   }
 }
 
-/** Empty if it is absent. */
+/** Returns a string setting, or the empty string if it is absent. */
 export function textSetting(monitor: Pick<Monitor, 'settings'>, key: string): string {
   const value = settingOf(monitor, key);
   return typeof value === 'string' ? value : '';
 }
 
-/** Empty if it is absent. */
+/** Returns a setting that is a list of strings, or an empty list if it is absent. */
 export function listSetting(monitor: Pick<Monitor, 'settings'>, key: string): readonly string[] {
   const value = settingOf(monitor, key);
   return Array.isArray(value) ? value.filter((each) => typeof each === 'string') : [];

@@ -1,22 +1,26 @@
 /**
- * Owed notifications by integration, in the order in which their attempts fall due.
+ * The leader's queue of owed notifications. It chooses which delivery attempts to start, for each integration in the
+ * order in which they fall due.
  *
- * Promise: always equal to the state (`attemptTimers` and `notifications`), and updated from one
- * state to the next. The cost of an update depends on the pages of timers that changed, and that of
- * choosing attempts on the number of started ones, however many wait. A slow receiver delays only
- * its own notifications: each integration has its own limit, and begins attempts only while more slots
- * of the common one are free than it has taken, so that any number of slow receivers leaves slots to the
- * others. No attempt is made during a Retry-After. If many
- * notifications wait for a receiver that is down, it gets one at a time, so that neither the
- * receiver nor the log gets repeated attempts for all of them. That one is of a group without a failed attempt if
- * there is one, because the others may fail by their content.
+ * The queue mirrors the tables `attemptTimers` and `notifications`, and is updated incrementally from one state to the
+ * next. An update costs time only for the pages of timers that changed. Choosing attempts costs time only for the
+ * attempts that start, however many notifications wait.
  *
- * Steps of escalations and fallbacks go before the other notifications of their integration. Integrations that share a
- * rate limit also share a queue: see `shared-queues.ts`.
+ * Guarantees:
+ * - A slow receiver delays only its own notifications. Each integration has its own limit of concurrent attempts. It
+ *   also starts attempts only while it uses fewer of the shared slots than are still free, so slow receivers always
+ *   leave slots for the others.
+ * - No attempt starts during a Retry-After.
+ * - A receiver that is down and has many waiting notifications gets one attempt at a time, so that retries flood
+ *   neither the receiver nor the log. That attempt is preferably for a group that has not failed yet, because the other
+ *   groups may be failing because of their content.
+ * - Escalation steps and fallback notifications are urgent: they go before the other notifications of their
+ *   integration.
+ * - Integrations that share a rate limit also share a queue: see `shared-queues.ts`.
  *
- * Apart from those queues, only the order depends on earlier states: a notification that replaces a waiting one takes its
- * position. Otherwise each tick would put all groups at the end, and a slow receiver would never get
- * the last ones. A new leader begins with the order of the timers.
+ * Apart from the shared queues, only the order depends on earlier states: a notification that replaces a waiting one
+ * inherits its position. Otherwise every tick would move all groups to the back, and a slow receiver would never get
+ * the last groups. A new leader starts with the order of the timers.
  */
 
 import type { Flush } from '../../commands/decisions.ts';
@@ -31,41 +35,44 @@ import { byTimeThenKey, changesOfTimers, type Timer, type Timers } from '../stor
 /** The limits of concurrent attempts. */
 export interface SendLimits {
   readonly perIntegration: number;
-  /** The limit for all integrations together; one without a running attempt may exceed it by one. */
+  /**
+   * The limit for all integrations together. An integration without a running attempt may start one even beyond this
+   * limit.
+   */
   readonly total: number;
 }
 
 export interface DueAttemptsOptions {
-  /** The name of the node, which the attempts carry. */
+  /** The name of this node, which is recorded in each attempt. */
   readonly node: string;
-  /** The integration of each running attempt of this process. */
+  /** One integration key for each attempt that this process is running. */
   readonly underWay: readonly string[];
   readonly limits: SendLimits;
 }
 
 /**
- * How many successive attempts must fail before an integration counts as down: more than a single
- * faulty notification causes.
+ * An integration counts as down after this many consecutive failed attempts. That is more than a single faulty
+ * notification causes.
  */
 const DOWN_AFTER = 16;
 /**
- * Up to this number of waiting notifications each has its own back-off: two or three attempts a
- * second.
+ * While an integration that is down has at most this many waiting notifications, each is retried by its own back-off,
+ * which makes two or three attempts a second. With more, the whole integration is paused between single attempts.
  */
 const WAITING_MAX = 64;
 /**
- * The next attempt to an integration that is down comes after as long as it has been down, within
- * these bounds.
+ * The bounds of the pause between attempts to an integration that is down. Within them, the pause is as long as the
+ * integration has been down.
  */
 const PAUSE_MS_MIN = 500;
 const PAUSE_MS_MAX = 30_000;
 
-/** Changes that are applied between two pauses. */
+/** The number of timer changes to apply before yielding to the event loop. */
 const CHANGES_PER_STEP = 1_024;
 
 type Queued = Pick<State, 'attemptTimers' | 'config' | 'failures' | 'notifications'>;
 
-/** What a notification takes over from the waiting one that it replaces. */
+/** The position in the queue that a notification inherits from the waiting notification that it replaces. */
 interface QueuePosition {
   readonly at: number;
   readonly isUntried: boolean;
@@ -74,26 +81,26 @@ interface QueuePosition {
 export class AttemptQueue {
   #timers: Timers = {};
   #failures: State['failures'] = emptyTable();
-  /** Whether an update was interrupted. */
+  /** True while an update is in progress. If it is still true at the next update, the previous update was abandoned. */
   #isPartial = false;
   readonly #waiting = new Map<string, Waiting>();
   readonly #byIntegration = new Map<string, DueHeap>();
-  /** By integration, the waiting notifications whose content had no attempt, in the order of their arrival. */
+  /** For each integration, the waiting notifications whose content has never been attempted, in order of arrival. */
   readonly #untried = new Map<string, Set<Waiting>>();
-  /** By integration, the urgent notifications. Each is also in `#byIntegration`, under an item of its own. */
+  /** The urgent notifications of each integration. Each of them also has a separate item in `#byIntegration`. */
   readonly #urgent = new Map<string, DueHeap>();
   readonly #urgentItems = new Map<string, Waiting>();
   #shared = new SharedQueues();
-  /** The shared queues in which an urgent notification holds back the others. */
+  /** The shared queues that currently reserve their capacity for an urgent notification. */
   #held: SharedQueue[] = [];
 
-  /** Applies a state without pauses. */
+  /** Like `updateInSteps`, but runs to completion without yielding. */
   update(state: Queued): this {
     finished(this.updateInSteps(state));
     return this;
   }
 
-  /** Applies a state: everything for a new leader, and the changes for one that continues. */
+  /** Brings the queue up to date with a state. The first call reads all timers; later calls apply only the changes. */
   *updateInSteps({ attemptTimers, config, failures, notifications }: Queued): Steps<void> {
     if (this.#isPartial) this.#clear();
     this.#failures = failures;
@@ -103,10 +110,10 @@ export class AttemptQueue {
     this.#isPartial = true;
     let count = 0;
     const added: Timer[] = [];
-    /** By {@link successorKey}, those of the replaced notifications. */
+    /** The positions of the notifications that were replaced, by {@link successorKey}. */
     const positions = new Map<string, QueuePosition>();
     for (const change of changesOfTimers(this.#timers, attemptTimers)) {
-      // A moved timer is cleared in one page and set in another, in any order.
+      // A moved timer appears as a removal and an addition, in either order. Apply all removals first.
       if (change.set) added.push(change);
       else this.#remove(change.key, get(notifications, change.key), positions);
       if (++count % CHANGES_PER_STEP === 0) yield;
@@ -114,7 +121,8 @@ export class AttemptQueue {
     for (const { key, at } of added) {
       const row = get(notifications, key);
       if (row?.status === 'owed') {
-        // One that begins with a back-off keeps it.
+        // Only a notification that is due at once inherits a position. A notification that starts with a back-off must
+        // wait it out.
         const isNew = at === row.decidedAt && row.tries === 0;
         const position = isNew && positions.size > 0 ? positions.get(successorKey(row)) : undefined;
         this.#add(row.integration, key, {
@@ -134,7 +142,10 @@ export class AttemptQueue {
     this.#holdForUrgent();
   }
 
-  /** Keeps the next capacity of a shared limit for the urgent notifications that got a 429. */
+  /**
+   * Reserves each shared queue in which an urgent notification got HTTP 429, so that it gets the next capacity that the
+   * service grants.
+   */
   #holdForUrgent(): void {
     for (const queue of this.#held) queue.release();
     this.#held = [];
@@ -146,7 +157,7 @@ export class AttemptQueue {
     }
   }
 
-  /** The last update was interrupted, so the queue is incomplete and is built again. */
+  /** Empties the queue so that it is rebuilt. Needed after an abandoned update, which leaves the queue incomplete. */
   #clear(): void {
     this.#timers = {};
     this.#waiting.clear();
@@ -157,7 +168,10 @@ export class AttemptQueue {
     this.#isPartial = false;
   }
 
-  /** The attempts to start now, within the limits; the longest-waiting ones first. */
+  /**
+   * Returns the attempts to start now, within the limits. Urgent notifications come first, then the longest-waiting
+   * ones.
+   */
   due(
     state: State,
     now: number,
@@ -166,7 +180,8 @@ export class AttemptQueue {
     const busy = countsOf(underWay);
     const first: Waiting[] = [];
     const others: Waiting[] = [];
-    // None takes more slots than are free, so many slow receivers cost no long search.
+    // Fetch no more candidates for each integration than there are free slots, so that the search stays short with many
+    // slow receivers.
     const slots = Math.min(limits.perIntegration, Math.max(1, limits.total - underWay.length));
     const ready = [...this.#byIntegration].flatMap(([integration, heap]) =>
       this.#dueOf(integration, heap, now, { slots, running: busy.get(integration) ?? 0 }),
@@ -198,7 +213,7 @@ export class AttemptQueue {
     return this.#urgentItems.has(key) ? 0 : 1;
   }
 
-  /** The notifications of one integration that may begin, the urgent ones first. */
+  /** Returns the notifications of one integration that may be attempted now, urgent ones first. */
   #dueOf(
     integration: string,
     heap: DueHeap,
@@ -221,13 +236,16 @@ export class AttemptQueue {
   #pausedUntil(integration: string, heap: DueHeap, urgent: boolean): number {
     const [queue, failure] = [this.#shared.of(integration), get(this.#failures, integration)];
     if (queue === null) return pausedUntil(failure, heap.size);
-    // A service that limits the rate is not down, and its queue sets the pace.
+    // A service that answers HTTP 429 is not down. Its shared queue sets the pace, so only a Retry-After applies here.
     const isLimited = failure !== undefined && isRateLimited(failure);
     const own = isLimited ? failure.quietUntil : pausedUntil(failure, heap.size);
     return Math.max(own, queue.pausedUntil(urgent));
   }
 
-  /** The notifications for which their shared queues have slots. An integration that has just failed goes last. */
+  /**
+   * Filters `ready` down to the notifications for which their shared queue has a free slot. Within a queue, the
+   * integration that failed most recently goes last.
+   */
   #withinSharedQueues(
     ready: readonly Waiting[],
     now: number,
@@ -258,8 +276,9 @@ export class AttemptQueue {
   }
 
   /**
-   * Whether {@link due} would begin all notifications of these decisions as soon as they are owed: their integrations
-   * deliver, have free slots and no backlog, and no earlier notification of the group is open or uncertain.
+   * Whether {@link due} would start all notifications of these decisions immediately. That requires that each
+   * integration is healthy, has a free slot and has no backlog, and that the group has no owed or uncertain
+   * notification for it.
    */
   beginsAll(
     { failures, groups }: State,
@@ -274,12 +293,13 @@ export class AttemptQueue {
         if (!notify) continue;
         if (owed[integration] !== undefined || doubts?.[integration] !== undefined) return false;
         if (this.#byIntegration.has(integration)) return false;
-        // Only `due` keeps the order and the pace of a shared queue.
+        // An integration with a shared queue must go through `due`, which enforces the order and pace of that queue.
         if (this.#shared.of(integration) !== null) return false;
         if (get(failures, integration) !== undefined) return false;
         const count = (busy.get(integration) ?? 0) + 1;
         busy.set(integration, count);
-        // While half of the common slots are free, no integration has taken more than are free.
+        // Stay within half of the shared slots. Then no integration can be using more slots than are free, which `due`
+        // would forbid.
         if (count > limits.perIntegration || ++total > limits.total / 2) return false;
       }
     }
@@ -287,8 +307,8 @@ export class AttemptQueue {
   }
 
   /**
-   * When the next attempt falls due after `now`; Infinity for never. Attempts that are due and were
-   * not started wait for an outcome.
+   * Returns the next time after `now` at which an attempt falls due, or Infinity. Attempts that are already due but
+   * could not start are ignored: they wait for a running attempt to end.
    */
   next(now: number): number {
     let next = Infinity;
@@ -322,7 +342,10 @@ export class AttemptQueue {
     if (heap?.size === 0) this.#urgent.delete(item.integration);
   }
 
-  /** The one notification for a receiver that is down, if any is due. */
+  /**
+   * Picks the single notification to attempt for a receiver that is down, preferring one that was never attempted. The
+   * result is empty if none is due.
+   */
   #probe(integration: string, heap: DueHeap, now: number): readonly Waiting[] {
     const [untried] = this.#untried.get(integration) ?? [];
     return untried !== undefined && untried.at <= now ? [untried] : heap.due(now, 1);
@@ -341,13 +364,17 @@ export class AttemptQueue {
     if (isUntried) this.#untried.get(integration)?.add(waiting);
   }
 
-  /** Adds the position of a replaced notification to `positions`. */
+  /**
+   * Removes a notification from the queue. If it was replaced, saves its position in `positions` for the new
+   * notification.
+   */
   #remove(key: string, row: Notification | undefined, positions: Map<string, QueuePosition>): void {
     const waiting = this.#waiting.get(key);
     if (waiting === undefined) return;
     const isUntried = this.#untried.get(waiting.integration)?.delete(waiting) === true;
     if (row?.status === 'replaced') {
-      // No earlier time while all attempts fail: those that cause it would stay in front of all others.
+      // While the integration is down, the new notification does not inherit the due time. Otherwise the notifications
+      // that cause the failures would stay ahead of all others.
       const at = isDown(get(this.#failures, row.integration)) ? Infinity : waiting.at;
       positions.set(successorKey(row), { at, isUntried });
     } else if (row !== undefined && row.tries > 0) {
@@ -364,8 +391,9 @@ export class AttemptQueue {
 }
 
 /**
- * Until when an integration with `waiting` notifications is paused, in epoch milliseconds; 0 when
- * it is not paused. `failure` is its row, undefined while it delivers.
+ * Returns the time until which an integration gets no attempt, in epoch milliseconds, or 0 if it is not paused.
+ * `failure` is its row in `failures`, or undefined if it is healthy. `waiting` is the number of its waiting
+ * notifications.
  */
 export function pausedUntil(failure: Failure | undefined, waiting: number): number {
   if (failure === undefined) return 0;
@@ -375,29 +403,27 @@ export function pausedUntil(failure: Failure | undefined, waiting: number): numb
   return Math.max(quietUntil, lastAt + pauseMs);
 }
 
-/**
- * Whether an integration is down and has more waiting notifications than may have their own
- * back-off.
- */
+/** Whether an integration is down and has so many waiting notifications that it gets only one attempt at a time. */
 function isCrowded(failure: Failure | undefined, waiting: number): boolean {
   return waiting > WAITING_MAX && isDown(failure);
 }
 
 function isDown(failure: Failure | undefined): boolean {
   if (failure === undefined || !failure.isDown || failure.count < DOWN_AFTER) return false;
-  // A receiver with unreadable answers probably takes notifications, and their copies have their own limit.
+  // A receiver whose responses cannot be parsed probably does receive the notifications, so it does not count as down.
+  // A separate limit restricts the copies that it gets.
   const { lastResult } = failure;
   return !(lastResult.startsWith('unknown') && lastResult.includes(UNREADABLE_DETAIL));
 }
 
-/** The running attempts of each integration that has any. */
+/** Counts the running attempts of each integration. */
 function countsOf(underWay: readonly string[]): Map<string, number> {
   const counts = new Map<string, number>();
   for (const integration of underWay) counts.set(integration, (counts.get(integration) ?? 0) + 1);
   return counts;
 }
 
-/** The same for a notification and the one that replaces it. */
+/** Returns a key that is the same for a notification and for the notification that replaces it. */
 function successorKey({ group, integration }: Notification): string {
   return `${integration} ${group}`;
 }

@@ -1,4 +1,7 @@
-/** The contents of the notifications of one decision, from the alerts as they are when it is folded. */
+/**
+ * Builds the content of each notification that a decision creates. The alerts are read when the decision is folded, so
+ * they may be newer than what the leader saw.
+ */
 
 import type { Flush, Reason, Verdict } from '../../commands/decisions.ts';
 import { MEMBERS_PER_STEP } from '../alerts/groups.ts';
@@ -23,7 +26,7 @@ export class Contents {
   readonly #group: Group;
   readonly #command: Flush;
   #decided: DecidedAlerts | null = null;
-  /** All alerts of the decision, which most integrations share. */
+  /** Caches the full list of the decision's alerts, because most integrations get the same list. */
   #all: Alerts | null = null;
 
   constructor(tx: Transaction, group: Group, command: Flush) {
@@ -82,7 +85,10 @@ export class Contents {
   }
 }
 
-/** Receivers get the reason, so it must not report an end that an alert has undone since the decision. */
+/**
+ * Returns the reason to send to the receiver. If the decision was about resolved alerts but one of them has fired again
+ * since, the reason becomes "new alerts added", so that it does not report a false resolution.
+ */
 function reasonSent(
   decided: Reason,
   selection: Selection,
@@ -93,7 +99,7 @@ function reasonSent(
 }
 
 export function* alertsOf(tx: Transaction, { firing, resolved }: Selection): Steps<Alerts> {
-  // Up to a hundred thousand alerts may be resolved at once.
+  // A set, because up to a hundred thousand alerts may resolve at once.
   const ended = new Set(resolved);
   const alerts: NotifiedAlert[] = [];
   const firingAgain: string[] = [];
@@ -103,7 +109,8 @@ export function* alertsOf(tx: Transaction, { firing, resolved }: Selection): Ste
     if (alert === undefined) continue;
     const isResolved = isOver(alert) && ended.has(fingerprint);
     alerts.push(notifiedAlert(fingerprint, alert, isResolved, valueIn(tx, alert)));
-    // It has fired since the decision. The receiver is notified of that, so it must be notified of the next end.
+    // The alert has fired again since the decision, and the notification will show it as firing. Record it as firing,
+    // so that its next resolution is notified.
     if (!isOver(alert) && hasRule(tx, 'overtaking') && ended.delete(fingerprint))
       firingAgain.push(fingerprint);
   }
@@ -114,7 +121,10 @@ export function* alertsOf(tx: Transaction, { firing, resolved }: Selection): Ste
   };
 }
 
-/** An alert as a notification has it; the notification says whether it counts as resolved. */
+/**
+ * Converts an alert to the form that a notification stores. `isResolved` says whether the notification shows it as
+ * resolved.
+ */
 export function notifiedAlert(
   fingerprint: string,
   alert: Alert,

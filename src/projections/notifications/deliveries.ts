@@ -1,9 +1,9 @@
 /**
- * The deliveries of each integration: since when it fails and why, its owed notifications, and when
- * the next attempt is due.
+ * Summarizes the delivery status of each integration: since when and why it fails, how many notifications it is owed,
+ * and when its next attempt is due.
  *
- * Promise: a pure function of the state. The sums of a page of notifications are cached with the
- * page. During a storm all pages change between two calls, so the walk also pauses.
+ * The result is a pure function of the state. Totals are cached for each page of the `notifications` table. During an
+ * alert storm all pages change between two calls, so the computation also yields to the event loop.
  */
 
 import { integrationKey } from '../../commands/config.ts';
@@ -19,29 +19,32 @@ export interface DeliveryView {
   readonly integration: string;
   readonly receiver: string;
   readonly type: string;
-  /** The index of the integration among those of its type. */
+  /** The index of the integration among the receiver's integrations of the same type. */
   readonly position: number;
-  /** Since when every attempt has failed, in epoch milliseconds; 0 while it delivers. */
+  /** The time since which every attempt has failed, in epoch milliseconds; 0 if the integration is healthy. */
   readonly failingSince: number;
-  /** Attempts that failed since then. */
+  /** The number of failed attempts since `failingSince`. */
   readonly failures: number;
-  /** The result of the last of them; empty while it delivers. */
+  /** The result of the last failed attempt; empty if the integration is healthy. */
   readonly lastResult: string;
   readonly lastAt: number;
-  /** Notifications that are decided and not delivered. */
+  /** The number of notifications that are decided but not yet delivered. */
   readonly owed: number;
-  /** When the oldest of them was decided; 0 without any. */
+  /** When the oldest owed notification was decided; 0 if none is owed. */
   readonly owedSince: number;
-  /** When the next attempt is due; 0 when nothing waits for one. */
+  /** When the next attempt is due; 0 if no notification waits for an attempt. */
   readonly nextTryAt: number;
 }
 
-/** The deliveries of each configured integration; failing ones come first, the longest failure first. */
+/**
+ * Returns the delivery status of each configured integration. Failing integrations come first, starting with the
+ * longest failure.
+ */
 export function deliveries(state: State): readonly DeliveryView[] {
   return finished(deliveriesInSteps(state));
 }
 
-/** How many integrations fail. It reads no notification. */
+/** Returns the number of failing integrations. This is cheap, because it reads no notifications. */
 export function failingCount({ config, failures }: State): number {
   if (config === null || failures.size === 0) return 0;
   return config.command.config.receivers
@@ -49,7 +52,7 @@ export function failingCount({ config, failures }: State): number {
     .filter((integration) => (get(failures, integration)?.count ?? 0) > 0).length;
 }
 
-/** {@link deliveries} in steps. */
+/** Like {@link deliveries}, but yields to the event loop while it works. */
 export function* deliveriesInSteps(state: State): Steps<readonly DeliveryView[]> {
   // Without a configuration there is no receiver.
   const receivers = state.config?.command.config.receivers ?? [];
@@ -82,12 +85,15 @@ function rank({ failingSince }: DeliveryView): number {
   return failingSince === 0 ? Infinity : failingSince;
 }
 
-/** The owed notifications of an integration. It is summed in place, without an object for each row. */
+/**
+ * Totals over the owed notifications of one integration. The fields are updated in place, to avoid an allocation for
+ * each row.
+ */
 interface Owed {
   count: number;
-  /** When the first of them was decided. */
+  /** When the oldest owed notification was decided. */
   since: number;
-  /** The notifications that wait for an attempt, and when the first one is due. */
+  /** The number of notifications that wait for an attempt. `firstTryAt` is when the first of these attempts is due. */
   waiting: number;
   firstTryAt: number;
 }
@@ -96,7 +102,7 @@ const NOTHING: Readonly<Owed> = { count: 0, since: Infinity, waiting: 0, firstTr
 
 type OwedBy = ReadonlyMap<string, Readonly<Owed>>;
 
-/** By page and by table. */
+/** Caches the totals of each page and of each whole table. Both are immutable, so an entry never goes stale. */
 const cached = new WeakMap<object, OwedBy>();
 
 function* owedByIntegration(table: State['notifications']): Steps<OwedBy> {

@@ -1,9 +1,10 @@
 /**
- * The projection of integrations that fail: since when, with which answer, and their Retry-After.
- * It is also a series of readings for checks: that is how the cluster notifies one receiver about
- * another (`delivery_failures` of the configuration).
+ * Tracks failing integrations: since when each has failed, its last response, and its Retry-After. The number of
+ * failures is also fed to checks as a series. That is how `delivery_failures` alerts one receiver when another receiver
+ * fails.
  *
- * Promise: a row exists from the first failed attempt to the next delivery, and goes with its integration.
+ * An integration has a row from its first failed attempt until its next delivery. A reload that moves or removes the
+ * integration also moves or removes the row.
  */
 
 import { integrationKey, type Config } from '../../commands/config.ts';
@@ -20,7 +21,7 @@ import { get } from '../store/table.ts';
 import { FAILURES_SERIES, integrationOfSeries } from '../tables/failures.ts';
 import type { Transaction } from '../transaction.ts';
 
-/** Records the outcome of an attempt. */
+/** Updates the integration's row in `failures` with the outcome of an attempt. */
 export function noteAttempt(
   tx: Transaction,
   { integration, receiver, lastResult }: Notification,
@@ -33,7 +34,8 @@ export function noteAttempt(
     return;
   }
   if (result === 'accepted') {
-    // The service works again. That does not show that a phone which was off is on again.
+    // The service accepted the message, so the service works again. But if the last message failed to reach the phone,
+    // acceptance does not show that the phone is reachable again, and the failure stays.
     const isPhoneOff = before?.lastResult.startsWith(`rejected: ${UNDELIVERED_DETAIL}`) === true;
     if (before !== undefined && !isPhoneOff) recovered(tx, integration, before);
     return;
@@ -53,7 +55,10 @@ export function noteAttempt(
   read(tx, integration, count);
 }
 
-/** Moves the failures of paired integrations, and removes the integrations that a new configuration does not have. Call when it is applied. */
+/**
+ * Updates `failures` for a new configuration. Rows follow the integrations whose keys have changed, and the rows of
+ * removed integrations are deleted.
+ */
 export function* forgetFailures(
   tx: Transaction,
   { receivers }: Config,
@@ -74,7 +79,10 @@ export function* forgetFailures(
   }
 }
 
-/** A failure follows its integration. All rows are removed before any is stored, because two integrations may have swapped their keys. */
+/**
+ * Moves each failure to the new key of its integration. All rows are removed before any is stored again, because two
+ * integrations may have swapped their keys.
+ */
 function* moveFailures(tx: Transaction, { integrations }: Pairing): Steps<void> {
   const counts = new Map<string, number>();
   const moved: (readonly [key: string, failure: Failure])[] = [];
@@ -94,8 +102,8 @@ function* moveFailures(tx: Transaction, { integrations }: Pairing): Steps<void> 
 }
 
 /**
- * Attempts that were running when the receiver sent a Retry-After may succeed; the Retry-After
- * still applies.
+ * Clears the failure of an integration that has delivered. An unexpired Retry-After is kept: the successful attempt may
+ * have started before the receiver sent it.
  */
 function recovered(tx: Transaction, integration: string, before: Failure): void {
   if (before.quietUntil <= tx.at) tx.remove('failures', integration);
@@ -104,8 +112,8 @@ function recovered(tx: Transaction, integration: string, before: Failure): void 
 }
 
 /**
- * Passes the number of failures to the checks on this series; without such a check the series has
- * no name.
+ * Feeds the integration's number of failures as a reading to the checks that watch its failure series. If no check
+ * does, the series is not created.
  */
 function read(tx: Transaction, integration: string, count: number): void {
   const name = `${FAILURES_SERIES};integration=${integration}`;
@@ -113,7 +121,10 @@ function read(tx: Transaction, integration: string, count: number): void {
   if (plain.length + expressionChecksOf(tx).feedsOf(name).length > 0) observeOwn(tx, name, count);
 }
 
-/** Whether a series has the failures of an integration that fails now: its readings are in no command. */
+/**
+ * Whether `series` is the failure series of an integration that is failing now. The fold produces the readings of such
+ * a series, so they appear in no command.
+ */
 export function countsFailures(state: Pick<State, 'failures'>, series: string): boolean {
   const integration = integrationOfSeries(series);
   return integration !== null && get(state.failures, integration) !== undefined;

@@ -1,8 +1,10 @@
 /**
- * The projection of notifications that a service has only accepted, such as an SMS or a call.
+ * Tracks notifications that a service has accepted but not yet delivered, such as an SMS or a phone call. The leader
+ * follows such a notification by polling the service for its final status.
  *
- * Promise: for decisions an accepted notification counts as sent, so it is not repeated and holds nothing back. For
- * deadlines it counts as delivered only when the service confirms it. If it reached nobody, it counts as a refusal.
+ * For decisions, an accepted notification counts as sent: it is not repeated, and it does not block later
+ * notifications. For delivery deadlines, it counts as delivered only once the service confirms that. If it reaches
+ * nobody, it counts as rejected.
  */
 
 import { OWN_FAULT_STATUS, type FinalOutcome, type Receipt } from '../../commands/delivery.ts';
@@ -15,19 +17,25 @@ import type { Unconfirmed } from '../tables/groups.ts';
 import { attemptResult } from '../tables/notifications.ts';
 import type { Transaction } from '../transaction.ts';
 
-/** The accepted notifications that a group remembers for each integration. The end of an older one does not affect the group. */
+/**
+ * The number of accepted notifications that a group remembers for each integration. The final status of an older
+ * notification no longer affects the group.
+ */
 export const UNCONFIRMED_KEPT = 16;
 
-/** Alerts that are read between two pauses. */
+/** The number of alerts to read before yielding to the event loop. */
 const ALERTS_PER_STEP = 1_024;
 
-/** Makes the leader poll the status of a notification. */
+/** Makes the leader poll the service for the status of a notification, unless too many are being polled already. */
 export function follow(tx: Transaction, id: string, receipt: Receipt | undefined): void {
   if (tx.base.followed.size >= FOLLOWED_MAX) return;
   tx.put('followed', id, { acceptedAt: tx.at, ...(receipt !== undefined && { receipt }) });
 }
 
-/** The record of a notification that was only accepted. `before` is the record that it replaces. */
+/**
+ * Returns the last-notified record `told`, marked as accepted but not confirmed. `before` is the integration's previous
+ * record.
+ */
 export function asUnconfirmed(told: LastNotified, before: LastNotified | undefined): LastNotified {
   const confirmed = new Set(confirmedAlerts(before));
   const { deliveredAt = before?.at ?? 0, notifications = [] } = before?.unconfirmed ?? {};
@@ -39,20 +47,23 @@ export function asUnconfirmed(told: LastNotified, before: LastNotified | undefin
   return { ...told, unconfirmed };
 }
 
-/** The firing alerts that are known to have reached an integration. */
+/** Returns the firing alerts that are known to have reached the integration. */
 export function confirmedAlerts(told: LastNotified | undefined): readonly string[] {
   if (told?.unconfirmed === undefined) return told?.firing ?? [];
   const unconfirmed = new Set(told.unconfirmed.alerts);
   return told.firing.filter((each) => !unconfirmed.has(each));
 }
 
-/** Whether the last notification has an alert, and is not known to have reached anybody with it. */
+/** Whether the last notification lists the alert, but its delivery has not been confirmed. */
 export function isOnlyTried({ resolved, unconfirmed }: LastNotified, fingerprint: string): boolean {
   if (unconfirmed === undefined) return false;
   return unconfirmed.alerts.includes(fingerprint) || resolved.includes(fingerprint);
 }
 
-/** Whether an outcome is the end of a followed attempt. A new leader may also call that attempt interrupted. */
+/**
+ * Whether `outcome` reports the final status of a followed notification. An outcome with which a new leader merely
+ * marks the attempt as interrupted does not count.
+ */
 export function endsFollowing(tx: Transaction, outcome: FinalOutcome): boolean {
   const { notification: id, result, status } = outcome;
   return (
@@ -63,7 +74,10 @@ export function endsFollowing(tx: Transaction, outcome: FinalOutcome): boolean {
   );
 }
 
-/** A followed notification with its end, which is also the result of its last attempt. */
+/**
+ * Returns a followed notification updated with its final status. That status also becomes the result of its last
+ * attempt.
+ */
 export function withEnd(row: Notification, outcome: FinalOutcome, at: number): Notification {
   const { detail, result } = outcome;
   const status = result === 'delivered' || result === 'rejected' ? result : 'unconfirmed';
@@ -74,21 +88,24 @@ export function withEnd(row: Notification, outcome: FinalOutcome, at: number): N
   return { ...row, status, lastResult, lastAt: at, ...(attempts && { attempts }) };
 }
 
-/** A group that has recorded an accepted notification, and the present key of the integration. */
+/**
+ * Identifies a group that waits for the final status of an accepted notification: the group's key, and the current key
+ * of the integration.
+ */
 export interface Awaiting {
   readonly key: string;
   readonly integration: string;
 }
 
-/** Reads the rows of a state or of a transaction. */
+/** Reads alerts and groups, from either a state or a transaction. */
 export interface Rows {
   readonly alert: (fingerprint: string) => Alert | undefined;
   readonly group: (key: string) => Group | undefined;
 }
 
 /**
- * The groups that wait for the end of a notification. They are found through its alerts, because a digest has many
- * groups, and because a reload may have given the group or the integration another key.
+ * Returns the groups that wait for the final status of notification `id`. They are found through its alerts, because a
+ * digest covers many groups, and because a reload may have changed the key of the group or of the integration.
  */
 export function* awaitingGroups(
   rows: Rows,
@@ -110,7 +127,7 @@ export function* awaitingGroups(
   return awaiting;
 }
 
-/** Applies to its groups that a followed notification is now `delivered` or `rejected`. */
+/** Updates the groups of a followed notification after its status has become `delivered` or `rejected`. */
 export function* settleGroups(tx: Transaction, id: string, row: Notification): Steps<void> {
   const rows: Rows = {
     alert: (fingerprint) => tx.get('alerts', fingerprint),
@@ -149,7 +166,8 @@ function markConfirmed(
   };
   const last = notification === undefined ? told : { ...told, notification, unconfirmed };
   let after: Group = { ...group, told: { ...group.told, [integration]: last } };
-  // If a notification that is still needed has reached nobody, the fallback stays in use.
+  // Clear the deadline only if no relevant notification has failed to reach the person. Otherwise the fallback stays in
+  // use.
   if (isUndelivered !== true && !earlier.some(isRejected)) {
     after = withoutDeadline(tx, key, after, integration);
     const next = tx.get('notifications', notifications[0] ?? group.owed[integration] ?? '');
@@ -160,8 +178,9 @@ function markConfirmed(
 }
 
 /**
- * The notifications before `id` that list an unconfirmed alert which the last notification lacks. Only a merged group has
- * such notifications, because each notification of a group lists all of its firing alerts.
+ * Returns the notifications before `id` whose status still matters, because they list an unconfirmed alert that the
+ * latest notification does not list. That happens only after a reload has merged groups. Otherwise every notification
+ * lists all firing alerts of its group.
  */
 function stillNeeded(
   tx: Transaction,
@@ -196,7 +215,10 @@ function markUndelivered(
   hastenDeadline(tx, key, integration);
 }
 
-/** False if a later step has named the integration again, or if a newer notification is still to be sent. */
+/**
+ * Whether a notification belongs to the latest escalation step that reached the integration. False if a later step has
+ * named the integration again, or if a newer notification is still owed to it.
+ */
 function isOfPresentStep(
   { escalation, owed }: Group,
   integration: string,
@@ -207,16 +229,17 @@ function isOfPresentStep(
   return reach.round === onCall?.round && reach.step === onCall.step;
 }
 
-/** Whether an integration has had a confirmed delivery of the group's escalation. */
+/** Whether a notification of the group's current escalation is confirmed to have reached the integration. */
 export function hasReached({ escalation, owed, told }: Group, integration: string): boolean {
   const last = told[integration];
   if (escalation === undefined || last === undefined) return false;
   const deliveredAt = last.unconfirmed?.deliveredAt ?? last.at;
   if (deliveredAt === 0 || deliveredAt < (escalation.startedAt ?? 0)) return false;
-  // After a dip, the record has the alert as resolved, or as left without a resolution.
+  // Count resolved alerts too. After an alert was briefly resolved, the record lists it in `resolved` or `leftUntold`.
   const known = new Set([...confirmedAlerts(last), ...last.resolved, ...(last.leftUntold ?? [])]);
   if (escalation.alerts.some((each) => known.has(each))) return true;
-  // Other alerts have replaced the delivered alerts. The integration was reached unless a later notification has failed.
+  // The alerts that were delivered have been replaced by other alerts. The integration still counts as reached, unless
+  // a later notification has failed or is outstanding.
   const isSettled = last.unconfirmed === undefined && owed[integration] === undefined;
   const reach = escalation.reached.find((each) => each.integration === integration);
   return isSettled && last.notification !== '' && reach?.status === 'notified';

@@ -1,4 +1,6 @@
-/** The integrations that forward alerts to another alerter, and how often each refreshes them. */
+/**
+ * Lists the integrations that forward alerts to another alerter, and computes how often each must refresh its alerts.
+ */
 
 import {
   integrationKey,
@@ -11,19 +13,22 @@ import { allRoutes, routingOf } from '../match/routing.ts';
 export const FORWARD = 'forward';
 
 const PERIOD_MS = { least: 1_000, most: 60_000 };
-/** As in Prometheus. */
+/** A forwarded alert stays valid for four refresh periods, as an alert from Prometheus does. */
 const PERIODS_PER_LEASE = 4;
-/** An election, or a restart of all members, must fit into a lease. */
+/** A forwarded alert must stay valid long enough to survive an election, or a restart of all members. */
 const LEASE_MS_MIN = 30_000;
 
 export const LEASE_MS_MAX = PERIODS_PER_LEASE * PERIOD_MS.most;
 
 export interface Forward {
-  /** `receiver/forward[n]` */
+  /** The key of the integration: `receiver/forward[n]`. */
   readonly key: string;
   readonly receiver: string;
   readonly integration: Integration;
-  /** The time between two refreshes: the shortest interval of the receiver's routes, within limits. */
+  /**
+   * The time between two refreshes. It is the shortest `group_interval` or `repeat_interval` of the receiver's routes,
+   * clamped to `PERIOD_MS`.
+   */
   readonly periodMs: number;
   /** How long the target keeps a firing alert without a refresh. */
   readonly leaseMs: number;
@@ -59,7 +64,10 @@ export function isForward({ type }: Integration): boolean {
   return type === FORWARD;
 }
 
-/** Whether the groups of a route notify nobody but other alerters. These wait and mute by themselves. */
+/**
+ * Whether a route only forwards alerts to other alerters. Its groups then skip `group_wait` and muting, because the
+ * target applies its own.
+ */
 export function onlyForwards(config: Config, route: Route): boolean {
   const receiver = routingOf(config).receivers.get(route.receiver);
   if (receiver === undefined || (route.escalation ?? receiver.fallback) !== undefined) return false;

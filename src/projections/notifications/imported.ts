@@ -1,9 +1,9 @@
 /**
- * The projection of imported notifications, which another alerter sent before this cluster replaced
- * it.
+ * Folds imported notifications: notifications that Alertmanager sent before this cluster replaced it. They keep the
+ * cluster from notifying the same alerts again.
  *
- * The notification log of Alertmanager names alerts by hashes, so nothing can be matched before the
- * alerts themselves arrive: an alert that joins its group, and is named there, counts as notified.
+ * Alertmanager's notification log identifies alerts only by hash, so an import cannot be matched until the alerts
+ * themselves arrive. When an alert joins its group and the import lists its hash, the alert counts as notified.
  */
 
 import type { Imported } from '../../commands/imported.ts';
@@ -14,10 +14,13 @@ import type { Alert, Group, LastNotified } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 
-/** The id in {@link LastNotified} for a notification of another alerter. */
+/** The notification id that {@link LastNotified} stores for a notification that another alerter sent. */
 export const NOT_OURS = 'imported';
 
-/** The longest time that an import waits for its alerts: the default retention of Alertmanager. */
+/**
+ * The longest time that imported notifications are kept while they wait for their alerts. It equals Alertmanager's
+ * default retention.
+ */
 export const IMPORTED_KEEP_MS = 120 * 3_600_000;
 
 /** Folds the imported notifications of one group. Repeating an import changes nothing. */
@@ -28,7 +31,6 @@ export function importNotified(tx: Transaction, command: Imported): void {
   if (expiresAt <= tx.at) return;
   const key = importedKey(receiver, group);
   const before = tx.get('imported', key);
-  // Usually nothing was imported for the group before.
   const newer = command.notified.filter(
     ({ at, integration }) => at > (before?.notified[integration]?.at ?? 0),
   );
@@ -44,8 +46,8 @@ export function importNotified(tx: Transaction, command: Imported): void {
 }
 
 /**
- * Alerts may arrive shortly before the import, so it also applies to existing groups without a
- * notification.
+ * Applies an import to existing groups that have not had their first tick, because alerts may arrive shortly before the
+ * import.
  */
 function applyToWaiting(tx: Transaction, { group: text, receiver }: Imported): void {
   if (tx.config === null) return;
@@ -55,7 +57,7 @@ function applyToWaiting(tx: Transaction, { group: text, receiver }: Imported): v
     const group = tx.get('groups', key);
     if (group === undefined || group.flushed) continue;
     const alerts: (readonly [string, Alert])[] = [];
-    // In an order of their own, because members that have restarted have the list in another one.
+    // Sort the alerts, because a member that has restarted holds them in a different order.
     for (const fingerprint of group.alerts.toSorted()) {
       const alert = tx.get('alerts', fingerprint);
       if (alert !== undefined) alerts.push([fingerprint, alert]);
@@ -64,7 +66,10 @@ function applyToWaiting(tx: Transaction, { group: text, receiver }: Imported): v
   }
 }
 
-/** Called after a switch of the reducer version: rows of earlier versions may expire at any time. */
+/**
+ * Caps the expiry of existing imports at {@link IMPORTED_KEEP_MS} from now. Called after a switch of the reducer
+ * version, because earlier versions allowed any expiry.
+ */
 export function* shortenImported(tx: Transaction): Steps<void> {
   if (!hasRule(tx, 'rowExpiry')) return;
   const expiresAt = tx.at + IMPORTED_KEEP_MS;
@@ -77,13 +82,13 @@ export function* shortenImported(tx: Transaction): Steps<void> {
   }
 }
 
-/** Called when its timer fires. */
+/** Handles the timer of an import: removes the row if it has expired. */
 export function importedDue(tx: Transaction, key: string): void {
   const row = tx.get('imported', key);
   if (row !== undefined && row.expiresAt <= tx.at) tx.remove('imported', key);
 }
 
-/** The group after alerts have joined it, with the imported notifications about them. */
+/** Returns the group with each of the `joined` alerts marked as notified if an imported notification lists it. */
 export function withImported(
   tx: Transaction,
   group: Group,
@@ -110,7 +115,7 @@ export function withImported(
   return { ...group, told };
 }
 
-/** The alerts whose hashes are in the list. */
+/** Returns the fingerprints of the alerts whose hashes are in `list`. */
 function namedIn(
   list: readonly string[],
   hashes: readonly (readonly [fingerprint: string, hash: string])[],
@@ -134,8 +139,8 @@ export function wasNotifiedBefore(
 }
 
 /**
- * Called when the group has ended: when it fires again, it is notified again, also after the same
- * import is repeated.
+ * Clears the imported alerts of a group that has ended, so that the group is notified if it fires again. The times are
+ * kept, so that repeating the same import does not bring the alerts back.
  */
 export function forgetImported(
   tx: Transaction,
@@ -151,7 +156,7 @@ export function forgetImported(
   tx.put('imported', key, { ...row, notified: Object.fromEntries(notified) });
 }
 
-/** The items of lists, because alerts join one by one and a list may have a hundred thousand. */
+/** Caches each list as a set, because alerts join one at a time and a list may have a hundred thousand items. */
 const sets = new WeakMap<readonly string[], Set<string>>();
 
 function setOf(list: readonly string[]): Set<string> {
@@ -168,7 +173,8 @@ function union(
   if (more.length === 0) return list;
   const known = setOf(list);
   const all = tx.own(list);
-  // The set moves to the copy: the list of the state before the entry stays as it is.
+  // The set is about to grow, so cache it under the copy. The original list belongs to the previous state and does not
+  // change.
   sets.delete(list);
   sets.set(all, known);
   for (const each of more) {
@@ -179,7 +185,7 @@ function union(
   return all;
 }
 
-/** Both parts may contain any character. */
+/** Returns the key of a row in `imported`. It is JSON, because both parts may contain any character. */
 export function importedKey(receiver: string, group: string): string {
   return JSON.stringify([receiver, group]);
 }

@@ -1,6 +1,6 @@
 /**
- * The hash by which Alertmanager's notification log names an alert: XXH64 with seed 0 over each label name,
- * 0xFF, value, 0xFF, in the order of names (`notify.hashAlert`; xxHash specification 0.1.1).
+ * Computes the hash that identifies an alert in Alertmanager's notification log. It is XXH64 with seed 0 over name,
+ * 0xFF, value, 0xFF for each label, sorted by name (`notify.hashAlert`; xxHash specification 0.1.1).
  */
 
 import type { Labels } from '../../commands/labels.ts';
@@ -12,7 +12,9 @@ const PRIME_4 = 0x85ebca77c2b2ae63n;
 const PRIME_5 = 0x27d4eb2f165667c5n;
 const STRIPE_BYTES = 32;
 
-/** 16 hexadecimal digits. Slow, and used only while there are imported notifications. */
+/**
+ * Returns the hash as 16 hexadecimal digits. This is slow, but runs only while the state has imported notifications.
+ */
 export function labelHash(labels: Labels): string {
   const encoder = new TextEncoder();
   const bytes: number[] = [];

@@ -1,10 +1,11 @@
 /**
- * The projection of notifications: the owed ones, and the outcomes of their attempts.
+ * Folds the life cycle of notifications: their creation, their delivery attempts, and the outcomes of these attempts.
  *
- * Promise: `owed → trying → delivered | rejected`, or back to `owed` after an attempt that failed
- * or whose outcome is unknown; `replaced` when the next flush of the group supersedes it. A
- * notification has at most one running attempt, and each attempt number is used once. What a service
- * only accepts is `unconfirmed` between `trying` and its end (see `followed.ts`).
+ * A notification goes `owed → trying → delivered | rejected`. It returns to `owed` if an attempt fails or its outcome
+ * is unknown. It becomes `replaced` if the group's next decision supersedes it. If a service accepts it for later
+ * delivery, it is `unconfirmed` until the final status arrives (see `followed.ts`).
+ *
+ * A notification has at most one running attempt, and each attempt number is used once.
  */
 
 import { integrationKey } from '../../commands/config.ts';
@@ -42,30 +43,30 @@ import type { Transaction } from '../transaction.ts';
 import type { GivenUp } from '../transitions.ts';
 import { withFields } from '../store/with-fields.ts';
 
-/** How long a final notification is kept. */
+/** How long a notification is kept after it has reached a final status. */
 export const FINAL_KEEP_MS = 24 * 3_600_000;
-/** With more rows than this final notifications are removed soon. */
+/** If the table has more rows than this, finished notifications are kept only briefly. */
 export const NOTIFICATIONS_KEPT = 100_000;
 /**
- * The alerts that all notifications may name together. One that names more than its equal share is
- * removed soon after its end: a large group would leave a copy of its list at every tick.
+ * The budget for the alerts listed by all notifications together. A finished notification that lists more than its
+ * equal share is kept only briefly. Otherwise a large group would leave a copy of its alert list behind at every tick.
  */
 const NAMED_ALERTS_KEPT = 1_000_000;
 const FINAL_KEEP_IN_STORM_MS = 60_000;
-/** Longer, because a notification is followed only while it has its row. */
+/** An unconfirmed notification is kept longer in a storm, because its status is polled only while its row exists. */
 const UNCONFIRMED_KEEP_IN_STORM_MS = 15 * 60_000;
-/** How many of its last attempts a notification has. */
+/** The number of most recent attempts that a notification records. */
 const ATTEMPTS_KEPT = 10;
-/** The pause before the second attempt; it grows with each further one. */
+/** The back-off before the second attempt. It grows with each further attempt. */
 const BACKOFF_FIRST_MS = 500;
-/** {@link hashOf} gives a number below this. */
+/** {@link hashOf} returns a number below this. */
 const HASHES = 4_096;
-/** The longest pause between two attempts. */
+/** The longest back-off between two attempts. */
 const BACKOFF_LAST_MS = 30_000;
 
 /**
- * How many copies a receiver with unreadable answers gets at the usual pace; then it gets one each
- * `repeat_interval`. It probably accepts them, and more copies would only be duplicates.
+ * The number of copies that are sent at the normal retry pace to a receiver whose responses cannot be parsed. After
+ * that it gets one copy per `repeat_interval`, because it probably receives them, and more would only be duplicates.
  */
 const UNREADABLE_COPIES_MAX = 3;
 
@@ -84,14 +85,17 @@ export type NotificationContent = Pick<
   | 'onCall'
 >;
 
-/** The data about earlier notifications that the next one needs. */
+/** What a new notification needs to know about earlier notifications to the same integration. */
 export interface Before {
-  /** The uncertain deliveries of its integration. */
+  /** The earlier attempts whose outcome is unknown, if there are any. */
   readonly doubt: UncertainDelivery | undefined;
   readonly repeatIntervalMs: number;
 }
 
-/** Creates an owed notification; its first attempt is due at once. */
+/**
+ * Creates an owed notification. Its first attempt is due at once, unless it repeats content that got unreadable
+ * responses.
+ */
 export function oweNotification(
   tx: Transaction,
   id: string,
@@ -134,8 +138,8 @@ function inheritedKey(
 }
 
 /**
- * The number of unreadable answers to the same content, and when the next copy is due: a new
- * decision at every tick must not restart the count.
+ * If an earlier notification with the same content got unreadable responses, returns their number and the time at which
+ * the next copy is due. Otherwise returns null. Without this, the new decision at every tick would restart the count.
  */
 function inheritedUnreadable(
   tx: Transaction,
@@ -189,7 +193,10 @@ export function* outcome(tx: Transaction, command: Outcome): Steps<void> {
   catchUp(tx, row.group);
 }
 
-/** An attempt is not repeated if, while it ran, its escalation ended or paused, or its person went off call. */
+/**
+ * Cancels the retry of a notification if its escalation ended or paused, or its person went off call, while the attempt
+ * was running.
+ */
 function* dropUnlessOwed(tx: Transaction, id: string, row: Notification): Steps<void> {
   const group = tx.get('groups', row.group);
   if (group?.owed[row.integration] !== id) return;
@@ -246,7 +253,6 @@ function* endAttempt(
       yield* markFailed(tx, row.group, row.integration, id);
       return;
     case 'retry': {
-      // Few receivers send a Retry-After.
       const waitMs = Math.max(pauseAfter(tx, id, row), command.retryAfterMs ?? 0);
       tryAgain(tx, id, tried, command, waitMs);
       return;
@@ -259,7 +265,10 @@ function* endAttempt(
   }
 }
 
-/** The service has reported the end of what it had accepted. With `unknown` it never did, and the leader stops asking. */
+/**
+ * Folds the final status of a notification that a service had accepted. The result `unknown` means that the service
+ * never reported a status, and the leader has stopped polling.
+ */
 function* endFollowedAttempt(
   tx: Transaction,
   id: string,
@@ -275,7 +284,7 @@ function* endFollowedAttempt(
   yield* settleGroups(tx, id, ended);
 }
 
-/** The attempts of a notification including the one that has just ended. */
+/** Returns the notification's list of attempts with the attempt that has just ended appended. */
 function withAttempt(
   tx: Transaction,
   { attempts = [], lastAt: startedAt, node }: Notification,
@@ -288,8 +297,8 @@ function withAttempt(
 }
 
 /**
- * The receipt of the last notification of the same group, which identifies the message at the
- * receiver; undefined without one. A group that was notified as resolved gets a new message when it
+ * Returns the receipt of the group's last notification, which identifies the existing message at the receiver, or
+ * undefined if there is none. A group that was notified as resolved has no receipt, so it gets a new message when it
  * fires again, as in Alertmanager.
  */
 export function receiptFor(
@@ -301,8 +310,8 @@ export function receiptFor(
 }
 
 /**
- * Called when the group decides again or was removed: a waiting notification is replaced. Returns
- * false when an attempt is running, which cannot be recalled.
+ * Marks a waiting notification as replaced, because its group was decided again or removed. Returns false and changes
+ * nothing if an attempt is running, because an attempt cannot be cancelled.
  */
 export function replaceNotification(tx: Transaction, id: string, givenUp: GivenUp): boolean {
   const row = tx.get('notifications', id);
@@ -315,14 +324,17 @@ export function replaceNotification(tx: Transaction, id: string, givenUp: GivenU
   return true;
 }
 
-/** Every notification that ended at or after this time is in the state; both in epoch milliseconds. */
+/**
+ * Returns the time since which the history of notifications is complete: every notification that finished at or after
+ * that time is still in the state. Both times are in epoch milliseconds.
+ */
 export function notificationsKnownSince({ facts, notifications }: State, now: number): number {
-  // Earlier versions do not record it.
+  // Older reducer versions do not record `keptBrieflyAt`, so also check the size of the table.
   const brieflyAt = notifications.size > NOTIFICATIONS_KEPT ? now : (facts.keptBrieflyAt ?? 0);
   return Math.max(now - FINAL_KEEP_MS, Math.min(brieflyAt + 1, now - FINAL_KEEP_IN_STORM_MS));
 }
 
-/** Called when its timer fires: a final notification is removed, unless its group still needs it. */
+/** Handles the timer of a finished notification: removes the row, unless its group still needs it. */
 export function notificationDue(tx: Transaction, id: string): void {
   const row = tx.get('notifications', id);
   if (row === undefined || row.status === 'owed' || row.status === 'trying') return;
@@ -332,14 +344,15 @@ export function notificationDue(tx: Transaction, id: string): void {
     if (tx.get('followed', id) !== undefined) tx.remove('followed', id);
     return;
   }
-  // The next notification takes its key and its count of copies from this one.
+  // Keep the row, because the group's next notification inherits its idempotency key and its count of copies.
   const wakeAt = Math.max(tx.at, group.nextFlush) + FINAL_KEEP_IN_STORM_MS;
   tx.put('notifications', id, { ...row, wakeAt });
   tx.setTimer('foldTimers', `notification:${id}`, wakeAt);
 }
 
 /**
- * The receiver sends unreadable answers: after a few copies the next ones follow at long intervals.
+ * Schedules the retry after a response that could not be parsed. After a few copies, retries slow down to one per
+ * `repeat_interval`.
  */
 function notUnderstood(
   tx: Transaction,
@@ -347,7 +360,6 @@ function notUnderstood(
   row: Notification,
   command: FinalOutcome,
 ): void {
-  // This may be the first one.
   const copies = (row.unreadable ?? 0) + 1;
   const counted: Notification = { ...row, unreadable: copies };
   const group = tx.get('groups', row.group);
@@ -380,8 +392,8 @@ function tryAgain(
 }
 
 /**
- * Why a notification whose attempt failed gets no other attempt; null when it does. A removed group
- * may exist again under its key: then it does not owe earlier notifications.
+ * Returns why a failed notification must not be retried, or null if it is still owed. A group that was removed and
+ * created again under the same key does not owe the notifications of its predecessor.
  */
 function supersededBy(tx: Transaction, id: string, row: Notification): GivenUp | null {
   const owed =
@@ -394,7 +406,10 @@ function supersededBy(tx: Transaction, id: string, row: Notification): GivenUp |
     : { cause: 'newer decision', replacedBy: owed };
 }
 
-/** The outcome of an attempt, and why a notification was replaced; absent if it is neither. */
+/**
+ * Details for a notification's transition: the outcome of an attempt, or why it was replaced. Fields that do not apply
+ * are absent.
+ */
 interface Ended {
   readonly outcome?: FinalOutcome;
   readonly acceptance?: Outcome;
@@ -436,20 +451,24 @@ function withoutAuthors(row: Notification): Notification {
   return { ...row, onCall };
 }
 
-/** The rest of the back-off of a running attempt that has failed. As in Alertmanager, it counts from the start. */
+/**
+ * Returns how long to wait before retrying a failed attempt. As in Alertmanager, the back-off counts from the start of
+ * the attempt, so the time that the attempt took is subtracted.
+ */
 function pauseAfter(tx: Transaction, id: string, row: Notification): number {
   const pauseMs = backoffMs(tx, id, row.tries);
   if (!hasRule(tx, 'quickRetries')) return pauseMs;
   const group = tx.get('groups', row.group);
-  // The missed tick is decided now, and replaces this notification unless another attempt has begun.
+  // The group missed a tick during the attempt, and is decided now. Wait the full back-off, so that the new decision
+  // can replace this notification before another attempt starts.
   if (group !== undefined && hasMissedTick(group, row.integration)) return pauseMs;
   return Math.max(0, row.lastAt + pauseMs - tx.at);
 }
 
 /**
- * The back-off after a failed attempt. It is shortened by up to half, by a hash of the notification
- * and the attempt, so that a thousand notifications that failed together are not sent again
- * together, and every node computes the same due time.
+ * Returns the back-off after a failed attempt. Jitter shortens it by up to half, so that notifications that failed
+ * together are not retried together. The jitter is a hash of the id and the attempt number, so every node computes the
+ * same time.
  */
 function backoffMs(tx: Transaction, id: string, tries: number): number {
   const factor = hasRule(tx, 'quickRetries') ? 1.5 : 2;

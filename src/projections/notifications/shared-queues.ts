@@ -1,8 +1,9 @@
 /**
- * The queues of integrations that share a rate limit, such as all topics of one ntfy server.
+ * Paces the integrations that share a rate limit, such as all topics of one ntfy server.
  *
- * Promise: once the service has answered 429, these integrations take turns, with one attempt at a time and at about
- * the rate that the service has allowed. Urgent notifications go first, and the others do not take the capacity for which an urgent one waits.
+ * Once the service has answered HTTP 429, these integrations take turns: one attempt at a time, at about the rate that
+ * the service has allowed so far. Urgent notifications go first, and other notifications do not use up the capacity
+ * that an urgent notification is waiting for.
  */
 
 import type { Config } from '../../commands/config.ts';
@@ -11,7 +12,7 @@ import type { Failure, Notification } from '../state.ts';
 
 const WEBHOOK_URL = ['webhook_url', 'webhook_url_file'];
 
-/** By type, the settings that name the server, account or bot that has the limit. */
+/** For each integration type, the settings that identify the server, account or bot to which the rate limit applies. */
 const LIMITED_BY: Readonly<Record<string, readonly string[]>> = {
   ntfy: ['api_url'],
   twilio: ['api_url', 'account_sid'],
@@ -29,24 +30,33 @@ const LIMITED_BY: Readonly<Record<string, readonly string[]>> = {
   msteamsv2: WEBHOOK_URL,
 };
 
-/** By type, the concurrent attempts of a queue. Urgent notifications may take twice as many. */
+/** For each integration type, the most concurrent attempts in one queue. Urgent notifications may use twice as many. */
 const CONCURRENT_MAX: Readonly<Record<string, number>> = { ntfy: 8, pushover: 2 };
 
-/** For how long after the last 429 a queue has one attempt at a time. */
+/** After an HTTP 429, a queue allows only one attempt at a time for this long. */
 const THROTTLED_MS = 60_000;
-/** The pause after a 429. For notifications that are not urgent, it doubles with each 429 in a row. */
+/**
+ * The pause after an HTTP 429. For notifications that are not urgent, it doubles from `min` to `max` with each
+ * consecutive 429.
+ */
 const PAUSE_MS = { urgent: 500, min: 1_000, max: 5_000 };
 /**
- * The gap between the attempts that follow a 429. It begins a little longer than the measured time between two deliveries,
- * and shrinks to nothing over a number of attempts, so that the queue notices when the limit is lifted.
+ * The spacing between the attempts that follow an HTTP 429. It starts at `factor` times the measured time between two
+ * deliveries, and shrinks to 0 over `attempts` attempts, so that the queue notices when the limit is lifted.
  */
 const GAP = { factor: 1.3, msMax: 6_500, attempts: 12 };
-/** For how long an urgent notification that only gets 429 holds back the others. Its limit may be its own. */
+/**
+ * The longest time that an urgent notification which keeps getting HTTP 429 blocks the others in its queue. The time is
+ * bounded because the limit may apply to that one integration only.
+ */
 const HOLD_MS_MAX = 5 * 60_000;
 
 const TOO_MANY_REQUESTS = 'retry 429';
 
-/** Whether a notification is a step of an escalation or a fallback, with an alert that is new or still open. */
+/**
+ * Whether a notification is urgent: an escalation step or a fallback notification that lists a firing alert, and is not
+ * just a repeat or a partial resolution.
+ */
 export function isUrgent({ firing, onCall, reason }: Notification): boolean {
   const isRoutine = reason === 'some alerts resolved' || reason === 'repeat interval elapsed';
   return (onCall?.step ?? onCall?.fallbackFor) !== undefined && firing.length > 0 && !isRoutine;
@@ -58,17 +68,17 @@ export function isRateLimited({ lastResult }: Pick<Failure, 'lastResult'>): bool
 
 export class SharedQueue {
   readonly #concurrentMax: number;
-  /** The time of the last 429, and the pause that follows it. */
+  /** The time of the last HTTP 429. `#pauseMs` is the pause that follows it. */
   #limitedAt = -Infinity;
   #pauseMs = 0;
-  /** The time of the first 429 of the last series of them. The service had no capacity left then. */
+  /** When the latest run of consecutive HTTP 429 responses began. At that time the service had no capacity left. */
   #exhaustedAt = -Infinity;
-  /** The attempts that have begun since the last 429, and the time of the last attempt. */
+  /** The number of attempts started since the last HTTP 429. `#attemptedAt` is the time of the last attempt. */
   #attempts = 0;
   #attemptedAt = -Infinity;
-  /** The first gap after a 429; 0 while the rate of the service is not known. */
+  /** The initial spacing between attempts after an HTTP 429; 0 while the rate that the service allows is unknown. */
   #gapMs = 0;
-  /** Until when only urgent notifications are attempted. */
+  /** Until this time, only urgent notifications are attempted. */
   #heldUntil = 0;
 
   constructor(concurrentMax: number) {
@@ -80,7 +90,10 @@ export class SharedQueue {
     this.#attemptedAt = Math.max(this.#attemptedAt, at);
   }
 
-  /** Called when the attempt at `at` got a 429. A service that sends a Retry-After sets the pace itself. */
+  /**
+   * Records that the attempt at `at` got HTTP 429, and adjusts the pace. If the service sent a Retry-After, no rate is
+   * estimated, because the service sets the pace itself.
+   */
   noteRateLimit(at: number, hasRetryAfter: boolean): void {
     if (at <= this.#limitedAt) return;
     const passed = this.#attempts - 1;
@@ -97,7 +110,10 @@ export class SharedQueue {
     this.#attempts = 0;
   }
 
-  /** Called for an integration whose urgent notification waits for capacity. */
+  /**
+   * Reserves the queue for urgent notifications, because an urgent notification of this failing integration waits for
+   * capacity.
+   */
   holdFor({ since }: Failure): void {
     this.#heldUntil = Math.max(this.#heldUntil, since + HOLD_MS_MAX);
   }
@@ -106,7 +122,7 @@ export class SharedQueue {
     this.#heldUntil = 0;
   }
 
-  /** The time before which no attempt begins. */
+  /** Returns the earliest time at which the next attempt may start. */
   pausedUntil(urgent: boolean): number {
     if (urgent) return this.#limitedAt + PAUSE_MS.urgent;
     const gapMs = Math.round(this.#gapMs * (1 - this.#attempts / GAP.attempts));
@@ -114,17 +130,17 @@ export class SharedQueue {
     return Math.max(this.#heldUntil, this.#limitedAt + this.#pauseMs, pacedUntil);
   }
 
-  /** How many attempts may run when a further one has begun. */
+  /** Returns how many attempts may run concurrently in this queue. */
   slots(now: number, urgent: boolean): number {
     const slots = now < this.#limitedAt + THROTTLED_MS ? 1 : this.#concurrentMax;
     return urgent ? 2 * slots : slots;
   }
 }
 
-/** The queues of one configuration. */
+/** Finds the shared queue of each integration in one configuration. */
 export class SharedQueues {
   readonly config: Config | undefined;
-  /** Neither map has more rows than integrations were asked for. */
+  /** Both maps are bounded by the number of integrations that were looked up. */
   readonly #byIntegration = new Map<string, SharedQueue | null>();
   readonly #byLimit = new Map<string, SharedQueue>();
 
@@ -132,7 +148,7 @@ export class SharedQueues {
     this.config = config;
   }
 
-  /** Null for an integration of whose service no limit is known. */
+  /** Returns the shared queue of an integration, or null if its service has no known rate limit. */
   of(integration: string): SharedQueue | null {
     const known = this.#byIntegration.get(integration);
     if (known !== undefined) return known;
@@ -148,7 +164,7 @@ export class SharedQueues {
     const settings = JSON.parse(found.settings) as Readonly<Record<string, unknown>>;
     const values = keys.map((key) => settings[key]);
     if (values.every((each) => each === undefined)) return null;
-    // A URL names the same server with and without its last slash.
+    // Strip trailing slashes, because a URL names the same server with and without one.
     const limit = JSON.stringify([found.type, ...values]).replaceAll('/"', '"');
     const queue =
       this.#byLimit.get(limit) ?? new SharedQueue(CONCURRENT_MAX[found.type] ?? Infinity);

@@ -1,10 +1,9 @@
 /**
- * Uncertain deliveries: what an integration may have received from attempts of unknown outcome.
+ * Tracks uncertain deliveries: attempts with an unknown outcome, which the integration may or may not have received.
  *
- * Promise: until the next delivery, decisions are right in both cases. An alert counts as notified
- * only if it was notified in either case; its end is owed if a receiver may know that it fires. A
- * repeated notification has the same key only if nothing is lost when the receiver drops it as a
- * duplicate.
+ * Until the next delivery, decisions must be right in both cases. So an alert counts as notified only if it was
+ * notified in both cases, and its resolution is owed if it was notified in either case. A repeated notification reuses
+ * the idempotency key only if nothing is lost when the receiver drops it as a duplicate.
  */
 
 import { logTimeOf } from '../time/client-time.ts';
@@ -16,7 +15,7 @@ import type {
   LastNotified,
 } from '../state.ts';
 
-/** The uncertain delivery after another attempt with an unknown outcome. */
+/** Returns the record of uncertain deliveries, updated with one more attempt whose outcome is unknown. */
 export function withUncertain(
   before: UncertainDelivery | undefined,
   id: string,
@@ -32,14 +31,17 @@ export function withUncertain(
   };
 }
 
-/** A step is a new notification even with the same alerts: it gets its own key, and does not wait for `repeat_interval`. */
+/**
+ * Marks the integration's uncertain delivery as superseded by an escalation step. A step is a new notification even if
+ * it lists the same alerts, so it gets its own idempotency key and does not wait for `repeat_interval`.
+ */
 export function withSupersededDoubt(group: Group, integration: string): Group {
   const doubt = group.doubts?.[integration];
   if (doubt === undefined) return group;
   return { ...group, doubts: { ...group.doubts, [integration]: { ...doubt, isSuperseded: true } } };
 }
 
-/** Alerts that were notified as firing for every possible outcome of the uncertain attempts. */
+/** Returns the alerts that the integration believes to be firing, whether or not the uncertain attempts arrived. */
 export function certainlyNotified(
   told: LastNotified,
   doubt: UncertainDelivery | undefined,
@@ -50,8 +52,8 @@ export function certainlyNotified(
 }
 
 /**
- * The uncertain delivery without alerts that were removed from the group, whose end is no longer
- * notified.
+ * Returns the uncertain delivery without the alerts in `left`. These alerts have left the group, so their resolution is
+ * no longer owed.
  */
 export function uncertainWithout(
   doubt: UncertainDelivery,
@@ -60,26 +62,31 @@ export function uncertainWithout(
   return { ...doubt, maybe: doubt.maybe.filter((fingerprint) => !left.has(fingerprint)) };
 }
 
-/** The id from which the idempotency key of a notification is made. */
+/**
+ * Returns the notification id from which the idempotency key is derived: the notification's own id, or the id of the
+ * notification that it repeats.
+ */
 export function keyOf(id: string, row: Notification): string {
   return row.key?.notification ?? id;
 }
 
-/** The content of a new notification, as far as it matters for its key. */
+/** The fields of a new notification that determine whether it can reuse an idempotency key. */
 type NotifiedContent = Pick<Notification, 'reason' | 'alerts' | 'firing' | 'resolved'>;
 
-/** The time of the decision. */
+/** The circumstances in which a new notification was decided. */
 interface DecidedContent {
   readonly at: number;
-  /** When the configuration was applied by which it is sent. */
+  /** When the current configuration was applied. */
   readonly configAt: number;
   readonly repeatIntervalMs: number;
 }
 
 /**
- * The key of an uncertain notification that a new one repeats, or null when the new one needs its
- * own key: because its content differs, because a new configuration may change its destination or
- * form, or because `repeat_interval` has elapsed, so that it is due even if the first one arrived.
+ * Returns the idempotency key of the uncertain notification `before` if the new notification only repeats it. Returns
+ * null if the new notification needs its own key, because:
+ * - its content differs;
+ * - a new configuration may have changed its destination or format; or
+ * - `repeat_interval` has elapsed, so it is due even if the first notification arrived.
  */
 export function reusableKey(
   id: string,
@@ -92,7 +99,7 @@ export function reusableKey(
   return isStillNew && repeatsContent(before, said, configAt) ? key : null;
 }
 
-/** Whether a new notification has the same content, form and destination as an earlier one. */
+/** Whether a new notification has the same content, format and destination as the earlier notification `before`. */
 export function repeatsContent(
   before: Notification,
   said: NotifiedContent,
@@ -102,7 +109,7 @@ export function repeatsContent(
     before.reason === said.reason &&
     isSameList(before.firing, said.firing) &&
     isSameList(before.resolved, said.resolved) &&
-    // An alert that ended and fired again is another one, with the same fingerprint.
+    // An alert that resolved and fired again has the same fingerprint, but is a new occurrence and so new content.
     said.alerts.every((alert) => logTimeOf(alert.startsAt, alert) <= before.decidedAt) &&
     configAt < before.decidedAt
   );

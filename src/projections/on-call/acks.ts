@@ -1,8 +1,9 @@
 /**
- * The projection of acknowledgements.
+ * Folds acknowledgements, by which a person says that they are handling an alert.
  *
- * Promise: one belongs to one occurrence of one alert, or outlasts its dips if its author gave it a duration. The first
- * author in the log keeps it, and only that author can change it.
+ * An acknowledgement applies to one occurrence of one alert. If its author gave it a duration, it also survives a dip,
+ * in which the alert resolves and soon fires again. If two people acknowledge the same alert, the first author in the
+ * log wins, and only that author can change the acknowledgement.
  */
 
 import type { Acknowledge, SetLinkKey, Unacknowledge } from '../../commands/acks.ts';
@@ -21,9 +22,10 @@ import { isAwaitedBack, withAnswer } from './dips.ts';
 import { directoryOf } from './directory.ts';
 import { startSoon } from './pauses.ts';
 
-/** Alerts that are folded between two pauses. */
+/** The number of alerts to fold before yielding to the event loop. */
 const ALERTS_PER_STEP = 256;
 
+/** Folds an `ack` command. Alerts that another author has already acknowledged are skipped. */
 export function* acknowledge(tx: Transaction, command: Acknowledge): Steps<void> {
   const { actor, author, comment } = command;
   const durationMs = command.durationMs ?? tx.config?.command.config.ackTimeoutMs;
@@ -64,7 +66,10 @@ export function* acknowledge(tx: Transaction, command: Acknowledge): Steps<void>
     ignore(tx, command, 'none of its alerts fires without the acknowledgement of another author');
 }
 
-/** Whether an escalation waits for an alert to return, and the alert began to fire before a log index. */
+/**
+ * Whether a resolved alert can still be acknowledged. That is the case if a paused escalation is waiting for the alert
+ * to fire again, and the alert began to fire before log index `index`.
+ */
 export function isAnswerableInDip(
   alert: Alert | undefined,
   index: number,
@@ -73,7 +78,10 @@ export function isAnswerableInDip(
   return isAwaitedBack(alert, now) && (alert.firedIndex ?? 0) < index;
 }
 
-/** The acknowledgement ends or is suspended at once, as if it had come just before the alert resolved. */
+/**
+ * Acknowledges an alert that is resolved at the moment. The result is the same as if the acknowledgement had come just
+ * before the resolution: it ends at once, or is suspended if it has a duration.
+ */
 function answerInDip(
   tx: Transaction,
   fingerprint: string,
@@ -89,7 +97,10 @@ function answerInDip(
   tx.note({ kind: 'unacknowledged', ...about, cause, actor: null });
 }
 
-/** An alert in a dip may have left its groups, so its row does not name the escalations that an answer ends. */
+/**
+ * Schedules a review of each paused escalation that has an alert which this entry has acknowledged. All groups are
+ * searched, because a resolved alert may have left its groups, and then its row no longer names them.
+ */
 function* reviewAnsweredPauses(tx: Transaction): Steps<void> {
   const answered = yield* tx.selected(
     'groups',
@@ -97,7 +108,7 @@ function* reviewAnsweredPauses(tx: Transaction): Steps<void> {
       escalation?.pause !== undefined &&
       escalation.alerts.some((each) => tx.answeredAlerts.has(each)),
   );
-  // The order of a table differs between members.
+  // Sort the keys, because members iterate over a table in different orders.
   for (const key of yield* sorted([...answered.keys()], compareStrings))
     tx.escalationsToReview.add(key);
 }
@@ -114,7 +125,10 @@ export function* unacknowledge(tx: Transaction, command: Unacknowledge): Steps<v
   else ignore(tx, command, 'none of its alerts is acknowledged');
 }
 
-/** The first key stays, because links that were sent depend on it. */
+/**
+ * Stores the key that signs acknowledgement links. An existing key is never replaced, because that would invalidate the
+ * links in notifications that were already sent.
+ */
 export function setLinkKey(tx: Transaction, { key }: SetLinkKey): void {
   if (tx.get('secrets', LINK_KEY) === undefined) tx.put('secrets', LINK_KEY, { value: key });
 }
@@ -123,7 +137,7 @@ export function linkKeyOf(state: State): string | undefined {
   return get(state.secrets, LINK_KEY)?.value;
 }
 
-/** Whether messages would have links, and there is no key to sign them. */
+/** Whether notifications need acknowledgement links, but the cluster has no key to sign them yet. */
 export function lacksLinkKey(state: State): boolean {
   if (state.config === null || state.secrets.size > 0) return false;
   return (
@@ -131,12 +145,12 @@ export function lacksLinkKey(state: State): boolean {
   );
 }
 
-/** Whether an alert fires, and began to before a log index. */
+/** Whether the alert is firing, and its current occurrence began before log index `index`. */
 export function isOccurrenceBefore(alert: Alert | undefined, index: number): alert is Alert {
   return alert !== undefined && !alert.resolved && (alert.firedIndex ?? 0) < index;
 }
 
-/** Returns whether there was an acknowledgement. */
+/** Removes the acknowledgement of an alert. Returns false if the alert had none. */
 export function endAck(
   tx: Transaction,
   fingerprint: string,
@@ -153,7 +167,7 @@ export function endAck(
   return true;
 }
 
-/** Called when an alert has returned from a dip that its acknowledgement outlasts. */
+/** Reinstates a suspended acknowledgement, because its alert has fired again after a short resolution. */
 export function restoreAck(tx: Transaction, fingerprint: string, ack: Ack): void {
   const labels = tx.get('alerts', fingerprint)?.labels ?? [];
   tx.put('acks', fingerprint, ack);
@@ -161,7 +175,7 @@ export function restoreAck(tx: Transaction, fingerprint: string, ack: Ack): void
   tx.note({ kind: 'acknowledged', fingerprint, labels, ack, actor: null, isRestored: true });
 }
 
-/** Gives the successor of a replaced alert the same acknowledgement, with the time that is left of it. */
+/** Copies the acknowledgement of the replaced alert `from` to its successor `to`. The expiry time stays the same. */
 export function passAck(tx: Transaction, from: string, to: string): void {
   const [ack, successor] = [tx.get('acks', from), tx.get('alerts', to)];
   if (ack === undefined || successor === undefined) return;
@@ -170,7 +184,9 @@ export function passAck(tx: Transaction, from: string, to: string): void {
   tx.note({ kind: 'acknowledged', fingerprint: to, labels: successor.labels, ack, actor: null });
 }
 
-/** Called when log time was set forward: an acknowledgement keeps the time that it has left. */
+/**
+ * Delays the expiry of all acknowledgements after log time has jumped forward, so that each keeps its remaining time.
+ */
 export function* postponeAcks(tx: Transaction, stepMs: number): Steps<void> {
   for (const [fingerprint, ack] of tx.entries('acks')) {
     yield;
@@ -181,7 +197,10 @@ export function* postponeAcks(tx: Transaction, stepMs: number): Steps<void> {
   }
 }
 
-/** Its timer, which a step of log time in this entry may have outdated. */
+/**
+ * Handles the expiry timer of an acknowledgement. Does nothing if a jump of log time in this entry has moved the expiry
+ * into the future.
+ */
 export function ackDue(tx: Transaction, fingerprint: string): void {
   const expiresAt = tx.get('acks', fingerprint)?.expiresAt ?? 0;
   if (expiresAt === 0 || expiresAt > tx.at) return;

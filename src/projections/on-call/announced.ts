@@ -1,8 +1,9 @@
 /**
- * Which alerts of a group an integration knows as firing, and so which alerts its next notification has.
+ * Tracks which alerts were announced to each integration of a group, that is, notified as firing and not yet as
+ * resolved. That determines which alerts the integration's next notification lists.
  *
- * Promise: somebody whom a step has reached learns of the end of what they were told, and of no other end. Decisions and
- * the fold both use this module, so a decision need not list alerts for each integration.
+ * A person whom an escalation has notified gets the resolution of every alert announced to them, and of no other alert.
+ * The leader and the fold both compute this here, so a decision does not have to list alerts for each integration.
  */
 
 import type { Config, Receiver } from '../../commands/config.ts';
@@ -13,19 +14,29 @@ import type { Group, LastNotified } from '../state.ts';
 import { recipientOf, type Recipient } from './directory.ts';
 import { usesOnCall } from './group-parts.ts';
 
+/** The fingerprints of the alerts that a notification lists. */
 export interface Selection {
   readonly firing: readonly string[];
   readonly resolved: readonly string[];
 }
 
-/** The alerts of a decision: those that are not muted, and the muted or departed ones that have resolved. */
+/**
+ * The alerts of a decision. `firing` and `resolved` are the unmuted alerts. `mutedEnds` are resolved alerts that are
+ * muted, or that a reload has routed out of the group.
+ */
 export interface DecidedAlerts extends Selection {
   readonly mutedEnds: readonly string[];
-  /** The departed alerts that still fire. Only a leader lists them, when it decides whom to notify. */
+  /**
+   * The alerts that a reload has routed out of the group and that still fire. Only the leader fills this in, while it
+   * decides whom to notify.
+   */
   readonly departedFiring?: readonly string[];
 }
 
-/** The alerts that an integration may have been told of as firing, and not since as resolved. */
+/**
+ * Returns the alerts that integration `key` may believe to be firing: they were, or may have been, notified as firing,
+ * and have not been notified as resolved since.
+ */
 export function announcedTo({ doubts, told }: Group, key: string): ReadonlySet<string> {
   return new Set([
     ...(told[key]?.firing ?? []),
@@ -34,7 +45,10 @@ export function announcedTo({ doubts, told }: Group, key: string): ReadonlySet<s
   ]);
 }
 
-/** Whether an integration learns of the end of what it was told, even if that is muted or routed elsewhere. */
+/**
+ * Whether the integration is guaranteed the resolution of every alert announced to it, even if the alert is muted or
+ * routed to another group by then.
+ */
 export function isPromisedEnds(
   { fallbacks, owesEnds }: Group,
   key: string,
@@ -43,12 +57,16 @@ export function isPromisedEnds(
   return receiver.resolvesAlways === true || owesEnds === true || fallbacks?.[key] !== undefined;
 }
 
-/** Whether an integration gets the alerts of a decision as they are, as in Alertmanager. */
+/** Whether the integration gets the alerts of a decision unfiltered, as in Alertmanager. */
 function takesAll(group: Group, key: string, receiver: Receiver): boolean {
   return receiver.name === group.receiver && !isPromisedEnds(group, key, receiver);
 }
 
-/** `isActive`: it is told of new alerts, as the receiver of the route always is. */
+/**
+ * Returns the alerts that a notification to integration `key` lists. If `isActive` is true, the integration is notified
+ * of new alerts, as the route's own receiver always is. Otherwise it only gets updates on alerts that were already
+ * announced to it.
+ */
 export function selectionFor(
   group: Group,
   key: string,
@@ -61,7 +79,8 @@ export function selectionFor(
   const announced = announcedTo(group, key);
   const known = (list: readonly string[]): readonly string[] =>
     list.filter((each) => announced.has(each));
-  // A group with only departed alerts sends only resolutions, and the first resolution closes the whole incident.
+  // All alerts were routed out of this group, so it only sends resolutions. An integration that tracks incidents would
+  // close the whole incident at the first resolution. Send nothing while an announced alert still fires.
   const isIncidentOpen =
     group.alerts.length === 0 && keepsIncidents(key) && known(all.departedFiring ?? []).length > 0;
   if (isIncidentOpen) return { firing: [], resolved: [] };
@@ -74,7 +93,10 @@ export function selectionFor(
   };
 }
 
-/** A delivery with the alerts that its integration was told of before, and that it does not name. */
+/**
+ * Returns the delivery record `told` with `unresolved` filled in: the alerts that were announced to the integration
+ * earlier and that this notification does not list. Their resolutions are still owed.
+ */
 export function withUnresolved(
   config: Config,
   group: Group,
@@ -88,7 +110,10 @@ export function withUnresolved(
   return unresolved.length === 0 ? told : { ...told, unresolved };
 }
 
-/** Called when resolved alerts leave a group: notes, for each integration of its escalation, those whose end it was not told. */
+/**
+ * Handles resolved alerts that leave an escalating group. For each integration that the escalation has reached, records
+ * which of these alerts it still believes to be firing, because it was not sent their resolution.
+ */
 export function withLeftUntold(group: Group, left: ReadonlySet<string>): Group {
   if (group.escalation === undefined || left.size === 0) return group;
   const awaited = new Set(group.escalation.alerts);
@@ -103,7 +128,10 @@ export function withLeftUntold(group: Group, left: ReadonlySet<string>): Group {
   return { ...group, told };
 }
 
-/** The alerts that an integration certainly takes for firing. Without `send_resolved` it does not notice a dip. */
+/**
+ * Returns the alerts that the integration certainly believes to be firing. Without `send_resolved`, that includes
+ * alerts that have resolved for a short time and left the group, because it was never notified of that.
+ */
 export function takenForFiring(
   { doubts, told }: Group,
   key: string,
@@ -115,12 +143,17 @@ export function takenForFiring(
   return integration.sendResolved ? notified : notified.concat(last.leftUntold ?? []);
 }
 
-/** The keys of all integrations of which a group has a record. */
+/**
+ * Returns the sorted keys of all integrations that the group has notified, may have notified, or owes a notification.
+ */
 export function recordedKeys({ doubts = {}, owed, told }: Group): readonly string[] {
   return [...new Set([...Object.keys(told), ...Object.keys(doubts), ...Object.keys(owed)])].sort();
 }
 
-/** Those of `ends` for which none of the integrations that `waits` selects still waits. */
+/**
+ * Filters a list of resolved alerts. Drops each alert whose resolution is still owed to an integration that the
+ * predicate selects.
+ */
 export function withoutAwaited(
   config: Config,
   group: Group,
@@ -138,7 +171,10 @@ export function withoutAwaited(
   }, ends);
 }
 
-/** Whether an integration that an escalation has named is told of the alerts that join its group. */
+/**
+ * Whether an integration that an escalation has reached is notified of alerts that join the group later. It is not
+ * while it waits for its `after` delay, or once its person is off call.
+ */
 export function isToldOfNewAlerts({ isOffCall, status }: Reach): boolean {
   return status !== 'waiting' && isOffCall !== true;
 }

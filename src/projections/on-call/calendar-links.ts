@@ -1,7 +1,7 @@
 /**
- * The projection of secret links to calendars.
+ * Folds the commands that create and revoke secret links to on-call calendars.
  *
- * Promise: a link stays until it is revoked, also while its schedule or its person is missing from the configuration.
+ * A link is kept until it is revoked, even while its schedule or its person is missing from the configuration.
  */
 
 import {

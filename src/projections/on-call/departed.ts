@@ -1,8 +1,9 @@
 /**
- * Alerts that a reload has taken out of a group, and whose ends its integrations are still owed. For the group they are
- * as if muted for ever; they do not name it among their groups.
+ * Handles departed alerts: alerts that a reload has routed out of a group, although integrations of that group are
+ * still owed their resolution. The group treats a departed alert as permanently muted, and the alert no longer lists
+ * the group in `groups`.
  *
- * Promise: the row of such an alert is kept, because `awaitedBy` counts the groups that list it.
+ * The alert's `awaitedBy` counts the groups that list it as departed. Its row is kept while that count is not 0.
  */
 
 import { configOf, ownerOf } from '../match/routing.ts';
@@ -14,13 +15,16 @@ import type { Transaction } from '../transaction.ts';
 import { announcedTo, isPromisedEnds, recordedKeys } from './announced.ts';
 import { recipientOf } from './directory.ts';
 
-/** Alerts that are read between two pauses. */
+/** The number of alerts to read before yielding to the event loop. */
 const ALERTS_PER_STEP = 1_024;
 
 /**
- * Whether a group that an alert leaves stays for the resolution of that alert. It does for every alert that the fold has
- * raised and ended, and for a firing alert of a check or a heartbeat whose new groups have other receivers. Pushed alerts
- * behave as in Alertmanager.
+ * Whether a group must be kept to send the resolution of an alert that a reload takes out of it. That is so for:
+ * - an alert that has a successor;
+ * - a resolved alert that Tocsin raised itself;
+ * - a firing alert of a check or a heartbeat, if none of its new groups has the same receiver.
+ *
+ * Other pushed alerts leave without a resolution, as in Alertmanager.
  */
 function staysForEnd(tx: Transaction, { receiver }: Group, alert: Alert): boolean {
   if ((alert.replacedBy ?? alert.continuedIn) !== undefined) return true;
@@ -30,7 +34,10 @@ function staysForEnd(tx: Transaction, { receiver }: Group, alert: Alert): boolea
   return ownerOf(alert.origin) !== '' && !alert.groups.some(hasReceiver);
 }
 
-/** A group whose alerts have got new groups, with `owesEnds` if it must stay for one of them. It keeps the alerts in `staying`. */
+/**
+ * Returns the group with `owesEnds` set if it must be kept to send the resolution of an alert that is being routed
+ * elsewhere. `staying` lists the alerts that remain in the group.
+ */
 export function* withOwedEnds(
   tx: Transaction,
   group: Group,
@@ -42,14 +49,17 @@ export function* withOwedEnds(
   for (const [i, fingerprint] of group.alerts.entries()) {
     if (i % ALERTS_PER_STEP === ALERTS_PER_STEP - 1) yield;
     const alert = stays.has(fingerprint) ? undefined : tx.get('alerts', fingerprint);
-    // The end of a muted alert is not notified, and the end of a departed alert cannot be muted.
+    // Skip muted alerts. Their resolution must not be sent, but once an alert has departed it can no longer be muted.
     if (muted.has(fingerprint) && alert?.replacedBy === undefined) continue;
     if (alert !== undefined && staysForEnd(tx, group, alert)) return { ...group, owesEnds: true };
   }
   return group;
 }
 
-/** Whether an integration must learn of ends wherever a reload routes the alerts. */
+/**
+ * Whether integration `key` must be sent the resolutions of the group's alerts, even after a reload has routed them to
+ * other groups.
+ */
 export function awaitsEnds(tx: Transaction, group: Group, key: string): boolean {
   const recipient = recipientOf(configOf(tx).command.config, key);
   return (
@@ -57,7 +67,10 @@ export function awaitsEnds(tx: Transaction, group: Group, key: string): boolean 
   );
 }
 
-/** Those of `alerts` whose end an integration of the group waits for, by a promise or in a digest. */
+/**
+ * Returns the subset of `alerts` whose resolution is still owed to an integration of the group, either because the
+ * integration is guaranteed resolutions or because the resolution belongs in its next digest.
+ */
 export function* awaitedOf(
   tx: Transaction,
   group: Group,
@@ -80,11 +93,11 @@ export function* awaitedOf(
     if (promised.has(each) || (ofDigests.has(each) && tx.get('alerts', each)?.resolved === true))
       awaited.push(each);
   }
-  // The order of a group's alerts depends on whether it was read from a snapshot.
+  // Sort the result, because the order of a group's alerts depends on whether the group was loaded from a snapshot.
   return yield* sorted(awaited, compareStrings);
 }
 
-/** Counts one more or one less group that lists these alerts as departed. */
+/** Adds `change` to `awaitedBy` of each alert, which counts the groups that list the alert as departed. */
 export function* countAwaited(
   tx: Transaction,
   alerts: readonly string[],

@@ -1,8 +1,9 @@
 /**
- * What a leader decides at the end of a digest's window: the alerts of each held group as they are then.
+ * Decides, on the leader, what a digest contains when its window ends: the current alerts of each group that was held
+ * back for it.
  *
- * Promise: a pure function of the state and the time. A decision fits into an entry; the groups that it leaves out stay
- * held, and their digest follows as soon as this one is delivered.
+ * The result is a pure function of the state and the time, and always fits into one log entry. Groups that do not fit
+ * stay held, and go into another digest as soon as this one is delivered.
  */
 
 import { DIGEST_ALERTS_MAX, DIGEST_GROUPS_MAX, type Digest } from '../../commands/decisions.ts';
@@ -22,7 +23,7 @@ import { recipientsOf } from './fallbacks.ts';
 
 const NOTHING: Selection = { firing: [], resolved: [] };
 
-/** The decisions about the windows that have ended, among the first `groupsMax` timers. */
+/** Returns a `digest` command for each window that has ended. Only the first `groupsMax` due timers are examined. */
 export function* decideDigests(
   state: State,
   now: number,
@@ -64,7 +65,10 @@ function* digestOf(state: State, integration: string, suppressions: Suppressions
   return { kind: 'digest', integration, tick: row.endsAt, groups };
 }
 
-/** None if the group has nothing to tell any more. */
+/**
+ * Returns the alerts of a held group that go into the digest of integration `key`. The selection is empty if the group
+ * has nothing left to report.
+ */
 function* heldAlerts(
   state: State,
   group: Group,

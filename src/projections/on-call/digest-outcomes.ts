@@ -1,4 +1,4 @@
-/** What the outcome of a digest means for its groups: it counts as the notification of each. */
+/** Applies the outcome of sending a digest to the groups in it. The digest counts as a notification of each group. */
 
 import type { Outcome } from '../../commands/delivery.ts';
 import { markNotified, markUncertain } from '../alerts/groups.ts';
@@ -12,6 +12,7 @@ import { opened, windowMs } from './digest-windows.ts';
 import { hastenDeadline } from './fallbacks.ts';
 import { filtered, withPart } from './group-parts.ts';
 
+/** Returns the group without anything held back for the digest of `integration`. */
 export function released(group: Group, integration: string): Group {
   const others = filtered(group.held, (each) => each !== integration);
   return withPart(group, 'held', others);
@@ -36,7 +37,8 @@ export function* digestOutcome(
       markUncertain(tx, id, { group: key, integration, firing: sent.firing });
       continue;
     }
-    // After a refusal the next ticks decide firing alerts again, but not those that have ended untold.
+    // If the digest was rejected, later ticks notify the firing alerts again. Alerts that resolved before they were
+    // ever notified would be lost, so they stay held for the next digest.
     const done = new Set(
       isSent
         ? [...sent.firing, ...sent.resolved]
@@ -56,7 +58,10 @@ export function* digestOutcome(
   yield* closeDigest(tx, integration, { ...window, owed: null }, nextAt);
 }
 
-/** Stores a row with the groups that are still held. If nothing else will send them, a window opens until `nextAt`. */
+/**
+ * Stores the digest row of an integration, keeping only the groups that are still held. If groups remain, but no window
+ * is open and no digest is owed, opens a window that ends at `nextAt` so that they are sent.
+ */
 export function* closeDigest(
   tx: Transaction,
   integration: string,

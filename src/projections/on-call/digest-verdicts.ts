@@ -1,4 +1,4 @@
-/** Which notifications of a leader's turn go out, and which are held for a digest. */
+/** Decides, on the leader, which notifications are sent now and which are held back for a digest. */
 
 import type { Matcher } from '../../commands/matchers.ts';
 import type { Reason, Verdict } from '../../commands/decisions.ts';
@@ -11,25 +11,34 @@ import { get } from '../store/table.ts';
 import { HELD, NO_WINDOW } from './digest-windows.ts';
 import { recipientOf } from './directory.ts';
 
-/** Alerts that are matched between two pauses. */
+/** The number of alerts to match before yielding to the event loop. */
 const ALERTS_PER_STEP = 256;
 
-/** These say that an end needs no notification, which is untrue while its beginning is held. */
+/**
+ * Reasons to skip a resolved notification. They do not apply while the firing notification is held back for a digest.
+ */
 const OF_UNTOLD_ENDS: ReadonlySet<Reason> = new Set([
   'resolved before anyone was told',
   'resolved notices are off for this integration',
 ]);
 
+/** Enforces the `digest` limits of receivers across one batch of decisions. */
 export class DigestCounts {
   readonly #state: State;
-  /** By integration, what the decisions so far count: they are not folded yet. */
+  /**
+   * For each integration, the number of notifications that this batch of decisions has allowed so far. The state does
+   * not count them yet, because the decisions are not folded.
+   */
   readonly #added = new Map<string, number>();
 
   constructor(state: State) {
     this.#state = state;
   }
 
-  /** `firing` are the alerts of the group that are not muted. */
+  /**
+   * Returns the verdicts of one group, changed to "held for the digest" where an integration has reached its limit.
+   * `firing` lists the unmuted alerts of the group; if one matches `except`, the limit does not apply.
+   */
   *applied(
     verdicts: readonly Verdict[],
     group: Group,
@@ -62,7 +71,7 @@ export class DigestCounts {
     const { integration, reason } = verdict;
     const { count, endsAt, openedAt } = get(this.#state.digests, integration) ?? NO_WINDOW;
     const replaced = get(this.#state.notifications, group.owed[integration] ?? '');
-    // The notification that it replaces has not arrived, and was counted.
+    // This notification replaces an undelivered one that was already counted in this window, so do not count it again.
     if (endsAt !== 0 && replaced !== undefined && replaced.decidedAt >= openedAt) return verdict;
     const added = this.#added.get(integration) ?? 0;
     const isStep = reason === 'escalation step' || reason === 'hand-over';

@@ -1,7 +1,9 @@
 /**
- * The windows of digests: what decisions count in them, and which groups they hold.
+ * Maintains the digest window of each integration: how many notifications were sent in it, and which groups are held
+ * back until it ends.
  *
- * Promise: a group that is held is listed by the row of its integration, and that has an open window or an owed digest.
+ * Every held group is listed in the digest row of its integration, and that row has an open window or an owed digest.
+ * So no held group is forgotten.
  */
 
 import type { Flush } from '../../commands/decisions.ts';
@@ -15,9 +17,12 @@ import { withPart } from './group-parts.ts';
 
 export const HELD = 'held for the digest';
 
-/** The key of a group begins with a digit. */
+/**
+ * Marks the key of a digest's timer in `flushTimers`. It cannot collide with the key of a group, which begins with a
+ * digit.
+ */
 const PREFIX = '*';
-/** The window for what is still held when a reload has removed `digest`. */
+/** The length of the window if a reload has removed `digest` from the receiver while groups are still held. */
 const LAST_WINDOW_MS = 60_000;
 
 export const NO_WINDOW: DigestWindow = { openedAt: 0, endsAt: 0, count: 0, groups: [], owed: null };
@@ -26,7 +31,7 @@ export function digestTimer(integration: string): string {
   return PREFIX + integration;
 }
 
-/** Null for a timer of a group. */
+/** Returns the integration whose digest a timer belongs to, or null if the timer belongs to a group. */
 export function integrationOfTimer(timer: string): string | null {
   return timer.startsWith(PREFIX) ? timer.slice(PREFIX.length) : null;
 }
@@ -36,7 +41,7 @@ export function windowMs(tx: Transaction, integration: string): number {
   return recipient?.receiver.digest?.perMs ?? LAST_WINDOW_MS;
 }
 
-/** The row with an open window. */
+/** Opens a window and sets its timer, unless one is open already. Returns the updated row. */
 export function opened(
   tx: Transaction,
   integration: string,
@@ -48,7 +53,10 @@ export function opened(
   return { ...row, openedAt: tx.at, endsAt };
 }
 
-/** Lists a group as held. An open window also renews a digest that cannot be delivered. */
+/**
+ * Adds group `key` to the groups held for the integration's digest, and makes sure that a window is open. The end of
+ * that window also replaces an earlier digest that could not be delivered.
+ */
 export function listHeld(tx: Transaction, integration: string, key: string): void {
   const row = opened(tx, integration, tx.get('digests', integration) ?? NO_WINDOW);
   const groups = tx.own(row.groups);
@@ -56,12 +64,18 @@ export function listHeld(tx: Transaction, integration: string, key: string): voi
   tx.put('digests', integration, { ...row, groups });
 }
 
-/** Whether a digest was delivered between a decision and its fold. The decision would hold the same alerts again. */
+/**
+ * Whether a digest was delivered after the leader made this decision but before it was folded. The decision is then
+ * outdated: it would hold back the delivered alerts a second time.
+ */
 export function isHoldOvertaken({ held }: Group, { verdicts }: Flush): boolean {
   return verdicts.some((each) => each.wasHeld === true && held?.[each.integration] === undefined);
 }
 
-/** Counts the notifications of a decision, and returns its group with those that it holds. */
+/**
+ * Applies a decision to the digest windows. Counts the notifications that are sent, and returns the group with the
+ * notifications that are held back recorded in `held`.
+ */
 export function withHeld(tx: Transaction, group: Group, command: Flush): Group {
   const { firing, group: key, verdicts } = command;
   const isConcerned =
@@ -78,7 +92,8 @@ export function withHeld(tx: Transaction, group: Group, command: Flush): Group {
       const alerts = [...new Set([...(before?.alerts ?? []), ...(isTold ? firing : [])])];
       held[integration] = { ...before, alerts };
     } else if (notify && (before?.sent === undefined || before.sent.notification !== row.owed)) {
-      // A digest that is under way may arrive after this notification, so its groups stay held.
+      // The group is notified directly, so it no longer needs the digest. The exception is a group in a digest that is
+      // still being sent: that digest may arrive after this notification, so the group stays held.
       delete held[integration];
     }
     if (isCounted === true)
@@ -91,7 +106,7 @@ export function withHeld(tx: Transaction, group: Group, command: Flush): Group {
   return withPart(group, 'held', held);
 }
 
-/** Called before a reload gives groups new keys. */
+/** Clears the list of held groups in every digest row. A reload calls this before it gives the groups new keys. */
 export function* unlistHeld(tx: Transaction): Steps<void> {
   for (const [integration, row] of tx.entries('digests')) {
     yield;
@@ -99,7 +114,7 @@ export function* unlistHeld(tx: Transaction): Steps<void> {
   }
 }
 
-/** Called when log time was set forward. */
+/** Delays the end of every open window after log time has jumped forward. */
 export function* postponeDigests(tx: Transaction, stepMs: number): Steps<void> {
   for (const [integration, row] of tx.entries('digests')) {
     yield;

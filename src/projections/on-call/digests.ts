@@ -1,8 +1,8 @@
 /**
- * The projection of the ends of digest windows: one notification for all groups that are held.
+ * Folds the `digest` command, which ends a digest window and creates one notification for all groups held back in it.
  *
- * Promise: a decision takes effect once, because it names the end that it uses up. A group stays held until a digest with
- * its alerts is delivered, so one that fails is replaced at the end of the next window and loses nothing.
+ * The command names the end time of its window, so it takes effect only once. A group stays held until a digest with
+ * its alerts is delivered. So a failed digest loses nothing: it is replaced at the end of the next window.
  */
 
 import type { Digest } from '../../commands/decisions.ts';
@@ -19,7 +19,7 @@ import { digestTimer } from './digest-windows.ts';
 import { recipientOf, type Recipient } from './directory.ts';
 import { withDeadline } from './fallbacks.ts';
 
-/** What receivers see as the key of its group. */
+/** The group key that receivers see in a digest. */
 const GROUP_TEXT = 'digest:{}';
 
 export function* digest(tx: Transaction, command: Digest): Steps<void> {
@@ -33,7 +33,7 @@ export function* digest(tx: Transaction, command: Digest): Steps<void> {
   tx.clearTimer('flushTimers', digestTimer(integration), tick);
   const closed = { ...row, endsAt: 0, count: 0 };
   const before = tx.get('notifications', row.owed ?? '');
-  // Its outcome decides what follows.
+  // The previous digest is still being sent. What happens to the held groups is decided when its outcome is folded.
   if (before?.status === 'trying') return tx.put('digests', integration, closed);
   const id = tx.newNotificationId();
   const recipient = recipientOf(configOf(tx).command.config, integration);
@@ -63,7 +63,10 @@ export function* digest(tx: Transaction, command: Digest): Steps<void> {
   );
 }
 
-/** Records in each group what the digest `id` says of it, or releases it if that is nothing. */
+/**
+ * Records in each group which of its alerts digest `id` lists, and releases the groups that have nothing to report.
+ * Returns the alerts of the digest and the number of groups in it.
+ */
 function* takeGroups(
   tx: Transaction,
   { groups: parts, integration }: Digest,
@@ -80,11 +83,13 @@ function* takeGroups(
     if (group === undefined || held === undefined) continue;
     const { alerts, firing, resolved } = yield* alertsOf(tx, part);
     const announced = announcedTo(group, integration);
-    // An end stays in a group that is held again, although the last notification had it.
+    // A group that is held again still contains the resolved alerts that its last notification reported. Do not report
+    // these resolutions twice.
     const toldEnds = new Set(hasRule(tx, 'digestsOnce') ? group.told[integration]?.resolved : []);
     for (const each of [...held.alerts, ...announced]) toldEnds.delete(each);
     const news = alerts.filter((each) => !each.resolved || !toldEnds.has(each.fingerprint));
-    // Without `send_resolved` an end is still the only word of an alert that was held.
+    // Without `send_resolved`, leave out resolved alerts, except an alert that fired and resolved while it was held.
+    // Otherwise the integration would never hear of that alert.
     const shown = news.filter(
       (each) =>
         !each.resolved ||

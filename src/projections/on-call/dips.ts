@@ -1,8 +1,10 @@
 /**
- * Dips: an alert resolves, and fires again soon. The row of the resolved alert says what goes on if the alert returns.
+ * Handles dips. A dip is a short time in which an alert is resolved before it fires again. The `dip` field of the
+ * resolved alert records which escalation or acknowledgement continues if the alert returns.
  *
- * Promise: an alert that returns to its escalation or to its acknowledgement keeps its `firedIndex`, so it is the same
- * occurrence for steps and links. Its row is kept for as long as it can return.
+ * An alert that returns to its escalation or acknowledgement keeps its `firedIndex`, so escalation steps and
+ * acknowledgement links treat it as the same occurrence. The alert's row is kept for as long as such a return is
+ * possible.
  */
 
 import type { Alert } from '../state.ts';
@@ -12,10 +14,16 @@ import type { Transaction } from '../transaction.ts';
 import { hasRule } from '../rules.ts';
 import { resumeWithinMsOf } from './pauses.ts';
 
-/** An acknowledgement with a duration, and a deadline of delivery, outlast dips that are shorter than this. */
+/**
+ * If an alert resolves and fires again within this time, its delivery deadlines continue, and so does an
+ * acknowledgement that has a duration.
+ */
 export const DIP_MS_MAX = 30 * 60_000;
 
-/** The row of an alert that has just resolved. Called while the alert still has its acknowledgement. */
+/**
+ * Returns the row of an alert that has just resolved, with `dip` set if an escalation or an acknowledgement would
+ * continue when it fires again. Call this before the alert's acknowledgement is removed.
+ */
 export function withDip(tx: Transaction, key: string, ended: Alert): Alert {
   let alert = ended;
   if (ended.hasPausedEscalation === true) {
@@ -35,24 +43,30 @@ export function withDip(tx: Transaction, key: string, ended: Alert): Alert {
   return waitMs === 0 ? alert : { ...alert, dip: { awaitedUntil: tx.at + waitMs } };
 }
 
-/** The row of a resolved alert that somebody has acknowledged. No escalation waits for such an alert. */
+/**
+ * Returns the row of a resolved alert that was acknowledged with `ack`. No escalation waits for this alert any more. If
+ * the acknowledgement has a duration, it is kept as suspended.
+ */
 export function withAnswer(tx: Transaction, alert: Alert, ack: Ack): Alert {
   const { dip: _dip, ...rest } = alert;
   if (ack.outlastsDips !== true) return rest;
   return { ...rest, dip: { awaitedUntil: 0, suspended: { ack, until: tx.at + DIP_MS_MAX } } };
 }
 
-/** Whether an alert is resolved, and an escalation waits for it to return. */
+/** Whether the alert is resolved and a paused escalation is waiting for it to fire again. */
 export function isAwaitedBack(alert: Alert | undefined, now: number): alert is Alert {
   return now < (alert?.dip?.awaitedUntil ?? 0);
 }
 
-/** Until when the row of a resolved alert is needed for its return; 0 if it is not. */
+/**
+ * Returns the time until which a resolved alert's row must be kept in case the alert fires again, or 0 if there is no
+ * such need.
+ */
 export function dipEndOf({ dip }: Alert): number {
   return Math.max(dip?.awaitedUntil ?? 0, dip?.suspended?.until ?? 0);
 }
 
-/** The acknowledgement that would hold again if its alert returned now. */
+/** Returns the suspended acknowledgement that would apply again if its alert fired now, if there is one. */
 export function suspendedAck(dip: Dip | undefined, now: number): Ack | undefined {
   const { ack, until = 0 } = dip?.suspended ?? {};
   return ack !== undefined && now < Math.min(until, ack.expiresAt) ? ack : undefined;

@@ -1,4 +1,7 @@
-/** The integrations, schedules and policies of a configuration by their names, indexed once for each configuration. */
+/**
+ * Looks up the integrations, schedules and escalation policies of a configuration by name. The index is built once for
+ * each configuration.
+ */
 
 import {
   integrationKey,
@@ -12,9 +15,15 @@ import { routingOf } from '../match/routing.ts';
 export interface Directory {
   readonly schedules: ReadonlyMap<string, OnCallSchedule>;
   readonly policies: ReadonlyMap<string, EscalationPolicy>;
-  /** Whether anybody but the receiver of a route can be notified. Such messages have links. */
+  /**
+   * Whether the configuration has escalations or fallbacks, which notify others than the receiver of a route.
+   * Notifications then carry acknowledgement links.
+   */
   readonly hasFurtherRecipients: boolean;
-  /** Whether the configuration has any key of on-call or of the promises of delivery. */
+  /**
+   * Whether the configuration uses any on-call feature: people, schedules, escalations, `ack_timeout`, `fallback`,
+   * `resolved_contract` or `digest`.
+   */
   readonly isInUse: boolean;
 }
 
@@ -45,12 +54,14 @@ export function directoryOf(config: Config): Directory {
   return directory;
 }
 
-/** The name of the receiver or person in the key of an integration. */
+/** Returns the name of the receiver or person in an integration key, such as `team` for `team/webhook[0]`. */
 export function receiverOfKey(key: string): string {
   return key.slice(0, key.lastIndexOf('/'));
 }
 
-/** Undefined if a reload has removed it. */
+/**
+ * Returns the receiver and the integration that an integration key names, or undefined if a reload has removed them.
+ */
 export function recipientOf(config: Config, key: string): Recipient | undefined {
   const receiver = routingOf(config).receivers.get(receiverOfKey(key));
   const integration = receiver?.integrations.find(

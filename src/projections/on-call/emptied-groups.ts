@@ -1,8 +1,9 @@
 /**
- * Groups whose alerts have all left, and whose rows stay for a paused escalation or a paused deadline of delivery.
+ * Handles emptied groups. An emptied group has no alerts left, but its row is kept because it has a paused escalation
+ * or a paused delivery deadline.
  *
- * Promise: such a group costs no decision until its last pause ends. For the receiver of the route it is gone: the next
- * alert waits for `group_wait`, and is a first notification.
+ * An emptied group needs no decision until its last pause ends. For the route's receiver, the group no longer exists:
+ * the next alert waits for `group_wait` and is sent as a first notification.
  */
 
 import type { Group } from '../state.ts';
@@ -16,7 +17,10 @@ export function isEmptied({ alerts, departed }: Group): boolean {
   return alerts.length === 0 && departed === undefined;
 }
 
-/** What stays of a group whose last alert has left; null if nothing is paused. */
+/**
+ * Returns the reduced row to keep for a group whose last alert has left, or null if nothing is paused and the group can
+ * be removed.
+ */
 export function emptiedRowOf(tx: Transaction, group: Group): Group | null {
   const { createdAt, escalation, labels, receiver, route, text } = group;
   const pausedDeadlines = withAllDeadlinesPaused(tx, group).pausedDeadlines ?? {};

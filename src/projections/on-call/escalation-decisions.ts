@@ -1,4 +1,6 @@
-/** Folds what a decision says about the escalation of its group: a start, a step, a pause, a resumption or the end. */
+/**
+ * Folds the part of a decision that changes the group's escalation: it starts, takes a step, pauses, resumes or ends.
+ */
 
 import type { Flush } from '../../commands/decisions.ts';
 import { LIMITS } from '../../commands/limits.ts';
@@ -16,10 +18,13 @@ import { withoutEscalation } from './escalations.ts';
 import { moveOffTick } from './off-ticks.ts';
 import { mutedAmong, resumeWithinMsOf, type MutedAlerts } from './pauses.ts';
 
-/** Alerts that are read in one step of the work. */
+/** The number of alerts to read before yielding to the event loop. */
 const ALERTS_PER_STEP = 1_024;
 
-/** The group with the escalation of a decision. Between ticks, alerts that have joined reach only those whom it notifies. */
+/**
+ * Returns the group with the decision's change to its escalation applied. A decision between two ticks adds newly
+ * joined alerts to the escalation only if it notifies somebody of them.
+ */
 export function* withDecided(tx: Transaction, group: Group, command: Flush): Steps<Group> {
   const { escalation: change, firing, group: key, isOffTick } = command;
   if (change === undefined) return group;
@@ -53,7 +58,8 @@ export function* withDecided(tx: Transaction, group: Group, command: Flush): Ste
   };
   const about = { group: key, groupLabels: group.labels };
   if (before?.pause !== undefined && !change.isStart) {
-    // The same decision may take the next step.
+    // The decision that resumes the escalation may also take the next step. The transition then reports the position
+    // before that step.
     const isStepTaken = before.round !== round || before.step !== step;
     const position = { round: before.round, step: before.step, nextAt: tx.at };
     const resumed = isStepTaken ? { ...escalation, ...position } : escalation;
@@ -66,12 +72,18 @@ export function* withDecided(tx: Transaction, group: Group, command: Flush): Ste
   return reached.some(({ isOffCall }) => isOffCall === true) ? withoutOwedSteps(tx, after) : after;
 }
 
-/** The `startedAt` of an escalation that begins now. */
+/**
+ * Returns the `startedAt` to store for an escalation that starts now. It is stored only if the group has notified
+ * before, to tell the earlier deliveries from the deliveries of this escalation.
+ */
 function startToRecord(tx: Transaction, { told }: Group): number | undefined {
   return hasRule(tx, 'ownDeliveries') && Object.keys(told).length > 0 ? tx.at : undefined;
 }
 
-/** A leader ends an escalation because its alerts are muted, or because they have not returned. */
+/**
+ * Returns why the leader's decision ends an escalation: its alerts are muted, or they resolved and did not fire again
+ * in time.
+ */
 function* causeOfEnd(before: Escalation | undefined, { muted }: Flush): Steps<EscalationEndCause> {
   if (before?.pause?.cause !== 'resolved') return 'muted';
   return (yield* mutedAmong(before.alerts, muted)).silenced.size > 0 ? 'muted' : 'resolved';
@@ -97,7 +109,10 @@ function* withDecidedPause(tx: Transaction, group: Group, command: Flush): Steps
   return after;
 }
 
-/** The firing alerts of a decision, and the alerts notified earlier that are in a dip or inhibited. */
+/**
+ * Returns the alerts that the escalation covers after a decision: the firing alerts of the decision, plus the alerts
+ * notified earlier that are only inhibited or that may soon fire again.
+ */
 function* withAwaited(
   tx: Transaction,
   before: Escalation | undefined,
@@ -122,13 +137,16 @@ function* withAwaited(
   return alerts.size === firing.length ? firing : [...alerts];
 }
 
-/** Marks alerts that keep an escalation paused, so that their end wakes it. */
+/**
+ * Flags the alerts whose inhibition keeps an escalation paused, so that the escalation is reviewed when one of them
+ * resolves.
+ */
 function* markInhibitors(tx: Transaction, { inhibited }: MutedAlerts): Steps<void> {
   for (const key of new Set(inhibited.values())) {
     yield;
     const alert = tx.get('alerts', key);
     if (alert === undefined) continue;
-    // It may have resolved since the decision.
+    // The inhibiting alert may have resolved since the leader made the decision.
     if (isOver(alert)) tx.hasEndedInhibition = true;
     else if (!alert.resolved && alert.hasPausedEscalation !== true)
       tx.put('alerts', key, { ...alert, hasPausedEscalation: true });

@@ -1,6 +1,6 @@
 /**
- * The ends and pauses of escalations that the fold finds by itself: the last open alert is acknowledged or resolved, or the
- * policy is gone.
+ * Ends or pauses escalations in the fold, without a decision of the leader. That happens when the last open (firing and
+ * unacknowledged) alert is acknowledged or resolves, or when the route no longer has an escalation policy.
  */
 
 import { removeUnlessPaused } from '../alerts/groups.ts';
@@ -18,7 +18,7 @@ import { moveOffTick } from './off-ticks.ts';
 import { whyNotOwed, withStepDueAgain } from './owed-steps.ts';
 import { resumeWithinMsOf, wake } from './pauses.ts';
 
-/** Reviews the groups that this entry has touched, each once. */
+/** Checks each group in `tx.escalationsToReview` once, and ends or pauses its escalation if necessary. */
 export function* reviewEscalations(tx: Transaction): Steps<void> {
   for (const key of tx.escalationsToReview) {
     yield;
@@ -35,7 +35,7 @@ export function* reviewEscalations(tx: Transaction): Steps<void> {
       continue;
     } else if (canPause && !isAnswered && (yield* hasAlertInDip(tx, alerts))) {
       tx.put('groups', key, withPause(tx, key, group, 'resolved'));
-      // The escalation may go on with an alert that has joined the group since the last tick.
+      // An alert that has joined the group since the last tick may resume the escalation, so let the leader decide now.
       if (yield* hasOpenAlert(tx, group.alerts, Infinity)) wake(tx, key);
     } else {
       const isTaken = alerts.some((each) => tx.get('acks', each) !== undefined);
@@ -58,10 +58,13 @@ function end(tx: Transaction, key: string, group: Group, cause: EscalationEndCau
   else tx.put('groups', key, ended);
 }
 
-/** Alerts that are read between two pauses. */
+/** The number of alerts to read before yielding to the event loop. */
 const ALERTS_PER_STEP = 1_024;
 
-/** An escalation goes on with the successors that an edit has put into its group. Returns the group. */
+/**
+ * If an edit of a check has replaced alerts of an escalation with successors in the same group, makes the escalation
+ * continue with the successors. Returns the updated group.
+ */
 function* withSuccessorsEscalated(tx: Transaction, key: string): Steps<Group | undefined> {
   const group = tx.get('groups', key);
   if (group?.escalation === undefined || !tx.hasReplacedAlerts) return group;
@@ -75,13 +78,16 @@ function* withSuccessorsEscalated(tx: Transaction, key: string): Steps<Group | u
     }
   }
   if (group.escalation.alerts.every((each) => alerts.has(each))) return group;
-  // The new index makes the fold ignore a decision that was made before the edit.
+  // Changing `index` makes the fold ignore any decision that the leader made before the edit.
   const escalation = { ...group.escalation, alerts: [...alerts], index: tx.index };
   tx.put('groups', key, { ...group, escalation });
   return { ...group, escalation };
 }
 
-/** The group with its running escalation paused. The steps that the escalation still owes wait for it to resume. */
+/**
+ * Pauses the running escalation of a group, and returns the updated group. Steps that are not delivered yet are sent
+ * when the escalation resumes.
+ */
 export function withPause(
   tx: Transaction,
   key: string,
@@ -98,7 +104,10 @@ export function withPause(
   return withoutOwedSteps(tx, { ...group, escalation });
 }
 
-/** Drops the notifications that the escalation of a group no longer owes. A running attempt cannot be recalled. */
+/**
+ * Drops the undelivered notifications that the group's escalation no longer needs to send, and returns the updated
+ * group. A notification whose attempt is running stays, because the attempt cannot be cancelled.
+ */
 export function withoutOwedSteps(tx: Transaction, group: Group): Group {
   let after = group;
   const kept = Object.entries(group.owed).filter(([, id]) => {
@@ -109,6 +118,7 @@ export function withoutOwedSteps(tx: Transaction, group: Group): Group {
     return false;
   });
   if (kept.length === Object.keys(group.owed).length) return group;
-  // A dropped notification may have had ends, which the next tick decides again.
+  // A dropped notification may have listed resolved alerts. Clear `leaving`, so that they stay in the group until the
+  // next tick decides about them again.
   return { ...after, owed: Object.fromEntries(kept), leaving: [] };
 }

@@ -1,8 +1,9 @@
 /**
- * What a leader decides about the escalation of one group: start, next step, ladders, hand-over, pause, resumption or end.
+ * Plans, on the leader, what the escalation of one group does next: start, take a step, notify an integration whose
+ * `after` delay has elapsed, hand over to the next person on call, pause, resume or end.
  *
- * Promise: a pure function of the state and the time. An open alert is never given up, and one decision takes at most one
- * step that reaches somebody, however late it is.
+ * The plan is a pure function of the state and the time. The escalation never gives up on an open (firing and
+ * unacknowledged) alert. One decision takes at most one step that notifies somebody, however late the decision is.
  */
 
 import { integrationKey, type Receiver, type Route } from '../../commands/config.ts';
@@ -28,11 +29,14 @@ import type { OnCallNow } from './on-call-now.ts';
 import { mutedAmong, resumeWithinMsOf } from './pauses.ts';
 
 export interface EscalationPlan {
-  /** Undefined if there was no escalation and there is none. */
+  /** How the escalation changes. Undefined if the group has no escalation, and none starts. */
   readonly change: EscalationChange | undefined;
-  /** The integrations that this decision reaches, each with its reason. */
+  /** The reason for each integration that the escalation notifies in this decision, by integration key. */
   readonly reasons: ReadonlyMap<string, Reason>;
-  /** The policy that would start if any of its steps had somebody. */
+  /**
+   * The name of the policy, if an escalation cannot start because none of its steps has anybody to notify. Otherwise
+   * null.
+   */
   readonly unstaffed: string | null;
 }
 
@@ -50,9 +54,12 @@ export interface EscalationCase {
 
 const NO_PLAN: EscalationPlan = { change: undefined, reasons: new Map(), unstaffed: null };
 
-/** Alerts that are read between two pauses. */
+/** The number of alerts to read before yielding to the event loop. */
 const ALERTS_PER_STEP = 1_024;
-/** An integration has one attempt at a time for a group; a step that meets one looks again after this time. */
+/**
+ * A group sends to an integration one attempt at a time. If a step finds an attempt running, it tries again after this
+ * delay.
+ */
 const BUSY_PAUSE_MS = 1_000;
 
 export function* planEscalation(each: EscalationCase): Steps<EscalationPlan> {
@@ -79,8 +86,12 @@ export function* planEscalation(each: EscalationCase): Steps<EscalationPlan> {
 }
 
 interface Fate {
-  /** What becomes of the escalation that the group has. At a tick, an open alert starts a new one unless it `continues`. */
+  /**
+   * What happens to the group's existing escalation. Unless it `continues`, an open alert starts a new escalation at
+   * the next tick.
+   */
   readonly fate: 'continues' | 'pauses' | 'ends';
+  /** The firing alerts that are neither muted nor acknowledged. */
   readonly open: readonly string[];
 }
 
@@ -112,7 +123,10 @@ function* fateOf({ firing, group, muted, now, state }: EscalationCase): Steps<Fa
   return { fate: open.length > 0 && takesAnyAlert ? 'continues' : 'pauses', open };
 }
 
-/** Somebody whom a step names, with the schedule through which it does. */
+/**
+ * A receiver or person that a step notifies, and the schedule that selected them (null if the step names them
+ * directly).
+ */
 type Named = readonly [receiver: Receiver, schedule: string | null];
 
 class Planner {
@@ -145,7 +159,10 @@ class Planner {
     return this.#policy.steps.some((_, i) => this.#namedBy(i + 1).length > 0);
   }
 
-  /** Called on resuming: the integrations that take none of the open alerts for firing are notified, after `group_wait`. */
+  /**
+   * Schedules a notification for each integration that believes none of the `open` alerts to be firing. Called when a
+   * paused escalation resumes. If the group is waiting for `group_wait`, these notifications wait too.
+   */
   *announceReturn(open: readonly string[]): Steps<void> {
     const { group, isTick, now, state } = this.#case;
     const dueAt = group.flushed || isTick ? now : Math.max(now, group.nextFlush);
@@ -155,7 +172,7 @@ class Planner {
       const recipient = recipientOf(configOf(state).command.config, key);
       const hasStepDue = reach.dueAt !== 0 && reach.isDueForReturn !== true;
       if (recipient === undefined || hasStepDue || !isToldOfNewAlerts(reach)) continue;
-      // The receiver of the route learns of the return at its own tick.
+      // The route's own receiver is notified of the returned alert at the regular tick of the group.
       if (recipient.receiver.name === group.receiver) continue;
       const unconfirmed = group.told[key]?.unconfirmed;
       const lost = new Set(unconfirmed?.isUndelivered === true ? unconfirmed.alerts : []);
@@ -191,7 +208,10 @@ class Planner {
     }
   }
 
-  /** Ends the ladders of those who are no longer on call or in the policy. From now on they get only resolutions. */
+  /**
+   * Marks the people who are no longer on call, or no longer in the policy. Their delayed notifications (`after`) are
+   * cancelled, and from now on they get only resolutions.
+   */
   #markOffCall(): void {
     let namedInRound: ReadonlySet<string> | undefined;
     const inPolicy = new Set(this.#policy.steps.flatMap(({ notify }) => notify));
@@ -209,12 +229,15 @@ class Planner {
     }
   }
 
-  /** The steps that this round has taken or skipped. */
+  /** Returns the steps that the current round has taken or skipped. */
   #stepsSoFar(): EscalationPolicy['steps'] {
     return this.#policy.steps.slice(0, this.#step);
   }
 
-  /** The first time at which a hand-over may be due, or a person who was reached may go off call. */
+  /**
+   * Returns the earliest time at which a relevant schedule may change its person. A hand-over may be due then, or a
+   * notified person may go off call.
+   */
   #nextChangeOfShifts(): number {
     const names = this.#stepsSoFar().flatMap(({ notify }) => notify);
     for (const { isOffCall, schedule } of this.#reached.values())
@@ -225,7 +248,10 @@ class Planner {
     );
   }
 
-  /** What {@link #markOffCall} replaces, until the cluster has the rule `promptHandOvers`. */
+  /**
+   * Cancels the delayed notifications (`after`) of people whose shift has ended. This is the older behaviour: clusters
+   * with the fold rule `promptHandOvers` use {@link #markOffCall}.
+   */
   #endLaddersOfPastShifts(): void {
     for (const [key, reach] of this.#reached) {
       if (
@@ -239,7 +265,10 @@ class Planner {
     }
   }
 
-  /** False after the end of the shift by which its person was reached. */
+  /**
+   * Whether the person is still on call in the schedule through which the escalation reached them. Always true if the
+   * step named them directly.
+   */
   #stillHolds({ integration, schedule }: Reach): boolean {
     return schedule === null || this.#case.onCall.person(schedule) === receiverOfKey(integration);
   }
@@ -263,7 +292,10 @@ class Planner {
     this.reasons.set(integration, reason);
   }
 
-  /** A step that finds nobody does not wait, except the last one. */
+  /**
+   * Takes the next step, or begins a new round after the last step. A step that has nobody to notify is skipped without
+   * its wait, unless it is the last step.
+   */
   #takeStep(): void {
     const { steps } = this.#policy;
     if (this.#step >= steps.length) [this.#round, this.#step] = [this.#round + 1, 0];
@@ -275,6 +307,7 @@ class Planner {
       this.#case.now + (steps[this.#step - 1]?.waitMs ?? this.#case.route.repeatIntervalMs);
   }
 
+  /** Notifies each person who has come on call in a schedule that this round has already notified. */
   #handOver(): void {
     const ofRound = [...this.#reached.values()].filter(
       ({ isOffCall, round }) => round === this.#round && isOffCall !== true,
@@ -304,7 +337,10 @@ class Planner {
     }
   }
 
-  /** Those with an integration, each once. */
+  /**
+   * Returns the receivers and people that a step notifies now, without duplicates. Receivers without integrations are
+   * left out.
+   */
   #namedBy(step: number): readonly Named[] {
     const { config } = configOf(this.#case.state).command;
     const named = new Map<string, Named>();

@@ -1,8 +1,9 @@
 /**
- * The projection of escalations, each of which is a part of the row of its group.
+ * Basic operations of the fold on escalations. An escalation is stored in the row of its group.
  *
- * Promise: a decision takes effect only on the escalation that it was based on, so no step is taken twice. An escalation
- * ends in the entry that acknowledges the last of its open alerts, and pauses in the entry that resolves the last of them.
+ * A decision applies only if the escalation is unchanged since the leader read it, so no step is taken twice. An
+ * escalation ends in the entry that acknowledges its last open alert, and pauses in the entry that resolves its last
+ * open alert.
  */
 
 import type { Flush } from '../../commands/decisions.ts';
@@ -17,10 +18,10 @@ import { isOccurrenceBefore } from './acks.ts';
 import { directoryOf } from './directory.ts';
 import { moveOffTick } from './off-ticks.ts';
 
-/** Alerts that are read between two pauses. */
+/** The number of alerts to read before yielding to the event loop. */
 const ALERTS_PER_STEP = 1_024;
 
-/** Whether one of these alerts is not acknowledged, and has fired since before a log index. */
+/** Whether any of `alerts` is unacknowledged and has been firing since before log index `index`. */
 export function* hasOpenAlert(
   tx: Transaction,
   alerts: readonly string[],
@@ -37,7 +38,10 @@ export function* hasOpenAlert(
   return false;
 }
 
-/** Whether an acknowledgement, an end or another decision has overtaken what a decision says of its escalation. */
+/**
+ * Whether the escalation part of a decision is outdated. That happens when an acknowledgement, a resolution or another
+ * decision was folded after the leader made this decision.
+ */
 export function* isOvertaken(
   tx: Transaction,
   { escalation: running }: Group,
@@ -52,7 +56,10 @@ export function* isOvertaken(
   return !(yield* hasOpenAlert(tx, alerts, index));
 }
 
-/** The group after the end of its escalation, without its timer. */
+/**
+ * Ends the escalation of a group: updates the timer, records the transition, and returns the group without the
+ * escalation.
+ */
 export function withoutEscalation(
   tx: Transaction,
   key: string,
@@ -66,7 +73,10 @@ export function withoutEscalation(
   return rest;
 }
 
-/** Called when an integration has refused for good: a step whose integrations all have does not wait, except the last. */
+/**
+ * Records that an integration has permanently rejected a notification of the escalation. If all integrations of the
+ * current step have now rejected theirs, the next step is due at once. The last step still waits before the next round.
+ */
 export function noteRefusal(
   tx: Transaction,
   { group: key, integration }: Pick<Notification, 'group' | 'integration'>,
@@ -98,7 +108,10 @@ export function noteRefusal(
   tx.put('groups', key, after);
 }
 
-/** An escalation whose times are later by `stepMs`: after log time was set forward, or after a pause of that length. */
+/**
+ * Returns the escalation with all its times shifted later by `stepMs`. Used after log time has jumped forward, and
+ * after a pause of that length.
+ */
 export function postponed(escalation: Escalation, stepMs: number): Escalation {
   const { nextAt, pause, reviewAt } = escalation;
   const reached = escalation.reached.map((each) =>

@@ -1,4 +1,7 @@
-/** What a leader decides about the fallbacks of one group: which deadlines pass, and what those who stand in are told. */
+/**
+ * Decides, on the leader, which integrations of a group have missed their delivery deadline, and what their fallback
+ * receivers are sent.
+ */
 
 import { isNotifyReason, type Reason, type Verdict } from '../../commands/decisions.ts';
 import { STILL_SENDING } from '../alerts/missed-ticks.ts';
@@ -12,16 +15,20 @@ import type { FurtherCase } from './further-verdicts.ts';
 
 export interface FallbackCase extends FurtherCase {
   readonly now: number;
-  /** The reason for an integration that is treated as the receiver of the route is. */
+  /** Returns the reason to notify an integration, or not to, by the rules that apply to the route's own receiver. */
   readonly asReceiver: (key: string, recipient: Recipient, selection: Selection) => Reason;
 }
 
 export interface FallbackPlan {
   readonly verdicts: readonly Verdict[];
-  /** The integrations whose deadlines pass with this decision. */
+  /** The keys of the integrations that this decision finds to have missed their delivery deadline. */
   readonly overdue: readonly string[];
 }
 
+/**
+ * Adds the verdicts for fallback integrations to the `others`, and lists the integrations that have missed their
+ * deadline.
+ */
 export function* withFallbackVerdicts(
   others: readonly Verdict[],
   each: FallbackCase,
@@ -51,7 +58,11 @@ export function* withFallbackVerdicts(
   return { verdicts: [...verdicts.values()], overdue };
 }
 
-/** `other` is its verdict as the receiver of the route or as one whom a step names. Null leaves that as it is. */
+/**
+ * Returns the reason to notify a fallback integration, or not to. The integration may also belong to the route's
+ * receiver or to an escalation step; `other` is the verdict that it got in that role. Returns null to keep that
+ * verdict.
+ */
 function reasonOfStandIn(
   { alerts, asReceiver, group, senders, state }: FallbackCase,
   key: string,

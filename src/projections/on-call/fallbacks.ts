@@ -1,9 +1,10 @@
 /**
- * The projection of delivery deadlines, and of the fallbacks that stand in for integrations that have missed one.
+ * Folds delivery deadlines and fallbacks. If an integration does not deliver before its deadline, the receiver's
+ * `fallback` is notified.
  *
- * Promise: a deadline counts from the first undelivered decision with a firing alert, whatever replaces that. Once it has
- * passed, it stays passed until the integration delivers or is no longer a recipient of the group. While no alert fires it
- * is paused, so that short occurrences add up.
+ * A deadline starts with the first undelivered notification of a firing alert, and does not restart when a newer
+ * notification replaces that one. A missed deadline stays missed until the integration delivers or is no longer a
+ * recipient of the group. A deadline is paused while no alert fires, so that several short occurrences add up.
  */
 
 import { integrationKey, type Config } from '../../commands/config.ts';
@@ -19,22 +20,33 @@ import { receiverOfKey, recipientOf } from './directory.ts';
 import { filtered, withPart } from './group-parts.ts';
 import { moveOffTick } from './off-ticks.ts';
 
-/** In place of a deadline that has passed. */
+/** The value stored in `deadlines` once an integration has missed its deadline and its fallback is in use. */
 export const FALLEN_BACK = 0;
 
-/** After a dip, an integration that had fallen back gets this long to show that it works again. */
+/**
+ * If an integration had missed its deadline, and the alert resolves and soon fires again, the integration gets this
+ * long to deliver before the fallback is notified again.
+ */
 const RECOVERY_MS = 2_000;
-/** The alerts of a group that are read to find when it stopped firing. */
+/**
+ * The most alerts that are read to find out when a group stopped firing. For a larger group, the current time is used.
+ */
 const ALERTS_READ_MAX = 256;
 
 export interface Recipients {
-  /** Whether an integration is told of new alerts: by the route, by a step, or as a fallback. */
+  /**
+   * Whether an integration is notified of new alerts: as the route's receiver, through an escalation step, or as a
+   * fallback.
+   */
   readonly has: (key: string) => boolean;
-  /** The integrations of fallbacks, each with the one that it stands in for. */
+  /** Maps the key of each fallback integration in use to the key of the integration that missed its deadline. */
   readonly standIns: ReadonlyMap<string, string>;
 }
 
-/** Who is told of the new alerts of a group, if the deadlines of `overdue` pass now. */
+/**
+ * Returns the integrations that are notified of the group's new alerts. The integrations in `overdue` are treated as if
+ * they had already missed their deadline.
+ */
 export function recipientsOf(
   config: Config,
   group: Group,
@@ -49,9 +61,9 @@ export function recipientsOf(
     receiverOfKey(key) === group.receiver || named.has(key) || standIns.has(key);
   const fallen = Object.keys(filtered(group.deadlines, (_, at) => at === FALLEN_BACK)).sort();
   const left = new Set([...fallen, ...overdue]);
-  /** A receiver falls back once, however many of its integrations fail. */
+  /** The receivers whose fallback was added. Each is added once, however many of its integrations fail. */
   const replaced = new Set<string>();
-  // Each round follows one more link of a chain of fallbacks.
+  // A fallback can have a fallback of its own. Repeat until an iteration finds nothing new.
   for (let before = Infinity; left.size < before;) {
     before = left.size;
     for (const key of left) {
@@ -78,7 +90,11 @@ function withDeadlines(
   return after;
 }
 
-/** Called when an integration is owed a firing alert, which was decided at `decidedAt`. */
+/**
+ * Starts or resumes the delivery deadline of an integration that is owed a notification of a firing alert, and returns
+ * the updated group. The deadline counts from `decidedAt`. Does nothing if the receiver has no fallback or the deadline
+ * already runs.
+ */
 export function withDeadline(
   tx: Transaction,
   key: string,
@@ -106,7 +122,10 @@ function withoutPausedDeadline(group: Group, integration: string): Group {
   );
 }
 
-/** The group with what is left of the deadlines that are not in `kept`. Its `deadlines` are unchanged. */
+/**
+ * Returns the group with the remaining time of each deadline that is not in `kept` saved in `pausedDeadlines`. The
+ * caller must still remove those deadlines from `deadlines`.
+ */
 function withPausedDeadlines(
   tx: Transaction,
   group: Group,
@@ -124,7 +143,10 @@ function withPausedDeadlines(
   return withPart(group, 'pausedDeadlines', paused);
 }
 
-/** When the last alert of a group resolved; the present time if the group has a muted alert that fires, or very many alerts. */
+/**
+ * Returns the time at which the last alert of a group resolved. Returns the current time if a muted alert still fires,
+ * or if the group has too many alerts to read.
+ */
 function stoppedFiringAt(tx: Transaction, { alerts }: Group): number {
   if (alerts.length === 0 || alerts.length > ALERTS_READ_MAX) return tx.at;
   const ends = alerts.map((each) => {
@@ -134,12 +156,15 @@ function stoppedFiringAt(tx: Transaction, { alerts }: Group): number {
   return Math.min(tx.at, Math.max(...ends));
 }
 
-/** Called when the last alert leaves a group. */
+/** Saves the remaining time of all delivery deadlines of a group whose last alert is leaving. */
 export function withAllDeadlinesPaused(tx: Transaction, group: Group): Group {
   return withPausedDeadlines(tx, group, {});
 }
 
-/** The group with only these deadlines. If the decision has found a dip, the other deadlines are paused. */
+/**
+ * Returns the group with only the deadlines in `kept`. If no unmuted alert fires or the escalation is paused, the other
+ * deadlines are paused instead of discarded.
+ */
 function withKeptDeadlines(
   tx: Transaction,
   { firing, group: key }: Flush,
@@ -150,7 +175,10 @@ function withKeptDeadlines(
   return withDeadlines(tx, key, isDip ? withPausedDeadlines(tx, group, kept) : group, kept);
 }
 
-/** Called when an integration has refused for good: its deadline is now. */
+/**
+ * Makes the delivery deadline of an integration expire now. Called when the integration has permanently rejected a
+ * notification, so that waiting is pointless.
+ */
 export function hastenDeadline(tx: Transaction, key: string, integration: string): void {
   const group = tx.get('groups', key);
   if (group === undefined || (group.deadlines?.[integration] ?? FALLEN_BACK) <= tx.at) return;
@@ -158,7 +186,10 @@ export function hastenDeadline(tx: Transaction, key: string, integration: string
   tx.put('groups', key, withDeadlines(tx, key, group, deadlines));
 }
 
-/** The group after an integration has delivered. */
+/**
+ * Returns the group after an integration has delivered: its deadline is removed, and it is no longer owed a fallback
+ * notification.
+ */
 export function withDelivery(
   tx: Transaction,
   key: string,
@@ -179,7 +210,10 @@ export function withoutDeadline(
   return withDeadlines(tx, key, withoutPausedDeadline(group, integration), others);
 }
 
-/** The group after a message to an integration was delivered or accepted: as a fallback, it is owed no further message. */
+/**
+ * Records that a notification to `integration` was delivered or accepted. If the integration is a fallback, it is no
+ * longer owed a fallback notification.
+ */
 export function withFallbackSent(group: Group, integration: string): Group {
   const fallback = group.fallbacks?.[integration];
   if (fallback?.isOwed !== true) return group;
@@ -187,19 +221,23 @@ export function withFallbackSent(group: Group, integration: string): Group {
   return { ...group, fallbacks };
 }
 
-/** Whether a delivery has overtaken a decision to fall back. */
+/**
+ * Whether a decision to use a fallback is outdated, for example because the integration delivered after the leader made
+ * the decision.
+ */
 export function isFallbackOvertaken({ deadlines }: Group, { overdue = [] }: Flush): boolean {
   return overdue.some((key) => (deadlines?.[key] ?? FALLEN_BACK) === FALLEN_BACK);
 }
 
-/** The group with the fallbacks and the deadlines that follow from a decision. */
+/** Applies a decision to the group's delivery deadlines and fallbacks, and returns the updated group. */
 export function withFallbacks(tx: Transaction, group: Group, command: Flush): Group {
   return withResumedDeadlines(tx, withDecidedFallbacks(tx, group, command), command);
 }
 
 /**
- * Resumes the deadlines of unconfirmed messages whose alerts fire again after a dip, a silence or an inhibition. The
- * integration counts as notified of these alerts, so no new notification would resume its deadline.
+ * Resumes the deadline of each integration whose last notification is unconfirmed, if an alert in it fires again after
+ * it was briefly resolved, silenced or inhibited. The integration already counts as notified of that alert, so no new
+ * notification would resume the deadline.
  */
 function withResumedDeadlines(tx: Transaction, group: Group, command: Flush): Group {
   let after = group;
@@ -213,14 +251,18 @@ function withResumedDeadlines(tx: Transaction, group: Group, command: Flush): Gr
     const unmuted = (firing ??= new Set(command.firing));
     recipients ??= recipientsOf(config, group);
     if (!recipients.has(key) || !unconfirmed.alerts.some((each) => unmuted.has(each))) continue;
-    // A message that has reached nobody has no time left.
+    // If the notification is known to have reached nobody, the deadline expires at once.
     const decidedAt = unconfirmed.isUndelivered === true ? -Infinity : tx.at;
     after = withDeadline(tx, command.group, after, key, decidedAt);
   }
   return after;
 }
 
-/** A decision between ticks also uses up the deadlines that have nothing to tell. */
+/**
+ * Marks the deadlines in `command.overdue` as missed, and records the fallbacks that the decision uses. A decision
+ * between two ticks also drops the other expired deadlines, for which there is nothing to send. Otherwise their timer
+ * would stay due.
+ */
 function withDecidedFallbacks(tx: Transaction, group: Group, command: Flush): Group {
   if (group.deadlines === undefined) return group;
   const { isOffTick, overdue = [], tick, verdicts } = command;
@@ -238,7 +280,10 @@ function withDecidedFallbacks(tx: Transaction, group: Group, command: Flush): Gr
   return withPart(withKeptDeadlines(tx, command, group, deadlines), 'fallbacks', fallbacks);
 }
 
-/** The group without the deadlines of integrations that are owed nothing, or are no longer its recipients. */
+/**
+ * Returns the group without the deadlines that are no longer needed, because the integration is owed nothing or is no
+ * longer a recipient of the group.
+ */
 export function withoutIdleDeadlines(tx: Transaction, command: Flush, group: Group): Group {
   if (group.deadlines === undefined) return group;
   const { config } = configOf(tx).command;
@@ -253,7 +298,7 @@ export function withoutIdleDeadlines(tx: Transaction, command: Flush, group: Gro
   return withKeptDeadlines(tx, command, group, deadlines);
 }
 
-/** Deadlines after log time was set forward. */
+/** Returns the deadlines shifted by a forward jump of log time. Missed deadlines stay missed. */
 export function postponedDeadlines(
   deadlines: NonNullable<Group['deadlines']>,
   stepMs: number,

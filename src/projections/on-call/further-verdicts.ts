@@ -1,6 +1,6 @@
 /**
- * The verdicts of a decision for integrations beyond the receiver of the route: those that an escalation reaches, and
- * those that are still owed the end of an alert.
+ * Decides whether to notify the integrations that do not belong to the route's receiver: integrations that an
+ * escalation has reached, and integrations that are still owed a resolution.
  */
 
 import {
@@ -35,7 +35,10 @@ export interface FurtherCase {
   readonly isTick: boolean;
 }
 
-/** `own` are the verdicts for the receiver of the route, which a step may name too. */
+/**
+ * Adds the verdicts for these integrations to `own`, the verdicts for the route's receiver. If a step names the route's
+ * receiver too, its two verdicts are merged.
+ */
 export function* withFurtherVerdicts(
   own: readonly Verdict[],
   each: FurtherCase,
@@ -79,13 +82,19 @@ export function* withFurtherVerdicts(
     : [...all, { integration: plan.unstaffed, notify: false, reason: 'nobody is on call' }];
 }
 
-/** A step that is not delivered yet is decided again with the present alerts. */
+/**
+ * Returns the reason of the integration's undelivered step or hand-over, or null if it has none. Such a notification is
+ * decided again, so that it lists the current alerts.
+ */
 function owedStep({ group, state }: FurtherCase, key: string): Reason | null {
   const reason = get(state.notifications, group.owed[key] ?? '')?.reason;
   return reason === 'escalation step' || reason === 'hand-over' ? reason : null;
 }
 
-/** Null for no verdict: `repeat_interval` does not apply to these integrations. */
+/**
+ * Returns the reason to notify an escalation's integration at a regular tick, or null if there is no news. Unlike the
+ * route's receiver, these integrations get no repeats after `repeat_interval`.
+ */
 function reasonAtTick(
   each: FurtherCase,
   key: string,
@@ -101,7 +110,11 @@ function reasonAtTick(
   return selection.firing.length === 0 ? 'all alerts resolved' : 'some alerts resolved';
 }
 
-/** An integration that has refused is tried again only for an alert that joins, or by a later step. */
+/**
+ * Whether a firing alert is new to the integration. If the integration has rejected its last notification, only an
+ * alert that has joined the escalation since then counts as new. So it is not retried at every tick, but only for a new
+ * alert or by a later step.
+ */
 function hasNewAlert(
   group: Group,
   recipient: Recipient,

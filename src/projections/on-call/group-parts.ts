@@ -1,4 +1,7 @@
-/** The parts of a group's row for promises of delivery. Each is absent while it is empty, so other groups stay as they are. */
+/**
+ * Helpers for the optional on-call fields of a group's row. Each field is omitted while it is empty, so the rows of
+ * groups that use no on-call feature do not change.
+ */
 
 import type { Config } from '../../commands/config.ts';
 import type { Group } from '../state.ts';
@@ -7,6 +10,7 @@ import { directoryOf } from './directory.ts';
 
 type Part = 'deadlines' | 'pausedDeadlines' | 'fallbacks' | 'held' | 'departed';
 
+/** Returns the group with the field `name` set to `part`, or without that field if `part` is empty. */
 export function withPart<Name extends Part>(
   group: Group,
   name: Name,
@@ -18,7 +22,7 @@ export function withPart<Name extends Part>(
   return rest as Group;
 }
 
-/** The group with these departed alerts. `owesEnds` ends with the last of them. */
+/** Returns the group with a new list of departed alerts. If the list is empty, `owesEnds` is removed too. */
 export function withDeparted(group: Group, departed: readonly string[]): Group {
   if (departed.length > 0 || group.owesEnds === undefined)
     return withPart(group, 'departed', departed);
@@ -26,7 +30,10 @@ export function withDeparted(group: Group, departed: readonly string[]): Group {
   return withPart(rest, 'departed', departed);
 }
 
-/** Whether a group needs more than Alertmanager does. A promise that was made outlasts the key that made it. */
+/**
+ * Whether a group needs the on-call logic in addition to Alertmanager's. A group with deadlines, fallbacks, held
+ * notifications or owed resolutions still needs it after a reload has removed the on-call settings.
+ */
 export function usesOnCall(config: Config, group: Group): boolean {
   return (
     directoryOf(config).isInUse ||
@@ -36,7 +43,7 @@ export function usesOnCall(config: Config, group: Group): boolean {
   );
 }
 
-/** The entries of a record by integration key that `keeps` selects. */
+/** Returns a copy of `record` with only the entries for which `keeps` returns true. */
 export function filtered<Value>(
   record: Readonly<Record<string, Value>> | undefined,
   keeps: (key: string, value: Value) => boolean,

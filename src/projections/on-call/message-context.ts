@@ -1,4 +1,7 @@
-/** What a notification says of its escalation, of acknowledgements and of whom it stands in for, as of its decision. */
+/**
+ * Builds the on-call context of a notification, as of the time of its decision: the escalation step, who has
+ * acknowledged its alerts, and which integration it is the fallback for.
+ */
 
 import type { Receiver } from '../../commands/config.ts';
 import type { Verdict } from '../../commands/decisions.ts';
@@ -7,7 +10,10 @@ import type { Group } from '../state.ts';
 import type { OnCallContext } from '../tables/notifications.ts';
 import type { Transaction } from '../transaction.ts';
 
-/** Undefined for a notification that is as in Alertmanager. */
+/**
+ * Returns the on-call context, or undefined for an ordinary notification that involves no escalation, fallback or
+ * person.
+ */
 export function contextOf(
   tx: Transaction,
   group: Group,

@@ -1,26 +1,31 @@
 /**
- * The second timer of a group, for decisions that do not wait for its tick: steps, ladders, hand-overs and deadlines. It is in
- * `flushTimers` too, so a leader finds both alike.
+ * Maintains the off-tick timer of a group. This second timer triggers the decisions that cannot wait for the next
+ * `group_interval` tick: escalation steps, delayed integrations (`after`), hand-overs and delivery deadlines. It is
+ * stored in `flushTimers` like the tick, so the leader finds both with one search.
  *
- * Promise: its time is a function of the row, and whoever changes the row calls {@link moveOffTick}.
+ * The time of the timer is computed from the group's row. Code that changes the row's escalation or deadlines must call
+ * {@link moveOffTick}.
  */
 
 import type { Group } from '../state.ts';
 import type { Transaction } from '../transaction.ts';
 
-/** The key of a group begins with a digit. */
+/** Marks the key of an off-tick timer. It cannot collide with the key of a group, which begins with a digit. */
 const PREFIX = '+';
 
 export function offTickTimer(group: string): string {
   return PREFIX + group;
 }
 
-/** The key of the group of either timer. */
+/** Returns the key of the group that a tick timer or an off-tick timer belongs to. */
 export function groupOfTimer(timer: string): string {
   return timer.startsWith(PREFIX) ? timer.slice(PREFIX.length) : timer;
 }
 
-/** 0 for none. */
+/**
+ * Returns the earliest time at which the group needs a decision for its escalation or a delivery deadline, or 0 if it
+ * needs none.
+ */
 export function offTickAt(group: Group | undefined): number {
   if (group === undefined || (group.escalation ?? group.deadlines) === undefined) return 0;
   const { nextAt = 0, pause, reached = [], reviewAt = 0 } = group.escalation ?? {};
@@ -31,7 +36,10 @@ export function offTickAt(group: Group | undefined): number {
   );
 }
 
-/** Undefined stands for a group that does not exist. */
+/**
+ * Updates the off-tick timer after the group's row has changed from `before` to `after`. Pass undefined for a group
+ * that does not exist.
+ */
 export function moveOffTick(
   tx: Transaction,
   key: string,

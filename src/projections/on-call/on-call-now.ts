@@ -1,4 +1,7 @@
-/** Who is on call at the time of a leader's decisions, and until when. Each schedule is resolved once for all groups. */
+/**
+ * Tells the leader who is on call while it makes decisions, and until when. Each schedule is evaluated once, and the
+ * result is shared by all groups.
+ */
 
 import { configOf } from '../match/routing.ts';
 import type { State } from '../state.ts';
@@ -8,7 +11,10 @@ import { overridesOf } from './overrides.ts';
 import { personOnCall } from './schedules.ts';
 import { partsOf } from './shifts.ts';
 
-/** The search for the next change of a schedule ends after this time, or after this many parts of a shift. */
+/**
+ * The search for the next change of the person on call looks this far ahead, and examines at most `PARTS_MAX` parts of
+ * a shift.
+ */
 const LOOK_AHEAD_MS = 7 * 86_400_000;
 const PARTS_MAX = 4;
 
@@ -25,7 +31,9 @@ export class OnCallNow {
     this.#localTimeIn = localTimeIn;
   }
 
-  /** Null if nobody is on call, or if there is no such schedule. */
+  /**
+   * Returns the person who is on call in schedule `name`. Returns null if nobody is, or if there is no such schedule.
+   */
   person(name: string): string | null {
     const known = this.#people.get(name);
     if (known !== undefined) return known;
@@ -38,7 +46,10 @@ export class OnCallNow {
     return person;
   }
 
-  /** The log time before which the person on call does not change; Infinity if there is no such schedule. */
+  /**
+   * Returns a log time until which the same person stays on call in schedule `name`, or Infinity if there is no such
+   * schedule.
+   */
   unchangedUntil(name: string): number {
     const until = this.#changes.get(name) ?? this.#nextChange(name);
     this.#changes.set(name, until);
@@ -49,7 +60,7 @@ export class OnCallNow {
     const { config } = configOf(this.#state).command;
     const schedule = directoryOf(config).schedules.get(name);
     if (schedule === undefined) return Infinity;
-    // Shifts follow the clock, from which log time may differ.
+    // Shifts are defined by the wall clock, which may differ from log time. Convert between the two.
     const clock = this.#localTimeIn(this.#now, schedule.zone).epochMs;
     const aheadMs = this.#now - clock;
     const localTimeIn: LocalTimeIn = (instant, zone) => this.#localTimeIn(instant + aheadMs, zone);

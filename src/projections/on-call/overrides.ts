@@ -1,8 +1,8 @@
 /**
- * The projection of overrides.
+ * Folds overrides, which put a person on call in a schedule for a limited time.
  *
- * Promise: the fold does not compare one with the configuration, so it outlasts a reload that drops its schedule or its
- * person for a while. An override follows a schedule or a person that a reload renames.
+ * The fold does not validate an override against the configuration, so the override survives a reload that temporarily
+ * removes its schedule or person. If a reload renames the schedule or the person, the override is updated.
  */
 
 import {
@@ -19,7 +19,7 @@ import { get } from '../store/table.ts';
 import type { Override } from '../tables/overrides.ts';
 import type { Transaction } from '../transaction.ts';
 
-/** The oldest first. */
+/** Returns the overrides of a schedule, oldest first. */
 export function overridesOf(
   state: Pick<State, 'overrides'>,
   schedule: string,
@@ -55,12 +55,16 @@ export function cancelOverride(tx: Transaction, command: CancelOverride): void {
   audit(tx, { action: 'cancelOverride', subject: id, detail: detailOf(schedule, override), actor });
 }
 
+/** Handles the timer of a schedule's overrides: removes the overrides whose `forgetAt` has passed. */
 export function overridesDue(tx: Transaction, schedule: string): void {
   const kept = listOf(tx, schedule).filter(({ forgetAt }) => forgetAt > tx.at);
   store(tx, schedule, kept);
 }
 
-/** Called when log time was set forward: a wrong clock must not make the fold forget overrides. */
+/**
+ * Delays the removal of all overrides after log time has jumped forward. Otherwise a wrong clock could make the fold
+ * delete overrides that are still needed.
+ */
 export function* postponeOverrides(tx: Transaction, stepMs: number): Steps<void> {
   for (const [schedule, { list }] of tx.entries('overrides')) {
     yield;
@@ -69,7 +73,10 @@ export function* postponeOverrides(tx: Transaction, stepMs: number): Steps<void>
   }
 }
 
-/** Called when a reload has renamed schedules or people. All rows are removed before any is stored, because names may be swapped. */
+/**
+ * Updates the overrides after a reload has renamed schedules or people. All affected rows are removed before any is
+ * stored again, because two schedules may have swapped their names.
+ */
 export function* renameOverrides(
   tx: Transaction,
   schedules: Renames,
@@ -85,7 +92,7 @@ export function* renameOverrides(
   }
   for (const [schedule, list] of moved) {
     yield;
-    // A removed schedule may have left overrides under the new name.
+    // The new name may still have the overrides of a schedule that was removed earlier. Merge the two lists.
     const all = [...listOf(tx, schedule), ...list].sort((a, b) => a.at - b.at);
     store(tx, schedule, all.slice(-OVERRIDES_PER_SCHEDULE_MAX));
   }

@@ -1,4 +1,7 @@
-/** What becomes of the undelivered notifications of an escalation when it ends or pauses, or when their person goes off call. */
+/**
+ * Determines what happens to the undelivered notifications of an escalation when the escalation ends or pauses, or when
+ * the person goes off call.
+ */
 
 import type { Group, Notification } from '../state.ts';
 import type { Transaction } from '../transaction.ts';
@@ -12,7 +15,10 @@ function isStep({ reason }: Notification): boolean {
   return reason === 'escalation step' || reason === 'hand-over';
 }
 
-/** Why a notification that exists only for an escalation is no longer owed; null if it is. The end of an alert is always owed. */
+/**
+ * Returns why an escalation's notification no longer needs to be sent, or null if it is still owed. A notification of a
+ * resolution is always still owed.
+ */
 export function whyNotOwed(row: Notification, { escalation, receiver }: Group): GivenUp | null {
   const isNewAlert = row.reason === 'new alerts added' && row.receiver !== receiver;
   if (row.onCall?.step === undefined || !(isStep(row) || isNewAlert)) return null;
@@ -22,7 +28,10 @@ export function whyNotOwed(row: Notification, { escalation, receiver }: Group): 
   return reach?.isOffCall === true && row.receiver !== receiver ? OFF_CALL : null;
 }
 
-/** Called for a dropped notification. If it is a step of a paused escalation, it is sent when the escalation resumes. */
+/**
+ * Handles a notification that was dropped before delivery. If it is a step of a paused escalation, schedules the step
+ * to be sent when the escalation resumes. Returns the updated group.
+ */
 export function withStepDueAgain(tx: Transaction, group: Group, row: Notification): Group {
   const { escalation } = group;
   if (escalation?.pause === undefined || !isStep(row)) return group;

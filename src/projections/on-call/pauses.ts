@@ -1,8 +1,8 @@
 /**
- * Pauses of escalations, and the wake-ups by which a leader looks at an escalation before the next tick of its group.
+ * Supports paused escalations, and wakes an escalation: makes the leader decide about it before the group's next tick.
  *
- * Promise: the fold may pause an escalation, but only a leader resumes it, because only a leader knows which alerts are
- * muted and who is on call. So the fold wakes an escalation whenever one of its alerts may be open again.
+ * The fold can pause an escalation, but only the leader can resume it, because only the leader evaluates which alerts
+ * are muted and who is on call. So the fold wakes an escalation whenever one of its alerts may need attention again.
  */
 
 import { causeFrom } from '../../commands/causes.ts';
@@ -18,10 +18,13 @@ import type { Transaction } from '../transaction.ts';
 import { directoryOf } from './directory.ts';
 import { moveOffTick } from './off-ticks.ts';
 
-/** Alerts that are read between two pauses of the work. */
+/** The number of alerts to read before yielding to the event loop. */
 const ALERTS_PER_STEP = 1_024;
 
-/** 0 if the escalation never pauses. */
+/**
+ * Returns how long an escalation can stay paused before it ends (`resume_within`), or 0 if it ends at once instead of
+ * pausing.
+ */
 export function resumeWithinMsOf(
   state: Pick<State, 'config' | 'reducers'>,
   { name }: Pick<Escalation, 'name'>,
@@ -31,11 +34,14 @@ export function resumeWithinMsOf(
   return policy?.resumeWithinMs ?? RESUME_WITHIN_MS_DEFAULT;
 }
 
-/** What has muted the alerts that an escalation has notified. */
+/** The muted alerts of an escalation, split by what mutes them. */
 export interface MutedAlerts {
-  /** The alerts that a silence or a time interval mutes: a person has dealt with them. */
+  /**
+   * The alerts that a silence or a time interval mutes. A person chose to mute them, so the escalation does not wait
+   * for them.
+   */
   readonly silenced: ReadonlySet<string>;
-  /** The alerts that are only inhibited, each with the fingerprint of one alert that inhibits it. */
+  /** The alerts that are muted only by inhibition, each mapped to the fingerprint of one alert that inhibits it. */
   readonly inhibited: ReadonlyMap<string, string>;
 }
 
@@ -55,13 +61,17 @@ export function* mutedAmong(
   return { silenced, inhibited };
 }
 
-/** Makes a decision about the escalation of a group due at once. */
+/** Makes the leader decide about the escalation of group `key` at once. */
 export function wake(tx: Transaction, key: string): void {
-  // A storm of alerts must not outdate one decision after the other.
+  // Do nothing if a decision is due already. Each wake-up invalidates the decision in flight, so during a storm of
+  // alerts no decision would ever take effect.
   if ((tx.get('groups', key)?.escalation?.reviewAt ?? Infinity) > tx.at) decideAgain(tx, key);
 }
 
-/** Makes a decision due at once, and makes the fold ignore any decision that was made before this entry. */
+/**
+ * Makes a decision about the escalation due at once, and makes the fold ignore any decision that the leader made before
+ * this entry.
+ */
 function decideAgain(tx: Transaction, key: string): void {
   const group = tx.get('groups', key);
   if (group?.escalation === undefined) return;
@@ -71,7 +81,10 @@ function decideAgain(tx: Transaction, key: string): void {
   tx.put('groups', key, after);
 }
 
-/** Called at the end of an entry that has changed an override, or has ended an inhibition that paused an escalation. */
+/**
+ * Wakes the escalations that this entry affects: running escalations whose policy uses a schedule with changed
+ * overrides, and paused escalations whose inhibition may have ended. Called at the end of the entry.
+ */
 export function* wakeAffected(tx: Transaction): Steps<void> {
   const policies = new Set<string>();
   for (const { name, steps } of tx.config?.command.config.escalations ?? []) {
@@ -84,25 +97,27 @@ export function* wakeAffected(tx: Transaction): Steps<void> {
     if (escalation?.pause === undefined) return policies.has(escalation?.name ?? '');
     return tx.hasEndedInhibition && escalation.pause.cause === 'inhibited' && alerts.length > 0;
   });
-  // The order of a table differs between members.
+  // Sort the keys, because members iterate over a table in different orders.
   for (const key of yield* sorted([...affected.keys()], compareStrings)) {
     yield* tx.pauseAmong('flushTimers');
-    // A hand-over that was decided before an override changed may name the wrong person.
+    // Invalidate any decision in flight: a hand-over that was decided before the override changed may name the wrong
+    // person.
     if (affected.get(key)?.escalation?.pause === undefined) decideAgain(tx, key);
     else wake(tx, key);
   }
 }
 
 /**
- * Called when the acknowledgement of an alert has ended: its group gets an extra tick, at which an escalation can start. The
- * receiver of the route keeps its regular ticks, as when another integration catches up (`alerts/missed-ticks.ts`).
+ * Gives a group an extra tick now, so that an escalation can start without waiting for `group_interval`. Called when
+ * the acknowledgement of one of its alerts has ended. The route's receiver keeps its regular ticks, as it does after a
+ * missed tick (see `alerts/missed-ticks.ts`).
  */
 export function startSoon(tx: Transaction, key: string): void {
   const group = hasRule(tx, 'promptRestarts') ? tx.get('groups', key) : undefined;
   if (group === undefined || !group.flushed || group.regularTick !== undefined) return;
   const isRunning = group.escalation !== undefined && group.escalation.pause === undefined;
   if (isRunning || routeOfGroup(tx, group).route.escalation === undefined) return;
-  // A tick names one decision, so it must differ from the tick of the last decision.
+  // A decision is identified by its tick, so the new tick must be later than the previous decision.
   const tick = Math.max(tx.at, (group.last?.at ?? 0) + 1);
   if (group.nextFlush <= tick) return;
   tx.clearTimer('flushTimers', key, group.nextFlush);

@@ -1,4 +1,7 @@
-/** What an alert that begins to fire does to a paused escalation, and to an acknowledgement that its dip has suspended. */
+/**
+ * Handles the on-call effects of an alert that begins to fire: it may wake a paused escalation, and restore an
+ * acknowledgement that was suspended while the alert was briefly resolved.
+ */
 
 import type { Alert } from '../state.ts';
 import type { Transaction } from '../transaction.ts';
@@ -6,7 +9,10 @@ import { restoreAck } from './acks.ts';
 import { isAwaitedBack, suspendedAck } from './dips.ts';
 import { startSoon, wake } from './pauses.ts';
 
-/** Called when an alert has begun to fire and has joined its groups. `before` is its former row. */
+/**
+ * Call this after the alert has begun to fire and has joined its groups. `before` is the alert's previous row, if it
+ * had one.
+ */
 export function afterFiring(tx: Transaction, key: string, before: Alert | undefined): void {
   if (before?.dip === undefined && tx.config?.command.config.escalations === undefined) return;
   const alert = tx.get('alerts', key);
@@ -19,7 +25,7 @@ export function afterFiring(tx: Transaction, key: string, before: Alert | undefi
     if (escalation !== undefined && isAwaited) isSameOccurrence = true;
     if (escalation?.pause !== undefined && (isAwaited || !escalation.pause.hasTicked))
       wake(tx, each);
-    // The acknowledgement has expired during the dip.
+    // The acknowledgement expired while the alert was resolved, so an escalation can start now.
     if (ack === undefined && tx.at < (before?.dip?.suspended?.until ?? 0)) startSoon(tx, each);
   }
   if (isSameOccurrence && alert.firedIndex !== undefined)

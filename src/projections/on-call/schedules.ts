@@ -1,8 +1,9 @@
 /**
- * Who is on call at an instant.
+ * Computes who is on call in a schedule at a given instant.
  *
- * Promise: a shift begins at the first instant at which the local clock shows its time or a later one. Only beginnings are
- * computed, so a change of clocks leaves no gap and no overlap. Zones come from the caller, so the fold never uses this.
+ * A shift begins at the first instant at which the local clock shows its start time or a later time. Only the starts of
+ * shifts are computed, so a daylight saving change causes neither a gap nor an overlap. The caller supplies the time
+ * zone rules, which may differ between nodes, so the fold itself must not use this file.
  */
 
 import type { Config } from '../../commands/config.ts';
@@ -16,7 +17,10 @@ import { overridesOf } from './overrides.ts';
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
 
-/** The person on call, or null. `at` is a log time, which `localTimeIn` may correct to the time of the clock. */
+/**
+ * Returns the person on call at log time `at`, or null if nobody is. `localTimeIn` may convert log time to wall-clock
+ * time.
+ */
 export function personOnCall(
   state: State,
   schedule: OnCallSchedule,
@@ -32,11 +36,12 @@ export function personOnCall(
   return override?.person ?? personOfRotations(config, schedule, now, uncorrected);
 }
 
-/** An override whose person has left the configuration is ignored. */
+/** Whether an override applies. It is ignored while its person is not in the configuration. */
 export function isHonoured(config: Config, { person }: Pick<Override, 'person'>): boolean {
   return routingOf(config).receivers.get(person)?.isPerson === true;
 }
 
+/** Returns the person on call according to the rotations alone, without overrides, or null if nobody is. */
 export function personOfRotations(
   config: Config,
   schedule: OnCallSchedule,
@@ -48,7 +53,10 @@ export function personOfRotations(
   return rotation?.people[shiftNumber(rotation, shown) % rotation.people.length] ?? null;
 }
 
-/** The first rotation that has somebody; `shown` is the {@link latestShown} of the instant. */
+/**
+ * Returns the first rotation that is active at instant `at`, or undefined if none is. `shown` must be
+ * {@link latestShown} of that instant.
+ */
 export function activeRotation(
   config: Config,
   { rotations }: OnCallSchedule,
@@ -70,7 +78,10 @@ export function shiftNumber({ shiftMs, start }: Rotation, shown: number): number
   return Math.floor((shown - start) / shiftMs);
 }
 
-/** The latest local time that the clock has shown up to an instant: in a repeated hour, the end of its first pass. */
+/**
+ * Returns the latest local time that the zone's clock has shown up to instant `at`. That is the current local time,
+ * except in the hour that repeats after clocks go back: then it is the last moment before the change.
+ */
 export function latestShown(at: number, zone: string, localTimeIn: LocalTimeIn): number {
   const offset = offsetAt(at, zone, localTimeIn);
   const earlier = offsetAt(at - DAY_MS, zone, localTimeIn);
@@ -79,14 +90,17 @@ export function latestShown(at: number, zone: string, localTimeIn: LocalTimeIn):
   return Math.max(at + offset, change - 1 + earlier);
 }
 
-/** The first instant at which the clock shows a local time or a later one. */
+/** Returns the first instant at which the zone's clock shows the local time `local` or a later one. */
 export function firstShowing(local: number, zone: string, localTimeIn: LocalTimeIn): number {
   const early = local - offsetAt(local - DAY_MS, zone, localTimeIn);
   const change = clockChange(local - DAY_MS, early, zone, localTimeIn);
   return change === null ? early : Math.max(change, local - offsetAt(change, zone, localTimeIn));
 }
 
-/** When the clocks change after `from` and up to `to`, which are too near for two changes; null if they do not. */
+/**
+ * Returns the instant after `from`, and at most `to`, at which the zone changes its UTC offset, or null if it does not.
+ * The range must be too short to contain two changes.
+ */
 export function clockChange(
   from: number,
   to: number,
@@ -95,7 +109,7 @@ export function clockChange(
 ): number | null {
   const offset = offsetAt(from, zone, localTimeIn);
   if (offsetAt(to, zone, localTimeIn) === offset) return null;
-  // Clocks change at whole minutes.
+  // Zones change their offset at whole minutes, so bisect over minutes.
   let [low, high] = [Math.floor(from / MINUTE_MS), Math.floor(to / MINUTE_MS)];
   while (high - low > 1) {
     const middle = Math.floor((low + high) / 2);
@@ -105,7 +119,7 @@ export function clockChange(
   return high * MINUTE_MS;
 }
 
-/** How far the local clock is ahead of UTC, in milliseconds. */
+/** Returns how far the zone's clock is ahead of UTC at instant `at`, in milliseconds. */
 export function offsetAt(at: number, zone: string, localTimeIn: LocalTimeIn): number {
   const { day, epochMs, minuteOfDay, month, year } = localTimeIn(at, zone);
   return (
@@ -114,7 +128,10 @@ export function offsetAt(at: number, zone: string, localTimeIn: LocalTimeIn): nu
   );
 }
 
-/** Years begin in March here, so that the leap day is the last of its year. */
+/**
+ * Converts a date to days since 1970-01-01. The formula starts each year in March, so that a leap day is the last day
+ * of its year.
+ */
 function daysSinceEpoch(year: number, month: number, day: number): number {
   const years = month <= 2 ? year - 1 : year;
   const leapDays = Math.floor(years / 4) - Math.floor(years / 100) + Math.floor(years / 400);

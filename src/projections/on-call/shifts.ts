@@ -1,8 +1,9 @@
 /**
- * The shifts of a schedule in a range of time.
+ * Lists the shifts of a schedule in a range of time.
  *
- * Promise: they have no holes, and agree with `personOnCall` at every instant. The work depends on the number of shifts
- * and on the edges of time intervals: it goes from one instant at which something can change to the next.
+ * The shifts cover the whole range, and agree with `personOnCall` at every instant. The computation skips from one
+ * instant at which the person can change to the next. So its cost depends on the number of shifts and of time interval
+ * boundaries, not on the length of the range.
  */
 
 import type { Config, IntervalPart } from '../../commands/config.ts';
@@ -30,20 +31,23 @@ export interface Shift {
   readonly person: string | null;
   readonly startsAt: number;
   readonly endsAt: number;
-  /** The id of the override. */
+  /** The id of the override that created this shift. Absent for a regular shift. */
   readonly override?: string;
 }
 
-/** All times are by the clock that `localTimeIn` reads without a correction. */
+/**
+ * Everything needed to compute the shifts of one schedule. All times are wall-clock times, so `localTimeIn` must not
+ * apply a correction for log time.
+ */
 export interface Roster {
   readonly config: Config;
   readonly schedule: OnCallSchedule;
-  /** The oldest first. */
+  /** The overrides of the schedule, oldest first. */
   readonly overrides: readonly Override[];
   readonly localTimeIn: LocalTimeIn;
 }
 
-/** Null if there are more than {@link SHIFTS_MAX}. */
+/** Returns the shifts between `from` and `to`, cut to that range, or null if there are more than {@link SHIFTS_MAX}. */
 export function* listShifts(
   roster: Roster,
   from: number,
@@ -60,7 +64,10 @@ export function* listShifts(
   return shifts;
 }
 
-/** When a shift that was cut to a range began; 0 if that is more than {@link LOOK_BACK_MS} ago. */
+/**
+ * Returns the real start of a shift that was cut off at the start of a range, or 0 if the shift began more than
+ * {@link LOOK_BACK_MS} earlier.
+ */
 export function* uncutStart(roster: Roster, shift: Shift): Steps<number> {
   const earliest = Math.max(0, shift.startsAt - LOOK_BACK_MS);
   let [low, high] = [earliest - 1, shift.startsAt];
@@ -77,7 +84,7 @@ export function* uncutStart(roster: Roster, shift: Shift): Steps<number> {
   return high === earliest ? 0 : high;
 }
 
-/** The shifts in their order, before equal neighbours are merged. */
+/** Yields the parts of the shifts between `from` and `to`, in order. Consecutive parts may belong to the same shift. */
 export function* partsOf(roster: Roster, from: number, to: number): Generator<Shift> {
   const newestFirst = roster.overrides
     .filter((each) => each.startsAt < to && from < each.endsAt && isHonoured(roster.config, each))
@@ -94,7 +101,7 @@ export function isSameShift(a: Shift, b: Shift): boolean {
   return a.person === b.person && a.override === b.override;
 }
 
-/** Who is on call at an instant, up to the next instant at which that can change. */
+/** Returns the part of a shift that runs from `at` to the next instant at which the person on call can change. */
 function partFrom(roster: Roster, overrides: readonly Override[], at: number, to: number): Shift {
   let endsAt = to;
   for (const each of overrides) {
@@ -105,7 +112,8 @@ function partFrom(roster: Roster, overrides: readonly Override[], at: number, to
     }
   }
   const { person, until } = rotationPart(roster, at);
-  // Before 1972, some zones were not a whole number of minutes from UTC, and an edge may be found too early.
+  // Always advance. Before 1972 some zones were not a whole number of minutes from UTC, so the computed boundary may
+  // not be after `at`.
   return { person, startsAt: at, endsAt: Math.min(endsAt, until > at ? until : at + MINUTE_MS) };
 }
 
@@ -116,7 +124,7 @@ function rotationPart(
   const shown = latestShown(at, schedule.zone, localTimeIn);
   const active = activeRotation(config, schedule, { at, shown }, localTimeIn);
   let [local, until] = [active === undefined ? Infinity : nextHandOver(active, shown), Infinity];
-  // Rotations after the active one cannot take over before it changes.
+  // Examine rotations only up to the active one. A later rotation cannot become active before the active one changes.
   for (const rotation of schedule.rotations) {
     const { end, start } = rotation;
     if (shown < start) local = Math.min(local, start);
@@ -133,10 +141,10 @@ function rotationPart(
   return { person, until };
 }
 
-/** The year 10000: no range reaches it, and zones have no rules far beyond it. */
+/** A local time in the year 10000. No requested range reaches it, and time zones have no rules far beyond it. */
 const LOCAL_MAX = 253_402_387_200_000;
 
-/** The local time at which the next shift of another person begins. */
+/** Returns the local time at which the rotation next changes to a different person, or Infinity if it never does. */
 function nextHandOver(rotation: Rotation, shown: number): number {
   const { people, shiftMs, start } = rotation;
   const now = shiftNumber(rotation, shown);
@@ -155,7 +163,10 @@ function intervalParts(
   );
 }
 
-/** A part of a time interval can only begin or end at one of its times, at midnight, or when its clocks change. */
+/**
+ * Returns the next instant at which a part of a time interval can begin or end. That is one of its times of day,
+ * midnight, or a change of the zone's UTC offset.
+ */
 function nextEdge({ times, zone }: IntervalPart, at: number, localTimeIn: LocalTimeIn): number {
   const { minuteOfDay } = localTimeIn(at, zone);
   let edge = DAY_MINUTES;

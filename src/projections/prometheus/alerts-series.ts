@@ -1,14 +1,19 @@
-/** Rules that read `ALERTS` or `ALERTS_FOR_STATE`, which Prometheus scrapes from Tocsin. */
+/**
+ * Handles Prometheus rules that query `ALERTS` or `ALERTS_FOR_STATE`. Prometheus gets these series by scraping Tocsin.
+ */
 
 import { RETURN_MS } from '../time/gaps.ts';
 import type { State } from '../state.ts';
 import { ruleIndexOf } from './definitions.ts';
 
-/** A text in quotes or a comment, and the name of the series in a matcher on `__name__`. */
+/**
+ * `QUOTED` matches string literals and comments in a query. `QUOTED_NAME` matches one of the two series names in
+ * quotes, as in a matcher on `__name__`.
+ */
 const QUOTED = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`|#.*/g;
 const QUOTED_NAME = /(?:__name__\s*=~?|\{)\s*["'`](ALERTS(?:_FOR_STATE)?)["'`]/;
 
-/** Which of the two series a query reads; undefined for neither. */
+/** Returns `ALERTS` or `ALERTS_FOR_STATE` if the query reads that series, and otherwise undefined. */
 export function alertsSeriesIn(expr: string): string | undefined {
   if (!expr.includes('ALERTS')) return undefined;
   const found =
@@ -18,8 +23,8 @@ export function alertsSeriesIn(expr: string): string | undefined {
 }
 
 /**
- * Whether a result of a rule at the log time `at` may lack series only because of a gap. Scrapes fail while Tocsin is
- * down, and Prometheus then has neither series until its next scrape.
+ * Whether a rule's result at log time `at` may be incomplete only because Tocsin was recently down. Scrapes of Tocsin
+ * failed during that gap, so Prometheus lacks `ALERTS` and `ALERTS_FOR_STATE` until its next scrape.
  */
 export function awaitsScrape(state: State, ruleId: string, at: number): boolean {
   const [gap, placed] = [state.facts.gaps?.at(-1), ruleIndexOf(state).rules.get(ruleId)];

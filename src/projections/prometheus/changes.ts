@@ -1,7 +1,9 @@
 /**
- * The results of a group's rules as `evaluation` commands: their difference to a state.
+ * Converts the results of a Prometheus rule group into `evaluation` commands, which hold only the differences from the
+ * current state.
  *
- * Promise: pure and in short steps; no command is much larger than {@link COMMAND_LENGTH}, for results of any size.
+ * The conversion is pure, and yields often. However large a result is, no command is much larger than
+ * {@link COMMAND_LENGTH}.
  */
 
 import type { Evaluation, RuleResult } from '../../commands/evaluation.ts';
@@ -19,11 +21,14 @@ export interface RuleOutcome extends Pick<
   RuleResult,
   'rule' | 'error' | 'tookMs' | 'generatorUrl' | 'replicas'
 > {
-  /** By their fingerprints; none with an error. `lackedBy` names only replicas that gave a result this time. */
+  /**
+   * The label sets in the result, by fingerprint; empty if there is an error. Their `lackedBy` lists only replicas that
+   * answered this time.
+   */
   readonly alerts: ReadonlyMap<string, RuleAlert>;
-  /** The fingerprints in incomplete answers. Such an answer begins no alert, but shows that these alerts go on. */
+  /** The fingerprints found in partial responses. A partial response starts no alert, but keeps these alerts firing. */
   readonly stillSeen?: ReadonlySet<string>;
-  /** Why each replica gave no result while another gave one, by its id. It is not recorded. */
+  /** The error of each replica that failed while another one answered, by replica id. It is not written to the log. */
   readonly replicaErrors?: ReadonlyMap<string, string>;
 }
 
@@ -31,9 +36,12 @@ export interface GroupOutcome extends Pick<Evaluation, 'group' | 'at' | 'isAnswe
   readonly rules: readonly RuleOutcome[];
 }
 
-/** Characters of one command: it is encoded and decoded at once, in some ten milliseconds. */
+/**
+ * The target size of one command, in characters. A command is encoded and decoded without yielding, which takes tens of
+ * milliseconds at this size.
+ */
 const COMMAND_LENGTH = 262_144;
-/** What a rule or a label set takes besides its texts. */
+/** The estimated size of a rule or a label set in a command, excluding its strings. */
 const ITEM_LENGTH = 64;
 
 interface OpenResult extends Omit<RuleResult, 'appeared' | 'updated' | 'vanished' | 'hasMore'> {
@@ -43,7 +51,10 @@ interface OpenResult extends Omit<RuleResult, 'appeared' | 'updated' | 'vanished
   hasMore: boolean;
 }
 
-/** To be appended in their order. None if the state has a later evaluation. */
+/**
+ * Returns the commands for one evaluation of a rule group, to be appended in order. The list is empty if the state
+ * already has a later evaluation.
+ */
 export function* evaluationCommands(
   state: State,
   outcome: GroupOutcome,
@@ -66,7 +77,8 @@ export function* evaluationCommands(
   } of outcome.rules) {
     const isEarly = error === null && awaitsScrape(state, rule, at);
     const isEdited = ruleStatus(state, rule)?.edit !== undefined;
-    // The first result after an edit decides the successors, so it cannot hold alerts. An empty one is left out.
+    // The result may be incomplete. After an edit it cannot be used to keep alerts firing, because the first result
+    // determines their successors. So skip it if it is empty.
     if (isEarly && isEdited && alerts.size === 0) continue;
     const endsNothing = isEarly && !isEdited;
     const recorded = recordsReplicas && replicas.length > 0 ? { replicas } : {};
@@ -90,7 +102,10 @@ export function* evaluationCommands(
       return opened;
     };
     let result = open();
-    /** The result that takes a further label set with these texts. */
+    /**
+     * Returns the result to which the next label set is added, starting a new command if the current one is full.
+     * `texts` are the label set's strings.
+     */
     const next = (...texts: readonly Labels[]): OpenResult => {
       if (length > COMMAND_LENGTH) {
         result.hasMore = true;

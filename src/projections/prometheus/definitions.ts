@@ -1,4 +1,4 @@
-/** The rule groups and alerting rules of the applied configuration, by id. */
+/** Looks up the Prometheus rule groups and alerting rules of the applied configuration by id. */
 
 import type { Config, Monitor } from '../../commands/config.ts';
 import type { Labels } from '../../commands/labels.ts';
@@ -6,10 +6,10 @@ import type { AlertingRule, RuleGroup } from '../../commands/rule-groups.ts';
 import { listSetting } from '../monitors/settings.ts';
 import type { State } from '../state.ts';
 
-/** The settings of a monitor that decide which labels the alerts of its rules have. */
+/** The settings of a monitor that affect the labels of its rules' alerts. */
 interface DataSource {
   readonly externalLabels: Labels;
-  /** Sorted. */
+  /** The URLs of the Prometheus replicas, sorted. */
   readonly urls: readonly string[];
 }
 
@@ -18,14 +18,15 @@ export function dataSourceOf(monitor: Pick<Monitor, 'settings'>): DataSource {
   return { externalLabels: listSetting(monitor, 'external_labels'), urls };
 }
 
+/** A Prometheus rule, together with its group and its monitor's settings. */
 export interface PlacedRule extends DataSource {
   readonly rule: AlertingRule;
   readonly group: RuleGroup;
-  /** The name of its monitor. */
+  /** The name of the rule's monitor. */
   readonly monitor: string;
 }
 
-/** Both in the order of the configuration. */
+/** All rule groups and rules by id, in the order of the configuration. */
 export interface RuleIndex {
   readonly groups: ReadonlyMap<string, RuleGroup>;
   readonly rules: ReadonlyMap<string, PlacedRule>;
@@ -54,7 +55,7 @@ export function indexRules({ monitors }: Pick<Config, 'monitors'>): RuleIndex {
   return index;
 }
 
-/** Whether a monitor is meant to evaluate rules, and its files have none. */
+/** Whether a monitor is configured to evaluate rules, but its rule files contain none. */
 export function lacksRules({ ruleGroups }: Pick<Monitor, 'ruleGroups'>): boolean {
   return ruleGroups?.every(({ rules }) => rules.length === 0) ?? false;
 }

@@ -1,4 +1,7 @@
-/** Which rule goes on in the place of each rule after a reload: its *continuation*. */
+/**
+ * Pairs each Prometheus rule before a reload with the rule that it has become, even if it was edited, renamed or moved.
+ * The new rule is called the *continuation* of the old rule.
+ */
 
 import { labelPairs, sameLabels, type Labels } from '../../commands/labels.ts';
 import type { Steps } from '../store/steps.ts';
@@ -8,7 +11,10 @@ import { byLikeness, likenessOf, queryOf } from './likeness.ts';
 
 type Key = (placed: PlacedRule) => readonly unknown[];
 
-/** Two monitors may read the same files, so a rule looks for its continuation in its own monitor first. */
+/**
+ * Where to look for a continuation, in order: in the same monitor, in monitors with the same external labels, and then
+ * anywhere. Two monitors may read the same rule files.
+ */
 const SCOPES: readonly Key[] = [
   ({ monitor }) => [monitor],
   ({ externalLabels }) => externalLabels,
@@ -18,15 +24,19 @@ const SCOPES: readonly Key[] = [
 interface Round {
   /** Only rules with equal keys are paired. */
   readonly key: Key;
-  /** Whether the round is only for former rules whose query no rule has any more. */
+  /** Present if the round considers only old rules whose query no longer occurs in any unpaired new rule. */
   readonly needsLostQuery?: true;
 }
 
-/** The closest first. Rules with equal group, name and labels have ids by their order, so the query tells them apart. */
+/**
+ * The rounds of pairing, from the closest match to the loosest. Rules with the same group, name and labels get their
+ * ids by position, so only the query can tell them apart.
+ */
 const ROUNDS: readonly Round[] = [
   { key: (each) => [each.group.name, each.rule.name, each.rule.labels, queryOf(each).text] },
   { key: (each) => [each.rule.name, each.rule.labels, queryOf(each).text] },
-  // When the thresholds 80 and 90 become 90 and 95, the first rule has not been renamed from the second.
+  // Match a changed threshold before a renamed rule. If the thresholds 80 and 90 become 90 and 95, the new rule with 90
+  // is the edited first rule, not the renamed second rule.
   { key: (each) => [each.rule.name, each.rule.labels, queryOf(each).shape], needsLostQuery: true },
   { key: (each) => [each.rule.labels, queryOf(each).text] },
   { key: (each) => [each.rule.name, queryOf(each).text] },
@@ -36,7 +46,10 @@ const ROUNDS: readonly Round[] = [
   { key: ({ rule }) => [rule.name] },
 ];
 
-/** By the id of the former rule. A rule without a continuation is left out, and no rule is the continuation of two. */
+/**
+ * Returns the continuation of each old rule, keyed by the old rule's id. Rules without a continuation are left out. No
+ * new rule continues two old rules.
+ */
 export function* continuationsOf(
   before: RuleIndex,
   after: RuleIndex,
@@ -83,10 +96,15 @@ interface Pair {
   readonly likeness: readonly number[];
 }
 
-/** Rules with one key that would make more pairs are paired in their order. */
+/**
+ * The most pairs to compare among rules with the same key. If there would be more, the rules are paired by position.
+ */
 const PAIRS_MAX = 1_024;
 
-/** The most alike first. At equal likeness a former rule comes first if its name is not among the new `names`. */
+/**
+ * Returns the possible pairs of old and new rules, the most similar first. Among equally similar pairs, an old rule
+ * whose name is not in `names` comes first.
+ */
 function* rankedPairs(
   lasts: readonly PlacedRule[],
   nexts: readonly PlacedRule[],
@@ -119,7 +137,10 @@ export function* groupedBy<Item>(
   return groups;
 }
 
-/** What the row of a continuation remembers; undefined if the same data gives the continuation the same alerts. `at` is the time of the reload. */
+/**
+ * Returns the `edit` to store in the row of a continued rule, where `at` is the time of the reload. If the reload
+ * cannot change the rule's alerts, returns the row's existing `edit`, which is usually undefined.
+ */
 export function editOf(
   last: PlacedRule,
   continuation: PlacedRule,
@@ -140,7 +161,7 @@ export function editOf(
     ...differingNames(last.rule.labels, continuation.rule.labels),
     ...differingNames(last.externalLabels, continuation.externalLabels),
   ]);
-  // Edits can follow each other without a result between them; the newest names matter most.
+  // Names accumulate if several edits happen without a result between them. Keep the newest.
   return { at, changedLabels: [...changed].slice(-CHANGED_LABELS_MAX), formerSets: row.sets };
 }
 

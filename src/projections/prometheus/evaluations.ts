@@ -1,7 +1,9 @@
 /**
- * The projection of Prometheus rules: evaluations, reloads, and the expiry of alerts whose rule has no result.
+ * Folds Prometheus rules: their evaluations, their changes in a reload, and the expiry of alerts whose rule gets no
+ * results.
  *
- * Promise: only an evaluation fires an alert. A rule with label sets has a timer, so they end even if no evaluation follows.
+ * Only an evaluation can fire an alert. A rule that has label sets always has a timer, so its alerts resolve eventually
+ * even if no further evaluation arrives.
  */
 
 import type { Evaluation, RuleResult } from '../../commands/evaluation.ts';
@@ -22,7 +24,10 @@ import { SetsOfRule } from './label-sets.ts';
 import { clockAt } from './rule-time.ts';
 import { settleEdit } from './succession.ts';
 
-/** An evaluation from further in the future would block all later ones until its time. */
+/**
+ * An evaluation whose time is further in the future than this is ignored. Otherwise it would make all later evaluations
+ * look outdated until that time.
+ */
 const AHEAD_MAX_MS = 60_000;
 
 export function ruleTimer(id: string): string {
@@ -96,7 +101,7 @@ function* foldResult(
   store(tx, placed, alerts.row);
 }
 
-/** Each item may fire or resolve an alert. */
+/** Calls `act` for each item, yielding regularly, because each call may fire or resolve an alert. */
 function* forEach<Item>(
   tx: Transaction,
   items: Iterable<Item>,
@@ -110,7 +115,7 @@ function* forEach<Item>(
   }
 }
 
-/** Called when its timer fires. */
+/** Handles the timer of a rule: ends its label sets if it has had no result for too long, or sets the timer again. */
 export function* ruleDue(tx: Transaction, id: string): Steps<void> {
   const [placed, stored] = [ruleIndexOf(tx).rules.get(id), tx.get('alertingRules', id)];
   if (placed === undefined || stored === undefined) return;
@@ -119,7 +124,10 @@ export function* ruleDue(tx: Transaction, id: string): Steps<void> {
   store(tx, placed, hasExpired ? yield* withoutSets(tx, placed, row, 'expired') : row);
 }
 
-/** Called when a configuration was applied: passes the row of each rule to its continuation, and ends the rules without one. */
+/**
+ * Updates the rules after a reload. Each rule's row moves to the rule that continues it. The alerts of rules that were
+ * removed are ended.
+ */
 export function* reloadRules(tx: Transaction, before: RuleIndex): Steps<void> {
   const after = ruleIndexOf(tx);
   for (const id of before.groups.keys()) {
@@ -145,7 +153,7 @@ export function* reloadRules(tx: Transaction, before: RuleIndex): Steps<void> {
       store(tx, continuation, kept);
       continue;
     }
-    // Two rules can exchange their ids, so all rows leave before any arrives.
+    // Two rules can swap their ids, so remove all moving rows before storing any.
     if (row.wakeAt !== 0) tx.clearTimer('foldTimers', ruleTimer(id), row.wakeAt);
     tx.remove('alertingRules', id);
     moved.push([continuation, { ...kept, wakeAt: 0 }]);
@@ -179,13 +187,19 @@ function* withoutSets(
   return alerts.row;
 }
 
-/** When the label sets end unless a result comes first. A healthy rule with a long interval keeps them. */
+/**
+ * Returns when a rule's label sets expire unless a result arrives first. That takes at least two intervals, so that a
+ * healthy rule with a long interval keeps them.
+ */
 function expiresAt(tx: Transaction, { group }: PlacedRule, { resultAt }: RuleRow): number {
   const keptMs = Math.max(stateLimitsOf(tx).seriesExpiryMs, 2 * group.intervalMs);
   return tx.at + resultAt + keptMs - listeningTime(tx.facts, tx.at);
 }
 
-/** Writes a row with its timer. An early timer stays, so that an evaluation moves none. */
+/**
+ * Stores a rule's row and its timer. A timer that is too early is left in place, so that a normal evaluation moves no
+ * timer.
+ */
 function store(tx: Transaction, placed: PlacedRule, row: RuleRow): void {
   const { id } = placed.rule;
   const dueAt = Math.max(tx.at, expiresAt(tx, placed, row));

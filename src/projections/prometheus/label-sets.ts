@@ -1,7 +1,9 @@
 /**
- * From the label sets of a rule to alerts: `for` and `keep_firing_for`, as in Prometheus.
+ * Turns the label sets that a Prometheus rule returns into alerts, applying `for` and `keep_firing_for` as Prometheus
+ * does.
  *
- * Promise: rules that give the same labels share one alert, which ends with the last of them, and its transitions.
+ * Rules that produce the same labels share one alert and its transitions. The alert resolves when the last of these
+ * rules stops firing it.
  */
 
 import type { RuleResult } from '../../commands/evaluation.ts';
@@ -21,7 +23,7 @@ import type { PlacedRule } from './definitions.ts';
 import { isConfirmed, withLacking } from './replicas.ts';
 import { firesAtOf } from './rule-time.ts';
 
-/** Changes the label sets of one rule. The caller stores `row` afterwards. */
+/** Updates the label sets of one rule. The caller must store `row` afterwards. */
 export class SetsOfRule {
   readonly #tx: Transaction;
   readonly #placed: PlacedRule;
@@ -33,7 +35,7 @@ export class SetsOfRule {
     this.row = row;
   }
 
-  /** The result has this label set, and the previous one may not. */
+  /** Adds a label set that is in the result, or updates it if the rule already has it. */
   appear(appeared: RuleResult['appeared'][number]): void {
     const { annotations, labels, lackedBy, value } = appeared;
     const key = fingerprint(labels);
@@ -53,18 +55,18 @@ export class SetsOfRule {
     const alerts = [...(this.#tx.get('labelSets', key)?.alerts ?? []), alert];
     this.#tx.put('labelSets', key, { labels, alerts });
     this.row = { ...this.row, sets: withItem(sets, key) };
-    // After an edit the label set may still take the time of a predecessor.
+    // After an edit, delay the transition: the label set may still inherit the start time of a predecessor.
     if (this.row.edit === undefined) this.notePending(key);
   }
 
-  /** Notes that a new label set is pending, unless another rule already has it. */
+  /** Records that a new label set is pending, unless another rule already has the same labels. */
   notePending(key: string): void {
     const { alert, labels } = this.at(key);
     if (this.#set(key).alerts.length === 1)
       this.#notePending(labels, alert, firesAtOf(this.#placed, this.row, alert));
   }
 
-  /** One of the label sets that the row lists. */
+  /** Returns the labels and the state of one of the rule's label sets. Throws if the rule does not have it. */
   at(key: string): { readonly labels: Labels; readonly alert: RuleAlert } {
     const alert = this.#own(key);
     if (alert === undefined) throw new Error(`the rule has no label set ${key}`);
@@ -84,7 +86,7 @@ export class SetsOfRule {
     };
   }
 
-  /** The result has this label set; null keeps its annotations. */
+  /** Updates a label set that is still in the result. If `annotations` is null, they stay unchanged. */
   update(key: string, updated: Omit<RuleResult['updated'][number], 'fingerprint'>): void {
     const { annotations, lackedBy = [], value } = updated;
     const alert = this.#own(key);
@@ -96,7 +98,7 @@ export class SetsOfRule {
     );
   }
 
-  /** The result lacks this label set. */
+  /** Records that a label set is no longer in the result. */
   vanish(key: string): void {
     const alert = this.#own(key);
     if (alert === undefined || alert.absentSince !== null) return;
@@ -104,11 +106,11 @@ export class SetsOfRule {
     else this.#replace(key, { ...alert, absentSince: this.row.clock });
   }
 
-  /** Called for each label set once the result is complete. */
+  /** Fires, keeps or ends the alert of a label set. Called for each label set once the whole result has been folded. */
   judge(key: string): void {
     const alert = this.#own(key);
     if (alert === undefined) return;
-    // If only failing replicas had the label set, no result shows a recovery.
+    // If only replicas that are now failing had the label set, nothing shows a recovery, so the cause is `expired`.
     if (this.hasEnded(alert))
       return this.end(key, isConfirmed(this.row, alert) ? 'recovered' : 'expired');
     if (alert.phase === 'pending' && this.row.clock - alert.since < this.#placed.rule.forMs) return;
@@ -117,27 +119,30 @@ export class SetsOfRule {
     if (phase !== alert.phase) this.#replace(key, { ...alert, phase });
   }
 
-  /** Whether a label set is in no result, and `keep_firing_for` does not hold it. */
+  /** Whether a label set has left the result, and `keep_firing_for` no longer keeps it firing. */
   hasEnded({ absentSince, phase }: RuleAlert): boolean {
     if (absentSince === null) return false;
     return phase === 'pending' || this.row.clock - absentSince >= this.#placed.rule.keepFiringMs;
   }
 
-  /** A successor has been in breach for as long as its predecessor. */
+  /** Gives a successor the start time of its predecessor, so that `for` does not start again. */
   keepTime(key: string, predecessor: RuleAlert): void {
     const { alert } = this.at(key);
     if (predecessor.since >= alert.since) return;
     this.#replace(key, { ...alert, activeAt: predecessor.activeAt, since: predecessor.since });
   }
 
-  /** Fires a label set whatever `for` says, because the alert of its predecessor fires. */
+  /** Fires a label set without waiting for `for`, because the alert that it replaces is firing. */
   fireAsSuccessor(key: string, predecessor: Labels): void {
     const { alert } = this.at(key);
     if (alert.phase === 'firing') return;
     this.#replace(key, { ...alert, phase: this.#fire(key, alert, this.#alertWith(predecessor)) });
   }
 
-  /** If one of `successors` fires, a firing alert ends as `replaced`. */
+  /**
+   * Removes a label set from the rule, and ends its alert unless another rule has it too. If one of `successors` is
+   * firing, the alert ends as `replaced`.
+   */
   end(key: string, cause: EndCause, successors: readonly string[] = []): void {
     const alert = this.#own(key);
     if (alert === undefined) return;
@@ -157,7 +162,10 @@ export class SetsOfRule {
     }
   }
 
-  /** Fires or defers the alert. Of the rules that give its labels, the first that fires gives it the texts. */
+  /**
+   * Fires or defers the alert. If several rules produce these labels, the first rule that fires supplies the
+   * annotations.
+   */
   #fire(key: string, alert: RuleAlert, continues?: SourceAlert): 'deferred' | 'firing' {
     const tx = this.#tx;
     const { alerts, labels } = this.#set(key);
@@ -192,9 +200,9 @@ export class SetsOfRule {
   }
 }
 
-/** A value as a number that the state can hold; null for `NaN` and the infinities. */
+/** Parses a sample value. Returns null for `NaN` and the infinities, which the state cannot hold. */
 export function finiteValue(value: string): number | null {
   const number = Number(value);
-  // The sum turns -0 into 0, which has one encoding.
+  // Adding 0 turns -0 into 0, so that zero has a single encoding.
   return Number.isFinite(number) ? number + 0 : null;
 }

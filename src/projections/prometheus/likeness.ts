@@ -1,4 +1,4 @@
-/** How much a rule after a reload is like a rule before it. */
+/** Measures how similar a Prometheus rule after a reload is to a rule before it. */
 
 import { labelPairs } from '../../commands/labels.ts';
 import type { AlertingRule } from '../../commands/rule-groups.ts';
@@ -7,7 +7,7 @@ import type { PlacedRule } from './definitions.ts';
 interface Query {
   /** The query without comments, and without white space outside of strings. */
   readonly text: string;
-  /** The same without its numbers, so that it stays when a threshold changes. */
+  /** `text` with every number replaced by 0, so that it does not change when a threshold does. */
   readonly shape: string;
   readonly words: ReadonlySet<string>;
   readonly numbers: readonly number[];
@@ -15,7 +15,7 @@ interface Query {
 
 const STRING_OR_SPACE = /("(?:[^"\\]|\\.)*"?|'(?:[^'\\]|\\.)*'?|`[^`]*`?)|#.*|\s+/g;
 const NUMBER = /(?<![\w.])\d+(?:\.\d+)?/g;
-/** Words and numbers are compared in so many characters of a query. */
+/** Words and numbers are compared only within this many leading characters of a query. */
 const COMPARED_LENGTH_MAX = 2_048;
 
 const queries = new WeakMap<AlertingRule, Query>();
@@ -35,7 +35,10 @@ export function queryOf({ rule }: PlacedRule): Query {
   return query;
 }
 
-/** Higher numbers mean more alike, and an earlier number outweighs all later numbers. */
+/**
+ * Returns the similarity of two rules as a list of scores, to be compared from first to last. A higher score means more
+ * similar.
+ */
 export function likenessOf(last: PlacedRule, next: PlacedRule): readonly number[] {
   const [before, after] = [queryOf(last), queryOf(next)];
   const labels = new Map(labelPairs(last.rule.labels));
@@ -53,7 +56,7 @@ export function likenessOf(last: PlacedRule, next: PlacedRule): readonly number[
   ];
 }
 
-/** Sorts the greatest likeness first. */
+/** Compares two lists of scores, so that sorting puts the most similar pair first. */
 export function byLikeness(a: readonly number[], b: readonly number[]): number {
   return a.map((number, i) => (b[i] ?? 0) - number).find((difference) => difference !== 0) ?? 0;
 }

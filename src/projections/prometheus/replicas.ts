@@ -1,38 +1,51 @@
 /**
- * What the replicas of a monitor mean for one label set of a rule.
+ * Combines the results of several Prometheus replicas for one label set of a rule.
  *
- * Promise: a replica is taken to have a label set unless it is known to lack it. So a replica that a reload has added
- * or renamed, and every replica before reducer version 9, can delay an end but never cause one.
+ * A replica is assumed to have a label set unless it is known to lack it. So a replica about which nothing is recorded
+ * can delay a resolution, but never cause one. That applies to replicas that a reload has added or renamed, and to all
+ * replicas before reducer version 9.
  */
 
 import type { ReplicaStatus } from '../../commands/evaluation.ts';
 import type { RuleAlert, RuleRow } from '../tables/prometheus.ts';
 
-/** For so many intervals Alertmanager keeps the alerts of a Prometheus that has stopped sending them. */
+/**
+ * The number of evaluation intervals for which Alertmanager keeps the alerts of a Prometheus that has stopped sending
+ * them.
+ */
 export const KEPT_INTERVALS = 4;
 
-/** A replica that is only slow has one failure until its late result is recorded, so it takes two. */
+/**
+ * Whether a replica counts as failing. That takes two failures, because a replica that is merely slow has one failure
+ * until its late result is recorded.
+ */
 export function isFailing({ failures }: ReplicaStatus): boolean {
   return failures >= 2;
 }
 
 type Lacking = Pick<RuleAlert, 'lackedBy'>;
 
-/** Whether a label set that is in no result goes on, because a replica that had it has only begun to fail. */
+/**
+ * Whether to keep a label set that is in no result, because a replica that had it has been failing for only a few
+ * intervals.
+ */
 export function isHeld(replicas: readonly ReplicaStatus[], lackedBy: readonly string[]): boolean {
   return replicas.some(
     ({ failures, id }) => failures > 0 && failures <= KEPT_INTERVALS && !lackedBy.includes(id),
   );
 }
 
-/** Whether the last result of some replica has the label set, so that it is not only held. */
+/**
+ * Whether a healthy replica returned the label set in its last result, as opposed to the label set being kept for a
+ * failing replica.
+ */
 export function isConfirmed({ replicas }: RuleRow, { lackedBy = [] }: Lacking): boolean {
   return replicas?.some(({ failures, id }) => failures === 0 && !lackedBy.includes(id)) ?? true;
 }
 
 /**
- * The replicas that lack a label set after an evaluation, sorted. `found` is undefined if no result has the label set.
- * A replica without a result stays as it was.
+ * Returns the sorted ids of the replicas that lack a label set after an evaluation. `found` is undefined if no replica
+ * returned the label set. A replica that did not answer keeps its previous status.
  */
 export function lackingReplicas(
   replicas: readonly ReplicaStatus[],
@@ -45,7 +58,7 @@ export function lackingReplicas(
   return [...(found?.lackedBy ?? []), ...others].sort();
 }
 
-/** An empty list is left out, which is the form that earlier builds read. */
+/** Returns `item` with `lackedBy` set. An empty list is omitted, so that earlier builds can read the item. */
 export function withLacking<Item extends object>(
   item: Item & Lacking,
   lackedBy: readonly string[],

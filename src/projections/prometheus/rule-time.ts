@@ -1,7 +1,7 @@
 /**
- * The time by which `for` and `keep_firing_for` of a rule are judged.
+ * Computes rule time, the clock by which `for` and `keep_firing_for` of a Prometheus rule are measured.
  *
- * Promise: a gap counts towards neither, but it is left out in whole intervals. A rule sees nothing between two
+ * Gaps in which no node listened are excluded, but only in whole evaluation intervals. A rule sees nothing between two
  * evaluations anyway, so a change of leader that is shorter than the interval delays no alert.
  */
 
@@ -9,7 +9,7 @@ import type { Facts } from '../state.ts';
 import type { RuleAlert, RuleRow } from '../tables/prometheus.ts';
 import type { PlacedRule } from './definitions.ts';
 
-/** The rule time of an evaluation at `at` that follows the one in `row`. */
+/** Returns the rule time of an evaluation at `at`, given the previous evaluation in `row`. */
 export function clockAt(facts: Facts, { group }: PlacedRule, row: RuleRow, at: number): number {
   const { intervalMs } = group;
   const passedMs = at - row.evaluatedAt;
@@ -18,7 +18,7 @@ export function clockAt(facts: Facts, { group }: PlacedRule, row: RuleRow, at: n
   return row.clock + Math.max(passedMs - lostMs, Math.min(passedMs, intervalMs));
 }
 
-/** The time of an evaluation can lie within a gap, so only the overlap counts. */
+/** Returns how much of the time between `from` and `to` was spent in gaps. Either end can lie inside a gap. */
 function gapsBetween({ gaps = [] }: Facts, from: number, to: number): number {
   return gaps.reduce(
     (sum, { ms, until }) => sum + Math.max(0, Math.min(until, to) - Math.max(until - ms, from)),
@@ -26,7 +26,10 @@ function gapsBetween({ gaps = [] }: Facts, from: number, to: number): number {
   );
 }
 
-/** The time of the evaluation at which a pending alert fires, if each one until then has it. */
+/**
+ * Returns the time of the evaluation at which a pending alert will fire, provided that every evaluation until then
+ * returns it.
+ */
 export function firesAtOf({ group, rule }: PlacedRule, row: RuleRow, { since }: RuleAlert): number {
   const leftMs = Math.max(0, since + rule.forMs - row.clock);
   return row.evaluatedAt + Math.ceil(leftMs / group.intervalMs) * group.intervalMs;

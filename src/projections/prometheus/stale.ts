@@ -1,6 +1,6 @@
 /**
- * An alert of a rule is *stale* when the rule has had no result for four intervals. It keeps firing, because nothing
- * shows a recovery, but nothing confirms it either.
+ * Detects stale alerts. An alert of a Prometheus rule is *stale* once the rule has had no result for four intervals.
+ * The alert keeps firing because nothing shows a recovery, but nothing confirms it either.
  */
 
 import { listeningTime } from '../time/gaps.ts';
@@ -9,14 +9,17 @@ import { get } from '../store/table.ts';
 import { ruleIndexOf } from './definitions.ts';
 import { KEPT_INTERVALS } from './replicas.ts';
 
-/** Whether a rule has label sets that are stale at the log time `now`. Gaps do not count. */
+/**
+ * Whether a rule has label sets and, at log time `now`, has had no result for four intervals. Gaps in listening do not
+ * count.
+ */
 export function isRuleStale(state: State, ruleId: string, now: number): boolean {
   const [placed, row] = [ruleIndexOf(state).rules.get(ruleId), get(state.alertingRules, ruleId)];
   if (placed === undefined || row === undefined || row.sets.length === 0) return false;
   return listeningTime(state.facts, now) - row.resultAt > KEPT_INTERVALS * placed.group.intervalMs;
 }
 
-/** Whether only rules keep an alert firing, and all of them are stale. */
+/** Whether an alert is fired only by Prometheus rules, and all of these rules are stale. */
 export function isAlertStale(state: State, fingerprint: string, now: number): boolean {
   const alert = get(state.alerts, fingerprint);
   if (alert?.origin?.kind !== 'rule' || alert.resolved || alert.others !== undefined) return false;

@@ -1,9 +1,9 @@
 /**
- * The first results of an edited rule: the label sets that have gone pass their time and their alerts to the new label
- * sets that report the same problem.
+ * Handles the first results of an edited Prometheus rule. Label sets that have disappeared pass their start time and
+ * their alerts to the new label sets that report the same problem.
  *
- * Promise: no label set from before the edit ends as a recovery while the row has `edit`. The work and the links grow
- * with the sum of the label sets, not with their product.
+ * While the rule's row has `edit`, no label set from before the edit ends as `recovered`. The work and the number of
+ * links grow with the sum of the old and new label sets, not with their product.
  */
 
 import { fingerprint, labelPairs, type Labels } from '../../commands/labels.ts';
@@ -22,10 +22,13 @@ interface KeyedSet {
   readonly alert: RuleAlert;
 }
 
-/** The successors of each label set that has some. */
+/** Maps each old label set that has successors to these successors. */
 type Links = Map<KeyedSet, KeyedSet[]>;
 
-/** Called when a result is complete, before its label sets are judged. Removes `edit` from the row once it is over. */
+/**
+ * Links the label sets that have disappeared since an edit to their successors. Called when a result is complete,
+ * before its label sets are evaluated. Removes `edit` from the row once no more successors can appear.
+ */
 export function* settleEdit(
   tx: Transaction,
   placed: PlacedRule,
@@ -46,7 +49,8 @@ export function* settleEdit(
   }
   const links: Links = new Map();
   const changed = new Set(edit.changedLabels);
-  // A label that the rule sets as before can still differ, if it is a template and the query has changed.
+  // The labels to ignore in a second pass: all labels that the rule defines. Even an unchanged label can get a new
+  // value, if it is a template and the query has changed.
   const defined = new Set([
     ...changed,
     ...namesOf(placed.rule.labels),
@@ -61,7 +65,7 @@ export function* settleEdit(
     if (alert.activeAt === sets.row.evaluatedAt) sets.notePending(key);
     yield;
   }
-  // An evaluation from before the reload may be one of the former rule.
+  // An evaluation that started before the reload may have used the old rule, so it does not complete the edit.
   let isOver = sets.row.evaluatedAt >= edit.at && !isHeld(sets.row.replicas ?? [], []);
   for (const old of gone) {
     const successors = (links.get(old) ?? []).map(({ key }) => key);
@@ -71,7 +75,7 @@ export function* settleEdit(
     }
     if (successors.length > 0 || sets.hasEnded(old.alert))
       sets.end(old.key, 'check changed', successors);
-    // `keep_firing_for` or a failing replica holds it, and its successor may still come.
+    // The label set is kept by `keep_firing_for` or for a failing replica, and its successor may still appear.
     else isOver = false;
     yield* tx.pauseAmong('foldTimers');
   }
@@ -79,10 +83,16 @@ export function* settleEdit(
   if (isOver) sets.row = settled;
 }
 
-/** Lists of label names, on each side, for which label sets that share only some names are compared. */
+/**
+ * The most distinct lists of label names, among the old and among the new label sets, that are compared by their common
+ * labels.
+ */
 const SHAPES_MAX = 8;
 
-/** Links label sets without a successor to the new sets that agree with them on all labels which both have. */
+/**
+ * Links each old label set that has no successor yet to the new label sets that agree with it on all labels that both
+ * have. Labels in `ignored` are not compared.
+ */
 function* link(
   links: Links,
   gone: readonly KeyedSet[],
@@ -107,7 +117,10 @@ function* link(
   }
 }
 
-/** If many label sets agree with many others, each is linked to a few of them and not to all. */
+/**
+ * The most links for which every matching old label set is linked to every matching new one. Beyond that, each label
+ * set gets only a few links.
+ */
 const FULL_LINKS_MAX = 64;
 
 function* linkEqual(

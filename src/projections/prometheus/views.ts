@@ -1,4 +1,4 @@
-/** What the state knows of Prometheus rules, for the member that polls them and for queries. */
+/** Read-only views of the state of Prometheus rules, for the member that evaluates them and for queries. */
 
 import type { Evaluation } from '../../commands/evaluation.ts';
 import { fingerprint as fingerprintOf, type Labels } from '../../commands/labels.ts';
@@ -10,17 +10,17 @@ import { ruleIndexOf, type PlacedRule } from './definitions.ts';
 import { finiteValue } from './label-sets.ts';
 import { firesAtOf } from './rule-time.ts';
 
-/** Undefined before the first evaluation. */
+/** Returns the row of a rule group, or undefined before its first evaluation. */
 export function groupStatus(state: State, groupId: string): RuleGroupRow | undefined {
   return get(state.ruleGroups, groupId);
 }
 
-/** Undefined before the first evaluation. */
+/** Returns the row of a rule, or undefined before its first evaluation. */
 export function ruleStatus(state: State, ruleId: string): RuleRow | undefined {
   return get(state.alertingRules, ruleId);
 }
 
-/** A label set as a rule has it; undefined if it is neither pending nor firing for that rule. */
+/** Returns the state of a label set in one rule, or undefined if it is neither pending nor firing in that rule. */
 export function alertOfRule(
   state: State,
   ruleId: string,
@@ -29,7 +29,9 @@ export function alertOfRule(
   return get(state.labelSets, fingerprint)?.alerts.find(({ rule }) => rule === ruleId);
 }
 
-/** Whether the last evaluation is from before an edit of the rule, so that it says nothing of the present rule. */
+/**
+ * Whether the rule was edited after its last evaluation, so that the stored result says nothing about the current rule.
+ */
 export function awaitsEvaluation({ edit, evaluatedAt }: RuleRow): boolean {
   return edit !== undefined && evaluatedAt < edit.at;
 }
@@ -39,7 +41,7 @@ export interface ActiveSet extends RuleAlert {
   readonly labels: Labels;
 }
 
-/** The label sets of a rule that are pending or firing, in the order of their fingerprints. */
+/** Yields the pending and firing label sets of a rule, sorted by fingerprint. */
 export function* activeSets(state: State, ruleId: string): Generator<ActiveSet> {
   for (const fingerprint of itemsOf(ruleStatus(state, ruleId)?.sets ?? [])) {
     const { alerts, labels } = existing(state.labelSets, fingerprint);
@@ -47,37 +49,48 @@ export function* activeSets(state: State, ruleId: string): Generator<ActiveSet> 
   }
 }
 
-/** Those that are in the last result, and not only held by `keep_firing_for`. */
+/**
+ * Yields the label sets that are in the rule's last result. It leaves out label sets that only `keep_firing_for` keeps.
+ */
 export function* presentSets(state: State, ruleId: string): Generator<ActiveSet> {
   for (const set of activeSets(state, ruleId)) if (set.absentSince === null) yield set;
 }
 
-/** The rows that an evaluation would add to `labelSets`. */
+/** Returns the number of rows that an evaluation would add to `labelSets`. */
 export function newSetCount({ labelSets }: State, { results }: Evaluation): number {
   return results
     .flatMap(({ appeared }) => appeared)
     .filter(({ labels }) => get(labelSets, fingerprintOf(labels)) === undefined).length;
 }
 
-/** A label set that waits for `for` or for capacity. Times are log times. */
+/** A label set that is pending or deferred. All times are log times. */
 export interface WaitingSet extends PlacedRule {
   readonly labels: Labels;
   readonly since: number;
-  /** Null if it is not finite. */
+  /** The sample value; null if it is `NaN` or infinite. */
   readonly value: number | null;
-  /** The evaluation at which it fires, or would have fired if it were not deferred. */
+  /**
+   * The time of the evaluation at which the alert will fire. For a deferred alert, the time at which it should have
+   * fired.
+   */
   readonly firesAt: number;
   readonly isDeferred: boolean;
-  /** The intervals that it has lost in gaps. */
+  /** How much of the time since `since` does not count towards `for`, because no node was running. */
   readonly gapsMs: number;
 }
 
-/** One for each alert, however many rules give its labels. Undefined is a label set that does not wait. */
+/**
+ * Yields one item for each pending or deferred alert, however many rules produce its labels. Yields undefined for every
+ * other label set, so that the caller can yield to the event loop.
+ */
 export function* waitingSets(state: State): Generator<WaitingSet | undefined> {
   for (const [key] of entries(state.labelSets)) yield waitingSet(state, key);
 }
 
-/** For the rule that fires the alert with this fingerprint first; undefined if one has fired it, or none has it. */
+/**
+ * Returns the pending or deferred alert with this fingerprint, as seen by the rule that will fire it first. Returns
+ * undefined if the alert is firing, or if no rule has it.
+ */
 export function waitingSet(state: State, fingerprint: string): WaitingSet | undefined {
   const set = get(state.labelSets, fingerprint);
   if (set === undefined || set.alerts.some(({ phase }) => phase === 'firing')) return undefined;
@@ -95,7 +108,10 @@ export function waitingSet(state: State, fingerprint: string): WaitingSet | unde
   return all.sort((a, b) => a.firesAt - b.firesAt)[0];
 }
 
-/** The rules whose last evaluation had no result, in the order of the configuration. Undefined is another rule. */
+/**
+ * Yields the rules whose last evaluation failed, in the order of the configuration. Yields undefined for every other
+ * rule, so that the caller can yield to the event loop.
+ */
 export function* failingRules(state: State): Generator<PlacedRule | undefined> {
   for (const [id, placed] of ruleIndexOf(state).rules) {
     yield typeof ruleStatus(state, id)?.error === 'string' ? placed : undefined;

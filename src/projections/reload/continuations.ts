@@ -1,4 +1,7 @@
-/** After a reload has routed all alerts again: the row from which each new group continues, when on-call keys are in use. */
+/**
+ * Determines which old state each new group inherits after a reload has routed all alerts again. This applies only if
+ * on-call is configured.
+ */
 
 import type { Config } from '../../commands/config.ts';
 import type { Labels } from '../../commands/labels.ts';
@@ -29,7 +32,7 @@ import type { Share } from './shares.ts';
 interface Reload {
   readonly before: Config | undefined;
   readonly pairing: Pairing;
-  /** The keys of the new groups. This module adds the keys of the groups that it creates. */
+  /** The keys of the new groups. This file adds the keys of the groups that it creates. */
   readonly keys: LargeMap<string, true>;
   readonly previous: {
     readonly all: readonly (readonly Group[])[];
@@ -39,14 +42,20 @@ interface Reload {
 }
 
 export interface Continuations {
+  /**
+   * The old row that each new group inherits, by the key of the new group. It may be merged from several old groups.
+   */
   readonly byKey: ReadonlyMap<string, Group>;
-  /** The former groups that go on nowhere, and the remainders that only close an incident. */
+  /** The old groups that no new group continues, and the leftover rows that exist only to close an incident. */
   readonly removed: readonly (readonly Group[])[];
-  /** The groups that were created without alerts, for a paused escalation or a paused deadline. */
+  /** The keys of the groups that were created without alerts, to hold a paused escalation or a paused deadline. */
   readonly emptied: readonly string[];
 }
 
-/** Null if groups behave as in Alertmanager. */
+/**
+ * Matches the old groups to the new groups. Returns null if on-call was not in use, in which case groups are matched by
+ * key as in Alertmanager.
+ */
 export function* continuations(tx: Transaction, reload: Reload): Steps<Continuations | null> {
   const { before, keys, pairing, previous } = reload;
   if (before === undefined || !hasRule(tx, 'movedGroups') || !directoryOf(before).isInUse)
@@ -119,7 +128,10 @@ function formerRoute(before: Config, group: Group): RouteNode | undefined {
   return group.formerIntervalMs === undefined ? routeAt(routingOf(before), group.route) : undefined;
 }
 
-/** Records in `awaitedIn` the groups to which the alerts of an escalation would return, if they are in no group now. */
+/**
+ * Handles the alerts of an escalation that are briefly resolved and in no group. Records in `awaitedIn` which groups
+ * each would join if it fired again, and creates these groups.
+ */
 function* placeAlertsInDips(
   tx: Transaction,
   { escalation }: Group,
@@ -141,7 +153,10 @@ function* placeAlertsInDips(
   }
 }
 
-/** A group with only a paused deadline does not know its alerts, so its own labels must find its route. */
+/**
+ * Finds the new route of a group that has no alerts and is kept only for a paused deadline. Without alerts to route, it
+ * uses the group's old route, its receiver and its labels.
+ */
 function routeOfEmptied(tx: Transaction, before: Config, group: Group): RouteNode | undefined {
   const routing = routingOf(configOf(tx).command.config);
   const former = formerRoute(before, group);
@@ -155,7 +170,10 @@ function routeOfEmptied(tx: Transaction, before: Config, group: Group): RouteNod
   );
 }
 
-/** The key of the group of these labels on a route. A missing group is created without alerts, and added to `created`. */
+/**
+ * Returns the key of the group that an alert with these labels would join on a route. If that group does not exist,
+ * creates it without alerts and adds its key to `created`.
+ */
 export function ensureGroup(
   tx: Transaction,
   node: RouteNode,
@@ -180,13 +198,16 @@ export function ensureGroup(
   return key;
 }
 
-/** Removes a group that {@link ensureGroup} has created, unless it has taken over a pause or owes an end. */
+/**
+ * Removes a group that {@link ensureGroup} has created and that is still empty, unless it has inherited a pause or owes
+ * a resolution.
+ */
 export function settleEmptied(tx: Transaction, key: string): void {
   const group = tx.get('groups', key);
   if (group === undefined || !isEmptied(group)) return;
   for (const id of Object.values(group.owed)) replaceNotification(tx, id, RELOAD);
   const idle = { ...group, owed: {} };
-  // An escalation that was running has only brought alerts in a dip to this group.
+  // If the inherited escalation was running, pause it: all alerts that it brought to this group are resolved.
   const isPaused = group.escalation?.pause !== undefined;
   removeUnlessPaused(tx, key, isPaused ? idle : withPause(tx, key, idle, 'resolved'));
 }

@@ -1,14 +1,15 @@
 /**
- * Where an integration sends: the settings that select a phone, a mailbox, a channel or a service. Texts, time-outs and
- * credentials that only authenticate are not part of the destination. A secret in a file is known only by its path.
+ * Identifies the destination of an integration: the settings that select a phone, a mailbox, a channel or a service.
+ * Message templates, timeouts, and credentials that only authenticate are not part of it. A secret that is read from a
+ * file is identified by its path.
  *
- * The fold depends on these lists, so a change of the list of a released type needs a rule.
+ * The fold depends on these lists. Changing the list of a released integration type needs a new fold rule.
  */
 
 import type { Integration } from '../../commands/config.ts';
 import { phoneNumber } from './phone-number.ts';
 
-/** Each key also stands for its `_file` form. */
+/** For each integration type, the settings that make up the destination. Each setting includes its `_file` variant. */
 const DESTINATION_KEYS: Readonly<Record<string, readonly string[]>> = {
   discord: ['webhook_url'],
   email: ['to'],
@@ -29,12 +30,15 @@ const DESTINATION_KEYS: Readonly<Record<string, readonly string[]>> = {
   twilio: ['to', 'type'],
   victorops: ['api_url', 'api_key', 'routing_key'],
   webex: ['room_id'],
-  // Behind one URL of a gateway, the payload names the recipient.
+  // The payload counts too, because behind a gateway with a single URL it selects the recipient.
   webhook: ['url', 'payload'],
   wechat: ['corp_id', 'to_user', 'to_party', 'to_tag'],
 };
 
-/** The type and the destination as one text, which may contain secrets. All settings count for a type without a list. */
+/**
+ * Returns the type and the destination of an integration as one string, which may contain secrets. For a type that is
+ * not listed above, all settings count.
+ */
 export function destinationOf({ settings, type }: Integration): string {
   const keys = DESTINATION_KEYS[type];
   if (keys === undefined) return `${type} ${settings}`;
@@ -43,14 +47,14 @@ export function destinationOf({ settings, type }: Integration): string {
   return `${type} ${JSON.stringify(parts)}`;
 }
 
-/** One form for all spellings of a phone number, or of the base URL of a service. */
+/** Normalizes a phone number or the base URL of a service, so that different spellings compare equal. */
 function plainForm(type: string, key: string, value: unknown): unknown {
   if (typeof value !== 'string') return value;
   if (type === 'twilio' && key === 'to') return phoneNumber(value) ?? value;
   return key === 'api_url' && value.endsWith('/') ? value.slice(0, -1) : value;
 }
 
-/** These services keep one incident for each group key. */
+/** The integration types whose services keep one incident for each group key. */
 export const INCIDENT_TYPES: readonly string[] = [
   'incidentio',
   'jira',
@@ -59,7 +63,7 @@ export const INCIDENT_TYPES: readonly string[] = [
   'victorops',
 ];
 
-/** Whether the integration with this key has one of the {@link INCIDENT_TYPES}. */
+/** Whether the integration with this key is of one of the {@link INCIDENT_TYPES}. */
 export function keepsIncidents(key: string): boolean {
   return INCIDENT_TYPES.includes(key.slice(key.lastIndexOf('/') + 1, key.lastIndexOf('[')));
 }

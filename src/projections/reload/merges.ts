@@ -1,9 +1,10 @@
 /**
- * Merges the shares of former groups into the row from which one new group continues.
+ * Merges the shares of several old groups into the one row that a new group inherits. See `shares.ts` for what a share
+ * is.
  *
- * Promise: the furthest escalation goes on, and nobody is notified of an alert again. The group keeps the key under which
- * its first heir has notified, so that services close the incident that they opened. Each other incident stays with a
- * remainder of its former group, which closes it.
+ * The most advanced escalation continues, and nobody is notified of the same alert again. The new group keeps the group
+ * key of the first primary share that has notified, so that incident services can close the incident that they opened
+ * under that key. Each other open incident stays with a leftover row of its old group, which closes it later.
  */
 
 import { REACHED_MAX } from '../../commands/decisions.ts';
@@ -20,17 +21,22 @@ import { keepsIncidents } from './destinations.ts';
 import { disown, owedSteps, withDoubts, withOpenAlertsDue, withStepsDue } from './notified.ts';
 import { sentText, withIntegrations, withoutEscalationPart, type Share } from './shares.ts';
 
-/** Why the owed notifications of a removed group are not sent. */
+/** The cause with which the owed notifications of a removed group are given up. */
 export const RELOAD: GivenUp = { cause: 'reload', replacedBy: null };
 
 export interface Merged {
-  /** Its `alerts` are the alerts of the shares. */
+  /** The merged row. Its `alerts` are the alerts of all shares. */
   readonly group: Group;
-  /** Former rows that have only integrations with an open incident under another key. */
+  /**
+   * Leftover rows of old groups. Each has only the integrations that have an open incident under a different group key.
+   */
   readonly remainders: readonly Group[];
 }
 
-/** `target` is the new group. The share of the group that it was before, if there is one, comes first. */
+/**
+ * Merges `all` shares into the row that the new group `target` inherits. If `target` already existed, its own share
+ * must come first.
+ */
 export function* merged(tx: Transaction, target: Group, all: readonly Share[]): Steps<Merged> {
   const first = all.find(({ group, isHeir }) => isHeir && recordedKeys(group).length > 0);
   const text = first === undefined ? target.text : sentText(first.group);
@@ -64,8 +70,9 @@ export function* merged(tx: Transaction, target: Group, all: readonly Share[]): 
 }
 
 /**
- * Adds the owed notifications of a row to `owed`. A group owes an integration one notification, so a second is dropped and
- * decided again. Returns the row, in which the delivery of a dropped running attempt is uncertain.
+ * Moves the owed notifications of a row into `owed`. A group can owe an integration only one notification, so a second
+ * one is dropped, to be decided again. Returns the row; if a dropped notification had a running attempt, its delivery
+ * is recorded as uncertain.
  */
 function withOwedTaken(
   tx: Transaction,
@@ -84,7 +91,10 @@ function withOwedTaken(
   return withDoubts(group, doubts);
 }
 
-/** One row with what all of `rows` have recorded. `rows` is not empty. */
+/**
+ * Combines `rows` into one row with all their alerts, notifications, deadlines and escalations. `rows` must not be
+ * empty.
+ */
 function* unionOf(tx: Transaction, rows: readonly Group[]): Steps<Group> {
   const [first] = rows as readonly [Group];
   const told = yield* mergedBy(rows, (row) => row.told, mergedTold);
@@ -110,7 +120,10 @@ function* unionOf(tx: Transaction, rows: readonly Group[]): Steps<Group> {
 
 type Some<Value> = readonly [Value, ...Value[]];
 
-/** Merges the values that several rows have for each integration. */
+/**
+ * Merges one per-integration field of several rows. `merge` is called for each integration that has a value in more
+ * than one row.
+ */
 function* mergedBy<Value>(
   rows: readonly Group[],
   recordOf: (row: Group) => Readonly<Record<string, Value>> | undefined,
@@ -131,7 +144,7 @@ function* mergedBy<Value>(
   return record;
 }
 
-/** Fingerprints that are read between two pauses. */
+/** The number of fingerprints to read before yielding to the event loop. */
 const ALERTS_PER_STEP = 4_096;
 
 function* united(lists: readonly (readonly string[])[]): Steps<readonly string[]> {
@@ -157,7 +170,10 @@ function* shortest<Paused extends { readonly leftMs: number }>(all: Some<Paused>
   return all.reduce((a, b) => (b.leftMs < a.leftMs ? b : a));
 }
 
-/** No repeat comes later than it would have. */
+/**
+ * Merges an integration's last notifications. The earliest time is kept, so that no repeat comes later than it would
+ * have without the merge.
+ */
 function* mergedTold(all: Some<LastNotified>): Steps<LastNotified> {
   const unresolved = yield* united(all.map((each) => each.unresolved ?? []));
   const leftUntold = yield* united(all.map((each) => each.leftUntold ?? []));
@@ -172,7 +188,10 @@ function* mergedTold(all: Some<LastNotified>): Steps<LastNotified> {
   };
 }
 
-/** The merged group follows the accepted notifications of all rows. An undelivered notification counts as the last one. */
+/**
+ * Merges an integration's unconfirmed notifications, so that the new group waits for the status of all of them. A
+ * notification that reached nobody is treated as the latest. Returns null if there are none.
+ */
 function* mergedUnconfirmed(
   all: Some<LastNotified>,
 ): Steps<Pick<LastNotified, 'notification' | 'unconfirmed'> | null> {
@@ -194,7 +213,10 @@ function* mergedUnconfirmed(
   return { notification, unconfirmed };
 }
 
-/** What a row without a doubt has notified is certain, so it counts among `surely` where another row has a doubt. */
+/**
+ * Merges the uncertain deliveries of `rows`. If only some rows have one for an integration, the alerts that the other
+ * rows have notified are added to `surely`, because their delivery is certain.
+ */
 function* mergedDoubts(rows: readonly Group[]): Steps<Record<string, UncertainDelivery>> {
   const doubts = yield* mergedBy(rows, (row) => row.doubts, mergedDoubt);
   for (const [key, doubt] of Object.entries(doubts)) {
@@ -228,13 +250,17 @@ function* mergedStandIn(all: Some<StandIn>): Steps<StandIn> {
   return all.find(({ isOwed }) => isOwed) ?? all[0];
 }
 
-/** The furthest of these escalations, with the alerts and the reached integrations of all of them. */
+/**
+ * Returns the most advanced of these escalations, extended with the alerts and the reached integrations of the others.
+ * Returns undefined for an empty list.
+ */
 export function* furthestOf(
   tx: Transaction,
   all: readonly Escalation[],
 ): Steps<Escalation | undefined> {
   if (all.length === 0) return undefined;
-  // A paused escalation must not wake its people for the alerts of a running escalation.
+  // Prefer running escalations. A paused escalation may be further along, but its people must not be notified of
+  // another escalation's alerts.
   const running = all.filter(({ pause }) => pause === undefined);
   const candidates = running.length > 0 ? running : all;
   const furthest = candidates.reduce((best, each) => (isFurther(each, best) ? each : best));
@@ -248,7 +274,7 @@ export function* furthestOf(
     ...furthest,
     alerts: yield* united(all.map(({ alerts }) => alerts)),
     reached: [...reached.values()].slice(0, REACHED_MAX),
-    // The new index makes the fold ignore a decision that was made before the move.
+    // Changing `index` makes the fold ignore any decision that the leader made before the move.
     index: tx.index,
   };
 }

@@ -1,11 +1,12 @@
 /**
- * Finds the groups in which a former group goes on, after a reload or a definition has routed its alerts differently.
+ * Finds the new groups that continue an old group, after a reload or a change of a definition has routed its alerts
+ * differently.
  *
- * An escalation, with what it has notified, follows its alerts to a group with the same policy. What the receiver of the
- * route was notified of follows them to a group with the same receiver.
+ * An escalation and its notification history follow the alerts to a group with the same policy. The notification
+ * history of the route's receiver follows the alerts to a group with the same receiver.
  *
- * Promise: only a group with a policy, a fallback or a digest moves. For any other group a new key is a new group, as in
- * Alertmanager.
+ * Only a group with an escalation policy, a fallback or a digest moves like this. For any other group, a new key means
+ * a new group, as in Alertmanager.
  */
 
 import type { Route } from '../../commands/config.ts';
@@ -28,23 +29,29 @@ import {
 
 export interface FormerGroup {
   readonly group: Group;
-  /** The key that it had. */
+  /** The key of the old group. */
   readonly key: string;
-  /** The names under which its policy may go on; empty without a policy. */
+  /** The old and the new name of the group's escalation policy; empty if it has no policy. */
   readonly policies: readonly string[];
-  /** The key of the group with the same receiver and group key, if there is one. */
+  /** The key of the new group that has the same receiver and the same Alertmanager group key, if there is one. */
   readonly same: string | undefined;
-  /** Whether the alert was in the group with this key before, so that another former group has a better claim to it. */
+  /**
+   * Whether the alert was already in group `key` before the change. Such a group has its own history of the alert, so
+   * it is the last choice as a target.
+   */
   readonly wasIn: (alert: string, key: string) => boolean;
-  /** The alerts that may move, with the alerts of its escalation that are in a dip. */
+  /** The alerts that may move. They include the alerts of the escalation that are briefly resolved. */
   readonly alerts: readonly string[];
-  /** The groups to which each alert in a dip would return. */
+  /** For each briefly resolved alert, the keys of the groups that it would join if it fired again. */
   readonly awaitedIn: ReadonlyMap<string, readonly string[]>;
 }
 
 export type Move = readonly [key: string, share: Share];
 
-/** The shares of a former group, each with its new group; empty if the group goes on nowhere. Alerts must have their new groups. */
+/**
+ * Splits an old group into shares, and returns each share with the key of its new group. The list is empty if no group
+ * continues the old group. The alerts must already have been routed to their new groups.
+ */
 export function* movesOf(tx: Transaction, former: FormerGroup): Steps<readonly Move[]> {
   const { group, policies, same } = former;
   const receiver = routingOf(configOf(tx).command.config).receivers.get(group.receiver);
@@ -84,7 +91,10 @@ export function* movesOf(tx: Transaction, former: FormerGroup): Steps<readonly M
   return result;
 }
 
-/** Notes that an escalation goes on in another group. It names the alerts that go with it. */
+/**
+ * Records the transition of an escalation that continues in group `key`. Does nothing if there is no escalation, or if
+ * it has not moved.
+ */
 export function noteMove(
   tx: Transaction,
   from: string,
@@ -96,10 +106,13 @@ export function noteMove(
   tx.note({ kind: 'escalationMoved', from, group: key, groupLabels, escalation });
 }
 
-/** Alerts that are routed between two pauses. */
+/** The number of alerts to route before yielding to the event loop. */
 const ALERTS_PER_STEP = 256;
 
-/** A replaced alert joins no new group, so it moves with its successors. */
+/**
+ * Returns the keys of an alert's new groups. A replaced alert joins no new group, so the groups of its successors are
+ * returned instead.
+ */
 export function groupsOf(tx: Transaction, fingerprint: string): readonly string[] {
   const alert = tx.get('alerts', fingerprint);
   if (alert?.replacedBy === undefined || alert.groups.length > 0) return alert?.groups ?? [];
@@ -109,7 +122,11 @@ export function groupsOf(tx: Transaction, fingerprint: string): readonly string[
 
 type Test = (route: Route) => boolean;
 
-/** Of the groups whose route passes `required`: the same group as before, or else a group that is new to the alert. */
+/**
+ * Picks the best target for an alert among the groups in `keys` whose route passes the `required` test. The best is the
+ * unchanged group. Next come groups that did not have the alert before, and among equals, groups that pass the
+ * `preferred` test.
+ */
 function bestOf(
   tx: Transaction,
   { same, wasIn }: FormerGroup,
@@ -133,14 +150,18 @@ export function routeOfKey(tx: Transaction, key: string): Route | undefined {
   return group && routeOfGroup(tx, group).route;
 }
 
-/** The heir is the same group unless all alerts have moved away, or else the group with the key that receivers know, or else the first by key. */
+/**
+ * Splits a group among the `targets` of its alerts, and chooses which target gets the primary share. That is the
+ * unchanged group, unless all alerts have left it. Otherwise it is the group with the group key that receivers already
+ * know, or else the first group by key.
+ */
 function* divided(
   tx: Transaction,
   group: Group,
   same: string | undefined,
   targets: ReadonlyMap<string, string>,
 ): Steps<readonly Move[]> {
-  // The order of a group's alerts depends on whether it was read from a snapshot.
+  // Sort the keys, because the order of a group's alerts depends on whether the group was loaded from a snapshot.
   const keys = yield* sorted([...new Set(targets.values())], compareStrings);
   const hasSentText = (key: string): boolean => tx.get('groups', key)?.text === sentText(group);
   const isLeft =
@@ -153,7 +174,10 @@ function* divided(
   return [...new Set([heir, ...keys])].map((key) => [key, shares.get(key) as Share]);
 }
 
-/** A share keeps the escalation if it has some of its alerts, and its group is the same or has the same policy. */
+/**
+ * Removes the escalation from the shares that cannot continue it. A share keeps the escalation only if it has some of
+ * the escalation's alerts, and its new group is unchanged or has the same policy.
+ */
 function* withEscalationsKept(
   tx: Transaction,
   { group, key: formerKey, same }: FormerGroup,

@@ -1,4 +1,7 @@
-/** Changes of what a group has notified or owes, which renames and moves of alerts both need. */
+/**
+ * Helpers that change a group's past and owed notifications. They are shared by the code for renames and for moves of
+ * alerts.
+ */
 
 import { replaceNotification } from '../notifications/notifications.ts';
 import type { Group } from '../state.ts';
@@ -7,14 +10,20 @@ import { get } from '../store/table.ts';
 import type { Transaction } from '../transaction.ts';
 import type { GivenUp } from '../transitions.ts';
 
-/** Takes a notification from its group. A waiting notification is dropped; the outcome of a running attempt changes no group. */
+/**
+ * Detaches a notification from its group. A waiting notification is given up. A running attempt continues, but its
+ * outcome no longer updates any group.
+ */
 export function disown(tx: Transaction, id: string, givenUp: GivenUp): void {
   const row = tx.get('notifications', id);
   if (row !== undefined && !replaceNotification(tx, id, givenUp))
     tx.put('notifications', id, { ...row, group: '' });
 }
 
-/** Gives the followed notifications of a former group the key of its heir, so that the heir learns how they end. */
+/**
+ * Points the unconfirmed notifications of an old group at the group `key` that has its primary share, so that this
+ * group gets their final status.
+ */
 export function redirectFollowed(
   tx: Transaction,
   { told }: Group,
@@ -35,8 +44,9 @@ export function withDoubts(group: Group, doubts: NonNullable<Group['doubts']>): 
 }
 
 /**
- * The group in which these integrations get the open alerts at the next tick, if its escalation has reached them. Without a
- * last notification they would count as notified of all alerts of the escalation, so they get an empty one.
+ * Returns the group changed so that the next tick sends the open alerts to each of `integrations` that the escalation
+ * has reached. Each gets an empty last notification, because an integration without one counts as notified of all
+ * alerts of the escalation.
  */
 export function withOpenAlertsDue(
   tx: Transaction,
@@ -53,7 +63,7 @@ export function withOpenAlertsDue(
   return { ...group, told, escalation: { ...group.escalation, reached } };
 }
 
-/** The keys of the integrations in `owed` whose notification is a step or a hand-over. */
+/** Returns the keys of the integrations in `owed` whose notification is an escalation step or a hand-over. */
 export function owedSteps(tx: Transaction, owed: Group['owed']): readonly string[] {
   return Object.entries(owed).flatMap(([integration, id]) => {
     const reason = tx.get('notifications', id)?.reason;
@@ -61,7 +71,10 @@ export function owedSteps(tx: Transaction, owed: Group['owed']): readonly string
   });
 }
 
-/** The group whose escalation notifies these integrations at once, because the notifications of their steps were dropped. */
+/**
+ * Returns the group changed so that its escalation notifies `integrations` again at once. Used when their undelivered
+ * step notifications were dropped.
+ */
 export function withStepsDue(
   tx: Transaction,
   group: Group,

@@ -1,8 +1,9 @@
 /**
- * Which receiver, person, schedule, policy and integration of a new configuration is which of the former configuration.
+ * Pairs the receivers, people, schedules, escalation policies and integrations of a new configuration with their
+ * counterparts in the old one, so that renames and reorderings are recognized.
  *
- * Promise: a pure function of the two configurations. Where two receivers or people are equally likely, neither counts as
- * renamed: a notification too many costs less than a notification that is withheld from a new person.
+ * The result is a pure function of the two configurations. If two receivers or people match equally well, neither
+ * counts as renamed: an extra notification does less harm than a notification that a new person never gets.
  */
 
 import {
@@ -16,7 +17,7 @@ import type { EscalationPolicy, OnCallSchedule } from '../../commands/on-call.ts
 import type { Steps } from '../store/steps.ts';
 import { destinationOf } from './destinations.ts';
 
-/** The new name by the former name, only for what was renamed. */
+/** Maps old names to new names. Names that did not change are absent. */
 export type Renames = ReadonlyMap<string, string>;
 
 export interface PairedIntegration {
@@ -25,11 +26,14 @@ export interface PairedIntegration {
 }
 
 export interface Pairing {
-  /** Receivers and people. */
+  /** The renamed receivers and people. */
   readonly receivers: Renames;
   readonly schedules: Renames;
   readonly policies: Renames;
-  /** By former key, each integration that has another key or destination; null for a removed integration. */
+  /**
+   * The integrations whose key or destination has changed, by old key. The value is null if the integration was
+   * removed.
+   */
   readonly integrations: ReadonlyMap<string, PairedIntegration | null>;
 }
 
@@ -44,7 +48,7 @@ export function newName(renames: Renames, name: string): string {
   return renames.get(name) ?? name;
 }
 
-/** The key of an integration in the new configuration; null if the integration was removed. */
+/** Returns the key that an integration has in the new configuration, or null if it was removed. */
 export function newKey({ integrations }: Pairing, key: string): string | null {
   const paired = integrations.get(key);
   return paired === undefined ? key : (paired?.key ?? null);
@@ -68,7 +72,10 @@ export function* pairingOf(before: Config, after: Config): Steps<Pairing> {
 
 type Side = 'before' | 'after';
 
-/** Pairs the items of a former list with the items of a new list, in passes from the surest evidence to the weakest. */
+/**
+ * Pairs the items of an old list with the items of a new list. Call `by` once for each kind of evidence, the strongest
+ * first.
+ */
 class Pairs<Item> {
   readonly found = new Map<Item, Item>();
   readonly #unpaired: Readonly<Record<Side, Set<Item>>>;
@@ -77,7 +84,10 @@ class Pairs<Item> {
     this.#unpaired = { before: new Set(before), after: new Set(after) };
   }
 
-  /** Pairs unpaired items that share a key, in the order of their lists. */
+  /**
+   * Pairs the still unpaired items for which `keysOf` returns a common key. Several items with the same key are paired
+   * in list order.
+   */
   *by(
     keysOf: (item: Item, side: Side) => readonly string[],
     accepts: (former: Item, item: Item) => boolean = () => true,
@@ -85,7 +95,7 @@ class Pairs<Item> {
     const { after, before } = this.#unpaired;
     if (before.size === 0 || after.size === 0) return;
     const byKey = new Map<string, Item[]>();
-    // In reverse, so that the first item of each key is at the end of its list.
+    // Add in reverse order, so that `pop` returns the first item of each key.
     for (const item of [...after].reverse()) {
       yield;
       for (const key of keysOf(item, 'after')) append(byKey, key, item);
@@ -121,13 +131,15 @@ function renamesOf(pairs: ReadonlyMap<Named, Named>): Renames {
   return new Map(renamed.map(([former, { name }]) => [former.name, name]));
 }
 
-/** For each name, the routes, rotations, steps and fallbacks that refer to it. */
+/**
+ * For the old and the new configuration, maps each name to the routes, rotations, steps and fallbacks that refer to it.
+ */
 type Uses = Readonly<Record<Side, ReadonlyMap<string, readonly string[]>>>;
 
 function* usesIn(config: Config): Steps<Uses[Side]> {
   const uses = new Map<string, string[]>();
   const routes: Route[] = [config.route];
-  // The iteration reaches the children that it adds.
+  // This loop also visits the children that it appends.
   for (const route of routes) {
     yield append(uses, route.receiver, `route ${JSON.stringify(route.matchers)}`);
     for (const child of route.routes) routes.push(child);
@@ -147,8 +159,8 @@ function* usesIn(config: Config): Steps<Uses[Side]> {
 }
 
 /**
- * Whether equal content under another name is a rename. It is none if either name is used exactly as before: then two
- * people have swapped their phones, for example, and not their names.
+ * Whether equal content under a different name really is a rename. It is not if either name is still used exactly as
+ * before. For example, two people may have swapped their phones rather than their names.
  */
 function isRename({ after, before }: Uses, former: Named, item: Named): boolean {
   return [former.name, item.name].every(
@@ -176,21 +188,24 @@ function* pairReceivers(
     (former, each) => isRename(uses, former, each),
   );
   yield* pairs.by(({ name }) => [name]);
-  // Renamed and edited at once.
+  // Finally, pair receivers that were both renamed and edited, if they share a destination that no other receiver has.
   yield* pairs.by((each, side) => own(destinationKeysOf(each), side));
   return pairs.found;
 }
 
-/** A person is never paired with a receiver by a destination. */
+/**
+ * Returns the destinations of a receiver as sorted strings. They include whether it is a person, so that a shared
+ * destination never pairs a person with a plain receiver.
+ */
 function destinationKeysOf({ integrations, isPerson }: Receiver): readonly string[] {
   const kind = isPerson === true ? 'person' : 'receiver';
   return [...new Set(integrations.map((each) => `${kind} ${destinationOf(each)}`))].sort();
 }
 
 interface Destinations {
-  /** All destinations of each receiver as one text. */
+  /** All destinations of each receiver, joined into one string. */
   readonly all: ReadonlyMap<Receiver, string>;
-  /** How many receivers have each such text, and each single destination. */
+  /** The number of receivers that have each joined string, and each single destination. */
   readonly owners: ReadonlyMap<string, number>;
 }
 
@@ -214,7 +229,7 @@ function* pairSchedules(
   uses: Uses,
 ): Steps<ReadonlyMap<OnCallSchedule, OnCallSchedule>> {
   const pairs = new Pairs(before, after);
-  // Without the names of time intervals, which the same reload may change.
+  // Leave out the names of time intervals, because the same reload may rename them.
   const content = ({ rotations, zone }: OnCallSchedule, side: Side): string =>
     JSON.stringify([
       zone,
@@ -231,7 +246,7 @@ function* pairSchedules(
   yield* pairs.by((each, side) => [content(each, side) + steps(each, side).join('\n')], isRenamed);
   yield* pairs.by((each, side) => [content(each, side)], isRenamed);
   yield* pairs.by(({ name }) => [name]);
-  // Renamed and edited at once: the same steps notify it.
+  // Finally, pair schedules that were both renamed and edited, if the same steps notify them.
   yield* pairs.by((each, side) =>
     steps(each, side).length === 0 ? [] : [steps(each, side).join('\n')],
   );
@@ -253,12 +268,15 @@ function* pairPolicies(
   yield* pairs.by((each, side) => [content(each, side) + each.name]);
   yield* pairs.by((each, side) => [content(each, side)]);
   yield* pairs.by(({ name }) => [name]);
-  // Renamed and edited at once: the first step is the same.
+  // Finally, pair policies that were both renamed and edited, if their first steps notify the same names.
   yield* pairs.by((each, side) => [JSON.stringify(notified(each, side)[0] ?? [])]);
   return pairs.found;
 }
 
-/** Adds the integrations of `former` that have changed to `changed`. `receiver` is undefined if it was removed. */
+/**
+ * Pairs the integrations of the old receiver `former` with the integrations of the new `receiver`, and adds each
+ * difference to `changed`. `receiver` is undefined if it was removed.
+ */
 function* pairIntegrations(
   former: Receiver,
   receiver: Receiver | undefined,

@@ -1,9 +1,9 @@
 /**
- * Rewrites the rows that name an integration, a receiver, a person, a schedule or a policy, after a reload or a definition
- * has moved, renamed or removed it. See `pairing.ts` for how they are recognised.
+ * Updates the rows that refer to an integration, receiver, person, schedule or escalation policy, after a reload or a
+ * definition has moved, renamed or removed it. `pairing.ts` detects these changes.
  *
- * Promise: what was notified stays with the destination that got it. Configurations without on-call keys are not paired:
- * there an integration is identified by its receiver's name and its position, as in Alertmanager.
+ * The record of past notifications stays with the destination that received them. This applies only if on-call is
+ * configured. Otherwise an integration is identified by its receiver's name and its position, as in Alertmanager.
  */
 
 import type { Config } from '../../commands/config.ts';
@@ -27,7 +27,10 @@ import { newKey, newName, NOTHING_CHANGED, pairingOf, type Pairing } from './pai
 
 const INTEGRATION_GONE: GivenUp = { cause: 'integration gone', replacedBy: null };
 
-/** How the fold pairs the configuration `before` with the configuration of a state. */
+/**
+ * Pairs the configuration `before` with the current configuration of `state`. The result reports no changes unless one
+ * of the two uses on-call.
+ */
 export function* pairingSince(
   state: Pick<State, 'config' | 'reducers'>,
   before: Config | undefined,
@@ -38,7 +41,10 @@ export function* pairingSince(
   return yield* pairingOf(before, config);
 }
 
-/** Call when the new configuration is applied and the groups are still the groups of `before`. */
+/**
+ * Applies renames to groups, digests, notifications, overrides and calendar links, and returns the pairing. Call this
+ * after the new configuration is applied, but before the alerts are regrouped.
+ */
 export function* followRenames(tx: Transaction, before: Config | undefined): Steps<Pairing> {
   const pairing = yield* pairingSince(tx, before);
   const { integrations, policies, receivers, schedules } = pairing;
@@ -63,7 +69,10 @@ function keepsDestination({ integrations }: Pairing, key: string): boolean {
   return paired !== null && paired?.hasNewDestination !== true;
 }
 
-/** A record by integration key under the new keys. It has no removed integration, and only what `keeps` selects. */
+/**
+ * Returns a copy of a per-integration record that uses the new integration keys. It leaves out removed integrations,
+ * and integrations whose old key `keeps` rejects.
+ */
 function rekeyed<Value>(
   pairing: Pairing,
   record: Readonly<Record<string, Value>> = {},
@@ -97,7 +106,8 @@ function renameGroup(tx: Transaction, pairing: Pairing, key: string, group: Grou
     receiver: newName(pairing.receivers, group.receiver),
     told: rekeyed(pairing, group.told, isSame),
     owed,
-    // A dropped notification may have had ends, which the next tick decides again.
+    // A dropped notification may have listed resolved alerts. Keep them in the group until the next tick decides about
+    // them again.
     leaving: dropped.length === 0 ? group.leaving : [],
     last: group.last && {
       ...group.last,
@@ -114,7 +124,7 @@ function renameGroup(tx: Transaction, pairing: Pairing, key: string, group: Grou
       ...group.escalation,
       name: newName(pairing.policies, name),
       reached: reached.flatMap((each) => renamedReach(pairing, each) ?? []),
-      // The new index makes the fold ignore a decision that has the former names.
+      // Changing `index` makes the fold ignore any decision that still uses the old names.
       index: tx.index,
     };
     const redirected = reached.map((each) => each.integration).filter((each) => !isSame(each));
@@ -127,7 +137,7 @@ function renameGroup(tx: Transaction, pairing: Pairing, key: string, group: Grou
   tx.put('groups', key, after);
 }
 
-/** Whether a group names anything that has changed. */
+/** Whether a group refers to anything that was renamed, moved or removed. */
 function isConcerned(pairing: Pairing, group: Group): boolean {
   const { deadlines, doubts, escalation, fallbacks, held, last, owed, receiver, told } = group;
   const { integrations, policies, receivers, schedules } = pairing;
@@ -158,7 +168,7 @@ function renamedReach(pairing: Pairing, reach: Reach): Reach | null {
 
 function renamedVerdict(pairing: Pairing, verdict: Verdict): Verdict | null {
   const { fallbackFor, reason, via } = verdict;
-  // That verdict names a policy.
+  // In a "nobody is on call" verdict, `integration` holds the name of a policy.
   const integration =
     reason === 'nobody is on call'
       ? newName(pairing.policies, verdict.integration)
@@ -172,7 +182,10 @@ function renamedVerdict(pairing: Pairing, verdict: Verdict): Verdict | null {
   };
 }
 
-/** All rows are removed before any is stored, because two integrations may have swapped their keys. */
+/**
+ * Moves digest windows to the new keys of their integrations. All affected rows are removed before any is stored again,
+ * because two integrations may have swapped their keys.
+ */
 function* renameDigests(tx: Transaction, pairing: Pairing): Steps<void> {
   const moved: (readonly [key: string, row: DigestWindow])[] = [];
   for (const former of pairing.integrations.keys()) {
@@ -191,7 +204,10 @@ function* renameDigests(tx: Transaction, pairing: Pairing): Steps<void> {
   }
 }
 
-/** Final notifications are renamed too: their links act in the name of their recipient. */
+/**
+ * Updates the names in a notification. Finished notifications are updated too, because their acknowledgement links act
+ * in the name of their recipient.
+ */
 function renameNotification(
   tx: Transaction,
   pairing: Pairing,
@@ -201,7 +217,8 @@ function renameNotification(
   const integration = newKey(pairing, row.integration) ?? row.integration;
   const isWaiting = row.status === 'owed';
   if (integration === row.integration && !isWaiting) return;
-  // The queue of attempts reads the integration of a notification again only when its timer moves.
+  // Move the timer by a millisecond, because the attempt queue reads a notification's integration again only when its
+  // timer changes.
   const wakeAt = isWaiting && integration !== row.integration ? row.wakeAt + 1 : row.wakeAt;
   if (wakeAt !== row.wakeAt) {
     tx.clearTimer('attemptTimers', id, row.wakeAt);

@@ -1,8 +1,9 @@
 /**
- * Moves the escalations that wait for alerts in a dip, after a definition of the API has given these alerts other routes.
+ * Moves escalations that are waiting for resolved alerts to fire again, after a definition of the API has changed the
+ * routes of these alerts.
  *
- * Promise: an alert that returns finds its escalation in its new group, if the route has the same policy. The former group
- * still sends the resolutions that it owes.
+ * If such an alert fires again, it finds its escalation in its new group, provided that the new route has the same
+ * policy. The old group still sends the resolutions that it owes.
  */
 
 import { configOf, routesOfAlert, routingOf } from '../match/routing.ts';
@@ -22,7 +23,9 @@ import { noteMove } from './moves.ts';
 import { withoutEscalationPart } from './shares.ts';
 import { store } from './successor-escalations.ts';
 
-/** `alerts` are all alerts of the changed definitions, by fingerprint. */
+/**
+ * Moves the escalations that wait for any of `alerts`, which are all alerts of the changed definitions, by fingerprint.
+ */
 export function* moveDips(tx: Transaction, alerts: ReadonlyMap<string, Alert>): Steps<void> {
   if (!hasRule(tx, 'movedGroups') || configOf(tx).command.config.escalations === undefined) return;
   const isInDip = (each: string): boolean => isAwaitedBack(alerts.get(each), tx.at);
@@ -40,7 +43,10 @@ export function* moveDips(tx: Transaction, alerts: ReadonlyMap<string, Alert>): 
   }
 }
 
-/** Adds the groups that may be left without alerts to `touched`. */
+/**
+ * Moves the escalation of group `key` to the new groups of its briefly resolved alerts. Adds the groups that may end up
+ * without alerts to `touched`.
+ */
 function* moveFrom(
   tx: Transaction,
   key: string,
@@ -80,7 +86,10 @@ function* moveFrom(
   touched.push(key);
 }
 
-/** For each integration that the escalation has notified, the alerts of whose end it is not told. */
+/**
+ * For each integration that the escalation has notified, the alerts whose resolution it was not sent and will not be
+ * sent.
+ */
 type Untold = ReadonlyMap<string, ReadonlySet<string>>;
 
 function* untoldOf(tx: Transaction, { told }: Group, { reached }: Escalation): Steps<Untold> {
@@ -96,7 +105,10 @@ function* untoldOf(tx: Transaction, { told }: Group, { reached }: Escalation): S
   return untold;
 }
 
-/** Gives the group `key` the escalation. An integration that gets the end of an alert will also get its return. */
+/**
+ * Merges the escalation `moved` into group `key`. An integration that is sent the resolution of an alert is notified
+ * again if the alert fires again. For the other integrations, the alert is recorded in `leftUntold`.
+ */
 function* takeOver(
   tx: Transaction,
   key: string,

@@ -1,4 +1,7 @@
-/** Moves escalations and last notifications with the alerts that a definition of the API has routed to other groups. */
+/**
+ * Moves escalations and the records of past notifications along with their alerts, after a definition of the API has
+ * routed these alerts to other groups.
+ */
 
 import { inherit } from '../alerts/regroup.ts';
 import { configOf, routeOfGroup } from '../match/routing.ts';
@@ -13,7 +16,10 @@ import { merged } from './merges.ts';
 import { movesOf } from './moves.ts';
 import { wholeShare, withIntegrations, withoutEscalationPart } from './shares.ts';
 
-/** `alerts` have their new groups and are leaving the group `key`. Returns the alerts that the row of that group still has to lose. */
+/**
+ * Moves what group `key` has recorded about `alerts` to their new groups, which they must already have joined. Returns
+ * the alerts that the caller still has to remove from group `key`.
+ */
 export function* moveNotified(
   tx: Transaction,
   key: string,
@@ -57,7 +63,7 @@ export function* moveNotified(
   return alerts.filter((each) => left.has(each));
 }
 
-/** Stores `row` in place of `before`, with all that `notified` has recorded. */
+/** Replaces the group's row `before` with `row`, taking the notifications, deadlines and escalation from `notified`. */
 function replaceRow(
   tx: Transaction,
   key: string,

@@ -1,8 +1,8 @@
 /**
- * Divides the row of a group among the groups to which its alerts move.
+ * Splits the row of a group into shares, one for each group to which its alerts move.
  *
- * Promise: each share has all that was notified, is held or is escalating about its alerts. One share is the heir: only
- * the heir has the owed notifications, the receipts and the departed alerts.
+ * Each share has the past notifications, held digests and escalation that concern its alerts. Exactly one share is the
+ * primary share. It alone gets what cannot be split: the owed notifications, the receipts and the departed alerts.
  */
 
 import { withUncertain } from '../notifications/uncertain-deliveries.ts';
@@ -13,10 +13,13 @@ import type { Transaction } from '../transaction.ts';
 import { owedSteps, withDoubts } from './notified.ts';
 
 export interface Share {
-  /** The former row, with only the alerts of this share. */
+  /** The old row, reduced to the alerts of this share. */
   readonly group: Group;
   readonly isHeir: boolean;
-  /** The integrations whose step is not delivered yet, and whose notification has gone to the heir. */
+  /**
+   * The integrations that this share must notify again, because their undelivered escalation step went to the primary
+   * share.
+   */
   readonly stepsDue: readonly string[];
 }
 
@@ -24,12 +27,15 @@ export function wholeShare(group: Group): Share {
   return { group, isHeir: true, stepsDue: [] };
 }
 
-/** The group key that receivers know. */
+/** Returns the Alertmanager group key that the group's notifications carry. */
 export function sentText({ formerText, text }: Group): string {
   return formerText ?? text;
 }
 
-/** `targets` has the key of the new group by fingerprint; all other alerts go to `heir`. The result is by new key. */
+/**
+ * Splits a group into shares, keyed by new group. `targets` maps fingerprints to the keys of their new groups. All
+ * other alerts go to the primary share, whose group is `heir`.
+ */
 export function* sharesOf(
   tx: Transaction,
   group: Group,
@@ -53,13 +59,16 @@ export function* sharesOf(
   return shares;
 }
 
-/** The fingerprints of a list that belong to one share. */
+/** Filters a list of fingerprints down to the alerts of one share. */
 type Part = (list: readonly string[]) => readonly string[];
 
-/** Fingerprints that are read between two pauses. */
+/** The number of fingerprints to read before yielding to the event loop. */
 const ALERTS_PER_STEP = 4_096;
 
-/** Reads each list once, because a group of ten thousand alerts may split into as many groups. */
+/**
+ * Partitions each of `lists` by target group, and returns a function that looks up one part. Each list is read only
+ * once, because a group of ten thousand alerts may split into as many groups.
+ */
 function* partitioned(
   lists: Iterable<readonly string[]>,
   targetOf: (alert: string) => string,
@@ -78,7 +87,7 @@ function* partitioned(
   return (list, key) => parts.get(list)?.get(key) ?? [];
 }
 
-/** All lists of fingerprints that a share takes a part of. */
+/** Returns all lists of fingerprints that must be partitioned to split the group. */
 function listsOf(tx: Transaction, group: Group): readonly (readonly string[])[] {
   const lists: (readonly string[])[] = [];
   const collect: Part = (list) => {
@@ -126,7 +135,10 @@ function withAlertsOf(group: Group, part: Part): Group {
   };
 }
 
-/** A share that is not the heir. It will not learn the outcome of a running attempt, so that delivery is uncertain. */
+/**
+ * Turns a row into a share that is not the primary share. This share will not get the outcome of a running attempt, so
+ * that delivery is recorded as uncertain.
+ */
 function copyOf(tx: Transaction, group: Group, part: Part): Group {
   const { departed: _departed, owesEnds: _owesEnds, ...rest } = group;
   const doubts = { ...group.doubts };
@@ -145,13 +157,17 @@ function copyOf(tx: Transaction, group: Group, part: Part): Group {
   };
 }
 
-/** The end of a followed notification reaches a copy only through the firing alerts, so a copy without any does not wait for it. */
+/**
+ * Returns a last notification for a share that is not the primary share, without the receipt. Such a share is found
+ * through its firing alerts when the final status of an unconfirmed notification arrives. So if it has none, it stops
+ * waiting for that status.
+ */
 function copiedTold({ receipt: _receipt, ...told }: LastNotified): LastNotified {
   const { unconfirmed, ...rest } = told;
   return unconfirmed === undefined || told.firing.length > 0 ? told : { ...rest, notification: '' };
 }
 
-/** The row with only the integrations that `keeps` selects. The escalation is left as it is. */
+/** Returns the row with only the integrations that `keeps` selects. The escalation is not changed. */
 export function withIntegrations(group: Group, keeps: (key: string) => boolean): Group {
   let after: Group = {
     ...withDoubts(group, filtered(group.doubts, keeps)),

@@ -1,8 +1,8 @@
 /**
- * Moves an escalation to the groups of the successors that an edit has given its alerts.
+ * Moves an escalation to the groups of its alerts' successors, after an edit has replaced these alerts.
  *
- * Promise: the successor is escalated from the round, step and due time of the alert that it replaces, if its route has the
- * same policy. The group of the replaced alert keeps what it has notified, and sends the resolution.
+ * If the successor's route has the same policy, the escalation continues there with the same round, step and due time.
+ * The group of the replaced alert keeps its record of past notifications, and later sends the resolution.
  */
 
 import { firingSuccessors } from '../life-cycle/successors.ts';
@@ -20,7 +20,10 @@ import { noteMove, routeOfKey } from './moves.ts';
 import { owedSteps, withStepsDue } from './notified.ts';
 import { withoutEscalationPart } from './shares.ts';
 
-/** Called at the end of an entry that has linked replaced alerts to successors. */
+/**
+ * Moves the escalations of the alerts in `tx.linkedAlerts`. Called at the end of an entry that has linked replaced
+ * alerts to successors.
+ */
 export function* followSuccessors(tx: Transaction): Steps<void> {
   if (!hasRule(tx, 'movedGroups')) return;
   const keys = new Set<string>();
@@ -66,7 +69,7 @@ function* follow(tx: Transaction, key: string): Steps<void> {
     ];
     noteMove(tx, key, target, { ...escalation, alerts });
     const furthest = (yield* furthestOf(tx, all)) ?? escalation;
-    // A fallback goes on counting for a step that is not delivered yet.
+    // The delivery deadline of an undelivered step keeps running in the new group.
     const deadlines = {
       ...filtered(group.deadlines, (each) => stepsDue.includes(each)),
       ...before.deadlines,

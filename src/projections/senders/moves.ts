@@ -1,8 +1,9 @@
 /**
- * Whether an alert that its shard no longer refreshes may be on its way to another shard.
+ * Determines whether an alert that its shard no longer refreshes may be moving to another shard.
  *
- * Promise: such an alert does not expire before all shards have had the same list, and have been heard, for as long as a new
- * owner needs to raise it. So a shard that is late, down or taken back during a resize resolves nothing.
+ * Such an alert does not expire until all shards have announced the same list of shards for long enough that the new
+ * owner could have raised it. So no alert resolves because a shard is late, is down, or is removed again while the
+ * number of shards changes.
  */
 
 import { marksOf } from '../../commands/senders.ts';
@@ -10,10 +11,13 @@ import type { Alert } from '../state.ts';
 import { get, type Table } from '../store/table.ts';
 import type { Sender } from '../tables/senders.ts';
 
-/** By table and by sender, because all alerts of a shard may ask in one entry. */
+/** Caches the result of `settledMs` for each table and sender, because one entry may ask for every alert of a shard. */
 const known = new WeakMap<Table<Sender>, Map<string, number>>();
 
-/** Whether an alert of this sender must wait for the shards. Only the alerts of a shard's checks and heartbeats can move. */
+/**
+ * Whether an alert of sender `name` must be held because it may be moving to another shard. Only the alerts of checks
+ * and heartbeats can move; their URL says how long the new shard needs to raise them.
+ */
 export function isMoving(senders: Table<Sender>, name: string, { generatorUrl }: Alert): boolean {
   const waitMs = Number(marksOf(generatorUrl, 'wait').at(-1));
   const row = get(senders, name);
@@ -21,7 +25,10 @@ export function isMoving(senders: Table<Sender>, name: string, { generatorUrl }:
   return settledMs(senders, name) < row.terms.refreshMs + waitMs;
 }
 
-/** For how long all shards beside this sender have been heard with one list. Negative while they are not. */
+/**
+ * Returns how long this sender and all its peer shards have been announcing the same list of shards. The result is
+ * negative while they disagree, or while one of them is not up.
+ */
 export function settledMs(senders: Table<Sender>, name: string): number {
   const byName = known.get(senders) ?? new Map<string, number>();
   known.set(senders, byName);
@@ -30,7 +37,10 @@ export function settledMs(senders: Table<Sender>, name: string): number {
   return ms;
 }
 
-/** The sender, the shards that it lists, and the shards that these list. An operator may have forgotten some. */
+/**
+ * Returns the rows of the sender, of the shards that it lists, and so on transitively. Shards that an operator has
+ * removed with `forget-sender` have no row and are skipped.
+ */
 function shardsBeside(senders: Table<Sender>, name: string): ReadonlyMap<string, Sender> {
   const names = new Set([name]);
   const rows = new Map<string, Sender>();
@@ -51,7 +61,7 @@ function settledMsOf(shards: ReadonlyMap<string, Sender>): number {
     state === 'up' &&
     terms.shards.length === list.length &&
     terms.shards.every((each, i) => each === list[i]);
-  // The goodbye of a shard on standby has a list without its own name.
+  // A shard that goes on standby says goodbye with a list of shards that does not include itself.
   const isOnStandby = (name: string): boolean =>
     shards.get(name)?.state === 'left' && shards.get(name)?.terms.shards.includes(name) === false;
   if (!present.every(agrees) || list.some(isOnStandby)) return -1;

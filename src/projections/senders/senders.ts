@@ -1,8 +1,10 @@
 /**
- * The projection of senders: announcements, deadlines and retirement.
+ * Folds the status of senders, which are the clusters that forward their alerts to this cluster: their periodic
+ * announcements, their deadlines, and their retirement.
  *
- * Promise: each row has a timer, and ends unless it is announced again. A sender that is down has a firing alert, or tries
- * to raise it again. Deadlines are in listening time, so a gap of this cluster raises nothing.
+ * Every row has a timer, and is removed eventually unless the sender keeps announcing itself. A sender that is down has
+ * a firing alert, or a deferred alert that is retried. Deadlines are measured in listening time, so an outage of this
+ * cluster does not make senders look down.
  */
 
 import { annotationsFrom, labelsFrom, type Labels } from '../../commands/labels.ts';
@@ -29,10 +31,11 @@ import { isMoving } from './moves.ts';
 export const SHARD_DOWN = 'TocsinShardDown';
 export const SHARD_DOWN_SEVERITY = 'critical';
 
+/** A sender is down once it has missed this many announcements, plus `FAILOVER_MS`. */
 const MISSED_MAX = 3;
-/** Several rounds of an election, at either end. */
+/** Extra time before a sender counts as down. It allows for several rounds of an election in either cluster. */
 const FAILOVER_MS = 6_000;
-/** A shard that has never announced itself may still be starting, so it gets this many deadlines. */
+/** A shard that has never announced itself may still be starting, so its deadline is this many times longer. */
 const FIRST_WAITS = 4;
 
 export function senderTimer(name: string): string {
@@ -52,7 +55,7 @@ export function* senderSignal(tx: Transaction, command: SenderSignal): Steps<voi
   if (signal === 'alive' && terms !== undefined) return yield* announced(tx, name, terms, row);
   if (row === undefined) return ignore(tx, name, 'no such sender');
   if (signal === 'goodbye') {
-    // A shard that goes on standby names the shards to which its series move.
+    // A shard that goes on standby lists the shards to which its series move. Store that list.
     const last = hasRule(tx, 'heldMoves') ? { ...row, terms: terms ?? row.terms } : row;
     leave(tx, name, last, 'goodbye');
   } else {
@@ -84,7 +87,10 @@ function* announced(
   yield* retireUnlisted(tx);
 }
 
-/** Whether an announcement is on time, from the same cluster and with the same list of shards as the last one. */
+/**
+ * Whether an announcement continues the previous one: it is on time, comes from the same cluster, and has the same list
+ * of shards.
+ */
 function goesOn(before: Sender | undefined, terms: SenderTerms, now: number): boolean {
   if (before?.state !== 'up' || isSilent(before, now)) return false;
   const { cluster, shards } = before.terms;
@@ -95,7 +101,10 @@ function readySince(tx: Transaction, readyAt = 0): Pick<Sender, 'readyAt'> {
   return hasRule(tx, 'heldMoves') ? { readyAt } : {};
 }
 
-/** Called when a list of shards begins or ceases to count. */
+/**
+ * Retires the senders that are down or expected and that their peers no longer list. Called whenever the lists of the
+ * shards that are up may have changed.
+ */
 function* retireUnlisted(tx: Transaction): Steps<void> {
   const isRetired = yield* retirement(tx);
   const awaited = yield* tx.selected(
@@ -108,7 +117,9 @@ function* retireUnlisted(tx: Transaction): Steps<void> {
   }
 }
 
-/** How long a sender needs from this announcement on to refresh the alerts that it still has. */
+/**
+ * Returns how long a sender needs after this announcement to refresh all its alerts. They must not expire before then.
+ */
 function catchUpMs(before: Sender | undefined, terms: SenderTerms, now: number): number {
   if (before === undefined) return 0;
   if (before.terms.cluster !== terms.cluster) return settleMsOf(terms);
@@ -119,7 +130,10 @@ function settleMsOf({ refreshMs, settleMs }: SenderTerms): number {
   return settleMs + refreshMs;
 }
 
-/** Only a name that is new in a list is expected, so one that an operator has forgotten stays so. */
+/**
+ * Starts expecting announcements from the shards that are new in a sender's list. Names that were already `listed` are
+ * skipped, so that a shard which an operator has removed with `forget-sender` does not come back.
+ */
 function* expectShards(
   tx: Transaction,
   terms: SenderTerms,
@@ -139,8 +153,8 @@ function* expectShards(
 }
 
 /**
- * A shard is retired if some of its peers are up and none of them lists it. A peer that is itself being retired does not
- * count, because it keeps its old list until it stops.
+ * Returns a function that tells whether a shard is retired: some of its peers are up, and none of them lists it. A peer
+ * that is itself being retired does not count, because it keeps announcing its old list until it stops.
  */
 function* retirement(tx: Transaction): Steps<(name: string, row: Sender) => boolean> {
   const lists = new Map<string, ReadonlySet<string>>();
@@ -163,7 +177,10 @@ function* retirement(tx: Transaction): Steps<(name: string, row: Sender) => bool
   };
 }
 
-/** Called when its timer for `timerAt` fires. */
+/**
+ * Handles the sender's timer that was set for `timerAt`. Depending on its state, the sender goes down, is retired or is
+ * removed.
+ */
 export function* senderDue(tx: Transaction, name: string, timerAt: number): Steps<void> {
   const stored = tx.get('senders', name);
   if (stored?.wakeAt !== timerAt) return;
@@ -182,7 +199,7 @@ export function* senderDue(tx: Transaction, name: string, timerAt: number): Step
   yield* retireUnlisted(tx);
 }
 
-/** Whether a sender that has left still has alerts that wait for their new shards. */
+/** Whether a sender that has left still has alerts that are waiting to be raised by their new shards. */
 function* hasMovingAlerts(tx: Transaction, name: string, row: Sender): Steps<boolean> {
   const isKept = listeningTime(tx.facts, tx.at) - row.since < SENDER_KEEP_MS;
   if (row.readyAt === undefined || !isKept) return false;
@@ -194,13 +211,13 @@ function* hasMovingAlerts(tx: Transaction, name: string, row: Sender): Steps<boo
   return false;
 }
 
-/** Until the state of a row ends by itself. */
+/** Returns the time left until the sender's current state times out. */
 function remainingMs({ at, facts }: Transaction, row: Sender): number {
   const now = listeningTime(facts, at);
   if (row.state === 'left') return row.holdsUntil - now;
   if (row.state === 'down') return row.since + SENDER_KEEP_MS - now;
   const waits = row.state === 'expected' ? FIRST_WAITS : 1;
-  // After a long gap a sender gets its full time again.
+  // After a long gap in this cluster's listening, the sender gets its full timeout again.
   const silentMs = Math.min(now - row.since, at - facts.listeningSince);
   return waits * (MISSED_MAX * row.terms.periodMs + FAILOVER_MS) - silentMs;
 }
@@ -221,7 +238,7 @@ function downAlert(name: string): SourceAlert {
   return { kind: 'sender', check: SHARD_DOWN, labels: shardDownLabels(name) };
 }
 
-/** Its row stays while other shards take over its alerts. */
+/** Marks a sender as having left. Its row stays until other shards have had time to raise its alerts. */
 function leave(tx: Transaction, name: string, row: Sender, why: 'goodbye' | 'retired'): void {
   if (row.state === 'left') return;
   note(tx, name, why);

@@ -1,9 +1,9 @@
 /**
- * What breaches take of the heap: those that there are, and all that the known series can have at once. The rows of
- * expression checks count as breaches.
+ * Estimates the heap memory of breaches: of the current breaches, and of the worst case in which every known series is
+ * in breach. The rows of expression checks are counted as breaches too.
  *
- * Promise: it writes nothing, and reads only pages that it has not read before. After a change of a few checks it reads
- * their series again.
+ * Nothing is written, and only pages that were not read before are read. After a change of a few checks, only the
+ * series of these checks are read again.
  */
 
 import { expressionChecksOf, globsOf, type Configured } from '../conditions/compiled-checks.ts';
@@ -26,10 +26,10 @@ import type { State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import { rowsVisited } from '../store/visited.ts';
 
-/** With a breach of each check on each series that it watches. */
+/** The memory needed if every check were in breach on every series that it watches, in bytes. */
 export interface WorstBytes {
   readonly worst: number;
-  /** The most for one series. */
+  /** The most bytes that a single series can need. */
   readonly largest: number;
 }
 
@@ -39,7 +39,10 @@ export interface BreachBytes extends WorstBytes {
 
 export const NO_BREACHES: BreachBytes = { present: 0, worst: 0, largest: 0 };
 
-/** Some milliseconds of the search for checks, which takes long where many globs are alike. */
+/**
+ * The number of rows to visit in one go, which takes a few milliseconds. Finding the checks of a name is slow if many
+ * globs are similar.
+ */
 const ROWS_PER_STEP = 1_024;
 
 export type Counted = Pick<State, 'breaches' | 'config' | 'facts' | 'series'>;
@@ -51,8 +54,9 @@ export class BreachCount {
   readonly #worstTracks = new NameSums(globsOf);
 
   /**
-   * `watchers` saves the search for series that the fold has seen under these checks. It is asked for each, because the
-   * fold hands its list on to the next checks.
+   * Returns the current and the worst-case memory of breaches. `watchers` returns the fold's cache of each series'
+   * checks, which saves matching the names again. It is called for each series, because the fold may pass that cache on
+   * to a new configuration meanwhile.
    */
   *of(state: Counted, checks: Checks, watchers: () => Readonly<Watchers>): Steps<BreachBytes> {
     const plain = yield* this.#ofPlain(state, checks, watchers);
@@ -91,7 +95,10 @@ export class BreachCount {
   }
 }
 
-/** What the breaches of new series can take. It cannot pause, so names after one step count like the largest series. */
+/**
+ * Returns the worst-case memory of the breaches of new series. This function cannot yield, so after a limited amount of
+ * work it counts each remaining name like the most expensive series.
+ */
 export function worstBytesOf(state: Configured, names: readonly string[]): number {
   const [checks, expressions] = [checksOf(state.config, state.facts), expressionChecksOf(state)];
   const endAt = rowsVisited() + ROWS_PER_STEP;
@@ -105,7 +112,7 @@ export function worstBytesOf(state: Configured, names: readonly string[]): numbe
   return sum;
 }
 
-/** The most that one series can take, among the names that were looked up so far. */
+/** Returns the worst-case memory of the most expensive series among the names that were looked up so far. */
 export function largestBytesOf(state: Configured): number {
   return (
     checksOf(state.config, state.facts).largestBytes + largestTrackBytes(expressionChecksOf(state))

@@ -1,4 +1,6 @@
-/** The breaches of plain checks: their rows and timers, from the first reading in breach to the end of the alert. */
+/**
+ * Maintains the breaches of plain checks and their timers, from the first reading in breach until the alert resolves.
+ */
 
 import type { Check } from '../../commands/config.ts';
 import {
@@ -21,7 +23,7 @@ import { firesAt, gapsSince } from '../time/gaps.ts';
 import { seriesName } from './series-ids.ts';
 import { valueOfBreach } from './values.ts';
 
-/** The alert of a check on the series with this id. */
+/** Identifies the alert of a plain check on series `id`. */
 export function plainAlert(tx: Transaction, check: Check, id: number): SourceAlert {
   return { kind: 'plain', check, series: seriesName(tx, id), seriesId: id };
 }
@@ -31,6 +33,10 @@ export function phaseOfBreach(breach: Breach): Phase {
   return isDeferred(breach) ? 'deferred' : 'pending';
 }
 
+/**
+ * Starts a breach of a plain check on series `id`. If another shard has handed the breach over, its alert fires without
+ * waiting for `for`.
+ */
 export function beginBreach(
   tx: Transaction,
   id: number,
@@ -51,12 +57,12 @@ export function beginBreach(
 
 export interface AdoptedBreach extends Pick<Breach, 'since' | 'value'> {
   readonly isFiring: boolean;
-  /** The alert that the breach had before the edit. */
+  /** The alert that the breach belonged to before the edit. */
   readonly continues: SourceAlert;
   readonly startsAt?: number | undefined;
 }
 
-/** Continues the pending or firing alert that another check had before an edit. */
+/** Gives a check the pending or firing breach that another check had before an edit. */
 export function adoptBreach(
   tx: Transaction,
   id: number,
@@ -76,7 +82,7 @@ export function adoptBreach(
   countDeferred(tx, id, 1);
 }
 
-/** A breach has lasted. */
+/** Fires the alert of a breach that has lasted for `for`, or defers it if there is no capacity. */
 function fireOrDefer(
   tx: Transaction,
   id: number,
@@ -91,7 +97,7 @@ function fireOrDefer(
   if (phase === 'deferred') countDeferred(tx, id, 1);
 }
 
-/** Fires deferred alerts in the order of their series, until a limit is reached. */
+/** Fires deferred alerts in the order of their series ids, until a limit is reached. */
 export function* fireDeferred(tx: Transaction): Steps<void> {
   const checks = checksOf(tx.config, tx.facts);
   let pauseAt = alertsPerStep(tx);
@@ -125,7 +131,7 @@ function setBreach(tx: Transaction, id: number, breach: Breach): void {
   tx.setRow('breaches', id, breaches.toSpliced(position, replaced, breach));
 }
 
-/** Ends a breach; an alert that it raised is resolved. */
+/** Ends a breach, and resolves its alert if that was firing. */
 export function endBreach(
   tx: Transaction,
   id: number,
@@ -135,13 +141,13 @@ export function endBreach(
   const breach = breachOf(tx.breachesAt(id), compiled.id);
   if (breach === undefined) return;
   const { check } = compiled;
-  // The table of values loses its row with the breach, so the alert keeps the last value.
+  // Copy the last value into the alert, because the row in `values` is removed together with the breach.
   const lastValue = check.condition.kind === 'missing' ? undefined : tx.rowAt('values', id);
   endAlert(tx, plainAlert(tx, check, id), phaseOfBreach(breach), cause, lastValue);
   dropBreach(tx, id, compiled.id);
 }
 
-/** Removes the row of a breach and its timer. Its alert is resolved before, while the value is still known. */
+/** Removes a breach and its timer. Resolve its alert first, while the last value is still available. */
 export function dropBreach(tx: Transaction, id: number, check: number): void {
   const breaches = tx.breachesAt(id);
   const breach = breachOf(breaches, check);
@@ -155,7 +161,7 @@ export function dropBreach(tx: Transaction, id: number, check: number): void {
   if (isDeferred(breach)) countDeferred(tx, id, -1);
 }
 
-/** `for` has elapsed: the pending breach becomes a firing alert. */
+/** Handles the timer of a pending breach: fires its alert if `for` has elapsed. */
 export function pendingDue(tx: Transaction, check: number, id: number): void {
   const compiled = checksOf(tx.config, tx.facts).byId.get(check);
   const breach = breachOf(tx.breachesAt(id), check);
@@ -168,7 +174,7 @@ export function pendingDue(tx: Transaction, check: number, id: number): void {
   fireOrDefer(tx, id, compiled, breach, newestValue(tx, id, breach));
 }
 
-/** After a gap the rest of `for` must still pass. */
+/** Moves the timer of a pending breach to `dueAt`, because a gap in listening does not count towards `for`. */
 function postpone(tx: Transaction, id: number, breach: Breach, dueAt: number): void {
   setBreach(tx, id, { ...breach, firesAt: dueAt, gapsMs: gapsSince(tx.facts, breach.since) });
   tx.setTimer('foldTimers', pendingTimer(breach.checkId, id), dueAt);

@@ -1,8 +1,8 @@
 /**
- * The series that some patterns match, without an index of names. Summaries reject most pages and names, and a
- * comparison of text nearly all others.
+ * Finds the series that match given patterns, without an index of names. Bloom filters rule out most pages and names,
+ * and a substring test rules out nearly all others.
  *
- * Promise: the caches change no result, and keep no page alive.
+ * The caches in this file never affect a result, and do not keep pages from being garbage-collected.
  */
 
 import { GlobIndex } from '../match/glob-index.ts';
@@ -13,20 +13,30 @@ import { rowsVisited, visitNodes, visitRow } from '../store/visited.ts';
 import type { Transaction } from '../transaction.ts';
 import { mayHave, neededBitsOf, summarize, summaryOf, type NeededBits } from './name-summaries.ts';
 
-/** With more patterns, it is faster to put each name through their index. */
+/**
+ * The most patterns that are searched one by one. With more, it is faster to look up every name in an index of the
+ * patterns.
+ */
 export const SEARCHED_MAX = 16;
-/** Pages that one search summarizes: some milliseconds, so that the first one is not much slower. */
+/**
+ * The most Bloom filters of pages that one search builds. That takes a few milliseconds, so the first search is not
+ * much slower than later ones.
+ */
 const SUMMARIES_PER_SEARCH = 16;
 const ROWS_PER_STEP = 1_024;
 
 type Take = (name: string, id: number, page: Page<string>) => void;
 
-/** Their ids in ascending order, as of now in the entry. */
+/**
+ * Returns the ids of the series that match any of `globs`, in ascending order. Series that this entry has added or
+ * removed are taken into account.
+ */
 export function* seriesMatching(tx: Transaction, globs: readonly Glob[]): Steps<readonly number[]> {
   const ids = new Set<number>();
   const patterns: Glob[] = [];
   for (const glob of distinct(globs)) {
-    // A pattern with tags also matches series that have further ones.
+    // A pattern without wildcards names exactly one series, unless it has tags: then it also matches series with
+    // additional tags.
     const isOne = glob.literal !== null && glob.tags.length === 0;
     const id = isOne ? tx.series.ids.get(glob.literal) : undefined;
     if (id !== undefined) ids.add(id);
@@ -51,8 +61,8 @@ export function* seriesMatching(tx: Transaction, globs: readonly Glob[]): Steps<
 }
 
 /**
- * Calls `take` once for each series that a glob matches, in the order of ids. With more than {@link SEARCHED_MAX} globs
- * it gets all series.
+ * Calls `take` once for each series that matches any of `globs`, in the order of ids. With more than
+ * {@link SEARCHED_MAX} globs, it calls `take` for every series, and the caller must filter.
  */
 export function* forCandidates(
   series: Pages<string>,
@@ -95,14 +105,17 @@ interface Search {
   readonly glob: Glob;
   readonly bits: NeededBits;
   readonly texts: readonly string[];
-  /** What one match may cost, in nodes of an index. */
+  /** The estimated cost of matching one name, in the unit of `visitNodes`. */
   readonly cost: number;
-  /** The indexes of the rows that match: at most 2 MB for a million series. */
+  /** Caches the indexes of the matching rows of each page. This takes at most 2 MB for a million series. */
   readonly found: WeakMap<Page<string>, Uint16Array>;
 }
 
 const NO_ROWS = new Uint16Array(0);
-/** The last ones by pattern: admission, the fold, the answer and the memory budget all ask for those of one change. */
+/**
+ * The most recent searches, by pattern. They are cached because admission, the fold, the HTTP response and the memory
+ * budget all search for the patterns of the same change.
+ */
 const lastSearches = new Map<string, Search>();
 
 function searchOf(glob: Glob): Search {
@@ -131,7 +144,10 @@ function* searched(page: Page<string>, search: Search): Steps<Uint16Array> {
   return rows;
 }
 
-/** Searches until a pause is due, and returns the next row. V8 compiles the loop less well in a generator. */
+/**
+ * Searches a page from row `first` until it is time to yield, and returns the next row to search. It is a separate
+ * function because V8 optimizes the loop less well inside a generator.
+ */
 function searchFrom(
   first: number,
   page: Page<string>,
@@ -158,7 +174,7 @@ function hasAll(name: string, texts: readonly string[]): boolean {
   return true;
 }
 
-/** Texts that each matching name has, the longest first. */
+/** Returns substrings that every name which matches the glob must contain, the longest first. */
 function literalTextsOf({ parts, tags }: Glob): readonly string[] {
   const texts = [''];
   const add = (text: string | null): void =>

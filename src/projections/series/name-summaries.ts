@@ -1,8 +1,8 @@
 /**
- * Bloom filters of the parts of series names, which are the texts between dots and semicolons: one for each page, and one
- * of 32 bits for each name. They take 6 MB for a million names.
+ * Builds Bloom filters (summaries) over the parts of series names, which are the strings between dots and semicolons.
+ * There is one filter for each page of names, and a 32-bit filter for each name. They take 6 MB for a million names.
  *
- * Promise: they never deny a name that matches.
+ * A filter can give a false positive, but never rules out a name that matches.
  */
 
 import { literalSteps, type Glob, type Part } from '../match/glob.ts';
@@ -10,7 +10,7 @@ import { isFull, pagesIn, type Page, type Pages } from '../store/pages.ts';
 import type { Steps } from '../store/steps.ts';
 import { visitNodes } from '../store/visited.ts';
 
-/** With a part of its own in each name, one page in sixty is read in vain. */
+/** A page's filter has 2^BITS bits. If every name has one unique part, about one page in sixty is a false positive. */
 const BITS = 14;
 const MASK = (1 << BITS) - 1;
 const [DOT, SEMICOLON] = [0x2e, 0x3b];
@@ -20,7 +20,7 @@ export interface Summary {
   readonly ofNames: Int32Array;
 }
 
-/** The bits that each name sets which matches a glob. */
+/** The filter bits that are set for every name that matches a glob. */
 export interface NeededBits {
   readonly ofPage: readonly number[];
   readonly ofName: number;
@@ -50,7 +50,10 @@ export function mayHave({ ofPage }: Summary, needed: NeededBits): boolean {
   return true;
 }
 
-/** For the background, so that no search pays for it. A page that is not full is soon replaced. */
+/**
+ * Builds the missing filters of all full pages. It runs in the background, so that searches do not have to. Pages that
+ * are not full are skipped, because they will soon be replaced.
+ */
 export function* summarizeFullPages(series: Pages<string>): Steps<void> {
   for (const [, page] of pagesIn(series)) {
     if (isFull(page) && !summaries.has(page)) yield void summarize(page);
@@ -69,11 +72,15 @@ export function summarize(page: Page<string>): Summary {
   return summary;
 }
 
-/** Gives `take` the bits of the page, and returns those of the name. */
+/**
+ * Hashes each part of a name. Calls `take` with each bit for the page's filter, and returns the name's own 32-bit
+ * filter.
+ */
 function forBits(name: string, take: (bit: number) => void): number {
   let [hash, own] = [0, 0];
   for (let i = 0; i <= name.length; i++) {
-    // Names have several inner forms, so V8 would look `name.charCodeAt` up for each unit.
+    // Call the method through the prototype. V8 has several internal representations of strings, and would otherwise
+    // look `charCodeAt` up for every character.
     const unit = i < name.length ? String.prototype.charCodeAt.call(name, i) : DOT;
     if (unit !== DOT && unit !== SEMICOLON) {
       hash = (Math.imul(hash, 131) + unit) | 0;

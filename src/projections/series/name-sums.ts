@@ -1,8 +1,8 @@
 /**
- * The sum over all series of a number that follows from the checks of a name.
+ * Incrementally sums, over all series, a number that depends on which checks match the series' name.
  *
- * Promise: it reads only new pages, and after a change of a few checks the names that these match. It keeps the checks of
- * its last sum, and no table.
+ * Only new pages are read. After a change of a few checks, only the names that match these checks are read again. The
+ * cache refers to the checks of the last sum, but keeps no table alive.
  */
 
 import type { GlobList } from '../match/glob-list.ts';
@@ -17,7 +17,7 @@ interface CheckList<Check> {
   readonly index: GlobList;
 }
 
-/** It is 0 for a name without a check. */
+/** Returns the number to sum for one series. It must be 0 for a series that no check matches. */
 type NumberOf = (name: string, id: number) => number;
 
 interface Summed<Check> {
@@ -42,7 +42,11 @@ export class NameSums<Check> {
     return yield* sumOfPages(series, sums, numberOf);
   }
 
-  /** The sums of the pages that need not be read whole. Without `last`, the checks before were none. */
+  /**
+   * Derives the sums of pages for the new `checks` from the `last` sums, by reading only the names that the changed
+   * checks match. Pages that are missing from the result must be read in full. If `last` is null, there were no checks
+   * before.
+   */
   *#carried(
     last: Summed<Check> | null,
     series: Pages<string>,

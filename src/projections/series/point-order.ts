@@ -1,9 +1,9 @@
 /**
- * The order of the points of a series for plain checks (docs/adr/0014).
+ * Handles points that arrive out of order, for plain checks (docs/adr/0014).
  *
- * Promise: a point that is older than the newest point of a breach does not end the breach, and a point from before a
- * recovery does not begin the breach again. When only older points keep coming, the sender's clock was set back, and they
- * count as new. A healthy series has no row, so its readings cost nothing here.
+ * A point that is older than the newest point of a breach does not end the breach. A point from before a recovery does
+ * not start the breach again. If only older points keep arriving, the sender's clock was set back, and they are treated
+ * as new. A healthy series has no row here, so its readings cost nothing.
  */
 
 import { NO_TIME, sentTimes, timeOrArrival, type Observe } from '../../commands/observe.ts';
@@ -13,29 +13,39 @@ import { breachOf, type SeriesBreaches } from '../tables/series.ts';
 import type { Transaction } from '../transaction.ts';
 import { listeningTime } from '../time/gaps.ts';
 
-/** Points are expected out of order for two steps, and at least for this long. */
+/**
+ * Points may arrive out of order for two steps of their series, and at least for this long. After that, the sender's
+ * clock is assumed to have been set back.
+ */
 const DISORDER_MS_MIN = 60_000;
-/** Older points span two of their own steps once so many have come before the present one. */
+/**
+ * The number of older points that must arrive before the sender's clock can count as set back. With the current point
+ * they then span two steps of the series.
+ */
 const OLDER_POINTS_MIN = 2;
 
 function disorderMs({ stepMs }: NewestPoint): number {
   return Math.max(DISORDER_MS_MIN, 2 * stepMs);
 }
 
-/** The time that the sender gave a point, or `NO_TIME` if the point has the time of its arrival. */
+/** Returns the timestamp that the sender gave point `i`, or `NO_TIME` if the time of arrival is used instead. */
 export function ownTimeOf(command: Observe, i: number, at: number): number {
   const time = sentTimes(command)?.[i] ?? NO_TIME;
   return timeOrArrival(time, at) === time ? time : NO_TIME;
 }
 
-/** Senders write whole seconds, so their next point must not seem older than a point that came without a time. */
+/**
+ * Rounds a time of arrival down to a whole second. Senders write whole seconds, so otherwise their next point could
+ * seem older than a point that came without a timestamp.
+ */
 function timeOfArrival(at: number): number {
   return at - (at % 1_000);
 }
 
 /**
- * The newest point of a series, as far as it is known when a point with this own time comes. Points without a time create
- * no row, so the start of their breach stands for them.
+ * Returns the newest known point of a series, for comparison with an arriving point whose timestamp is `time`. Points
+ * without a timestamp create no row, so for them the start of the breach is used. Returns undefined if nothing is
+ * known.
  */
 export function newestPointOf(
   tx: Transaction,
@@ -53,7 +63,10 @@ export function newestPointOf(
   return undefined;
 }
 
-/** Whether a point with this own time is older than the newest point, and the sender's clock was not set back. */
+/**
+ * Whether a point with timestamp `time` is out of order: it is older than the newest point, and the sender's clock does
+ * not count as set back.
+ */
 export function isOlderPoint(tx: Transaction, newest: NewestPoint, time: number): boolean {
   if (time === NO_TIME || time >= newest.time) return false;
   const { older } = newest;
@@ -68,8 +81,8 @@ export function noteOlderPoint(tx: Transaction, id: number, newest: NewestPoint)
 }
 
 /**
- * Whether an older point is evaluated nevertheless: it begins a breach that no other point has shown, and ends none. So a
- * late spike reaches a second check with a higher threshold.
+ * Whether an out-of-order point should be evaluated anyway, because it starts a new breach and ends none. That lets a
+ * late spike reach a second check with a higher threshold.
  */
 export function showsNewBreach(
   { time, value }: { readonly time: number; readonly value: number },
@@ -89,7 +102,10 @@ export function showsNewBreach(
   return beginsBreach;
 }
 
-/** Records a point that is not older than `before`, after it was evaluated. `hasRecovered`: it has ended a breach. */
+/**
+ * Records an evaluated point as the newest point of its series. `before` is the previous newest point. `hasRecovered`
+ * is true if this point has ended a breach.
+ */
 export function noteNewestPoint(
   tx: Transaction,
   id: number,
@@ -118,12 +134,13 @@ export function noteNewestPoint(
   tx.setRow('newestPoints', id, row);
 }
 
-/** For each polled command: the position of the last point of each of its series. */
+/** For each command from a poll, caches the index of the last point of each series. */
 const lastPositions = new WeakMap<Observe, ReadonlyMap<number, number>>();
 
 /**
- * A poll brings the points of a series since the poll before, and only the last of them shows the present. For each
- * earlier point, this gives the value of that last point. It gives undefined for the last point, and for pushed points.
+ * If point `i` comes from a poll and is not the last point of its series in that poll, returns the value of the last
+ * point. Otherwise returns undefined. A poll fetches all points since the previous poll, and only the last one shows
+ * the current state.
  */
 export function laterValueOfPoll(command: Observe, i: number): number | undefined {
   if (command.replaces !== true) return undefined;

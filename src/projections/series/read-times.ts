@@ -1,8 +1,9 @@
 /**
- * The coarse time of the last reading of each series, because a plain check stores nothing else for a healthy reading.
+ * Records the read time of each series: the approximate time of its last reading. A plain check stores nothing else for
+ * a healthy reading.
  *
- * Promise: a series is written once in each period, and once after each edit of a plain check. Every other reading costs
- * the test of one bit. The cache changes no result.
+ * The read time of a series is written once per period, and once after each edit of a plain check. Every other reading
+ * costs only the test of one bit in a cache. The cache never affects a result.
  */
 
 import type { Check } from '../../commands/config.ts';
@@ -20,7 +21,7 @@ import { isFreedSince, seriesGenerationOf } from './series-ids.ts';
 const BLOCK_BITS = 5;
 const NO_TIMES: ReadTimeBlock = [];
 
-/** The read time of a series without a recorded reading. */
+/** The read time of a series for which no reading is recorded. */
 export const NOT_READ = -1;
 
 const PERIOD_MS = { min: 1_000, max: STALE_AFTER_MS / 2 };
@@ -29,12 +30,15 @@ export function staleAfterOf({ staleAfterMs = STALE_AFTER_MS }: Check): number {
   return staleAfterMs;
 }
 
-/** By how much a read time may be earlier than the reading, for the series of this check. */
+/**
+ * Returns the resolution of read times that a check needs. A read time may be up to this much earlier than the actual
+ * reading.
+ */
 function periodOf(check: Check): number {
   return Math.max(PERIOD_MS.min, Math.min(PERIOD_MS.max, Math.floor(staleAfterOf(check) / 2)));
 }
 
-/** The age of a read time at which the reading is certainly older than `stale_after`. */
+/** Returns how old a read time must be before the actual reading is certainly older than `stale_after`. */
 export function staleAgeOf(check: Check): number {
   return staleAfterOf(check) + periodOf(check);
 }
@@ -50,7 +54,9 @@ export function shortestPeriodOf(checks: Checks): number {
   return periodMs;
 }
 
-/** A listening time at most one period before the last reading of a series, or {@link NOT_READ}. */
+/**
+ * Returns the read time of a series: a listening time at most one period before its last reading, or {@link NOT_READ}.
+ */
 export function readTimeOf({ readTimes }: Pick<State, 'readTimes'>, id: number): number {
   const block = rowAt(readTimes, id >>> BLOCK_BITS) ?? NO_TIMES;
   for (let i = 0; i < block.length; i += 2) {
@@ -59,7 +65,10 @@ export function readTimeOf({ readTimes }: Pick<State, 'readTimes'>, id: number):
   return NOT_READ;
 }
 
-/** Tests whether a series has a read time from `from` on. Consecutive ids share one look-up, so a walk in their order is cheap. */
+/**
+ * Returns a function that tells whether a series has a read time of `from` or later. Consecutive ids share one lookup,
+ * so calling it in the order of ids is cheap.
+ */
 export function readSince(
   { readTimes }: Pick<State, 'readTimes'>,
   from: number,
@@ -79,14 +88,18 @@ export function readSince(
   };
 }
 
-/** Records the readings of a command. `newIds` has the ids of its names, negative for a refused name. */
+/**
+ * Updates the read times of all series in a command. `newIds` has the id of each name in `command.names`, or a negative
+ * number if the name was refused.
+ */
 export function noteReadings(tx: Transaction, command: Observe, newIds: readonly number[]): void {
   const readTime = presentReadTime(tx);
   if (readTime === NOT_READ) return;
   const { generation = 0, ids } = command;
   const isOld = generation < seriesGenerationOf(tx.facts);
   const recorded = recordedAt(tx, readTime);
-  // Senders repeat their order, so the readings of one block mostly follow each other and are written together.
+  // Collect the bits of one block and write them together. Senders repeat their order, so the readings of a block are
+  // usually adjacent.
   let block = 0;
   let bits = 0;
   for (let i = nextUnrecorded(0, ids, recorded); i < ids.length;) {
@@ -105,7 +118,7 @@ export function noteReadings(tx: Transaction, command: Observe, newIds: readonly
   record(tx, block, bits, readTime);
 }
 
-/** Records a reading that the fold itself generates. */
+/** Updates the read time for a reading that the fold itself generates. */
 export function noteReading(tx: Transaction, id: number): void {
   const readTime = presentReadTime(tx);
   if (readTime === NOT_READ) return;
@@ -113,7 +126,7 @@ export function noteReading(tx: Transaction, id: number): void {
   record(tx, id >>> BLOCK_BITS, 1 << id, readTime);
 }
 
-/** Clears the time of a removed series, because another name will have its id. */
+/** Clears the read time of a removed series, because its id will be reused. */
 export function forgetReadTime(tx: Transaction, id: number): void {
   const block = id >>> BLOCK_BITS;
   const before = tx.rowAt('readTimes', block);
@@ -124,7 +137,7 @@ export function forgetReadTime(tx: Transaction, id: number): void {
   else tx.setRow('readTimes', block, after);
 }
 
-/** The time that a reading of this entry gets; {@link NOT_READ} where none is recorded. */
+/** Returns the read time for readings in this entry, or {@link NOT_READ} if read times are not being recorded. */
 function presentReadTime(tx: Transaction): number {
   const checks = checksOf(tx.config, tx.facts);
   if (checks.all.length === 0 || !hasRule(tx, 'readTimes')) return NOT_READ;
@@ -132,7 +145,10 @@ function presentReadTime(tx: Transaction): number {
   return Math.max(now - (now % shortestPeriodOf(checks)), tx.facts.editReadTime ?? 0);
 }
 
-/** The cache of the series that have this read time already, with a word for each block. */
+/**
+ * Returns the bitmap of the series that are known to have `readTime` already, with one 32-bit word for each block. The
+ * bitmap is reset when the read time changes.
+ */
 function recordedAt({ facts, series: { recorded } }: Transaction, readTime: number): Int32Array {
   const blocks = (facts.seriesCount >>> BLOCK_BITS) + 1;
   if (recorded.bits.length < blocks) recorded.bits = new Int32Array(2 * blocks);
@@ -141,7 +157,10 @@ function recordedAt({ facts, series: { recorded } }: Transaction, readTime: numb
   return recorded.bits;
 }
 
-/** The position of the next reading that the cache lacks. Nearly all readings end here, so the loop only reads. */
+/**
+ * Returns the index of the next reading whose series is not in the bitmap. This is the hot loop that nearly all
+ * readings go through, so it writes nothing.
+ */
 function nextUnrecorded(first: number, ids: Int32Array, recorded: Int32Array): number {
   const { length } = ids;
   for (let i = first; i < length; i++) {
@@ -159,17 +178,17 @@ function record(tx: Transaction, block: number, bits: number, readTime: number):
   if ((bits & ~known) !== 0) {
     tx.setRow('readTimes', block, withoutSeries([readTime, known | bits], before, known | bits));
   } else if (before === rowAt(tx.base.readTimes, block)) {
-    // Only the state before the entry adds to the cache, which thus stays true if the fold is interrupted.
+    // Cache only what the state before this entry already has. Then the cache stays correct if the fold is abandoned.
     tx.series.recorded.bits[block] = known;
   }
 }
 
-/** Appends to `pairs` the times of the series of a block that are not among `bits`. */
+/** Appends the pairs of `block` to `pairs`, leaving out the series in the mask `bits`, and returns the result. */
 function withoutSeries(pairs: number[], block: ReadTimeBlock, bits: number): ReadTimeBlock {
   for (let i = 0; i < block.length; i += 2) {
     const others = (block[i + 1] as number) & ~bits;
     if (others !== 0) pairs.push(block[i] as number, others);
   }
-  // A list that has grown has unused capacity, and its copy has none.
+  // Copy the array to free the spare capacity that it gained while growing.
   return pairs.slice();
 }

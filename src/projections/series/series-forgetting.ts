@@ -1,9 +1,8 @@
 /**
- * The removal of series: names without readings are removed from the state with all their rows.
+ * Removes series that no longer get readings, together with all their rows.
  *
- * Promise: the alerts of a removed series are resolved, so that none fires for ever for a machine
- * that no longer exists; a series that a `missing` check names without wildcards must exist, and is
- * kept.
+ * The alerts of a removed series resolve, so that no alert fires forever for a machine that no longer exists. A series
+ * that a `missing` check names without wildcards is required to exist, and is never removed.
  */
 
 import type { ForgetSeries } from '../../commands/series.ts';
@@ -27,7 +26,10 @@ import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 import type { RemovalCause } from '../transitions.ts';
 
-/** Folds the removal of series without readings. */
+/**
+ * Folds the `forgetSeries` command. A series is skipped if a check requires it, or if it had a reading after the leader
+ * chose it.
+ */
 export function* forgetSeries(tx: Transaction, { ids, knownUntil }: ForgetSeries): Steps<void> {
   if (!hasRule(tx, 'stateLimits')) {
     const subject = `${ids.length} series`;
@@ -49,7 +51,7 @@ export function* forgetSeries(tx: Transaction, { ids, knownUntil }: ForgetSeries
   freeSeriesIds(tx, freed);
 }
 
-/** Removes a series that has no breach. The caller frees its id. */
+/** Removes a series whose breaches have already ended. The caller must free its id. */
 export function removeSeries(tx: Transaction, id: number, name: string, cause: RemovalCause): void {
   forgetTracks(tx, id, cause);
   tx.removeRow('seen', id);
@@ -61,14 +63,17 @@ export function removeSeries(tx: Transaction, id: number, name: string, cause: R
   unwatch(tx, id);
 }
 
-/** Whether the state allows a series without readings to be removed. */
+/**
+ * Whether a series may be removed once it has no readings. False if a check requires it, or if it counts the failures
+ * of a failing integration.
+ */
 export function mayForget(state: State, id: number): boolean {
   const name = rowAt(state.series, id);
   if (name === undefined || countsFailures(state, name) || isRequired(state, name)) return false;
   return !checksOfSeries(checksOf(state.config, state.facts), name).some(mustExist);
 }
 
-/** Whether a check requires a series that it names, and does not only apply to existing ones. */
+/** Whether a check requires its series to exist. That is true of a `missing` check whose pattern has no wildcards. */
 function mustExist({ check, glob }: CompiledCheck): boolean {
   return check.condition.kind === 'missing' && glob.literal !== null;
 }
@@ -79,9 +84,11 @@ function isRequired(state: Configured, name: string): boolean {
     .some(([compiled]) => requiredSeries(compiled) !== null);
 }
 
-/** Whether a breach began after the leader had made its list: then a reading was being appended. */
+/**
+ * Whether the series shows a reading after `knownUntil`. That reading was still being appended when the leader chose
+ * the series for removal.
+ */
 function isNews(tx: Transaction, id: number, knownUntil: number): boolean {
-  // A series without a breach has no row.
   const breaches = tx.breachesAt(id) ?? [];
   const readAt = tx.rowAt('tracks', id)?.[0]?.samples[READ_AT_LOG_TIME] ?? 0;
   return readAt > knownUntil || breaches.some(({ since }) => since > knownUntil);

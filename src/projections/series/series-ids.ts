@@ -1,29 +1,29 @@
 /**
- * Ids of series: assigns one to a new name, and resolves an id that a sender looked up earlier.
+ * Assigns ids to series names, and validates ids that a node looked up before it proposed a command.
  *
- * Promise: an id that a sender looked up refers to the name that it had then, or to nothing. Freed
- * ids are assigned again, the lowest first, so that pages stay full. Each removal of series begins
- * a new generation; the state has the generation in which an id was last freed, and a command is
- * valid for the id only if its generation is not older.
+ * An id in a command refers either to the name that it had at the lookup, or to nothing. Freed ids are reused, the
+ * lowest first, so that pages stay full. To detect reuse, each removal of series starts a new generation, and the state
+ * records the generation in which each id was last freed. An id in a command is valid only if the command's generation
+ * is at least that.
  */
 
 import type { Facts } from '../state.ts';
 import type { Transaction } from '../transaction.ts';
 
-/** How many series there are. Without a series that was forgotten, no id below the count is free. */
+/** Returns the number of series: all ids that were ever assigned, minus the free ids. */
 export function seriesTotal({ forgotten, seriesCount }: Facts): number {
   return seriesCount - (forgotten?.free ?? 0);
 }
 
 /**
- * The number of removals of series, 0 at first; a sender names it with the ids that it has looked
- * up.
+ * Returns the current generation, which counts the removals of series and starts at 0. A command carries the generation
+ * in which its ids were looked up.
  */
 export function seriesGenerationOf({ forgotten }: Facts): number {
   return forgotten?.generation ?? 0;
 }
 
-/** Takes an id for a new name. */
+/** Allocates an id for a new series. */
 export function takeSeriesId(tx: Transaction): number {
   const { forgotten, seriesCount } = tx.facts;
   if (forgotten === undefined || forgotten.free === 0) {
@@ -40,7 +40,6 @@ export function takeSeriesId(tx: Transaction): number {
 /** Frees the ids of series whose rows were removed. */
 export function freeSeriesIds(tx: Transaction, ids: readonly number[]): void {
   if (ids.length === 0) return;
-  // The count begins with the first removed series.
   const { generation = 0, free = 0, firstFree = Infinity } = tx.facts.forgotten ?? {};
   const forgotten = {
     generation: generation + 1,
@@ -51,12 +50,15 @@ export function freeSeriesIds(tx: Transaction, ids: readonly number[]): void {
   for (const id of ids) tx.setRow('generations', id, forgotten.generation);
 }
 
-/** Whether an id that was looked up in this generation was freed since; one without a row never was. */
+/**
+ * Whether an id has been freed since it was looked up in `generation`. An id without a row in `generations` was never
+ * freed.
+ */
 export function isFreedSince(tx: Transaction, id: number, generation: number): boolean {
   return (tx.rowAt('generations', id) ?? 0) > generation;
 }
 
-/** The name of a series that breaches, timers or readings are about. Throws when there is none. */
+/** Returns the name of series `id`. Throws if there is no such series. */
 export function seriesName(tx: Transaction, id: number): string {
   const name = tx.rowAt('series', id);
   if (name === undefined) throw new Error(`series ${id} has no name`);

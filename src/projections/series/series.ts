@@ -1,8 +1,8 @@
 /**
- * The projection of series and of the results of checks: names, breaches, missing readings.
+ * Folds readings: registers new series, evaluates plain checks, and detects missing readings.
  *
- * Promise: a reading that changes nothing writes nothing; only the begin and the end of a breach,
- * another value or time during it, and coarse times of the last reading (see also `read-times.ts`) are written.
+ * A reading that changes nothing writes nothing. The only writes are the start and the end of a breach, a new value or
+ * timestamp during a breach, and the approximate time of the last reading (see also `read-times.ts`).
  */
 
 import { NO_TIME, sentTimes, timeOrArrival, type Observe } from '../../commands/observe.ts';
@@ -46,12 +46,18 @@ import { pointAt } from '../windows/points.ts';
 /** The key prefix of the timers of `missing` checks. */
 export const MISSING_TIMER = 'missing:';
 
-/** New names between two pauses: some ten milliseconds. */
+/** The number of new names to register before yielding to the event loop. That takes tens of milliseconds. */
 const NAMES_PER_STEP = 2_048;
-/** The same in visited rows, with the search of their checks, which takes long where many globs are alike. */
+/**
+ * The number of rows to visit before yielding. It also bounds the search for a name's checks, which is slow if many
+ * globs are similar.
+ */
 const ROWS_PER_STEP = 2_048;
 
-/** Folds readings: interns new names, then judges each value against the checks of its series. */
+/**
+ * Folds an `observe` command: assigns ids to new names, and then evaluates each reading against the checks of its
+ * series.
+ */
 export function* observe(tx: Transaction, command: Observe): Steps<void> {
   const newIds = yield* internAll(tx, command);
   noteReadings(tx, command, newIds);
@@ -64,7 +70,7 @@ export function* observe(tx: Transaction, command: Observe): Steps<void> {
   }
 }
 
-/** As {@link judgeFrom}, for expression checks. */
+/** Like {@link evaluateReadingsFrom}, but feeds the readings to expression checks. */
 function trackFrom(
   first: number,
   tx: Transaction,
@@ -94,8 +100,8 @@ function trackFrom(
 }
 
 /**
- * Judges readings until a pause is due, and returns the position of the next one. It is apart from the generator, in which
- * V8 compiles this loop several times and less well.
+ * Evaluates readings from index `first` until it is time to yield, and returns the index of the next reading. It is a
+ * separate function because inside a generator V8 compiles this loop several times, and less well.
  */
 function judgeFrom(
   first: number,
@@ -113,7 +119,7 @@ function judgeFrom(
   for (let i = first; i < ids.length; i++) {
     i = nextToJudge(i, command, bySeries, tx.series.withoutBreach);
     if (i === ids.length) break;
-    // The schema has checked that both columns are equally long.
+    // The schema has checked that `ids` and `values` have the same length.
     const raw = ids[i] as number;
     const id = raw >= 0 ? raw : (newIds[-1 - raw] ?? REFUSED);
     if (id === REFUSED || (isOld && raw >= 0 && isFreedSince(tx, raw, generation))) continue;
@@ -123,13 +129,16 @@ function judgeFrom(
     if (watching.length === 0) continue;
     const time = ownTimeOf(command, i, tx.at);
     judgePoint(tx, id, values[i] as number, time, watching, laterValueOfPoll(command, i));
-    // Only readings that begin or end a breach take long.
+    // Count transitions rather than readings, because only a reading that begins or ends a breach is slow.
     if (tx.transitions.length >= pauseAt) return i + 1;
   }
   return ids.length;
 }
 
-/** The position of the next reading that may change something. Nearly all readings end here, so the loop only reads. */
+/**
+ * Returns the index of the next reading that may change something. This is the hot loop that nearly all readings go
+ * through, so it writes nothing.
+ */
 function nextToJudge(
   first: number,
   { ids, values }: Observe,
@@ -148,10 +157,7 @@ function nextToJudge(
   return length;
 }
 
-/**
- * Folds a reading that the fold itself generates. The limit of series does not apply, because there
- * are few such names.
- */
+/** Folds a reading that the fold itself generates. `max_series` does not apply, because there are few such series. */
 export function observeOwn(tx: Transaction, name: string, value: number): void {
   const id = intern(tx, name);
   noteReading(tx, id);
@@ -164,14 +170,18 @@ export function observeOwn(tx: Transaction, name: string, value: number): void {
   );
 }
 
-/** The id of a name that exceeds the limit, or belongs to another shard. */
+/** Stands for the id of a name that was refused, because of `max_series` or because it belongs to another shard. */
 const REFUSED = -1;
 
-/** The ids of names in a command with readings, as far as the limit of series allows. */
+/**
+ * Returns the id of each name in the command, creating series as far as `max_series` allows. A refused name gets
+ * {@link REFUSED}.
+ */
 function* internAll(tx: Transaction, { names, source }: Observe): Steps<readonly number[]> {
   const seriesMax = hasRule(tx, 'stateLimits') ? stateLimitsOf(tx).maxSeries : Infinity;
   const ids: number[] = [];
-  // Ports drop such names themselves, but a reload may have overtaken these.
+  // Refuse the names of other shards. The listeners already drop them, but a reload may have changed the shards since
+  // these readings were accepted.
   const shard = refusesFrom(tx, source) ? shardOf(tx) : undefined;
   let refused = 0;
   let pauseAt = rowsVisited() + ROWS_PER_STEP;
@@ -192,12 +202,15 @@ function* internAll(tx: Transaction, { names, source }: Observe): Steps<readonly
   return ids;
 }
 
-/** Creates the series that a check names in full, so that it can be missing; only on the shard that owns it. */
+/**
+ * Creates a series that a check names without wildcards, so that it can be reported as missing. Only the shard that
+ * owns the name creates it.
+ */
 export function requireSeries(tx: Transaction, name: string | null): void {
   if (name !== null && owns(shardOf(tx), name)) intern(tx, name);
 }
 
-/** The id of a name, giving a new name one. */
+/** Returns the id of a name, and creates the series if the name is new. */
 function intern(tx: Transaction, name: string): number {
   const known = tx.series.ids.get(name);
   if (known !== undefined) return known;
@@ -211,7 +224,7 @@ function intern(tx: Transaction, name: string): number {
   return id;
 }
 
-/** The checks of the present configuration that apply to a series. */
+/** Returns the plain checks of the current configuration that match series `id`. */
 export function watchers(tx: Transaction, id: number): readonly CompiledCheck[] {
   const checks = checksOf(tx.config, tx.facts);
   const bySeries = watchersOf(tx, checks);
@@ -231,12 +244,15 @@ function watchersOf(tx: Transaction, checks: Checks): Watchers {
   return bySeries;
 }
 
-/** Clears the cached checks of a series, because another name will have its id. */
+/** Clears the cached checks of a removed series, because its id will be reused. */
 export function unwatch(tx: Transaction, id: number): void {
   watchersOf(tx, checksOf(tx.config, tx.facts))[id] = undefined;
 }
 
-/** Starts the timers of `missing` checks for a series, or continues them after a reload. `only` has ids of checks. */
+/**
+ * Starts the timers of the `missing` checks of a series, or sets them again after a reload. If `only` is given, just
+ * the checks with these ids are started.
+ */
 export function watch(
   tx: Transaction,
   id: number,
@@ -250,7 +266,7 @@ export function watch(
   }
 }
 
-/** Sets the timer of a `missing` check for the end of its period since the last reading. */
+/** Sets the timer of a `missing` check to the time at which the series counts as missing unless a reading arrives. */
 function watchFrom(
   tx: Transaction,
   id: number,
@@ -262,7 +278,10 @@ function watchFrom(
   tx.setTimer('foldTimers', missingTimer(check, id), dueAt);
 }
 
-/** Judges a point according to its own time, which may be `NO_TIME`. For `laterValue` see {@link laterValueOfPoll}. */
+/**
+ * Evaluates a point, taking into account whether it is out of order. `time` is its timestamp, or `NO_TIME`. For
+ * `laterValue`, see {@link laterValueOfPoll}.
+ */
 function judgePoint(
   tx: Transaction,
   id: number,
@@ -284,13 +303,13 @@ function judgePoint(
     judge(tx, id, value, breaches, watching);
     return;
   }
-  // Every point shows that its sender is alive.
+  // Even an out-of-order point shows that the series is not missing.
   for (const compiled of watching) {
     if (compiled.check.condition.kind === 'missing') endMissing(tx, id, compiled, watching);
   }
 }
 
-/** Begins and ends the breaches of a series by a value. Returns whether the breach of a threshold has ended. */
+/** Begins and ends the breaches of a series according to a value. Returns true if a breach of a threshold has ended. */
 function judge(
   tx: Transaction,
   id: number,
@@ -317,19 +336,20 @@ function judge(
       if (!isPast) beginBreach(tx, id, compiled, value);
       continue;
     }
-    // A dip in the past of a poll restarts `for`, but does not resolve an alert that is in breach again.
+    // An earlier point of a poll that is back to normal restarts `for`. But it does not resolve a firing alert if the
+    // poll's last point is in breach again.
     if (isPast && breach.firesAt <= 0 && inBreach(condition, laterValue, false)) continue;
     endBreach(tx, id, compiled, 'recovered');
     hasRecovered = true;
   }
   if (breaches === undefined || !hasRule(tx, 'newestValues')) return hasRecovered;
-  // This comes last, because an alert that the reading resolves keeps the reading before it.
+  // Store the new value last, because an alert that this reading resolves must keep the previous value.
   const newest = tx.rowAt('values', id);
   if (newest === undefined ? isOtherValue : newest !== value) tx.setRow('values', id, value);
   return hasRecovered;
 }
 
-/** A reading has come for a `missing` check. */
+/** Handles a reading for a `missing` check: records that the series was seen, and ends the breach if there is one. */
 function endMissing(
   tx: Transaction,
   id: number,
@@ -339,7 +359,7 @@ function endMissing(
   markSeen(tx, id, watching);
   if (breachOf(tx.breachesAt(id), compiled.id) === undefined) return;
   endBreach(tx, id, compiled, 'recovered');
-  // During a breach there was no timer, so it is set again for the next missing reading.
+  // The check had no timer during the breach, so start it again.
   watchFrom(tx, id, compiled, watching);
 }
 
@@ -348,7 +368,9 @@ function markSeen(tx: Transaction, id: number, watching: readonly CompiledCheck[
   if (seen === undefined || tx.at - seen >= seenStepMs(watching)) tx.setRow('seen', id, tx.at);
 }
 
-/** Fires the alert of a series without a breach, because its breach has lasted on another shard. */
+/**
+ * Starts a breach that another shard has handed over. Its alert fires at once, because `for` has already elapsed there.
+ */
 export function continueBreach(
   tx: Transaction,
   id: number,
@@ -363,14 +385,17 @@ export function continueBreach(
   beginBreach(tx, id, compiled, value, true);
 }
 
-/** The timer of a `missing` check: tests whether the series had no reading for the whole period. */
+/**
+ * Handles the timer of a `missing` check. Begins a breach if the series has had no reading for the whole period, and
+ * otherwise sets the timer again.
+ */
 export function missingDue(tx: Transaction, check: number, id: number): void {
   const compiled = checksOf(tx.config, tx.facts).byId.get(check);
   const seen = tx.rowAt('seen', id);
   if (compiled === undefined || seen === undefined) return;
   if (compiled.check.condition.kind !== 'missing') return;
   const watching = watchers(tx, id);
-  // A definition may have got another pattern since the timer was set.
+  // The API may have changed the check's pattern since the timer was set, so that it no longer matches this series.
   if (hasRule(tx, 'definitions') && !watching.some((each) => each.id === check)) return;
   const dueAt = missingAt(tx, seen, compiled.check.condition.missingMs, seenStepMs(watching));
   if (dueAt > tx.at) {

@@ -1,8 +1,9 @@
 /**
- * A reading between the threshold of a plain check and its `recover` neither begins nor ends a breach. So a shard that has
- * had only such readings of a series cannot tell whether the series has an alert: the check is *undecided*.
+ * Tracks undecided checks on a shard. A reading between a plain check's threshold and its `recover` level neither
+ * begins nor ends a breach. If a shard has seen only such readings of a series, it cannot tell whether the series
+ * should have an alert, and the check is *undecided*.
  *
- * Promise: a check is undecided from the creation of a series until its first reading outside that range, and never again.
+ * A check is undecided from the creation of the series until the first reading outside that range, and never again.
  */
 
 import type { Condition } from '../../commands/config.ts';
@@ -15,12 +16,12 @@ export function hasRecover({ high, low, recoverHigh, recoverLow }: Condition): b
   return recoverHigh !== high || recoverLow !== low;
 }
 
-/** Whether a series that is new here may have an alert on another shard, which this shard must be able to take over. */
+/** Whether this cluster is a shard to which another shard may hand over the alert of a new series. */
 export function expectsTakeOvers(tx: Transaction): boolean {
   return shardOf(tx) !== undefined && hasRule(tx, 'lateTakeOvers');
 }
 
-/** Called for a new series. */
+/** Marks each check of a new series that has a `recover` level as undecided. */
 export function markUndecided(
   tx: Transaction,
   id: number,
@@ -31,7 +32,7 @@ export function markUndecided(
   if (checkIds.length > 0) tx.setRow('undecided', id, checkIds);
 }
 
-/** Removes the checks that this reading decides. */
+/** Removes the checks that this reading decides from the undecided checks of the series. */
 export function decideBy(
   tx: Transaction,
   id: number,

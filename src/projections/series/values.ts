@@ -1,9 +1,9 @@
 /**
- * The value of a check's alert or breach: the newest reading of its series while the breach lasts, and
- * the last reading in breach once the alert is resolved.
+ * Finds the value of a check's alert or breach. While the breach lasts, it is the newest reading of the series. Once
+ * the alert has resolved, it is the last reading in breach.
  *
- * Promise: a new reading changes one number of the table `values`, and no row of a breach or an alert.
- * Before version 8 that table is empty, so the value is the reading with which the breach began.
+ * A new reading changes only one number in the table `values`, not the rows of the breach or the alert. Before reducer
+ * version 8 that table is empty, so the value is the reading that began the breach.
  */
 
 import { sameLabels } from '../../commands/labels.ts';
@@ -15,7 +15,10 @@ import type { Transaction } from '../transaction.ts';
 
 type Configured = Pick<State, 'config' | 'facts'>;
 
-/** The `$value` of an alert; null for a pushed one and that of a rule, whose texts are not templates. */
+/**
+ * Returns the `$value` for an alert's templates. Returns null for a pushed alert or an alert of a Prometheus rule,
+ * whose annotations are not templates.
+ */
 export function valueOf(state: State, alert: Alert): number | null {
   if (alert.origin === null || alert.origin.kind === 'rule') return null;
   const { series, value } = alert.origin;
@@ -25,7 +28,7 @@ export function valueOf(state: State, alert: Alert): number | null {
   return isOfMissing(state, alert, name, rowAt(state.breaches, series)) ? value : newest;
 }
 
-/** The same while an entry is folded. */
+/** Like {@link valueOf}, but while an entry is being folded. */
 export function valueIn(tx: Transaction, alert: Alert): number | null {
   if (alert.origin === null || alert.origin.kind === 'rule') return null;
   const { series, value } = alert.origin;
@@ -34,7 +37,10 @@ export function valueIn(tx: Transaction, alert: Alert): number | null {
   return isOfMissing(tx, alert, tx.rowAt('series', series), tx.breachesAt(series)) ? value : newest;
 }
 
-/** A `missing` check has no reading, also while another check on its series is in breach. */
+/**
+ * Whether the alert belongs to a `missing` check. Such an alert has no reading, even if another check on the same
+ * series is in breach.
+ */
 function isOfMissing(
   { config, facts }: Configured,
   { labels }: Alert,
@@ -48,7 +54,7 @@ function isOfMissing(
   });
 }
 
-/** The value of a breach; `newest` is the row of its series in the table `values`. */
+/** Returns the value of a breach. `newest` is the series' row in the table `values`, if it has one. */
 export function valueOfBreach(
   { config, facts }: Configured,
   { checkId, value }: Breach,

@@ -1,4 +1,7 @@
-/** What lets a shard's alerts outlive a move of their series: a longer life at the target, and the name of that series. */
+/**
+ * Computes what a shard adds to its forwarded alerts so that they survive a move of their series to another shard: how
+ * long the target must hold each alert, and the name of its series.
+ */
 
 import type { Config } from '../../commands/config.ts';
 import { labelValue } from '../../commands/labels.ts';
@@ -15,14 +18,17 @@ import { rowAt } from '../store/pages.ts';
 import { get } from '../store/table.ts';
 import { integrationOfSeries } from '../tables/failures.ts';
 
-/** The time between two runs of a cron job is not known here, and most run daily. */
+/**
+ * The assumed time between two runs of a cron job. The real schedule is not evaluated here, and most jobs run daily.
+ */
 const CRON_MS = 24 * 3_600_000;
 
 const known = new WeakMap<Config, ReadonlyMap<string, number>>();
 
 /**
- * The time that another shard needs to raise an alert anew; undefined if the alert cannot move. Every push carries it, so nothing
- * depends on a last push, which a leader that dies at the reload would not send.
+ * Returns how long another shard would need to raise this alert from scratch, or undefined if the alert cannot move.
+ * Every push carries this time. A final push at the reload would not be enough, because a leader that dies at the
+ * reload would never send it.
  */
 export function handOverMs(state: Configured, { origin }: Alert): number | undefined {
   const config = state.config?.command.config;
@@ -32,14 +38,17 @@ export function handOverMs(state: Configured, { origin }: Alert): number | undef
   return byName.get(origin.check) ?? 0;
 }
 
-/** What the next owner of an alert's series needs to continue it. */
+/** What the new owner of an alert's series needs to continue the alert. */
 export interface HandOver {
   readonly series: string;
-  /** That with which a plain check fired. Otherwise null unless an annotation shows it, because each new value makes a refresh a full push. */
+  /**
+   * The reading at which a plain check fired. For an expression check, the newest value if an annotation shows it, and
+   * otherwise null, because every new value turns a cheap refresh into a full push.
+   */
   readonly value: number | null;
 }
 
-/** Undefined unless the relay sends this shard a series of the alert. */
+/** Returns the data to hand over with an alert, or undefined unless the alert has a series that this shard owns. */
 export function handOverOf(state: State, alert: Alert): HandOver | undefined {
   const [shard, { origin }] = [shardOf(state), alert];
   if (shard === undefined || origin === null) return undefined;
@@ -57,7 +66,10 @@ const namedChecks = new WeakMap<
   ReadonlyMap<string, readonly CompiledExpressionCheck[]>
 >();
 
-/** One series is enough to create an instance of named inputs. */
+/**
+ * Returns one series of the alert's instance, if the alert belongs to a check with named inputs. One series is enough
+ * for the new shard to create the instance.
+ */
 function seriesOfInstance(state: State, { labels, origin }: Alert): string | undefined {
   if (origin?.kind !== 'expression') return undefined;
   const checks = expressionChecksOf(state);
@@ -87,12 +99,12 @@ function timesToFire(state: Configured, config: Config): ReadonlyMap<string, num
   const byName = new Map<string, number>();
   const add = (name: string, ms: number): void =>
     void byName.set(name, Math.max(ms, byName.get(name) ?? 0));
-  // A plain check knows the time of the last reading only to a tenth of `missing`.
+  // Add a tenth of `missing`, because a plain check stores the time of the last reading only that precisely.
   for (const { condition, forMs, name } of config.checks)
     add(name, forMs + condition.missingMs + Math.floor(condition.missingMs / 10));
   for (const { check, formula } of expressionChecksOf(state).all) {
     const { among, forMs, name, noData, staleAfterMs } = check;
-    // Readings that count are at most `stale_after` apart.
+    // For `N of M`, allow `stale_after` for each reading, because readings that count are at most that far apart.
     const staleMs = (among?.count ?? (noData === 'fire' ? 1 : 0)) * staleAfterMs;
     add(name, forMs + formula.longestMs + staleMs);
   }

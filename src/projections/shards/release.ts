@@ -1,8 +1,8 @@
 /**
- * What a reload that changes `shard` does to the series, instances and heartbeats that get another owner.
+ * Handles a reload that changes `shard`, for the series, instances and heartbeats that get a new owner.
  *
- * Promise: what moves away leaves no row, and its alerts are removed without an end, because they may still fire on their
- * new shard. What moves here is waited for from the reload on.
+ * Whatever moves away leaves no row behind. Its alerts are removed without a resolved notification, because they may
+ * still be firing on their new shard. For whatever moves here, the wait for readings or pings starts at the reload.
  */
 
 import type { Shard } from '../../commands/config.ts';
@@ -27,10 +27,13 @@ import type { Transaction } from '../transaction.ts';
 import { isHomeOf } from '../conditions/check-placement.ts';
 import { owns, shardOf } from '../match/ownership.ts';
 
-/** Ids that are freed at once: about a millisecond. */
+/** The number of series ids to free at once, which takes about a millisecond. */
 const IDS_PER_STEP = 1_024;
 
-/** Called while the former configuration is applied. Groups may be left empty, so the reload must regroup. */
+/**
+ * Removes everything that moves to another shard under the setting `next`. Call this while the old configuration is
+ * still applied. It may leave empty groups, so the reload must regroup afterwards.
+ */
 export function* releaseMoved(tx: Transaction, next: Shard | undefined): Steps<void> {
   const first = tx.transitions.length;
   yield* releaseSeries(tx, next);
@@ -39,7 +42,10 @@ export function* releaseMoved(tx: Transaction, next: Shard | undefined): Steps<v
   yield* removeReleasedAlerts(tx, first);
 }
 
-/** Called when the checks of the new configuration run: starts `missing` of expression checks. */
+/**
+ * Creates the series that expression checks require and that this shard now owns, so that they can be reported as
+ * missing. Call this once the new checks are compiled.
+ */
 export function* requireOwnSeries(tx: Transaction): Steps<void> {
   for (const compiled of expressionChecksOf(tx).all) {
     yield;
@@ -54,7 +60,8 @@ function* releaseSeries(tx: Transaction, next: Shard | undefined): Steps<void> {
     yield* tx.pauseAmong('foldTimers');
     if (row === undefined) continue;
     const [id, name] = row;
-    // A series that another shard owned before was made here, as is that of a failing integration.
+    // Keep series that were created here rather than sent by the relay: series that another shard already owned, and
+    // the series of failing integrations.
     if (owns(next, name) || !owns(last, name) || integrationOfSeries(name) !== null) continue;
     for (const { check, id: checkId } of watchers(tx, id)) {
       const isFiring = breachOf(tx.breachesAt(id), checkId)?.firesAt === 0;
@@ -67,7 +74,10 @@ function* releaseSeries(tx: Transaction, next: Shard | undefined): Steps<void> {
   freeSeriesIds(tx, freed);
 }
 
-/** An instance without captures exists on every shard. It begins again, unless it has series of monitors. */
+/**
+ * Restarts the instances without captures whose responsible shard changes. Such an instance exists on every shard. It
+ * is left alone if it still has series, which then come from monitors.
+ */
 function* restartInstances(tx: Transaction, next: Shard | undefined): Steps<void> {
   for (const compiled of expressionChecksOf(tx).all) {
     yield* tx.pauseAmong('foldTimers');
@@ -82,7 +92,10 @@ function* restartInstances(tx: Transaction, next: Shard | undefined): Steps<void
   }
 }
 
-/** The reload gives a heartbeat without a row a new one. One that moves here and already gets its pings goes on. */
+/**
+ * Removes the rows of the heartbeats that change their owner; the reload then creates fresh rows. A heartbeat that
+ * moves here and is already getting pings keeps its row.
+ */
 function* restartHeartbeats(tx: Transaction, next: Shard | undefined): Steps<void> {
   for (const [name, heartbeat] of heartbeatsOf(tx)) {
     yield* tx.pauseAmong('foldTimers');
@@ -93,13 +106,17 @@ function* restartHeartbeats(tx: Transaction, next: Shard | undefined): Steps<voi
   }
 }
 
-/** Removes the alerts of the transitions from `first` on, so that no notification has their end. */
+/**
+ * Removes the alerts that were resolved by the transitions from index `first` on, so that no notification reports their
+ * resolution.
+ */
 function* removeReleasedAlerts(tx: Transaction, first: number): Steps<void> {
   const released = new LargeMap<string, true>();
   for (const transition of tx.transitions.slice(first)) {
     yield* tx.pauseAmong('foldTimers');
     if (transition.kind !== 'resolved') continue;
-    // An alert that an edit has replaced goes with the last of its successors. The iteration reaches the added keys.
+    // A replaced alert is removed together with the last of its successors. The loop also visits the keys that it
+    // appends.
     const keys = [transition.fingerprint];
     for (const key of keys) {
       const alert = tx.get('alerts', key);

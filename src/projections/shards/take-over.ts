@@ -1,7 +1,7 @@
 /**
- * Folds `takeOver`: series that had an alert on their former shard.
+ * Folds the `takeOver` command, which hands over the alerts of series that have moved here from another shard.
  *
- * Promise: no alert begins whose recovery the readings on this shard have shown, so the command can be repeated.
+ * No alert is started if the readings on this shard have already shown its recovery, so the command is safe to repeat.
  */
 
 import { fingerprint } from '../../commands/labels.ts';
@@ -37,7 +37,9 @@ export function* takeOver(tx: Transaction, command: TakeOver): Steps<void> {
   }
 }
 
-/** Continues the alerts of plain checks. `only` has ids of checks. */
+/**
+ * Continues the handed-over alerts of plain checks. If `only` is given, just the checks with these ids are considered.
+ */
 function continueBreaches(
   tx: Transaction,
   id: number,

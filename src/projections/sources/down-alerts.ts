@@ -1,4 +1,7 @@
-/** Heartbeats and senders as sources of alerts. Each has one alert while it is down, which is never pending. */
+/**
+ * Implements `AlertSource` for heartbeats and for forwarding clusters (senders). Each has one alert while it is down,
+ * and that alert is never pending.
+ */
 
 import { labelValue, sameLabels, type Labels } from '../../commands/labels.ts';
 import { heartbeatsOf } from '../heartbeats/definitions.ts';
@@ -9,14 +12,14 @@ import { entries, get, type Table } from '../store/table.ts';
 import { censusOfTable, NO_ALERTS, ONE_DEFERRED } from './phase-counts.ts';
 import type { AlertSource, SourceKind, WaitingAlert } from './source.ts';
 
-/** A table whose rows are up or down. */
+/** Describes a table in which each row is either up or down. */
 interface DownTable<Row> {
   readonly kind: SourceKind;
   readonly tableOf: (state: State) => Table<Row>;
-  /** The label whose value is the key of the row. */
+  /** The label of the alert whose value is the key of the row. */
   readonly keyLabel: string;
   readonly phaseOf: (row: Row) => 'clear' | 'deferred' | 'firing';
-  /** Called only for a row that is down; `since` is a log time. */
+  /** Describes the alert of a row that is down. `since` is a log time. */
   readonly alertOf: (
     state: State,
     key: string,
@@ -75,7 +78,8 @@ export const SENDERS = sourceOf({
   alertOf: ({ facts }, name, { heardAt, since }) => ({
     check: SHARD_DOWN,
     labels: shardDownLabels(name),
-    // The row has a listening time. No gap after the last announcement is added back, so this is never in the future.
+    // Convert the row's listening time to log time. Gaps after the last announcement are not added back, so the result
+    // is never in the future.
     since: since + gapsSince(facts, 0) - gapsSince(facts, heardAt),
   }),
 });

@@ -1,4 +1,4 @@
-/** Expression checks as a source of alerts: one for each level of an instance. */
+/** Implements `AlertSource` for expression checks, which have one alert for each level of each instance. */
 
 import type { ExpressionCheck } from '../../commands/expression-checks.ts';
 import type { Labels } from '../../commands/labels.ts';
@@ -80,7 +80,7 @@ function alertsOfTracks(tracks: readonly Track[]): readonly Phased[] {
   return all;
 }
 
-/** The pages of tracks that have a waiting alert. Undefined is a pause. */
+/** Returns only the pages of `tracks` that have a pending or deferred alert. Yields after each page. */
 function* waitingTracks({ tracks }: State): Generator<undefined, State['tracks']> {
   const pages = new Map<number, Page<readonly Track[]>>();
   for (const [position, page] of pagesIn(tracks)) {
@@ -90,7 +90,10 @@ function* waitingTracks({ tracks }: State): Generator<undefined, State['tracks']
   return withPages({}, pages);
 }
 
-/** Compares only the rows that `to` has. */
+/**
+ * Whether a pending or deferred alert differs between two tables of tracks. Only the rows that exist in `to` are
+ * compared.
+ */
 function haveTracksChanged(from: State['tracks'], to: State['tracks'], budget: RowBudget): boolean {
   for (const [id, isChanged] of comparedRows(from, to)) {
     if (isSpent(budget)) return true;

@@ -1,7 +1,7 @@
 /**
- * Counts and compares the pending and the deferred alerts in the rows of a source.
+ * Counts the pending and deferred alerts in the rows of a source, and compares them between two states.
  *
- * Promise: a page is counted once, so a query reads only the pages that changed since the last query.
+ * The count of each page is cached, so a query reads only the pages that have changed since the last query.
  */
 
 import type { Phase } from '../life-cycle/life-cycle.ts';
@@ -15,7 +15,7 @@ export interface Phased {
   readonly phase: Phase;
 }
 
-/** The alerts of a row. An alert that has not changed must be the same object. */
+/** Returns the alerts of a row. Alerts are compared by identity, so an unchanged alert must be the same object. */
 export type AlertsOf<Row> = (row: Row) => readonly Phased[];
 
 export const NO_ALERTS: readonly Phased[] = [];
@@ -62,7 +62,7 @@ export function addCounts(sums: WaitingCounts, more: WaitingCounts): WaitingCoun
   return sums;
 }
 
-/** The counts and the comparison of a source that keeps its alerts in one keyed table. */
+/** Implements `countWaiting` and `hasWaitingChanged` for a source that keeps its alerts in one keyed table. */
 export function censusOfTable<Row>(
   tableOf: (state: State) => Table<Row>,
   alertsOf: AlertsOf<Row>,
@@ -81,7 +81,7 @@ export function censusOfTable<Row>(
   };
 }
 
-/** Takes one row from the budget. */
+/** Takes one row from the budget, and returns true if the budget is exhausted. */
 export function isSpent(budget: RowBudget): boolean {
   return --budget.rows < 0;
 }
@@ -96,7 +96,7 @@ export function differInWaiting<Row>(
   return hasOther(old, current) || hasOther(current, old);
 }
 
-/** Whether `alerts` has a waiting alert that `others` lacks. */
+/** Whether `alerts` has a pending or deferred alert that is not in `others`. */
 function hasOther(alerts: readonly Phased[], others: readonly Phased[]): boolean {
   return alerts.some(
     (alert) => (alert.phase === 'pending' || alert.phase === 'deferred') && !others.includes(alert),

@@ -1,4 +1,4 @@
-/** Plain checks as a source of alerts: one for each breach. */
+/** Implements `AlertSource` for plain checks, which have one alert for each breach. */
 
 import type { Check } from '../../commands/config.ts';
 import { checkOfAlert, isPlain } from '../conditions/check-of-alert.ts';
@@ -41,7 +41,7 @@ export const PLAIN_CHECKS: AlertSource = {
   },
 };
 
-/** In the order of series ids. */
+/** Yields every breach with its check and its series id, in the order of series ids. */
 function* breachesOf(state: State): Generator<readonly [Check, series: number, Breach]> {
   const { byId } = checksOf(state.config, state.facts);
   // oxlint-disable-next-line walks/in-steps -- the callers pause at each breach

@@ -1,8 +1,8 @@
 /**
- * The sources of the alerts that the fold raises, and what readers ask of all of them.
+ * The registry of all sources of alerts that Tocsin raises itself, and queries over all of them.
  *
- * Promise: the API, metrics, history tools, invariants and the tests of the laws learn of a source only here. The compiler
- * demands a line for each kind.
+ * The API, metrics, history tools and tests find the sources only through this registry. The compiler requires an entry
+ * for each kind of source.
  */
 
 import type { Labels } from '../../commands/labels.ts';
@@ -26,12 +26,15 @@ export const ALERT_SOURCES: Readonly<Record<SourceKind, AlertSource>> = {
 
 const ALL = Object.values(ALERT_SOURCES);
 
-/** The pending and the deferred alerts. Undefined is a pause. */
+/**
+ * Yields the pending and deferred alerts of all sources. It yields undefined where the caller may yield to the event
+ * loop.
+ */
 export function* waitingAlertsInSteps(state: State): Generator<WaitingAlert | undefined> {
   for (const source of ALL) yield* source.waiting(state);
 }
 
-/** The same without pauses, for tools. */
+/** Like {@link waitingAlertsInSteps}, but yields only the alerts. For tools, which may block. */
 export function* waitingAlerts(state: State): Generator<WaitingAlert> {
   for (const alert of waitingAlertsInSteps(state)) if (alert !== undefined) yield alert;
 }
@@ -50,15 +53,21 @@ export function* waitingCounts(state: State): Steps<WaitingCounts> {
   return sums;
 }
 
-/** The number of deferred alerts. Without a reached limit nothing is walked: the few that are left fire at their next try. */
+/**
+ * Returns the number of deferred alerts. Unless a limit is reached, only the stored count for plain checks is used: the
+ * few deferred alerts of other sources fire at their next retry.
+ */
 export function deferredAlerts(state: State): number {
   const others = limitReached(state) === null ? [] : ALL.filter((each) => each !== PLAIN_CHECKS);
   const counts = others.map((source) => finished(source.countWaiting(state)).deferred);
-  // The state counts the deferred breaches of plain checks, which can be millions.
+  // The deferred breaches of plain checks can number millions, so the state keeps their count.
   return counts.reduce((sum, count) => sum + count, deferredCount(state));
 }
 
-/** Whether a waiting alert began, ended or changed. True also if the answer needs more than `rowsMax` rows of each state. */
+/**
+ * Whether a pending or deferred alert began, ended or changed between two states. Also returns true if finding out
+ * would mean reading more than `rowsMax` rows of each state.
+ */
 export function hasWaitingChanged(before: State, after: State, rowsMax: number): boolean {
   const budget = { rows: 2 * rowsMax };
   return ALL.some((source) => source.hasWaitingChanged(before, after, budget));

@@ -1,4 +1,6 @@
-/** Prometheus rules as a source of alerts: one for each label set, however many rules give it. */
+/**
+ * Implements `AlertSource` for Prometheus rules. There is one alert for each label set, however many rules produce it.
+ */
 
 import { fingerprint } from '../../commands/labels.ts';
 import { waitingSet, waitingSets, type WaitingSet } from '../prometheus/views.ts';
@@ -23,7 +25,7 @@ export const PROMETHEUS_RULES: AlertSource = {
   },
 };
 
-/** The alert is in the most advanced phase that one of its rules has. */
+/** Returns the one alert of a label set. If several rules produce the label set, the most advanced phase counts. */
 function alertsOfSet({ alerts }: LabelSet): readonly Phased[] {
   if (alerts.length < 2) return alerts;
   const inPhase = (phase: Phased['phase']) => alerts.find((each) => each.phase === phase);

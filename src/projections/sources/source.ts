@@ -1,4 +1,7 @@
-/** What readers ask of a source of alerts. Each source keeps the phases of its alerts in its own rows, and answers from them. */
+/**
+ * The interface through which readers query a source of alerts. Each source stores the phases of its alerts in its own
+ * rows, and answers from these rows.
+ */
 
 import type { Labels } from '../../commands/labels.ts';
 import type { SourceAlert } from '../life-cycle/life-cycle.ts';
@@ -7,31 +10,31 @@ import type { Steps } from '../store/steps.ts';
 
 export type SourceKind = SourceAlert['kind'];
 
-/** A state, and the names of its series. */
+/** A state, together with a lookup of its series by name. */
 export interface StateView {
   readonly state: State;
-  /** The id of a series, or -1. */
+  /** Returns the id of a series, or -1 if the series is unknown. */
   seriesId(name: string): number;
 }
 
-/** An alert that is pending or deferred. Times are log times. */
+/** An alert that is pending or deferred. All times are log times. */
 export interface WaitingAlert {
   readonly kind: SourceKind;
-  /** The name of its check, heartbeat or rule. */
+  /** The name of the check, heartbeat or Prometheus rule. */
   readonly check: string;
   readonly labels: Labels;
   readonly since: number;
   /** For a plain check, the reading that began the breach. Otherwise the newest value, if there is one. */
   readonly value: number | null;
-  /** What the API shows as its value. */
+  /** The value that the API shows. */
   readonly newestValue: number;
-  /** When it fires if the breach lasts; null while it is deferred, or if further readings decide that. */
+  /** When the alert fires if the breach lasts. Null while it is deferred, or if that depends on further readings. */
   readonly firesAt: number | null;
-  /** Absent if it waits for `for` alone. */
+  /** What else keeps the alert pending. Absent if it only waits for `for` to elapse. */
   readonly waitsFor?: 'readings' | 'cooldown' | undefined;
-  /** Since when it has waited for capacity; null unless it is deferred. */
+  /** Since when the alert has waited for capacity; null unless it is deferred. */
   readonly deferredAt: number | null;
-  /** The length of the gaps while it was pending, which do not count towards `for`. */
+  /** The total length of the gaps in listening while the alert was pending. They do not count towards `for`. */
   readonly gapsMs: number;
 }
 
@@ -40,19 +43,26 @@ export interface WaitingCounts {
   deferred: number;
 }
 
-/** How many more rows a comparison of two states may read. When none are left, the answer is "changed". */
+/**
+ * The number of rows that a comparison of two states may still read. Once it is used up, the states count as different.
+ */
 export interface RowBudget {
   rows: number;
 }
 
-/** In each list, undefined stands for a row without such an alert, so that the reader can pause there too. */
+/**
+ * A source of alerts. Its iterables yield undefined for rows without a matching alert, so that the caller can yield to
+ * the event loop during a long scan.
+ */
 export interface AlertSource {
   waiting(state: State): Iterable<WaitingAlert | undefined>;
-  /** The waiting alert with these labels, found with a few look-ups. */
+  /**
+   * Returns the pending or deferred alert with these labels, if there is one. It needs only a few lookups, not a scan.
+   */
   waitingWith(view: StateView, labels: Labels): WaitingAlert | undefined;
   countWaiting(state: State): Steps<WaitingCounts>;
-  /** Whether a waiting alert began, ended or changed between two states. */
+  /** Whether a pending or deferred alert began, ended or changed between two states. */
   hasWaitingChanged(before: State, after: State, budget: RowBudget): boolean;
-  /** The labels of the alerts that the source fires now. */
+  /** Yields the labels of the alerts that the source is firing now. */
   firing(state: State): Iterable<Labels | undefined>;
 }

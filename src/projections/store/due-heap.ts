@@ -1,13 +1,13 @@
 /**
- * A binary heap of items by their due time, the earliest first. Each item has its index, so that it
- * can be removed without a search.
+ * A binary min-heap of items, ordered by due time. Each item stores its own index, so that it can be removed without a
+ * search.
  */
 
 import { byTimeThenKey, type Timer } from './timers.ts';
 
 export interface Waiting extends Timer {
   readonly integration: string;
-  /** Its index in the heap, which writes it. */
+  /** The item's index in the heap. The heap maintains this field. */
   position: number;
 }
 
@@ -34,7 +34,7 @@ export class DueHeap {
     this.#sink(last, last.position);
   }
 
-  /** The first items with `at <= now`, at most `countMax`, in order. They are not removed. */
+  /** Returns up to `countMax` items with `at <= now`, earliest first. They stay in the heap. */
   due(now: number, countMax: number): Waiting[] {
     const due: Waiting[] = [];
     for (let { first } = this; first !== undefined && first.at <= now; { first } = this) {
@@ -46,7 +46,7 @@ export class DueHeap {
     return due;
   }
 
-  /** Puts an item at `position`, or above it if it is due before its parent. */
+  /** Places an item at `position`, and moves it up while it is due before its parent. */
   #rise(item: Waiting, position: number): void {
     let at = position;
     while (at > 0) {

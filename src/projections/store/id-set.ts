@@ -1,4 +1,4 @@
-/** A set of small whole numbers with one bit for each: that of a million series fits into the cache of a processor. */
+/** A set of small integers, stored as one bit each. A set of a million series ids fits into a processor's cache. */
 
 export class IdSet {
   #words = new Int32Array(0);

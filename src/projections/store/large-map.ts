@@ -1,26 +1,30 @@
 /**
- * Rows by key in the order of their first writes, such as those that one entry writes to one table.
+ * A map for very many rows, such as the rows that one entry writes to a table. It iterates in the order in which the
+ * keys were first written.
  *
- * Promise: it holds any number of rows. One Map would block the process for some 200 ms whenever it grows
- * past a million keys, and has at most 2^24 entries; so many keys are spread over several maps.
+ * A single `Map` blocks the process for about 200 ms when it grows past a million keys, and holds at most 2^24 entries.
+ * So large numbers of keys are spread over several maps.
  */
 
 import { hashOf } from './table.ts';
 
-/** Keys in the first map, which needs no hash of ours. Few entries write more rows. */
+/**
+ * The number of keys that go into the first map, for which no extra hash is computed. Few entries write more rows than
+ * this.
+ */
 const FIRST_MAX = 65_536;
-/** So many consecutive ids share one of the other maps. */
+/** Beyond the first map, each run of 2^ID_BITS consecutive ids shares one map. */
 const ID_BITS = 14;
-/** Texts are spread over 64 other maps. */
+/** Beyond the first map, string keys are spread over 64 maps. */
 const TEXT_MASK = 63;
 
-/** Null removes the row. */
+/** One write to a table. A null row marks a removal. */
 type Write<Key, Row> = [key: Key, row: Row | null];
 
 export class LargeMap<Key extends string | number, Row> {
   readonly #keys: Key[] = [];
   readonly #rows: (Row | null)[] = [];
-  /** The position of each key in both lists. */
+  /** Maps each key to its index in `#keys` and `#rows`. */
   readonly #first = new Map<Key, number>();
   readonly #others: Map<Key, number>[] = [];
 
@@ -28,7 +32,7 @@ export class LargeMap<Key extends string | number, Row> {
     return this.#keys.length;
   }
 
-  /** Undefined if the row was not written, null if it was removed. */
+  /** Returns the row, null if it was removed, or undefined if it was never written. */
   get(key: Key): Row | null | undefined {
     const position = this.#positionOf(key);
     return position === undefined ? undefined : this.#rows[position];
@@ -52,8 +56,9 @@ export class LargeMap<Key extends string | number, Row> {
   }
 
   /**
-   * The stored rows that are not written, then the written ones, as they are when the walk begins. Undefined stands
-   * for each row that is passed over, so that the caller can pause there too.
+   * Iterates over `stored` with the writes in this map applied: first the stored rows that were not written, then the
+   * written rows. Writes during the iteration are not seen. Yields undefined for each skipped row, so that the caller
+   * can yield to the event loop.
    */
   *over(stored: Iterable<readonly [Key, Row]>): Generator<readonly [Key, Row] | undefined> {
     const rows = this.#rows.slice();

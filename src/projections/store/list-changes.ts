@@ -1,9 +1,12 @@
-/** How a list differs from an earlier one that has mostly the same objects in the same order. */
+/** Finds the differences between two lists that have mostly the same objects in the same order. */
 
-/** Each new item costs a search of the earlier list. */
+/** The most new items for which the lists are compared. Each new item costs a search of the old list. */
 const NEW_ITEMS_MAX = 256;
 
-/** For each item its position in `before`, or -1 for a new or moved one. Null if there are many of those. */
+/**
+ * Returns the index in `before` of each item of `after`, or -1 for an item that is new or has moved. Returns null if
+ * there are too many such items.
+ */
 export function positionsIn<Item>(
   before: readonly Item[],
   after: readonly Item[],
@@ -25,7 +28,10 @@ export interface ListChanges<Item> {
   readonly added: readonly Item[];
 }
 
-/** A moved item is in both results, and so is every item if many are new. */
+/**
+ * Returns the removed and the added items. A moved item counts as both. If many items are new, all old items count as
+ * removed and all new items as added.
+ */
 export function listChanges<Item>(
   before: readonly Item[],
   after: readonly Item[],

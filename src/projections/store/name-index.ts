@@ -1,13 +1,13 @@
 /**
- * The ids of series by their names, for any number of names.
+ * Maps series names to ids, for any number of names.
  *
- * One map would block the process for some 200 ms whenever it grows past a million names, and has
- * at most 2^24 entries; so the names are spread over several maps by a hash.
+ * A single `Map` blocks the process for about 200 ms when it grows past a million names, and holds at most 2^24
+ * entries. So the names are spread over several maps by a hash.
  */
 
 import { textHash } from './text-hash.ts';
 
-/** A power of two. With two million names each map has some 30,000. */
+/** The number of maps, which must be a power of two. With two million names, each map has about 30,000. */
 const PARTS = 64;
 
 export class NameIndex {

@@ -1,6 +1,6 @@
 /**
- * Pages of state as rows with readable keys: a series by its id, an alert by its
- * fingerprint, an audit event by its number, a timer by its key and time.
+ * Converts pages of the state into rows with readable keys. A series is keyed by its id, an alert by its fingerprint,
+ * an audit event by its number, and a timer by its key and time.
  */
 
 import { rowsByKey, type KeysAndRows, type RowPage } from './row-page.ts';
@@ -13,7 +13,7 @@ export interface StateRow {
   readonly row: unknown;
 }
 
-/** The rows of the page at `path`, such as `alerts/3/17`. */
+/** Yields the rows of the page at `path`, such as `alerts/3/17`. */
 export function* rowsOfPage(path: string, page: object): Generator<StateRow> {
   const [table = '', high, low] = path.split('/');
   const definition = definitionOf(table);
@@ -32,18 +32,20 @@ export function* rowsOfPage(path: string, page: object): Generator<StateRow> {
   } else if (definition?.layout === 'whole' && definition.rows === 'whole') {
     yield { table, key: table, row: page };
   } else {
-    // Also used for a page of a later build with an unknown layout, because most tables have rows
-    // by key.
+    // This branch also handles a table of a newer build whose layout is unknown, because most tables map keys to rows.
     for (const [key, row] of Object.entries(page)) yield { table, key, row };
   }
 }
 
-/** As `projections/store/pages.ts` lays ids out: 64 pages of 1,024 rows in a directory. */
+/** Computes the id of a row from its position. As in `pages.ts`, a directory has 64 pages of 1,024 rows. */
 function rowId(high: number, low: number, local: number): number {
   return (high * 64 + low) * 1_024 + local;
 }
 
-/** The page has buckets of key → time. A key may have two times, so both identify the row. */
+/**
+ * Yields the timers of a page, which consists of buckets that map keys to times. The same key can have two timers, so
+ * the row's key includes the time.
+ */
 function* timersOf(table: string, page: object): Generator<StateRow> {
   for (const bucket of Object.values(page)) {
     const { keys, rows } = bucket as RowPage<number>;

@@ -1,17 +1,18 @@
 /**
- * Pages: rows by small whole-number id, in two levels of plain objects.
+ * An immutable table whose rows are keyed by small integer ids. Rows are stored in pages, and pages in directories.
  *
- * Promise: a write copies one page of at most 1,024 rows and one directory of 64 pages, never the
- * table; an empty page and an empty directory are removed, so that equal rows
- * are equal pages for every history. The size of a page depends on its rows, not on their ids: V8
- * gives an object with the single key 900 capacity for 1,300 values, so a page is two lists.
+ * A write copies one page of at most 1,024 rows and one directory of 64 pages, never the whole table. Empty pages and
+ * directories are removed, so the same rows always give the same pages, whatever the history.
+ *
+ * A page is two arrays rather than an object, so that its size depends on its rows and not on their ids. V8 would give
+ * an object with the single key 900 the capacity for 1,300 values.
  */
 
 import { finished, type Steps } from './steps.ts';
 import { rowsVisited, visitRow } from './visited.ts';
 
 export interface Page<Row> {
-  /** The lowest ten bits of the ids, ascending, each once. */
+  /** The lowest ten bits of each row's id, in ascending order. */
   readonly keys: readonly number[];
   /** `rows[i]` belongs to `keys[i]`. */
   readonly rows: readonly Row[];
@@ -26,7 +27,7 @@ const LOCAL_MASK = (1 << PAGE_BITS) - 1;
 const PAGE_MASK = (1 << DIRECTORY_BITS) - 1;
 
 const NO_ROWS: Page<never> = { keys: [], rows: [] };
-/** All full pages share these keys. */
+/** The keys of a full page. All full pages share this array. */
 const ALL_KEYS: readonly number[] = Array.from({ length: 1 << PAGE_BITS }, (_, key) => key);
 
 export function rowAt<Row>(pages: Pages<Row>, id: number): Row | undefined {
@@ -44,9 +45,10 @@ function pageAt<Row>(pages: Pages<Row>, position: number): Page<Row> {
   return pages[position >>> DIRECTORY_BITS]?.[position & PAGE_MASK] ?? NO_ROWS;
 }
 
-/** The index of the first key that is not below `key`. */
+/** Returns the index of the first key that is at least `key`. */
 function positionIn(keys: readonly number[], key: number): number {
-  // The index is below the key by at most the number of absent keys, so a page without gaps needs no search.
+  // A key's index is at most `absent` below the key itself. That narrows the search, and a page without holes needs
+  // none.
   const absent = keys.length === 0 ? 0 : (keys[keys.length - 1] as number) + 1 - keys.length;
   let high = Math.min(key, keys.length);
   let low = Math.min(high, Math.max(0, key - absent));
@@ -58,7 +60,7 @@ function positionIn(keys: readonly number[], key: number): number {
   return low;
 }
 
-/** The rows with these changes; `null` removes a row. The same object when nothing changes. */
+/** Returns the table with the changes applied; a null row is a removal. Returns the same object if nothing changes. */
 export function changedPages<Row>(
   pages: Pages<Row>,
   changes: Iterable<readonly [id: number, row: Row | null]>,
@@ -66,11 +68,14 @@ export function changedPages<Row>(
   return finished(changedPagesInSteps(pages, changes));
 }
 
-/** Changes that are made between two pauses, and pages that are copied: some milliseconds. */
+/**
+ * The number of changes to apply before yielding to the event loop. `COPIES_PER_STEP` is the same limit for copied
+ * pages.
+ */
 const CHANGES_PER_STEP = 4_096;
 const COPIES_PER_STEP = 256;
 
-/** {@link changedPages} in steps. */
+/** Like {@link changedPages}, but yields to the event loop while it works. */
 export function* changedPagesInSteps<Row>(
   pages: Pages<Row>,
   changes: Iterable<readonly [id: number, row: Row | null]>,
@@ -114,23 +119,23 @@ function change<Row>(keys: number[], rows: Row[], key: number, row: Row | null):
   }
 }
 
-/** A list that has grown has unused capacity, and its copy has none. */
+/** Creates a page. The arrays are copied to free the spare capacity that they gained while growing. */
 function pageOf<Row>(keys: readonly number[], rows: readonly Row[]): Page<Row> {
   return { keys: keys.length === ALL_KEYS.length ? ALL_KEYS : keys.slice(), rows: rows.slice() };
 }
 
-/** The page with the rows that a store has under their keys. */
+/** Creates a page from its stored form, an object that maps keys to rows. */
 export function pageOfNumbered<Row>(stored: Readonly<Record<number, Row>>): Page<Row> {
   const rows = Object.values(stored);
   return pageOf(rows.length === ALL_KEYS.length ? ALL_KEYS : Object.keys(stored).map(Number), rows);
 }
 
 /**
- * The directories with these pages; the lowest bits of an index are the position of a page in its
- * directory. Pages without rows are removed, and so is a directory without pages.
+ * Returns the directories with `pages` put in. The low bits of each page's number are its position in its directory.
+ * Empty pages and empty directories are removed.
  *
- * The copies are made without Immer, whose drafts would read the keys of a whole page to find out
- * whether it is empty, and traverse every page of a new directory.
+ * This does not use Immer, whose drafts would read all keys of a page to find out whether it is empty, and would
+ * traverse every page of a new directory.
  */
 export function withPages<AnyPage extends { readonly keys: readonly unknown[] }>(
   directories: Level<Level<AnyPage>>,
@@ -161,12 +166,14 @@ export function withPages<AnyPage extends { readonly keys: readonly unknown[] }>
 }
 
 /**
- * The items up to the number `last` that are defined, if any is. `delete` can turn an object into a dictionary, and once a position in
- * the program has copied one dictionary with `{...}`, V8 takes a hundred times as long there for every other object.
+ * Returns a copy of `items` without its undefined values, or undefined if none is left. `last` is the highest key.
+ *
+ * This avoids `delete`, which can turn an object into a dictionary. Once a spread `{...}` in the code has copied one
+ * dictionary, V8 makes that spread a hundred times slower for all other objects.
  */
 function defined<Item>(items: Level<Item | undefined>, last: number): Level<Item> | undefined {
   let left: Record<number, Item> | undefined;
-  // From the end, so that the object is allocated once.
+  // Fill in the highest key first, so that the object is allocated only once.
   for (let position = last; position >= 0; position--) {
     const item = items[position];
     if (item !== undefined) (left ??= {})[position] = item;
@@ -174,7 +181,7 @@ function defined<Item>(items: Level<Item | undefined>, last: number): Level<Item
   return left;
 }
 
-/** All rows in the order of their ids. */
+/** Yields all rows in the order of their ids. */
 export function* rowsOf<Row>(pages: Pages<Row>): Generator<readonly [id: number, row: Row]> {
   for (const [high, directory] of Object.entries(pages)) {
     for (const [middle, page] of Object.entries(directory)) {
@@ -187,7 +194,9 @@ export function* rowsOf<Row>(pages: Pages<Row>): Generator<readonly [id: number,
   }
 }
 
-/** All pages with their positions, for walks that skip most rows or keep a result for each page. */
+/**
+ * Yields all pages with their positions. Use it for scans that skip most rows, or that cache a result for each page.
+ */
 export function* pagesIn<Row>(
   pages: Pages<Row>,
 ): Generator<readonly [position: number, page: Page<Row>]> {
@@ -198,12 +207,12 @@ export function* pagesIn<Row>(
   }
 }
 
-/** The id of the row with this index in the page at `position`. */
+/** Returns the id of the row at `index` in the page at `position`. */
 export function idAt(position: number, { keys }: Page<unknown>, index: number): number {
   return (position << PAGE_BITS) + (keys[index] as number);
 }
 
-/** The ids in those pages of `after` that `before` does not share, each with whether its row differs. */
+/** Yields the ids in the pages of `after` that it does not share with `before`, each with whether its row differs. */
 export function* comparedRows<Row>(
   before: Pages<Row>,
   after: Pages<Row>,
@@ -222,10 +231,13 @@ export function* comparedRows<Row>(
   }
 }
 
-/** The sums of pages and directories, which never change. */
+/** A cache of the sum of each page and directory. They are immutable, so a sum never goes stale. */
 export type PageSums = WeakMap<object, number>;
 
-/** The sum of a number of each row. It reads only pages that `sums` lacks, and adds them. */
+/**
+ * Sums `numberOf` over all rows. Only the pages that are missing from the cache `sums` are read, and their sums are
+ * added to it.
+ */
 export function* sumOfPages<Row>(
   pages: Pages<Row>,
   sums: PageSums,
@@ -247,7 +259,7 @@ export function* sumOfPages<Row>(
   return all;
 }
 
-/** It also pauses within the page, if `numberOf` visits many rows. */
+/** Sums `numberOf` over one page. It also yields within the page if `numberOf` visits many rows. */
 function* sumOfPage<Row>(
   { keys, rows }: Page<Row>,
   first: number,

@@ -1,26 +1,26 @@
 /**
- * A page of rows by text key: the keys in order, and the rows in the same order.
+ * An immutable page of rows with string keys. It consists of an array of sorted keys, and an array of the rows in the
+ * same order.
  *
- * Promise: a page never changes, and equal rows are equal pages for every history. Two lists are
- * copied thirty times as fast as an object with as many keys (measured with 24), and a page in
- * which only rows change keeps its list of keys.
+ * The same rows always give the same page, whatever the history. Two arrays are copied thirty times faster than an
+ * object (measured with 24 keys), and a page in which only rows change shares its array of keys.
  */
 
 export interface RowPage<Row> {
-  /** In the order of UTF-16 units, each once. */
+  /** The keys, sorted by UTF-16 code units and without duplicates. */
   readonly keys: readonly string[];
   /** `rows[i]` belongs to `keys[i]`. */
   readonly rows: readonly Row[];
 }
 
-/** A new page that is not shared yet: its rows may be replaced in place. */
+/** A new page that nothing else refers to yet, so its rows may be replaced in place. */
 export interface OwnPage<Row> extends RowPage<Row> {
   readonly rows: Row[];
 }
 
 export const NO_ROWS: RowPage<never> = { keys: [], rows: [] };
 
-/** The index of the first key that is not before `key`. */
+/** Returns the index of the first key that is at least `key`. */
 export function positionOf(keys: readonly string[], key: string): number {
   let low = 0;
   let high = keys.length;
@@ -38,9 +38,9 @@ export function rowIn<Row>({ keys, rows }: RowPage<Row>, key: string): Row | und
 }
 
 /**
- * A copy in which `key` at index `position` has another row; undefined removes it. The lists are
- * allocated with their exact length, because a growing list uses up to twice the memory, and pages
- * are kept for long.
+ * Returns a copy of the page in which `key`, at index `position`, has a new row; undefined removes the row. The arrays
+ * are allocated with their exact length, because a growing array can take twice the memory, and pages live for a long
+ * time.
  */
 export function changedPage<Row>(
   { keys, rows }: RowPage<Row>,
@@ -59,21 +59,21 @@ export function changedPage<Row>(
   return { keys, rows: changed };
 }
 
-/** Rows with their keys, which are texts or whole numbers, in order. */
+/** The rows of a page with their sorted keys, which are either strings or integers. */
 export interface KeysAndRows {
   readonly keys: readonly string[] | readonly number[];
   readonly rows: readonly unknown[];
 }
 
-/** Puts rows under their keys, in the form that a snapshot or a tool needs. */
+/** Converts rows and their keys into an object that maps keys to rows, in the form that a snapshot or a tool needs. */
 export type UnderKeys = (rows: KeysAndRows) => object;
 
-/** The rows by key, as snapshots store them and tools print them. */
+/** Returns a plain object that maps keys to rows, as snapshots store them and tools print them. */
 export function rowsByKey({ keys, rows }: KeysAndRows): object {
   return Object.fromEntries(keys.map((key, i) => [key, rows[i]]));
 }
 
-/** The inverse of {@link rowsByKey}, for a page from a store. */
+/** The inverse of {@link rowsByKey}: creates a page from its stored form. */
 export function pageOfRows<Row>(rows: Readonly<Record<string, Row>>): RowPage<Row> {
   const keys: string[] = [];
   for (const key in rows) keys.push(key);

@@ -1,7 +1,7 @@
 /**
- * An immutable sorted set in chunks, for rows that list many ids or keys.
+ * An immutable sorted set, stored in chunks, for rows that list many ids or keys.
  *
- * Promise: a change copies one chunk and the list of chunks, never all items. No chunk is empty.
+ * A change copies one chunk and the list of chunks, never all items. No chunk is empty.
  */
 
 export type SortedList<Item extends number | string> = readonly (readonly Item[])[];
@@ -37,7 +37,7 @@ function chunkFor<Item extends number | string>(list: SortedList<Item>, item: It
   return lastAtMost(list.length, (i) => list[i]?.[0] as Item, item);
 }
 
-/** The index of the last of some ascending items that is not above `item`, or -1. */
+/** Returns the index of the last item that is at most `item`, or -1. The items must be in ascending order. */
 function lastAtMost<Item>(count: number, itemAt: (index: number) => Item, item: Item): number {
   let [low, high] = [0, count];
   while (low < high) {

@@ -1,12 +1,15 @@
 /**
- * Long work as steps: a generator that pauses wherever a few milliseconds may have passed, and
- * returns its result at the end. It uses no clock: the caller decides after how many steps other
- * work runs.
+ * Helpers for long work that must not block the event loop. Such work is written as a generator (`Steps`) that yields
+ * whenever a few milliseconds may have passed, and returns its result at the end. It reads no clock: the caller decides
+ * at which yields other work runs.
  */
 
 export type Steps<Result> = Generator<void, Result>;
 
-/** Runs all steps without a pause: for tests, tools, and work that is known to be short. */
+/**
+ * Runs a generator to completion without letting other work run. Use it in tests and tools, and for work that is known
+ * to be short.
+ */
 export function finished<Result>(steps: Steps<Result>): Result {
   for (;;) {
     const step = steps.next();
@@ -14,10 +17,10 @@ export function finished<Result>(steps: Steps<Result>): Result {
   }
 }
 
-/** Items that are sorted or read between two pauses: some milliseconds. */
+/** The number of items to sort or read before yielding to the event loop. */
 const ITEMS_PER_STEP = 4_096;
 
-/** The items in order, as `toSorted` gives them. */
+/** Returns the same as `items.toSorted(compare)`, but yields while it sorts. */
 export function* sorted<Item>(
   items: readonly Item[],
   compare: (a: Item, b: Item) => number,
@@ -30,12 +33,12 @@ export function* sorted<Item>(
   while (runs.length > 1) {
     const merged: Item[][] = [];
     for (let i = 0; i < runs.length; i += 2) {
-      // The last one may have no partner.
+      // With an odd number of runs, the last run has no partner.
       merged.push(yield* mergedRuns(runs[i] as Item[], runs[i + 1] ?? [], compare));
     }
     runs = merged;
   }
-  // Nothing to sort gives no run.
+  // There is no run if `items` is empty.
   return runs[0] ?? [];
 }
 
@@ -54,15 +57,15 @@ function* mergedRuns<Item>(
   return all;
 }
 
-/** The first of many items in an order, and the number of all. */
+/** The first items of a sorted sequence, and the total number of items. */
 export interface First<Item> {
   readonly items: readonly Item[];
   readonly count: number;
 }
 
 /**
- * The first `countMax` of the items in their order, as `toSorted` and `slice` give them. Undefined
- * is a row that was read and not selected.
+ * Returns the first `countMax` items in sorted order, and the total count, without sorting all items. An undefined item
+ * stands for a row that was read but not selected, and is skipped.
  */
 export function* firstOf<Item>(
   all: Iterable<Item | void>,

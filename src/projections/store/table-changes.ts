@@ -1,8 +1,8 @@
 /**
- * The changes between two versions of a table, found by comparing the identity of pages.
+ * Finds the changes between two versions of a table by comparing the identity of their pages.
  *
- * Promise: equal pages are the same objects when one version was made from the other, so the cost
- * depends on the changed pages. The result is correct for any two tables.
+ * If one version was derived from the other, their unchanged pages are the same objects, so the cost depends only on
+ * the changed pages. The result is correct for any two tables.
  */
 
 import { NO_ROWS, type RowPage } from './row-page.ts';
@@ -14,30 +14,30 @@ export interface RowChange<Row> {
   readonly after: Row | undefined;
 }
 
-/** The indexes of all directories that are not the same object in both tables. */
+/** Returns the indexes of the directories that are not the same object in both tables. */
 export function changedDirectories<Row>(before: Table<Row>, after: Table<Row>): readonly number[] {
   return changedSlots(before.directories, after.directories);
 }
 
 type Level = Readonly<Record<number, object>>;
 
-/** The numbers under which two levels of a table do not have the same object. */
+/** Returns the keys under which two levels of a table hold different objects. */
 export function changedSlots(before: Level, after: Level): readonly number[] {
   if (before === after) return [];
   const positions = new Set([...Object.keys(before), ...Object.keys(after)]);
   return [...positions].map(Number).filter((position) => before[position] !== after[position]);
 }
 
-/** The rows that differ in the directory at `position`. */
+/** Returns the rows that differ between two tables in the directory at `position`. */
 export function changesIn<Row>(
   before: Pick<Table<Row>, 'directories'>,
   after: Pick<Table<Row>, 'directories'>,
   position: number,
 ): readonly RowChange<Row>[] {
-  // A directory without rows does not exist.
+  // An empty directory is not stored.
   const [old, current] = [before.directories[position] ?? {}, after.directories[position] ?? {}];
   const changes: RowChange<Row>[] = [];
-  // To list the keys of a directory would make a text of each number.
+  // Loop over the numbers, because `Object.keys` would create a string for each.
   for (let slot = 0; slot < LEVEL_SLOTS; slot++) {
     const [left, right] = [old[slot], current[slot]];
     if (left === right) continue;
@@ -48,10 +48,10 @@ export function changesIn<Row>(
   return changes;
 }
 
-/** The rows that differ between two pages: both have their keys in the same order. */
+/** Yields the rows that differ between two pages, by merging their sorted keys. */
 function* changesOfPage<Row>(before: RowPage<Row>, after: RowPage<Row>): Generator<RowChange<Row>> {
   if (before.keys === after.keys) {
-    // The usual case: only rows have changed.
+    // The usual case: the keys are unchanged, and only rows differ.
     for (const [i, row] of after.rows.entries()) {
       if (row !== before.rows[i]) {
         yield { key: after.keys[i] as string, before: before.rows[i], after: row };
@@ -73,7 +73,7 @@ function* changesOfPage<Row>(before: RowPage<Row>, after: RowPage<Row>): Generat
   }
 }
 
-/** The rows of the directory at `position`, in the order of {@link entries}. */
+/** Yields the rows of one directory, in the same order as {@link entries}. */
 export function entriesOf<Row>(
   directory: Directories<Row>[number],
 ): Generator<readonly [key: string, row: Row]> {

@@ -1,9 +1,9 @@
 /**
- * Tables: rows by text key, spread over 4,096 pages by a hash of the key.
+ * An immutable table whose rows are keyed by strings, and spread over 4,096 pages by a hash of the key.
  *
- * Promise: as for pages, a write copies one page and one directory of 64, and equal rows are equal
- * pages for every history. The hash only distributes keys; it is no protection against chosen
- * keys (groups), whose number is limited.
+ * A write copies one page and one directory of 64 pages. The same rows always give the same pages, whatever the
+ * history. The hash does not protect against deliberately colliding keys, such as chosen group labels; only the limits
+ * on the number of rows do.
  */
 
 import { withPages } from './pages.ts';
@@ -12,7 +12,7 @@ import type { Steps } from './steps.ts';
 import { textHash } from './text-hash.ts';
 import { visitRow, visitRows } from './visited.ts';
 
-/** Pages by hash, in two levels of 64. Timers are made of them, too. */
+/** The pages of a table by hash, in two levels of 64. Tables of timers use this structure too. */
 export type Directories<Row> = Readonly<Record<number, Readonly<Record<number, RowPage<Row>>>>>;
 
 export interface Table<Row> {
@@ -21,7 +21,7 @@ export interface Table<Row> {
 }
 
 const LEVEL_BITS = 6;
-/** Directories of a table, and pages of a directory. */
+/** The number of directories in a table, and of pages in a directory. */
 export const LEVEL_SLOTS = 1 << LEVEL_BITS;
 const LEVEL_MASK = LEVEL_SLOTS - 1;
 const PAGES = 1 << (2 * LEVEL_BITS);
@@ -36,14 +36,14 @@ export function get<Row>(table: Table<Row>, key: string): Row | undefined {
   return page === undefined ? undefined : rowIn(page, key);
 }
 
-/** The row that another row or a timer names. Throws when there is none. */
+/** Returns a row that must exist, because another row or a timer refers to it. Throws if it does not. */
 export function existing<Row>(table: Table<Row>, key: string): Row {
   const row = get(table, key);
   if (row === undefined) throw new Error(`there is no row ${key}`);
   return row;
 }
 
-/** The rows with these changes; `null` removes a row. The same object when nothing changes. */
+/** Returns the table with the changes applied; a null row is a removal. Returns the same object if nothing changes. */
 export function changedTable<Row>(
   table: Table<Row>,
   changes: Iterable<readonly [key: string, row: Row | null]>,
@@ -60,11 +60,14 @@ export function changedTable<Row>(
   return directories === table.directories ? table : { size, directories };
 }
 
-/** Changes that are made at once without a pause, and rows that are copied with them at most. */
+/** The most changes to apply without yielding. `COPIES_PER_STEP` is the most rows that these changes may copy. */
 const CHANGES_PER_STEP = 4_096;
 const COPIES_PER_STEP = 65_536;
 
-/** {@link changedTable} in steps, one for each directory where there are many changes. */
+/**
+ * Like {@link changedTable}, but if there are many changes, it applies them one directory at a time and yields in
+ * between.
+ */
 export function* changedTableInSteps<Row>(
   table: Table<Row>,
   changes: Iterable<[key: string, row: Row | null]> & { readonly size: number },
@@ -90,7 +93,7 @@ export function* changedTableInSteps<Row>(
   return changed;
 }
 
-/** All rows, in an order that depends on the keys alone. */
+/** Yields all rows, in an order that depends only on their keys. */
 export function* entries<Row>(table: Table<Row>): Generator<readonly [key: string, row: Row]> {
   for (const directory of Object.values(table.directories)) {
     for (const page of Object.values(directory)) {
@@ -103,8 +106,8 @@ export function* entries<Row>(table: Table<Row>): Generator<readonly [key: strin
 }
 
 /**
- * All rows, a page at a time: less than half of the time of {@link entries}, for walks that read
- * each row and select few. A page has about one row of 4,096.
+ * Yields all pages. For scans that read every row and select few, this takes less than half the time of
+ * {@link entries}. A page holds about 1/4,096 of the rows.
  */
 export function* pagesOf<Row>(table: Table<Row>): Generator<RowPage<Row>> {
   for (const directory of Object.values(table.directories)) {
@@ -115,7 +118,7 @@ export function* pagesOf<Row>(table: Table<Row>): Generator<RowPage<Row>> {
   }
 }
 
-/** Directories that are being written to: each page that changes is copied, once. */
+/** Collects changes to the directories of a table, copying pages only as they change. */
 export class Rewrite<Row> {
   readonly #directories: Directories<Row>;
   readonly #copies = new Map<number, OwnPage<Row>>();
@@ -124,7 +127,7 @@ export class Rewrite<Row> {
     this.#directories = directories;
   }
 
-  /** Replaces the row of a key by the result of `next`; undefined means no row. */
+  /** Replaces the row of `key` with the result of `next`. Undefined stands for no row. */
   change(key: string, next: (before: Row | undefined) => Row | undefined): void {
     const hash = hashOf(key);
     const copy = this.#copies.get(hash);
@@ -144,7 +147,7 @@ export class Rewrite<Row> {
   }
 }
 
-/** Twelve bits of the hash of the key. */
+/** Returns the 12-bit hash that selects the page of a key. */
 export function hashOf(key: string): number {
   const hash = textHash(key);
   return (hash ^ (hash >>> 12) ^ (hash >>> 24)) & 4095;

@@ -1,9 +1,9 @@
 /**
- * Timers: an index of deadlines, as rows of the state.
+ * An immutable table of timers, which is part of the state and is indexed by due time.
  *
- * Promise: setting a timer copies a bucket, not the index; the next due time is cached while the
- * index has not changed. A timer may be outdated: the row is checked when it fires, so a deadline
- * that only becomes later need not move its timer.
+ * Setting a timer copies one page, not the whole table. The next due time is cached while the table is unchanged. A
+ * timer may be outdated, because its row is checked again when it fires. So a deadline that only moves later does not
+ * need a new timer.
  */
 
 import { compareStrings } from './compare-strings.ts';
@@ -14,7 +14,7 @@ import type { RowPage } from './row-page.ts';
 import { changedSlots, changesIn } from './table-changes.ts';
 import { entries, hashOf, LEVEL_SLOTS, Rewrite, type Directories } from './table.ts';
 
-/** By minute of the epoch, then by a hash of the key: key → time in epoch milliseconds. */
+/** Timers by minute since the epoch, then by a hash of the key. Each page maps keys to times in epoch milliseconds. */
 export type Timers = Readonly<Record<number, Directories<number>>>;
 
 export interface Timer {
@@ -23,21 +23,24 @@ export interface Timer {
 }
 
 const MINUTE_MS = 60_000;
-/** The cached earliest time below a node; the objects are immutable. */
+/** Caches the earliest time under each node. Nodes are immutable, so an entry never goes stale. */
 const earliest = new WeakMap<object, number>();
 const NONE: Directories<number> = {};
 
-/** A timer that is set or cleared; `at` is the time that it is set to, which is how it is found. */
+/**
+ * Sets or clears a timer. To clear a timer, `at` must be the time that it was set to, because that is how it is found.
+ */
 export interface TimerChange extends Timer {
   readonly set: boolean;
 }
 
-/** Changes that are made between two pauses. */
+/** The number of changes to apply before yielding to the event loop. */
 const CHANGES_PER_STEP = 4_096;
 
 /**
- * {@link changedTimers} in steps. Many changes are made by directory: a page that each step copied again would outlive the
- * young generation each time, and a million timers would leave a gigabyte for a long collection.
+ * Like {@link changedTimers}, but yields while it works. Many changes are applied one directory at a time, so that each
+ * page is copied only once or twice. Otherwise each batch would copy the pages again, the copies would reach V8's old
+ * generation, and a million timers would leave a gigabyte of garbage.
  */
 export function* changedTimersInSteps(
   timers: Timers,
@@ -59,10 +62,10 @@ export function* changedTimersInSteps(
   return changed;
 }
 
-/** The timers with these changes, applied in order. */
+/** Returns the timers with the changes applied in order. */
 export function changedTimers(timers: Timers, changes: Iterable<TimerChange>): Timers {
   const minutes = new Map<number, Rewrite<number>>();
-  /** The earliest time; undefined when the earliest timer may have been cleared. */
+  /** Track the earliest time. It becomes undefined if the earliest timer may have been cleared. */
   let first = earliest.get(timers);
   for (const { key, at, set } of changes) {
     const slot = Math.floor(at / MINUTE_MS);
@@ -92,7 +95,7 @@ export function changedTimers(timers: Timers, changes: Iterable<TimerChange>): T
   return all;
 }
 
-/** Timers with `at <= now`, earliest first and then by key, at most `countMax` of them. */
+/** Returns up to `countMax` timers with `at <= now`, sorted by time and then by key. */
 export function dueTimers(timers: Timers, now: number, countMax: number): readonly Timer[] {
   if (!hasDue(timers, now)) return [];
   const due: Timer[] = [];
@@ -107,8 +110,8 @@ export function dueTimers(timers: Timers, now: number, countMax: number): readon
 }
 
 /**
- * All timers with `at <= now`, earliest first and then by key. The search ends with the directory, a 64th of a minute's
- * timers, in which it has found `enough`; earlier minutes come first.
+ * Returns the timers with `at <= now`, sorted by time and then by key. The search goes minute by minute, and stops
+ * after the directory (1/64 of a minute's timers) in which it reaches `enough` timers.
  */
 export function* allDue(timers: Timers, now: number, enough = Infinity): Steps<readonly Timer[]> {
   const due: Timer[] = [];
@@ -123,7 +126,10 @@ export function* allDue(timers: Timers, now: number, enough = Infinity): Steps<r
   return yield* sorted(due, byTimeThenKey);
 }
 
-/** Reads only pages with a due timer: a minute may have a hundred thousand that are not due yet. */
+/**
+ * Adds the due timers of a directory to `due`. It skips pages without a due timer, because a minute may have a hundred
+ * thousand timers that are not due yet.
+ */
 function addDueOfDirectory(
   due: Timer[],
   directory: Directories<number>[number],
@@ -144,15 +150,14 @@ function addDue(due: Timer[], { keys, rows }: TimersPage, now: number): void {
 }
 
 /**
- * Timers with `at <= now`, at most `countMax` of them, earliest first and then by key. Those of an
- * earlier minute come before those of a later one; the order within one minute is not defined if
- * there are more. The cost depends on the pages with these timers, not on the number of other
- * timers.
+ * Returns up to `countMax` timers with `at <= now`, sorted by time and then by key. If more are due, timers of earlier
+ * minutes are preferred, but the choice within one minute is arbitrary. The cost depends only on the pages that hold
+ * these timers.
  */
 export function someDue(timers: Timers, now: number, countMax: number): readonly Timer[] {
   if (!hasDue(timers, now)) return [];
   const due: Timer[] = [];
-  // Keys that are whole numbers come in their order.
+  // The minutes are visited in ascending order, because JavaScript sorts integer keys.
   for (const [slot, directories] of Object.entries(timers)) {
     if (Number(slot) * MINUTE_MS > now || due.length >= countMax) break;
     for (const directory of Object.values(directories)) {
@@ -163,12 +168,12 @@ export function someDue(timers: Timers, now: number, countMax: number): readonly
   return due.sort(byTimeThenKey).slice(0, countMax);
 }
 
-/** The first span after the earliest timer that {@link oldestDue} searches. */
+/** The initial length of the time span after the earliest timer that {@link oldestDue} searches. */
 const FIRST_SPAN_MS = 64;
 
 /**
- * As {@link someDue}, but from a span after the earliest timer that is little longer than it must be. So a backlog delays all
- * timers alike, at the cost of several searches.
+ * Like {@link someDue}, but returns roughly the oldest timers. It searches a growing span after the earliest timer
+ * until it has found enough. So a backlog delays all timers equally, at the cost of several searches.
  */
 export function oldestDue(timers: Timers, now: number, countMax: number): readonly Timer[] {
   for (let spanMs = FIRST_SPAN_MS; ; spanMs *= 4) {
@@ -178,7 +183,7 @@ export function oldestDue(timers: Timers, now: number, countMax: number): readon
   }
 }
 
-/** Whether a timer has `at <= now`. Reads no page while all timers are of later minutes. */
+/** Whether any timer has `at <= now`. It reads no page if all timers are in later minutes. */
 export function hasDue(timers: Timers, now: number): boolean {
   if (!earliest.has(timers) && firstMinute(timers) * MINUTE_MS > now) return false;
   return nextTimer(timers) <= now;
@@ -190,7 +195,7 @@ function firstMinute(timers: Timers): number {
   return first;
 }
 
-/** The earliest time in the index, or Infinity. */
+/** Returns the time of the earliest timer, or Infinity if there is none. */
 export function nextTimer(timers: Timers): number {
   const known = earliest.get(timers);
   if (known !== undefined) return known;
@@ -201,12 +206,12 @@ export function nextTimer(timers: Timers): number {
 }
 
 /**
- * The earliest time under a node, which is `levels` above its pages; only changed parts are read
- * since the last call.
+ * Returns the earliest time under a node that is `levels` levels above the pages. Results are cached, so only changed
+ * parts are read again.
  */
 function earliestIn(node: object, levels: number): number {
   let next = Infinity;
-  // To read a page costs less than an entry of a WeakMap, which each garbage collection visits.
+  // Pages are not cached. Reading a page costs less than a WeakMap entry, which every garbage collection must visit.
   if (levels === 0) {
     for (const at of (node as TimersPage).rows) next = Math.min(next, at);
     return next;
@@ -221,9 +226,8 @@ function earliestIn(node: object, levels: number): number {
 }
 
 /**
- * The timers that were set and cleared between two versions of an index, in any order. The cost
- * depends on the pages that differ, if one version was made from the other; the result is correct
- * for any two versions.
+ * Yields the timers that were set or cleared between two versions of a table, in no particular order. If one version
+ * was derived from the other, the cost depends only on the changed pages. The result is correct for any two versions.
  */
 export function* changesOfTimers(before: Timers, after: Timers): Generator<TimerChange> {
   for (const minute of changedSlots(before, after)) {
@@ -241,7 +245,7 @@ export function* changesOfTimers(before: Timers, after: Timers): Generator<Timer
 
 type TimersPage = RowPage<number>;
 
-/** The order of timers: the earliest first, and by their keys at the same time. */
+/** Compares timers by time, and timers with the same time by key. */
 export function byTimeThenKey(a: Timer, b: Timer): number {
   if (a.at !== b.at) return a.at - b.at;
   return compareStrings(a.key, b.key);

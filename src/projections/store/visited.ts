@@ -1,14 +1,17 @@
 /**
- * Counts the rows that walks over the state have read, and those that were written.
+ * Counts the rows of the state that were read or written, as a measure of work that needs no clock.
  *
- * Promise: no result depends on the count, only the points at which work pauses, and simulated time: a simulation adds
- * time for each row, so that long work also takes long there, and detects a walk that does not pause.
+ * No result depends on the count. It only determines where long work yields, and how much time passes in the simulator.
+ * The simulator charges time for each row, so that it can detect a scan that does not yield.
  */
 
-/** So many nodes of an index take as long as one row. A power of two, so that sums are exact. */
+/** Visiting this many nodes of an index counts as visiting one row. It is a power of two, so that sums are exact. */
 export const NODES_PER_ROW = 32;
 
-/** In a typed array, because V8 allocates each fraction that is assigned to a variable of a module. */
+/**
+ * The counter is in a typed array, because V8 allocates a heap number each time a fraction is assigned to a module
+ * variable.
+ */
 const count = new Float64Array(1);
 
 export function visitRow(): void {
@@ -23,7 +26,7 @@ export function visitNodes(nodes: number): void {
   visitRows(nodes / NODES_PER_ROW);
 }
 
-/** Rows since the process began. */
+/** Returns the number of rows visited since the process started. */
 export function rowsVisited(): number {
   return count[0] as number;
 }

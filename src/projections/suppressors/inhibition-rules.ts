@@ -1,4 +1,4 @@
-/** The inhibition rules of a configuration, indexed by what they match. */
+/** Indexes the inhibition rules of a configuration by their source and target matchers. */
 
 import type { Config, InhibitRule } from '../../commands/config.ts';
 import { labelValue, type Labels } from '../../commands/labels.ts';
@@ -6,15 +6,18 @@ import type { Matcher } from '../../commands/matchers.ts';
 import { IndexPart, MatcherIndex } from '../match/matcher-index.ts';
 import type { Steps } from '../store/steps.ts';
 
-/** The source matchers and the `equal` labels, which many rules share. */
+/**
+ * The source side of an inhibition rule: its source matchers and its `equal` labels. Rules that have the same source
+ * side share one kind.
+ */
 export interface SourceKind {
-  /** Among the kinds of the configuration. */
+  /** The index of this kind among all kinds of the configuration. */
   readonly position: number;
   readonly rule: Pick<InhibitRule, 'equal' | 'sourceMatchers'>;
 }
 
 export interface NumberedRule {
-  /** Among the rules of the configuration. */
+  /** The index of the rule in the configuration. */
   readonly position: number;
   readonly rule: InhibitRule;
   readonly sources: SourceKind;
@@ -22,9 +25,9 @@ export interface NumberedRule {
 
 export interface InhibitionRules {
   readonly all: readonly NumberedRule[];
-  /** The kinds of sources that an alert matches. */
+  /** Finds the kinds whose source matchers match an alert. */
   readonly sources: MatcherIndex<SourceKind>;
-  /** The rules whose target matchers an alert matches. */
+  /** Finds the rules whose target matchers match an alert. */
   readonly targets: MatcherIndex<NumberedRule>;
 }
 
@@ -49,7 +52,7 @@ export function* inhibitionRulesOf(config: Config): Generator<void, InhibitionRu
   return rules;
 }
 
-/** Rules that are prepared between two pauses: some milliseconds. */
+/** The number of rules to prepare before yielding to the event loop. */
 const RULES_PER_STEP = 128;
 
 function* indexOf<Item>(
@@ -65,7 +68,10 @@ function* indexOf<Item>(
   return yield* MatcherIndex.of(parts);
 }
 
-/** With more rules whose sources fire, an index of their own takes too long to make for each change. */
+/**
+ * The most rules with a firing source for which a separate index is built. With more, rebuilding it after each change
+ * would take too long.
+ */
 const ACTIVE_MAX = 512;
 
 interface Active {
@@ -76,8 +82,8 @@ interface Active {
 const lastActive = new WeakMap<InhibitionRules, Active>();
 
 /**
- * Like `rules.targets`, but it may leave out rules without a firing source: thousands of rules may target each alert
- * while few of them can mute one.
+ * Returns an index like `rules.targets` that may leave out the rules without a firing source. That saves time when
+ * thousands of rules target every alert, but only a few can currently mute one.
  */
 export function* activeTargetsOf(
   rules: InhibitionRules,
@@ -96,14 +102,14 @@ export function* activeTargetsOf(
 }
 
 /**
- * The key of the sources for an alert with these labels: the rule or kind, and the values of the
- * `equal` labels.
+ * Returns the key under which the inhibiting alerts for these labels are stored. It consists of the rule or kind, and
+ * the values of the `equal` labels.
  */
 export function sourceKey({ position, rule }: NumberedRule | SourceKind, labels: Labels): string {
   let key = `${position}`;
   for (const name of rule.equal) {
     const value = labelValue(labels, name);
-    // With its length, because a value may contain any character.
+    // Include the length of the value, because the value may contain any separator.
     key += ` ${value.length} ${value}`;
   }
   return key;

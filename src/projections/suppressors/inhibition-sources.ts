@@ -1,10 +1,10 @@
 /**
- * The firing alerts that inhibit others, by kind of source and by the values of the `equal` labels.
+ * Indexes the sources of inhibition: the firing alerts that match the source matchers of a rule. They are indexed by
+ * the kind of source and by the values of the `equal` labels.
  *
- * Promise: it is updated from one version of the alerts to the next, so that the cost depends on
- * the changes and not on the number of alerts. It is immutable: a reader of an older state keeps
- * the sources of that state. It is derived from the alerts and the rules; clearing it changes no
- * result.
+ * The index is updated from one version of the alerts to the next, so the cost depends on the number of changes, not of
+ * alerts. It is immutable, so a reader of an older state keeps a consistent index. It is only a cache, and never
+ * affects a result.
  */
 
 import type { Labels } from '../../commands/labels.ts';
@@ -21,21 +21,24 @@ import {
   type SourceKind,
 } from './inhibition-rules.ts';
 
-/** Fingerprints in their order. */
+/** A sorted list of fingerprints. */
 type Fingerprints = readonly string[];
 
 const NONE: Fingerprints = [];
 
 export class Sources {
-  /** The alerts of which these are the sources. */
+  /** The version of the alerts from which this index was built. */
   readonly alerts: Table<Alert>;
-  /** The number of sources of each kind that has some. */
+  /** The number of source alerts of each kind. Kinds without any are absent. */
   readonly counts: ReadonlyMap<SourceKind, number>;
-  /** By {@link sourceKey} of a kind: rules that differ only in what they target share them. */
+  /**
+   * The source alerts, by {@link sourceKey} of their kind. Rules that differ only in their target matchers share these
+   * lists.
+   */
   readonly #all: Table<Fingerprints>;
   /**
-   * By {@link sourceKey} of a rule, those that it also targets: they inhibit only alerts that are
-   * not sources.
+   * The source alerts that are also targets of a rule, by {@link sourceKey} of that rule. They cannot inhibit another
+   * alert that matches both sides of the rule.
    */
   readonly #targeted: Table<Fingerprints>;
 
@@ -51,14 +54,17 @@ export class Sources {
     this.#targeted = targeted;
   }
 
-  /** The first alert that inhibits one with these labels by a rule that targets it. */
+  /**
+   * Returns the lowest fingerprint among the alerts that inhibit an alert with these labels under `rule`, or undefined
+   * if there is none. `isSourceToo` says whether the alert also matches the rule's source matchers.
+   */
   first(rule: NumberedRule, labels: Labels, isSourceToo: boolean): string | undefined {
     const all = get(this.#all, sourceKey(rule.sources, labels)) ?? NONE;
     if (!isSourceToo) return all[0];
     return firstOther(all, get(this.#targeted, sourceKey(rule, labels)) ?? NONE);
   }
 
-  /** The sources of `alerts`, which differ from those before by `edits`. */
+  /** Returns a new index for `alerts`, by applying the given edits to this index. */
   *edited(alerts: Table<Alert>, { all, targeted, added }: Edits): Steps<Sources> {
     const counts = new Map(this.counts);
     for (const [kind, more] of added) {
@@ -75,9 +81,12 @@ export class Sources {
   }
 }
 
-/** The first of `all` that is not in `some`, which has only members of `all`. Both are in order. */
+/**
+ * Returns the first item of `all` that is not in `some`. Both lists must be sorted, and `some` must be a subset of
+ * `all`.
+ */
 function firstOther(all: Fingerprints, some: Fingerprints): string | undefined {
-  // Up to the first that is missing in `some`, both are the same.
+  // The lists are equal up to the first item that `some` lacks, so a binary search finds it.
   let [from, to] = [0, some.length];
   while (from < to) {
     const middle = (from + to) >>> 1;
@@ -87,13 +96,13 @@ function firstOther(all: Fingerprints, some: Fingerprints): string | undefined {
   return all[from];
 }
 
-/** By key, true for an added fingerprint and false for a removed one. */
+/** The changes to each list of fingerprints, by its key. True adds a fingerprint, and false removes it. */
 type ListEdits = Map<string, Map<string, boolean>>;
 
 interface Edits {
   readonly all: ListEdits;
   readonly targeted: ListEdits;
-  /** Sources that are added, less those that are removed. */
+  /** The net change in the number of source alerts of each kind. */
   readonly added: Map<SourceKind, number>;
 }
 
@@ -108,7 +117,7 @@ function noteChange(
 ): void {
   const was = before?.resolved === false ? before.labels : null;
   const is = after?.resolved === false ? after.labels : null;
-  // A push that only renews an alert keeps its labels.
+  // Comparing by identity is enough, because a push that only renews an alert keeps its labels object.
   if (was === is) return;
   if (was !== null) noteEdits(edits, rules, was, fingerprint, false);
   if (is !== null) noteEdits(edits, rules, is, fingerprint, true);
@@ -139,9 +148,9 @@ function noteEdit(edits: ListEdits, key: string, fingerprint: string, isAdded: b
   else edit.set(fingerprint, isAdded);
 }
 
-/** Lists that are edited between two pauses. */
+/** The number of lists to edit before yielding to the event loop. */
 const LISTS_PER_STEP = 512;
-/** Edits of one list that are sorted into it between two pauses. */
+/** The number of edits to merge into one list before yielding to the event loop. */
 const SORTED_AT_ONCE = 4_096;
 
 function* editedLists(lists: Table<Fingerprints>, edits: ListEdits): Steps<Table<Fingerprints>> {
@@ -159,7 +168,10 @@ function* editedLists(lists: Table<Fingerprints>, edits: ListEdits): Steps<Table
   return yield* changedTableInSteps(lists, changes);
 }
 
-/** Compares only where the edits are: one list may have all alerts, and most edits are few. */
+/**
+ * Returns a sorted list with the edits applied. It finds each edit by binary search, because one list may hold all
+ * alerts, while there are usually few edits.
+ */
 function* editedList(list: Fingerprints, edit: ReadonlyMap<string, boolean>): Steps<Fingerprints> {
   const keys = [...edit.keys()];
   const inOrder = keys.length <= SORTED_AT_ONCE ? keys.sort() : yield* sorted(keys, compareStrings);
@@ -175,18 +187,19 @@ function* editedList(list: Fingerprints, edit: ReadonlyMap<string, boolean>): St
   return edited.concat(list.slice(next));
 }
 
-/** The latest sources by the rules of a configuration, which each node has as objects of its own. */
+/**
+ * Caches the latest index for each set of rules. Each node has its own rule objects, so nodes in one process do not
+ * share an index.
+ */
 const latest = new WeakMap<InhibitionRules, Sources>();
 
-/**
- * Edits are collected up to this number, because each application copies much of the table of
- * sources.
- */
+/** Edits are buffered up to this number before they are applied, because each application copies much of the index. */
 const EDITS_MAX = 65_536;
 
 /**
- * The sources of these alerts. Rules of many kinds may have a hundred times as many sources as
- * there are alerts, so edits are applied many at a time; an interrupted run has changed nothing.
+ * Returns the index of sources for this version of the alerts. With many kinds of sources, the index can have a hundred
+ * entries per alert, so edits are applied in batches. The cache is updated only at the end, so an abandoned run has no
+ * effect.
  */
 export function* sourcesOf(alerts: Table<Alert>, rules: InhibitionRules): Steps<Sources> {
   const before =

@@ -1,4 +1,7 @@
-/** Inhibition: a firing alert mutes others by the inhibition rules of the configuration, and by its level. */
+/**
+ * The suppressor for inhibition. A firing alert mutes other alerts according to the inhibition rules, and also mutes
+ * the lower levels of its own check.
+ */
 
 import type { Labels } from '../../commands/labels.ts';
 import { activeTargetsOf, inhibitionRulesOf, type InhibitionRules } from './inhibition-rules.ts';
@@ -8,7 +11,7 @@ import type { CausesOfAlert, Suppressor } from './suppressor.ts';
 
 const NOTHING: CausesOfAlert = { lookInto: () => [], of: () => [] };
 
-/** The subjects are the fingerprints of the alerts that inhibit. */
+/** The subject of each cause is the fingerprint of an inhibiting alert. */
 export const inhibitionSuppressor: Suppressor = {
   kind: 'inhibition',
   scope: 'alert',
@@ -38,9 +41,9 @@ export const inhibitionSuppressor: Suppressor = {
 };
 
 /**
- * Fingerprints of firing alerts that inhibit one with these labels, one for each rule that applies: of
- * several the lowest. A label of `equal` that both lack counts as equal. An alert that matches both
- * sides of a rule is not inhibited by another such alert, and so not by itself, as in Alertmanager.
+ * Returns the fingerprints of the firing alerts that inhibit an alert with these labels: for each rule that applies,
+ * the lowest fingerprint. A label in `equal` that both alerts lack counts as equal. As in Alertmanager, an alert that
+ * matches both sides of a rule is not inhibited by another such alert, and so not by itself.
  */
 function inhibitorsOf(rules: InhibitionRules, sources: Sources, labels: Labels): readonly string[] {
   const targeting = rules.targets.matching(labels);

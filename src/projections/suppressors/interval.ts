@@ -1,14 +1,14 @@
-/** Time intervals mute the alerts of a route, inside mute intervals and outside active ones. */
+/** The suppressor for time intervals. A route is muted during its mute intervals, and outside its active intervals. */
 
 import { mutingIntervalsOf } from './muting.ts';
 import { routeAt, routingOf } from '../match/routing.ts';
 import type { Suppressor } from './suppressor.ts';
 
-/** The subjects are the names of the intervals. */
+/** The subject of each cause is the name of a time interval. */
 export const intervalSuppressor: Suppressor = {
   kind: 'interval',
   scope: 'route',
-  // Not a walk: each route is evaluated on its first use.
+  // This generator never yields, because there is nothing to prepare: each route is evaluated on first use.
   // oxlint-disable-next-line require-yield
   *prepare({ state, now, localTimeIn }) {
     const byRoute = new Map<number, readonly string[]>();

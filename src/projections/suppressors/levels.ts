@@ -1,4 +1,7 @@
-/** The levels of a check: a firing level inhibits the lower ones of its instance, without a rule. */
+/**
+ * Implements inhibition between the levels of a check. A firing level inhibits the lower levels of the same instance,
+ * without an inhibition rule.
+ */
 
 import { LEVELS_MAX } from '../../commands/expression-checks.ts';
 import { fingerprint, labelPairs, labelsFrom, type Labels } from '../../commands/labels.ts';
@@ -6,10 +9,10 @@ import { marksOf } from '../../commands/senders.ts';
 import type { State } from '../state.ts';
 import { get } from '../store/table.ts';
 
-/** The fingerprints of the firing levels above the alert with this fingerprint. */
+/** Returns the fingerprints of the firing alerts that are higher levels of the same instance as the alert `key`. */
 export function higherLevels({ alerts }: State, key: string, labels: Labels): readonly string[] {
   const alert = get(alerts, key);
-  // A forwarded alert names the levels of its check.
+  // A forwarded alert carries the severities of the higher levels in its URL.
   const higher =
     alert?.origin === null ? marksOf(alert.generatorUrl, 'below') : alert?.origin.higher;
   if (higher === undefined || higher.length === 0) return [];

@@ -1,25 +1,25 @@
 /**
- * Time intervals: whether one holds at a time, and which of them mute a route.
+ * Evaluates time intervals: whether an interval contains a given time, and which intervals mute a route.
  *
- * Promise: this module has no time zones: the caller passes a function, because zone rules differ
- * between builds, so they may be used for decisions and never in the fold.
+ * The caller supplies the conversion to local time. Time zone rules differ between builds, so these functions may be
+ * used for decisions, but never in the fold.
  */
 
 import type { Config, IntervalPart, TimeInterval } from '../../commands/config.ts';
 import type { RouteNode } from '../match/routing.ts';
 
-/** An instant as local time of a time zone. */
+/** An instant, expressed in the local time of a time zone. */
 export interface LocalTime {
-  /** The instant by the clock. It differs from a log time that was asked for by the offset of that clock. */
+  /** The instant by the wall clock. If a log time was converted, this differs from it by the clock's offset. */
   readonly epochMs: number;
-  /** From 0 to 1439. */
+  /** The minute of the day, from 0 to 1439. */
   readonly minuteOfDay: number;
-  /** Sunday is 0. */
+  /** The day of the week, where Sunday is 0. */
   readonly weekday: number;
-  /** From 1. */
+  /** The day of the month, starting at 1. */
   readonly day: number;
   readonly daysInMonth: number;
-  /** From 1. */
+  /** The month, where January is 1. */
   readonly month: number;
   readonly year: number;
 }
@@ -27,7 +27,10 @@ export interface LocalTime {
 /** Converts an instant to the local time of an IANA zone. */
 export type LocalTimeIn = (epochMs: number, zone: string) => LocalTime;
 
-/** Names of the intervals because of which a route is mute now. */
+/**
+ * Returns the names of the time intervals that mute a route at `now`. If the route is outside all its active intervals,
+ * each appears as `outside NAME`.
+ */
 export function mutingIntervalsOf(
   config: Config,
   { route }: RouteNode,
@@ -74,7 +77,10 @@ function within(range: IntervalRange, value: number): boolean {
   return range.from <= value && value <= range.to;
 }
 
-/** Days count from the end of the month when negative; a range is cut to the month's length. */
+/**
+ * Whether a day of the month is in a range. Negative days count from the end of the month, and the range is clamped to
+ * the month's length.
+ */
 function withinMonth(range: IntervalRange, { day, daysInMonth }: LocalTime): boolean {
   const from = range.from < 0 ? daysInMonth + range.from + 1 : range.from;
   const to = range.to < 0 ? daysInMonth + range.to + 1 : range.to;

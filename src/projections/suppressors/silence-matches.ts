@@ -1,6 +1,6 @@
 /**
- * How many firing alerts each active or pending silence matches, so that users can find useless
- * ones.
+ * Counts the firing alerts that each active or pending silence matches, so that users can find silences that match
+ * nothing.
  */
 
 import type { Silence, State } from '../state.ts';
@@ -18,13 +18,13 @@ interface Counted {
 }
 
 /**
- * Counts are cached while neither alerts nor silences change, because the time alone changes
- * little.
+ * How long counts are reused while neither the alerts nor the silences change. The passing of time alone rarely affects
+ * them.
  */
 const COUNTS_KEPT_MS = 5_000;
 const counted = new WeakMap<State['alerts'], Counted>();
 
-/** Firing alerts by the ids of the silences that match them. */
+/** Returns the number of firing alerts that each silence matches, by the id of the silence. */
 export function* matchesOfSilences({ alerts, silences }: State, now: number): Steps<Counts> {
   const known = counted.get(alerts);
   if (known?.silences === silences && Math.abs(now - known.at) < COUNTS_KEPT_MS) {

@@ -1,4 +1,4 @@
-/** Silences mute the alerts that all their matchers match, while they are active. */
+/** The suppressor for silences. While a silence is active, it mutes the alerts that match all its matchers. */
 
 import type { Labels } from '../../commands/labels.ts';
 import { IndexPart, MatcherIndex } from '../match/matcher-index.ts';
@@ -9,7 +9,7 @@ import { entriesOf } from '../store/table-changes.ts';
 import type { Table } from '../store/table.ts';
 import type { Suppressor } from './suppressor.ts';
 
-/** The subjects are the ids of the silences. */
+/** The subject of each cause is the id of a silence. */
 export const silenceSuppressor: Suppressor = {
   kind: 'silence',
   scope: 'alert',
@@ -26,12 +26,12 @@ export const silenceSuppressor: Suppressor = {
 };
 
 interface MatchingSilences {
-  /** Goes before `of` wherever many alerts are looked at. */
+  /** Call this before `of` when checking many alerts. It does the slow work, yielding to the event loop. */
   readonly lookInto: (labels: Labels) => Iterable<void>;
   readonly of: (labels: Labels) => readonly Entry[];
 }
 
-/** Finds the silences that match labels, of those that are active or pending. */
+/** Returns a lookup of the active and pending silences that match given labels. */
 export function* matchingSilences(silences: Table<Silence>, now: number): Steps<MatchingSilences> {
   const index = yield* indexOf(silences, now);
   return {
@@ -45,11 +45,14 @@ type Entry = readonly [id: string, silence: Silence];
 
 interface Indexed {
   readonly index: MatcherIndex<Entry>;
-  /** Silences that had expired by then are left out. */
+  /** When the index was built. Silences that had expired by then are not in it. */
   readonly at: number;
 }
 
-/** Created again when a silence has changed; the parts of unchanged directories are reused. */
+/**
+ * Caches the index for each version of the table. When a silence changes, the index is rebuilt, reusing the `parts` of
+ * unchanged directories.
+ */
 const indexes = new WeakMap<Table<Silence>, Indexed>();
 const parts = new WeakMap<object, IndexPart<Entry>>();
 

@@ -1,6 +1,6 @@
 /**
- * The projection of silences, with Alertmanager's rules for edits: a silence is changed in place
- * only if its history stays correct; otherwise the old one expires and a new one is created.
+ * Folds silences. Edits follow Alertmanager's rules: a silence is changed in place only if that does not rewrite what
+ * it muted in the past. Otherwise the old silence expires and a new one is created.
  */
 
 import type { Draft } from 'immer';
@@ -16,12 +16,12 @@ import { get } from '../store/table.ts';
 import type { Transaction } from '../transaction.ts';
 import { forgetWithheld } from './withheld.ts';
 
-/** How long an expired silence is kept, and can be restored: Alertmanager's 120 h. */
+/** How long an expired silence is kept, and can be recreated. It is 120 hours, as in Alertmanager. */
 export const EXPIRED_KEEP_MS = 120 * 3_600_000;
 
 export type SilenceStatus = 'pending' | 'active' | 'expired';
 
-/** The status of a silence at a log time. */
+/** Returns the status of a silence at log time `at`. */
 export function silenceStatus(silence: Silence, at: number): SilenceStatus {
   const now = clientTimeOf(at, silence);
   if (silence.endsAt <= now) return 'expired';
@@ -81,7 +81,7 @@ export function expireSilence(tx: Transaction, command: ExpireSilence): void {
   audit(tx, { action: 'expireSilence', subject: id, actor, createdBy: silence.createdBy });
 }
 
-/** Called when log time was set forward: the times of a silence move by the same amount. */
+/** Shifts the start and the end of every unexpired silence after log time has jumped forward by `stepMs`. */
 export function* postponeSilences(tx: Transaction, stepMs: number): Steps<void> {
   for (const [id, silence] of tx.entries('silences')) {
     yield;
@@ -90,7 +90,7 @@ export function* postponeSilences(tx: Transaction, stepMs: number): Steps<void> 
   }
 }
 
-/** Called when its timer fires: a silence that expired long ago is removed. */
+/** Handles the timer of a silence: removes the silence if it expired long enough ago. */
 export function silenceDue(tx: Transaction, id: string): void {
   const silence = tx.get('silences', id);
   if (silence === undefined || forgetAt(silence) > tx.at) return;
@@ -98,7 +98,7 @@ export function silenceDue(tx: Transaction, id: string): void {
   forgetWithheld(tx, id);
 }
 
-/** Whether a command adds a row: a new silence does, and so does an edit that replaces one. */
+/** Whether a command would add a row. A new silence does, and so does an edit that cannot be made in place. */
 export function addsSilence(
   { silences }: State,
   command: SetSilence,
@@ -108,7 +108,10 @@ export function addsSilence(
   return old === undefined || !changesInPlace(old, command, time);
 }
 
-/** `now` is in the clock of the client that edits. */
+/**
+ * Whether an edit can change the `old` silence in place. `at` is the log time, and `now` is the same instant by the
+ * clock of the editing client.
+ */
 function changesInPlace(
   old: Silence,
   command: SetSilence,
@@ -143,7 +146,7 @@ function expire(
   return true;
 }
 
-/** Changes a silence by a recipe, and moves the timer of its removal. */
+/** Changes a silence with an Immer recipe, and moves the timer that removes it. */
 function change(tx: Transaction, id: string, recipe: (row: Draft<Silence>) => void): Silence {
   const after = tx.update('silences', id, (row) => {
     tx.clearTimer('foldTimers', silenceTimer(id), forgetAt(row));
@@ -153,7 +156,7 @@ function change(tx: Transaction, id: string, recipe: (row: Draft<Silence>) => vo
   return after;
 }
 
-/** Stores a silence, and replaces the one with its id if there is one. */
+/** Stores a silence, replacing any silence with the same id, and sets the timer that removes it. */
 function store(tx: Transaction, id: string, silence: Silence): void {
   const before = tx.get('silences', id);
   if (before !== undefined) tx.clearTimer('foldTimers', silenceTimer(id), forgetAt(before));

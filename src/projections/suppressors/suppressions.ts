@@ -1,9 +1,8 @@
 /**
- * The causes that mute alerts at one time: the list of suppressors, and their results for many
- * alerts.
+ * Combines all suppressors to find out why alerts are muted at one point in time.
  *
- * Promise: decisions, the API, the status page and explanations all use this module, so they have
- * the same causes. Each cause names its subject, such as the id of a silence.
+ * Decisions, the API, the status page and explanations all use this file, so they report the same causes. Each cause
+ * names its subject, such as the id of a silence.
  */
 
 import type { Cause } from '../../commands/causes.ts';
@@ -13,17 +12,23 @@ import { intervalSuppressor } from './interval.ts';
 import { silenceSuppressor } from './silence.ts';
 import type { StateAtTime, Suppressor } from './suppressor.ts';
 
-/** In the order in which decisions record causes: a decision that is too large keeps the first. */
+/**
+ * The suppressors, in the order in which decisions record their causes. A decision that is too large keeps only the
+ * first causes.
+ */
 const SUPPRESSORS: readonly Suppressor[] = [
   inhibitionSuppressor,
   intervalSuppressor,
   silenceSuppressor,
 ];
 
-/** Combines the subjects of causes that apply to routes. */
+/**
+ * Combines the causes of the routes in question into one list of subjects. `ofRoute` returns the subjects for one
+ * route.
+ */
 type OfRoutes = (ofRoute: (route: number) => readonly string[]) => readonly string[];
 
-/** Prepared for one time. */
+/** A suppressor that is prepared for one state and one point in time. */
 interface Prepared {
   readonly lookInto: (labels: Labels) => Iterable<void>;
   readonly causes: (fingerprint: string, labels: Labels, ofRoutes: OfRoutes) => readonly Cause[];
@@ -36,7 +41,10 @@ export class Suppressions {
     this.#suppressors = suppressors;
   }
 
-  /** Prepares them in steps, because this takes long after many alerts or silences have changed. */
+  /**
+   * Prepares all suppressors. It yields while it works, because this is slow after many alerts or silences have
+   * changed.
+   */
   static *at(at: StateAtTime): Generator<void, Suppressions> {
     const suppressors: Prepared[] = [];
     for (const suppressor of SUPPRESSORS) suppressors.push(yield* prepared(suppressor, at));
@@ -44,21 +52,21 @@ export class Suppressions {
   }
 
   /**
-   * Precedes a query about an alert wherever there are many alerts, because silences with regular
-   * expressions may take long for each. Pauses in between.
+   * Does the slow part of a query for these labels in advance, yielding to the event loop. Call it before each query
+   * when checking many alerts, because silences with regular expressions can be slow.
    */
   *lookInto(labels: Labels): Generator<void> {
     for (const { lookInto } of this.#suppressors) yield* lookInto(labels);
   }
 
-  /** Why an alert is muted in the groups of one route, given by its index. */
+  /** Returns the causes that mute an alert in the groups of the route with this index. */
   inRoute(fingerprint: string, labels: Labels, route: number): readonly Cause[] {
     return this.#all(fingerprint, labels, (ofRoute) => ofRoute(route));
   }
 
   /**
-   * Why an alert is muted in the groups of all these routes. If one route does not mute it, the
-   * causes of the other routes do not count.
+   * Returns the causes that mute an alert on all of these routes. Time intervals count only if every one of the routes
+   * is muted by some interval.
    */
   inAllOf(fingerprint: string, labels: Labels, routes: readonly number[]): readonly Cause[] {
     return this.#all(fingerprint, labels, (ofRoute) => unlessReleased(routes, ofRoute));

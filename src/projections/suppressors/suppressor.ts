@@ -1,8 +1,9 @@
 /**
- * The interface of suppressors: rules that mute alerts.
+ * Defines the interface of a suppressor, which is a mechanism that mutes alerts: silences, inhibition or time
+ * intervals.
  *
- * Suppressors are used for decisions and for displays, never in the fold: a result may depend on
- * time zones, whose rules differ between builds.
+ * Suppressors are used for decisions and views, never in the fold. Their results may depend on time zone rules, which
+ * differ between builds.
  */
 
 import type { CauseKind } from '../../commands/causes.ts';
@@ -12,26 +13,33 @@ import type { State } from '../state.ts';
 
 export interface StateAtTime {
   readonly state: State;
-  /** Epoch milliseconds. */
+  /** The time at which to evaluate, in epoch milliseconds. */
   readonly now: number;
   readonly localTimeIn: LocalTimeIn;
 }
 
 export interface CausesOfAlert {
-  /** Does long work in steps, so that the next call of `of` with these labels is short. */
+  /**
+   * Does the slow work in advance, yielding to the event loop, so that the next call of `of` with these labels is
+   * quick.
+   */
   readonly lookInto: (labels: Labels) => Iterable<void>;
-  /** The subjects of the causes that mute an alert, in a fixed order; none if it is not muted. */
+  /**
+   * Returns the subjects of the causes that mute an alert, in a fixed order. The list is empty if the alert is not
+   * muted.
+   */
   readonly of: (fingerprint: string, labels: Labels) => readonly string[];
 }
 
-/** The subjects of the causes that mute all groups of a route, given by its index. */
+/** Returns the subjects of the causes that mute all groups of the route with this index. */
 type CausesOfRoute = (route: number) => readonly string[];
 
 /**
- * `prepare` does the work that does not depend on the alert or the route; the function that it
- * returns is used for many of them. It pauses wherever the work so far may have taken some
- * milliseconds, because it may read every alert. A suppressor of scope `alert` mutes an alert in
- * each of its groups; one of scope `route` mutes it in the groups of that route.
+ * A suppressor with scope `alert` mutes an alert in all its groups. A suppressor with scope `route` mutes it only in
+ * the groups of a route.
+ *
+ * `prepare` does the work that is the same for all alerts and routes, and its result is then used for many of them. It
+ * may read every alert, so it must yield every few milliseconds.
  */
 export type Suppressor =
   | {

@@ -1,9 +1,8 @@
 /**
- * The projection of alerts that silences have withheld: each decision names the causes of muted
- * alerts, which are counted here by silence.
+ * Counts what each silence has withheld. Every decision lists the causes of its muted alerts, and they are tallied here
+ * by silence.
  *
- * Promise: a row lasts as long as its silence, names a limited number of alerts, and is written once for
- * each decision.
+ * A row lasts as long as its silence, lists a limited number of alerts, and is written once per decision.
  */
 
 import { causeFrom } from '../../commands/causes.ts';
@@ -15,9 +14,9 @@ import type { Group, Withheld, WithheldAlert } from '../state.ts';
 import { compareStrings } from '../store/compare-strings.ts';
 import type { Transaction } from '../transaction.ts';
 
-/** Alerts that a row names, the last ones. */
+/** The number of most recently withheld alerts that a row lists. */
 export const WITHHELD_NAMED = 20;
-/** Characters of the labels of each: enough to recognize it. */
+/** The most characters of an alert's labels that are stored. That is enough to recognize the alert. */
 const LABELS_MAX = 256;
 
 /** The row of a silence that has withheld nothing. */
@@ -29,18 +28,18 @@ export const NOTHING_WITHHELD: Withheld = {
   latest: {},
 };
 
-/** Counts what a decision about a group withheld because of silences; `group` is as it was before. */
+/** Adds to each silence's counts what it withheld in one decision. `group` is the group's row before the decision. */
 export function countWithheld(tx: Transaction, flush: Flush, group: Group): void {
   const { muted } = flush;
   if (muted.length === 0 || !hasRule(tx, 'withheldCounts')) return;
   const before = bySilence(group.last?.muted ?? []);
   for (const [silence, fingerprints] of bySilence(muted)) {
-    // The silence may have been removed since the decision.
+    // The silence may have been removed since the leader decided.
     if (tx.get('silences', silence) === undefined) continue;
     const row = tx.get('withheld', silence) ?? NOTHING_WITHHELD;
     const known = before.get(silence) ?? new Set();
     const counted = withMore(tx, row, fingerprints, known);
-    // A count that began late would be too low.
+    // Count notifications only if they were counted from the row's start. A count that began later would be too low.
     const isCounted = row.decisions === 0 || row.notifications !== undefined;
     if (!isCounted || !hasRule(tx, 'withheldNotifications')) {
       tx.put('withheld', silence, counted);
@@ -52,8 +51,8 @@ export function countWithheld(tx: Transaction, flush: Flush, group: Group): void
 }
 
 /**
- * The notifications of this decision that the silence has prevented: one for each integration to which a
- * withheld alert is new, or whose repeat is due. Most ticks of a group would have sent nothing.
+ * Returns how many notifications a silence has prevented in this decision: one for each integration to which a withheld
+ * alert is new, or whose repeat is due. Counting every tick would be wrong, because most ticks send nothing anyway.
  */
 function notificationsOf(
   tx: Transaction,
@@ -64,7 +63,7 @@ function notificationsOf(
 ): number {
   const fresh = [...withheld].filter((each) => !known.has(each));
   const { groupIntervalMs, groupWaitMs, repeatIntervalMs } = routeOfGroup(tx, group).route;
-  // A repeat waits for the next tick.
+  // A repeat is sent only at a tick, so round `repeat_interval` up to whole group intervals.
   const periodMs = Math.max(1, Math.ceil(repeatIntervalMs / groupIntervalMs)) * groupIntervalMs;
   return verdicts.filter(({ integration }) => {
     const told = group.told[integration];
@@ -78,7 +77,7 @@ function notificationsOf(
   }).length;
 }
 
-/** Called when the silence is removed: also removes this record. */
+/** Removes the counts of a silence. Called when the silence itself is removed. */
 export function forgetWithheld(tx: Transaction, silence: string): void {
   if (tx.get('withheld', silence) !== undefined) tx.remove('withheld', silence);
 }
@@ -101,7 +100,10 @@ function bySilence(muted: readonly Muted[]): ReadonlyMap<string, Fingerprints> {
   return found;
 }
 
-/** `known` are the alerts that it withheld in the last decision about the same group. */
+/**
+ * Returns the row with one more decision counted. `known` are the alerts that the silence already withheld in the
+ * group's previous decision; they are not counted again.
+ */
 function withMore(
   tx: Transaction,
   row: Withheld,
@@ -122,8 +124,8 @@ function withMore(
 }
 
 /**
- * For a group of thousands only the first ones are named, because all were withheld at the same
- * time.
+ * Returns the updated list of most recently withheld alerts. If the decision withheld more alerts than fit, the first
+ * ones are listed, because all are equally recent.
  */
 function latestOf(
   tx: Transaction,

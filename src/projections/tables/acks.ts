@@ -1,4 +1,4 @@
-/** Acknowledgements by the fingerprint of their alert. A row ends with the occurrence of its alert. */
+/** The table of acknowledgements, keyed by the fingerprint of the alert. A row is removed when its alert resolves. */
 
 import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
@@ -7,9 +7,15 @@ export interface Ack {
   readonly author: string;
   readonly comment: string;
   readonly at: number;
-  /** Its time in `foldTimers`; 0 if it lasts until the alert resolves. */
+  /**
+   * When the acknowledgement expires, which is also the time of its timer in `foldTimers`; 0 if it lasts until the
+   * alert resolves.
+   */
   readonly expiresAt: number;
-  /** Present if its author gave it a duration: see `on-call/dips.ts`. */
+  /**
+   * Present if the author gave a duration. The acknowledgement then applies again if the alert resolves and soon fires
+   * again: see `on-call/dips.ts`.
+   */
   readonly outlastsDips?: true;
 }
 

@@ -1,4 +1,7 @@
-/** Firing and resolved alerts by fingerprint. Pending ones are breaches. */
+/**
+ * The table of firing and resolved alerts, keyed by fingerprint. Pending alerts are not in this table: they are stored
+ * as breaches.
+ */
 
 import { labelsText, type Labels } from '../../commands/labels.ts';
 import type { ByClientClock } from '../time/client-time.ts';
@@ -8,74 +11,111 @@ import { keyed, section } from './layout.ts';
 
 export interface Alert extends ByClientClock {
   readonly labels: Labels;
-  /** As the check or the sender wrote them; the texts of a check may contain templates. */
+  /** The annotations as the check or the client wrote them. The annotations of a check may contain templates. */
   readonly annotations: Labels;
   readonly generatorUrl: string;
-  /** Null for a pushed alert. */
+  /** The check or other source that raised the alert; null for a pushed alert. */
   readonly origin: Origin | null;
   readonly startsAt: number;
-  /** When it ended or, pushed and firing, when it will unless it is pushed again; 0: not known. */
+  /**
+   * When the alert resolved. For a firing pushed alert, when it expires unless it is pushed again. 0 if that is not
+   * known.
+   */
   readonly endsAt: number;
   /** True when `endsAt` was filled in from `resolve_timeout`. */
   readonly endsByTimeout: boolean;
   readonly resolved: boolean;
   readonly updatedAt: number;
   /**
-   * Its time in `foldTimers`, or 0. It may be early: the row is checked again when the timer fires.
+   * The time of the alert's timer in `foldTimers`, or 0 if it has none. The timer may be earlier than necessary; the
+   * row is checked again when it fires.
    */
   readonly wakeAt: number;
-  /** Keys of its groups. */
+  /** The keys of the groups that contain the alert. */
   readonly groups: readonly string[];
-  /** The log index at which this occurrence began; only where steps and links must tell occurrences apart. */
+  /**
+   * The log index at which this occurrence began. It is stored only if the configuration has escalations or fallbacks,
+   * whose steps and links must tell occurrences apart.
+   */
   readonly firedIndex?: number;
-  /** Present on a resolved alert whose escalation or acknowledgement goes on if the alert returns soon. */
+  /** Present on a resolved alert whose escalation or acknowledgement continues if the alert fires again soon. */
   readonly dip?: Dip;
   /** Present on a firing alert that has paused an escalation by inhibiting its alerts. */
   readonly hasPausedEscalation?: true;
-  /** How many groups list it as departed; absent for none. */
+  /**
+   * The number of groups that still owe this alert's resolution although a reload has routed it out of them. Absent if
+   * 0.
+   */
   readonly awaitedBy?: number;
-  /** The further sources that fire these labels: see `life-cycle/shared-alerts.ts`. Absent without any, like all that follow. */
+  /**
+   * The other sources that fire the same labels: see `life-cycle/shared-alerts.ts`. This field and the following ones
+   * are absent when empty.
+   */
   readonly others?: readonly Claim[];
-  /** The sources that fired this occurrence and stopped while another source went on; null stands for a push. */
+  /**
+   * The sources that fired this occurrence and then stopped, while another source kept it firing. Null stands for a
+   * client's push.
+   */
   readonly formerOrigins?: readonly (Origin | null)[];
-  /** The fingerprints of its successors, if an edit has replaced it, until they have ended: see `life-cycle/successors.ts`. */
+  /**
+   * If an edit has replaced this alert, the fingerprints of its successors, until they have resolved: see
+   * `life-cycle/successors.ts`.
+   */
   readonly replacedBy?: readonly string[];
-  /** The successors to which an edit has passed one of its sources, while another source went on firing it. */
+  /**
+   * The fingerprints of the successors of one of the alert's sources. Set when an edit has changed that source while
+   * another source kept this alert firing.
+   */
   readonly continuedIn?: readonly string[];
-  /** Until this log time, `replacedBy` lists alerts that could not be evaluated at the edit and may still fire. */
+  /**
+   * Until this log time, `replacedBy` also lists possible successors: alerts that could not be evaluated at the time of
+   * the edit and may still fire.
+   */
   readonly undecidedUntil?: number;
-  /** The name of a check whose series do not exist yet. The alerts that it fires by `undecidedUntil` are the successors. */
+  /**
+   * The name of an edited check whose series do not exist yet. The alerts that this check fires before `undecidedUntil`
+   * become the successors.
+   */
   readonly awaitedCheck?: string;
-  /** The fingerprints of the replaced alerts that wait for its end. */
+  /**
+   * The fingerprints of the alerts that this alert has replaced. Their resolution is not notified until this alert
+   * resolves.
+   */
   readonly replaces?: readonly string[];
 }
 
-/** See `on-call/dips.ts`. */
+/** What continues if a resolved alert fires again soon: see `on-call/dips.ts`. */
 export interface Dip {
   /** Until this time an escalation waits for the alert to return; 0 if no escalation waits. */
   readonly awaitedUntil: number;
-  /** The acknowledgement that holds again if the alert returns before `until`. */
+  /** The acknowledgement that applies again if the alert fires before `until`. */
   readonly suspended?: { readonly ack: Ack; readonly until: number };
 }
 
-/** What one source says of an alert. */
+/** One source of an alert, with the annotations and URL that this source gives it. */
 export interface Claim extends Pick<Alert, 'annotations' | 'generatorUrl'> {
   readonly origin: Origin;
 }
 
-/** What has raised an alert that nobody pushed. */
+/** The source of an alert that Tocsin raised itself. */
 export interface Origin {
-  /** The name of its check, heartbeat or rule. */
+  /** The name of the check, heartbeat or Prometheus rule. */
   readonly check: string;
-  /** The series of a plain check, or {@link NO_SERIES}. */
+  /** The id of the series for a plain check; otherwise {@link NO_SERIES}. */
   readonly series: number;
-  /** The newest value. For a plain check it is the reading with which it fired or was resolved: see `values.ts`. */
+  /**
+   * The newest value. For a plain check it is the reading at which the alert fired or resolved; later readings are in
+   * the table `values`.
+   */
   readonly value: number;
-  /** Absent for a plain check. */
+  /** The kind of the source. Absent for a plain check. */
   readonly kind?: 'expression' | 'heartbeat' | 'rule' | 'sender';
-  /** The severities of the higher levels of its check; absent without any. */
+  /** The severities of the check's levels above this alert's level. Absent if there are none. */
   readonly higher?: readonly string[];
-  /** The id of its expression check, because two checks with one name can give the same labels. From version 9 on. */
+  /**
+   * The id of the expression check. It is needed because two checks with the same name can produce the same labels.
+   * Stored since reducer version 9.
+   */
   readonly checkId?: number;
 }
 

@@ -1,23 +1,26 @@
-/** Recorded actions with their actors, by number; the newest events. */
+/** The audit table: the most recent actions of users and who performed them, keyed by sequence number. */
 
 import { actorText, type Actor } from '../../commands/actor.ts';
 import type { AdminAction } from '../../commands/admin.ts';
 import { rowsOf, type Pages } from '../store/pages.ts';
 import { numbered, section } from './layout.ts';
 
-/** An action of a user, or of a node for a user. Numbered from 1 in the order of the log. */
+/** An action of a user, or of a node on behalf of a user. Events are numbered from 1 in log order. */
 export interface AuditEvent {
   readonly index: number;
   readonly at: number;
   readonly action: AuditAction;
-  /** The id of the silence, the node or the cluster, the path of the configuration file, or `KIND/NAME` of a definition. */
+  /**
+   * What the action was about, such as the id of a silence, node or cluster, the path of the configuration file, or
+   * `KIND/NAME` of a definition.
+   */
   readonly subject: string;
   readonly detail: string;
   /** The authenticated actor; null if unknown. */
   readonly actor: Actor | null;
   /**
-   * The creator that the client names; null if the event is not about a silence. It is not
-   * authenticated.
+   * The author's name as the client gave it, for example for a silence. It is not authenticated. Null if the action has
+   * no author.
    */
   readonly createdBy: string | null;
 }
@@ -39,7 +42,7 @@ export type AuditAction =
   | 'forgetSender'
   | AdminAction;
 
-/** Versions of the fold before 3 keep no event, so a count of 0 is left out. */
+/** The count is not printed when it is 0, because reducer versions before 3 record no events. */
 export const AUDIT = {
   ...numbered<AuditEvent>(),
   counted: 'with rows',
@@ -50,7 +53,7 @@ export const AUDIT = {
     { title: 'ACTOR', cell: ({ actor }) => actorText(actor) },
     { title: 'SUBJECT', cell: ({ subject }) => subject },
     { title: 'DETAIL', cell: ({ detail }) => detail },
-    // Only silences say who created them.
+    // Only some actions, such as creating a silence, have an author.
     { title: 'CREATED-BY', cell: ({ createdBy }) => createdBy ?? '' },
   ]),
 } as const;

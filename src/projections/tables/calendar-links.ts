@@ -1,5 +1,6 @@
 /**
- * The secret links to calendars, by id. The id is a hash of the link's token, and the token itself is stored nowhere.
+ * The table of secret calendar links, keyed by id. The id is a hash of the link's token; the token itself is stored
+ * nowhere.
  */
 
 import { entries, type Table } from '../store/table.ts';
@@ -7,11 +8,11 @@ import { keyed, section } from './layout.ts';
 
 export interface CalendarLink {
   readonly schedule: string;
-  /** Null if the calendar has the shifts of all people. */
+  /** The person whose shifts the calendar shows; null for the shifts of everybody. */
   readonly person: string | null;
   readonly author: string;
   readonly comment: string;
-  /** The log time of its creation. */
+  /** The log time at which the link was created. */
   readonly at: number;
 }
 

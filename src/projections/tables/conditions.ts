@@ -1,7 +1,9 @@
 /**
- * The rows of expression checks: a track for each series and input, and the instances of checks with named inputs.
+ * The tables of expression checks. `tracks` has a track for each series and input, and `instances` has the instances of
+ * checks with named inputs.
  *
- * A *listening time* is log time without the gaps before it, so that a gap counts towards no duration.
+ * A *listening time* is log time minus all earlier gaps in which no node listened. Durations are measured in it, so
+ * gaps do not count towards them.
  */
 
 import { rowAt, rowsOf, type Pages } from '../store/pages.ts';
@@ -10,71 +12,99 @@ import { entries, type Table } from '../store/table.ts';
 import type { Facts } from './facts.ts';
 import { keyed, numbered, section, type Column } from './layout.ts';
 
-/** One series as one input of one check sees it. */
+/** The state that one input of one check keeps for one series. */
 export interface Track {
   readonly checkId: number;
-  /** The index of the input. */
+  /** The index of the input in its check. */
   readonly input: number;
-  /** The newest reading and the windows: see `windows/samples.ts`. */
+  /** The newest reading and the contents of the windows, packed as `windows/samples.ts` describes. */
   readonly samples: readonly number[];
-  /** The instance of a single pattern, or the key of the instance that the series belongs to. */
+  /**
+   * The instance itself if the check has a single pattern. With named inputs, the key of the series' row in
+   * `instances`.
+   */
   readonly instance: Instance | string;
 }
 
-/** What can have an alert for each level: a series of a single pattern, or one value of the captures. */
+/**
+ * The unit that a check evaluates, with one alert for each level. It is one series if the check has a single pattern,
+ * and otherwise one combination of captured values.
+ */
 export interface Instance {
-  /** A listening time. */
+  /** The listening time at which the instance started. */
   readonly startedAt: number;
-  /** An earlier start, for `missing` alone: its breach goes on through a reload that starts the instance again. */
+  /**
+   * An earlier start that applies only to `missing`, so that a breach for missing readings survives a reload that
+   * restarts the instance.
+   */
   readonly missingFrom?: number;
-  /** Its time in `foldTimers`, or 0. It may be early. */
+  /** The time of the instance's timer in `foldTimers`, or 0 if it has none. The timer may be earlier than necessary. */
   readonly wakeAt: number;
-  /** Whether its condition ever had a value. */
+  /** Whether the instance's condition has ever produced a value. */
   readonly hadValue: boolean;
-  /** Pairs: a key for each `held` and series whose expression is true, and the listening time since which it is. */
+  /**
+   * A flat list of pairs, one for each `held()` and series whose expression is currently true: a key, and the listening
+   * time since which it has been true.
+   */
   readonly held: readonly number[];
-  /** Ascending by level. */
+  /** The state of the alerts, sorted by level. */
   readonly alerts: readonly LevelAlert[];
   /**
-   * Only on a shard: the alerts that the instance would have now if all its levels had been firing before its first value.
-   * A take-over makes such an alert real. A level leaves the list for good when it recovers, or fires on this shard.
+   * Used only on a shard: the alerts that the instance would have now if all its levels had been firing before its
+   * first value. If another shard hands over such an alert, it becomes real. A level leaves this list permanently when
+   * it recovers or fires on this shard.
    */
   readonly presumed?: readonly LevelAlert[];
-  /** The samples of each window over an expression, once one of them has a point. */
+  /** The samples of each window over an expression. Absent until one of these windows has a point. */
   readonly stepWindows?: readonly (readonly number[])[];
-  /** Where named inputs count steps: the point time of the last step that was evaluated. */
+  /**
+   * The timestamp of the last series step that was evaluated. Present only if the check evaluates named inputs one step
+   * at a time.
+   */
   readonly lastStep?: number;
 }
 
 export interface NamedInstance extends Instance {
   readonly checkId: number;
-  /** The values, in the order of the names. */
+  /** The captured values, in the order of the capture names. */
   readonly captures: readonly string[];
   /** The ids of the series of each input. */
   readonly series: readonly SortedList<number>[];
-  /** Set in a row that only holds the series of an input with some of the captures: the index of that input. */
+  /**
+   * Present if this row is not evaluated itself, but only holds the series of an input that has just some of the
+   * captures. The value is the index of that input.
+   */
   readonly sharedInput?: number;
-  /** In a row that lacks some or all captures: the keys of the instances that its series serve. */
+  /** In a row that lacks some or all captures, the keys of the instances that share this row's series. */
   readonly instances: SortedList<string>;
-  /** The log time of the last evaluation, or 0. An instance that is evaluated at each reading keeps only the time of its last timer. */
+  /**
+   * The log time of the last evaluation, or 0. If the instance is evaluated at every reading, only evaluations by its
+   * timer update this field.
+   */
   readonly judgedAt: number;
-  /** Where steps are counted: the time of the oldest point that has arrived since the last evaluation. */
+  /**
+   * The timestamp of the oldest point that has arrived since the last evaluation. Present only if the check is
+   * evaluated one series step at a time.
+   */
   readonly changedFrom?: number;
 }
 
 export interface LevelAlert {
   /** The index of the level in its check. */
   readonly level: number;
-  /** `deferred` waits for capacity. */
+  /** `deferred` means that the alert should fire but waits for capacity. */
   readonly phase: 'clear' | 'pending' | 'deferred' | 'firing';
   readonly isInBreach: boolean;
   /** The listening time at which `isInBreach` last changed. */
   readonly changedAt: number;
-  /** The log time at which it last became pending. */
+  /** The log time at which the alert last became pending. */
   readonly since: number;
-  /** The listening time before which it does not fire again, or 0. One that was taken over from a shard does not end before it. */
+  /**
+   * The listening time before which the alert does not fire again, or 0. For an alert that another shard has handed
+   * over, it is the time before which the alert does not resolve.
+   */
   readonly coolsUntil: number;
-  /** For `N of M`: a bit for each of the last readings that was in breach, the newest lowest. */
+  /** For `for: N of M`, a bit mask of which recent readings were in breach. The lowest bit is the newest reading. */
   readonly recent: number;
   /** The newest value; 0 if there never was one. */
   readonly value: number;
@@ -87,7 +117,7 @@ export function newInstance(startedAt: number): Instance {
 }
 
 interface ShownAlert extends LevelAlert {
-  /** Its series, or its captures. */
+  /** The name of the series, or the captured values. */
   readonly instance: string;
   readonly severity: string;
   readonly check: string;
@@ -105,14 +135,14 @@ const COLUMNS: readonly Column<ShownAlert>[] = [
   { title: 'CHECK', cell: ({ check }) => check },
 ];
 
-/** By series id; a series that no expression check matches has no row. */
+/** The tracks of each series, by series id. A series that no expression check matches has no row. */
 export const TRACKS = {
   ...numbered<readonly Track[]>(),
   counted: 'never',
   section: section('EXPRESSION CHECKS OF ONE PATTERN', alertsOfTracks, COLUMNS),
 } as const;
 
-/** By the id of the check and the values of the captures. */
+/** The instances of checks with named inputs, keyed by the id of the check and the captured values. */
 export const INSTANCES = {
   ...keyed<NamedInstance>(),
   counted: 'with rows',
@@ -145,7 +175,10 @@ function* alertsOfInstances(state: {
 /** The three parts of `expressionCheckKey`. */
 type CheckKey = readonly [labels: string, captures: string, severities: readonly (string | null)[]];
 
-/** Names come from the keys of the checks, so that a snapshot with a damaged configuration still has them. */
+/**
+ * Returns a function that prepares an instance's alerts for printing. Names are taken from `checkIds` rather than from
+ * the configuration, so that they are available even if a snapshot's configuration is damaged.
+ */
 function alertsShown({
   checkIds,
 }: Facts): (

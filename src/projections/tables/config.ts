@@ -1,4 +1,4 @@
-/** The applied configuration: that of the file, with the definitions of the API. */
+/** The table that holds the applied configuration: the configuration file merged with the definitions of the API. */
 
 import type { ApplyConfig, Config, Route } from '../../commands/config.ts';
 import type { ListName } from '../../commands/definitions.ts';
@@ -6,24 +6,30 @@ import type { Labels } from '../../commands/labels.ts';
 import { section, type TimeText, type WholeLayout } from './layout.ts';
 
 export interface AppliedConfig {
-  /** The log index of the file's command. */
+  /** The log index of the command that applied the file. */
   readonly index: number;
   readonly at: number;
-  /** As it was applied, except for `config`; `fileCommandOf` gives the original. */
+  /**
+   * The command that applied the file, except that `config` also contains the definitions of the API. `fileCommandOf`
+   * returns the original command.
+   */
   readonly command: Omit<ApplyConfig, 'kind' | 'actor'> & { readonly config: MergedConfig };
 }
 
-/** In its lists the items of the API follow those of the file. `defined` is absent while the API has changed nothing. */
+/**
+ * A configuration whose lists have the file's items first, followed by the API's items. `defined` is absent until the
+ * API has changed something.
+ */
 export type MergedConfig = Config & { readonly defined?: Defined };
 
 export interface Defined {
-  /** How many items at the start of each list are the file's. */
+  /** For each list, the number of leading items that come from the file. */
   readonly ofFile: Readonly<Record<ListName, number>>;
-  /** One item for each check and heartbeat of the API. */
+  /** The routes of each check and heartbeat that the API has defined. */
   readonly routes: readonly OwnRoutes[];
-  /** The lowest position that no route has had. */
+  /** The position for the next new route. Positions are never reused. */
   readonly nextRoute: number;
-  /** The entry of the last change. */
+  /** The log index of the last change through the API. */
   readonly index: number;
   readonly at: number;
 }
@@ -31,16 +37,22 @@ export interface Defined {
 export interface OwnRoutes {
   readonly kind: 'checks' | 'heartbeats';
   readonly name: string;
-  /** Children of the root for its alerts; null if it is deleted. */
+  /**
+   * The routes for the definition's alerts, which act as children of the root route. Null if the definition was
+   * deleted.
+   */
   readonly routes: readonly DefinedRoute[] | null;
-  /** Earlier ones that take no alert, but had a group at the last change. */
+  /**
+   * Earlier routes of the definition. They match no new alerts, but are kept because they still had a group at the last
+   * change.
+   */
   readonly removed: readonly DefinedRoute[];
 }
 
 export interface DefinedRoute extends Route {
-  /** Groups name their route by it. */
+  /** The number by which groups refer to this route. */
   readonly position: number;
-  /** Those that it sets itself. */
+  /** The labels that the route sets itself, without the labels that it inherits. */
   readonly labels: Labels;
   readonly routes: readonly DefinedRoute[];
 }
@@ -79,7 +91,7 @@ function namedValues({ index, at, command }: AppliedConfig): readonly NamedValue
   return [
     ['ORIGIN', () => origin],
     ['APPLIED', (timeText) => `index ${index}, ${timeText(at)}`],
-    // Unknown without the flag.
+    // The URL is unknown unless `--external-url` was given.
     ['EXTERNAL-URL', () => externalUrl ?? ''],
     ['ROUTES', () => String(routeCount(config.route))],
     ['RECEIVERS', () => namesOf(config.receivers.filter((each) => each.isPerson !== true))],
@@ -91,7 +103,7 @@ function namedValues({ index, at, command }: AppliedConfig): readonly NamedValue
     ['TIME-INTERVALS', () => String(config.timeIntervals.length)],
     ['CHECKS', () => namesOf([...config.checks, ...(config.expressionChecks ?? [])])],
     ['MONITORS', () => namesOf(config.monitors)],
-    // None without files, as for snapshots of earlier builds.
+    // Omit the line if there are no template files, so that snapshots of earlier builds print as before.
     ...(templates.length === 0 ? [] : [['TEMPLATES', () => namesOf(templates)] as const]),
   ];
 }

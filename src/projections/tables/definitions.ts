@@ -1,4 +1,7 @@
-/** The definitions that the API owns, by `KIND/NAME`. Their models are in the applied configuration. */
+/**
+ * The table of the definitions that the API owns, keyed by `KIND/NAME`. Their parsed models are stored in the applied
+ * configuration.
+ */
 
 import type { Definition, DefinitionKind } from '../../commands/definitions.ts';
 import { entries, type Table } from '../store/table.ts';
@@ -7,10 +10,13 @@ import { keyed, section } from './layout.ts';
 export interface DefinitionRow extends Omit<Definition, 'model'> {
   readonly kind: DefinitionKind;
   readonly name: string;
-  /** The log index of its last change. */
+  /** The log index of the definition's last change. */
   readonly version: number;
   readonly at: number;
-  /** What it refers to, each once: `receivers/NAME`, `time_intervals/NAME` or `escalations/NAME`. */
+  /**
+   * The objects that the definition refers to, without duplicates: `receivers/NAME`, `time_intervals/NAME` or
+   * `escalations/NAME`.
+   */
   readonly uses: readonly string[];
 }
 

@@ -1,17 +1,20 @@
-/** The digests of integrations, by integration key. A row lasts while its window is open or its digest is owed. */
+/** The table of digest windows, keyed by integration. A row exists while a window is open or a digest is owed. */
 
 import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
 
 export interface DigestWindow {
   readonly openedAt: number;
-  /** Its time in `flushTimers`; 0 while no window is open. */
+  /** When the window ends, which is also the time of its timer in `flushTimers`; 0 while no window is open. */
   readonly endsAt: number;
-  /** The notifications that have gone out in it. */
+  /** The number of notifications that were sent in this window. */
   readonly count: number;
-  /** Keys of the groups that are held, the first one first. Until the next digest some may be repeated, released or gone. */
+  /**
+   * The keys of the groups that are held back, in the order in which they were held. The list is cleaned up only at the
+   * next digest, so it may have duplicates, and groups that were released or removed.
+   */
   readonly groups: readonly string[];
-  /** The id of the last digest, until it is final. */
+  /** The notification id of the last digest until it reaches a final status; otherwise null. */
   readonly owed: string | null;
 }
 

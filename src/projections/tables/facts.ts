@@ -1,40 +1,53 @@
-/** Small facts that fit in no table. */
+/** The table `facts`: a single row of counters and other small values that belong to no other table. */
 
 import type { DefinitionKind } from '../../commands/definitions.ts';
 import type { Pollers } from '../../commands/polls.ts';
 import type { WholeLayout } from './layout.ts';
 
 export interface Facts {
-  /** The lowest id that was never assigned. */
+  /** The lowest series id that has never been assigned. */
   readonly seriesCount: number;
-  /** The free ids of removed series; absent without any. */
+  /** Bookkeeping for the ids that removed series have freed. Absent if no series was ever removed. */
   readonly forgotten?: ForgottenSeries;
-  /** Ids of checks by `checkKey`, so that a reload keeps a breach with its check. */
+  /** The id of each check, by `checkKey`. Ids are stable across reloads, so that breaches stay with their check. */
   readonly checkIds: Readonly<Record<string, number>>;
   readonly nextCheckId: number;
-  /** The `readTime` of the last edit of any plain check; absent before the first one in version 9. */
+  /** The `readTime` of the most recent edit of any plain check. Absent until the first edit under reducer version 9. */
   readonly editReadTime?: number;
-  /** Since when there has been no long gap: missing readings before it do not count. */
+  /** When the last long gap in listening ended. Readings that were missing before this time do not count as missing. */
   readonly listeningSince: number;
-  /** The listening times at which the last long gaps ended, in order; absent without any, and before version 9. */
+  /**
+   * The listening times at which the most recent long gaps ended, oldest first. Absent if there were none, and before
+   * reducer version 9.
+   */
   readonly resumedAt?: readonly number[];
-  /** The last gaps, in order; absent without any. */
+  /** The most recent gaps in which no node listened, oldest first. Absent if there were none. */
   readonly gaps?: readonly Gap[];
-  /** Audit events so far, which is the number of the newest; absent without any. */
+  /** The number of audit events so far, which is also the number of the newest event. Absent if 0. */
   readonly audited?: number;
-  /** When the last notification ended that stays only for a minute; absent without any, and before version 6. */
+  /**
+   * The last time at which a notification finished that is kept for only a minute instead of a day. Absent if there was
+   * none, and before reducer version 6.
+   */
   readonly keptBrieflyAt?: number;
-  /** The rows of alerts and groups that the heaps can hold (`rowsTaken`); absent until a leader has said it. */
+  /**
+   * The capacity for alerts and groups that the members' heaps allow, in the unit of `rowsTaken`. Absent until a leader
+   * has set it.
+   */
   readonly room?: number;
-  /** The number of alerts of checks, with the resolved ones; absent before version 7. */
+  /** The number of alerts that checks have raised, including resolved alerts. Absent before reducer version 7. */
   readonly checkAlerts?: number;
-  /** The number of deferred breaches; absent without any. */
+  /** The number of deferred breaches. Absent if 0. */
   readonly deferred?: number;
-  /** The members that the leader hears; absent while no monitor has `poll_from`. */
+  /**
+   * The members that are reachable from the leader, and so can run monitors. Absent while no monitor has `poll_from`.
+   */
   readonly pollers?: Pollers;
-  /** The ids of the last `define` commands that took effect; absent without any. */
+  /** The request ids of the most recent `define` commands that took effect. Absent if there were none. */
   readonly defineRequests?: readonly string[];
-  /** Absent unless the applied file has replaced definitions of the API with different ones. */
+  /**
+   * The definitions of the API that the current file has replaced with different definitions. Absent if there are none.
+   */
   readonly replaced?: ReplacedDefinitions;
 }
 
@@ -42,25 +55,25 @@ export interface ReplacedDefinitions {
   /** The time of the reload. */
   readonly at: number;
   readonly count: number;
-  /** At most `REPLACED_NAMED_MAX` of them. */
+  /** The first of the replaced definitions, up to `REPLACED_NAMED_MAX`. */
   readonly first: readonly { readonly kind: DefinitionKind; readonly name: string }[];
 }
 
 export interface ForgottenSeries {
-  /** The number of removals of series. */
+  /** A counter that increases each time series are removed. */
   readonly generation: number;
-  /** Ids below `seriesCount` that no series has. */
+  /** The number of unused ids below `seriesCount`. */
   readonly free: number;
-  /** No lower id is free. */
+  /** Where the search for a free id starts. No lower id is free. */
   readonly firstFree: number;
 }
 
-/** A time in which no node listened. */
+/** A period in which no node was listening for readings and alerts. */
 export interface Gap {
-  /** The end of the gap. */
+  /** The log time at which the gap ended. */
   readonly until: number;
   readonly ms: number;
-  /** How much of it is a step of log time; absent without a step. */
+  /** The part of `ms` that is a forward jump of log time. Absent if there was no jump. */
   readonly stepMs?: number;
 }
 

@@ -1,18 +1,18 @@
 /**
- * Integrations that fail, by their key: since when, and with which answer. One that delivers has no
- * row.
+ * The table of failing integrations, keyed by integration: since when each has failed, and its last response. A healthy
+ * integration has no row.
  */
 
 import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
 
 /**
- * The series with the number of attempts that failed since the last delivery; the tag `integration` has the
- * key of the integration.
+ * The name of the series that counts an integration's failed attempts since its last delivery. The tag `integration`
+ * holds the key of the integration.
  */
 export const FAILURES_SERIES = 'tocsin.delivery_failures';
 
-/** The key of the integration whose failures a series has; null for all other series. */
+/** Returns the key of the integration whose failures `series` counts, or null for any other series. */
 export function integrationOfSeries(series: string): string | null {
   const prefix = `${FAILURES_SERIES};integration=`;
   return series.startsWith(prefix) ? series.slice(prefix.length) : null;
@@ -21,17 +21,20 @@ export function integrationOfSeries(series: string): string | null {
 export interface Failure {
   /** When the first attempt after the last delivery failed. */
   readonly since: number;
-  /** Attempts that failed since then; 0 in a row that only keeps `quietUntil`. */
+  /**
+   * The number of failed attempts since `since`. It is 0 if the integration has recovered and the row is kept only for
+   * `quietUntil`.
+   */
   readonly count: number;
-  /** The result of the last of them. */
+  /** The result of the last failed attempt. */
   readonly lastResult: string;
   readonly lastAt: number;
   /**
-   * True when the last attempt did not reach the receiver, or its answer allows a retry. False when
-   * it rejected the content, which does not affect other notifications.
+   * True if the last attempt did not reach the receiver, or the response allows a retry. False if the receiver rejected
+   * the content, which says nothing about other notifications.
    */
   readonly isDown: boolean;
-  /** The end of the receiver's Retry-After; 0 without one. */
+  /** When the receiver's Retry-After ends; 0 if it sent none. */
   readonly quietUntil: number;
 }
 

@@ -1,15 +1,20 @@
-/** The notifications that a service has accepted, and whose status the leader polls; by notification id. */
+/**
+ * The table of notifications that a service has accepted and whose status the leader polls, keyed by notification id.
+ */
 
 import type { Receipt } from '../../commands/delivery.ts';
 import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
 
-/** With this many rows, a further accepted notification is not followed, and stays unconfirmed. */
+/**
+ * The most notifications whose status is polled at once. Beyond that, an accepted notification is not polled and stays
+ * unconfirmed.
+ */
 export const FOLLOWED_MAX = 4_096;
 
 export interface Followed {
   readonly acceptedAt: number;
-  /** Names the message at the service. Absent if the answer of the service had no id. */
+  /** Identifies the message at the service. Absent if the service's response had no id. */
   readonly receipt?: Receipt;
 }
 

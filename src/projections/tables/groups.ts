@@ -1,4 +1,7 @@
-/** Groups by their key: which alerts are notified together, when, and what integrations received last. */
+/**
+ * The table of groups. A group records which alerts are notified together, when its next tick is, and what each
+ * integration last received.
+ */
 
 import type { EscalationChange, Muted, Reason } from '../../commands/decisions.ts';
 import type { Receipt } from '../../commands/delivery.ts';
@@ -9,78 +12,116 @@ import { entries, type Table } from '../store/table.ts';
 import { keyed, section, type StoredForm } from './layout.ts';
 
 export interface Group {
-  /** The key as Alertmanager writes it: `{}/{team="x"}:{alertname="y"}`. */
+  /** The group key as Alertmanager writes it, such as `{}/{team="x"}:{alertname="y"}`. */
   readonly text: string;
-  /** The key under which it was notified before a reload changed `text`. Its notifications keep that key. */
+  /**
+   * The Alertmanager group key under which the group was notified before a reload changed `text`. Notifications keep
+   * using this key.
+   */
   readonly formerText?: string;
-  /** The index of its route in the tree, depth first. */
+  /** The index of the group's route in a depth-first walk of the routing tree. */
   readonly route: number;
   readonly receiver: string;
   readonly labels: Labels;
-  /** Fingerprints of its alerts, each once, in no order that means anything. */
+  /** The fingerprints of the group's alerts, without duplicates and in no particular order. */
   readonly alerts: readonly string[];
   readonly createdAt: number;
-  /** Its next tick, which the decision for it names. */
+  /** The time of the group's next tick. The decision for that tick carries this time. */
   readonly nextFlush: number;
-  /** The tick after it, while `nextFlush` is one that some integrations have missed; see `missed-ticks.ts`. */
+  /**
+   * The time of the next regular tick. Present only while `nextFlush` is an extra tick: see `alerts/missed-ticks.ts`.
+   */
   readonly regularTick?: number;
-  /** True after its first flush, when new alerts wait for the next tick. */
+  /** True once the group has had its first tick. From then on, new alerts wait for the next tick. */
   readonly flushed: boolean;
-  /** The last notification of each integration, by integration key. */
+  /** The last notification that each integration received, by integration key. */
   readonly told: Readonly<Record<string, LastNotified>>;
-  /** The uncertain deliveries of each integration, by integration key; absent without any. */
+  /** Each integration's attempts with an unknown outcome, by integration key. Absent if there are none. */
   readonly doubts?: Readonly<Record<string, UncertainDelivery>>;
-  /** Notifications of the last flush that have no final outcome yet, by integration key. */
+  /** The ids of the notifications that have no final outcome yet, by integration key. */
   readonly owed: Readonly<Record<string, string>>;
-  /** Resolved alerts that are removed once all of the last flush is delivered. */
+  /** The resolved alerts that leave the group once all notifications of the last decision are delivered. */
   readonly leaving: readonly string[];
-  /** The last decision, for explanations. */
+  /** The last decision about the group, kept to explain why it did or did not notify. */
   readonly last: LastFlush | null;
-  /** Running or paused; absent without one. A pause keeps the row of a group whose alerts have all left. */
+  /**
+   * The group's running or paused escalation, if any. A paused escalation keeps the group's row alive after all its
+   * alerts have left.
+   */
   readonly escalation?: Escalation;
-  /** By integration key, when it falls back unless it delivers; 0 once it has. Absent without any, like all that follow. */
+  /**
+   * The delivery deadline of each integration, by key: if it has not delivered by then, its fallback is notified. 0
+   * once the deadline was missed. This field and the following ones are absent when empty.
+   */
   readonly deadlines?: Readonly<Record<string, number>>;
-  /** By integration key, what was left of its deadline when the alerts stopped firing. This too keeps the row of the group. */
+  /**
+   * The time that each integration had left until its deadline when the alerts stopped firing. A paused deadline also
+   * keeps the group's row alive.
+   */
   readonly pausedDeadlines?: Readonly<Record<string, PausedDeadline>>;
-  /** The integrations that stand in for another one, or once did. */
+  /** The integrations that are or were notified as a fallback, by integration key. */
   readonly fallbacks?: Readonly<Record<string, StandIn>>;
-  /** What waits for the digest of each integration. No resolved alert leaves meanwhile. */
+  /**
+   * What is held back for the digest of each integration. No resolved alert leaves the group while anything is held.
+   */
   readonly held?: Readonly<Record<string, Held>>;
-  /** Alerts that a reload has routed elsewhere, and whose ends are still owed. With them `alerts` may be empty. */
+  /**
+   * The alerts that a reload has routed to other groups, and whose resolution this group still owes. While there are
+   * any, the group exists even if `alerts` is empty.
+   */
   readonly departed?: readonly string[];
-  /** Present if every integration is owed the ends in `departed`, because an edit has taken an alert of a check out of the group. */
+  /**
+   * Present if all integrations are owed the resolutions of the `departed` alerts, whatever their settings. It is set
+   * when an edit takes the alert of a check out of the group.
+   */
   readonly owesEnds?: true;
-  /** The `group_interval` of a group that a reload has removed, and that only waits for ends. Its `route` is 0. */
+  /**
+   * The `group_interval` of a group whose route a reload has removed, and that is kept only to send owed resolutions.
+   * Such a group has `route` 0.
+   */
   readonly formerIntervalMs?: number;
 }
 
 interface PausedDeadline {
   readonly leftMs: number;
-  /** From this time on, the next deadline has its full length again. */
+  /** When the pause expires. After that, the next deadline starts with its full length. */
   readonly until: number;
 }
 
 interface StandIn {
+  /** The key of the integration that missed its deadline. */
   readonly standsFor: string;
-  /** True until it has delivered. */
+  /** True until the fallback integration has delivered. */
   readonly isOwed: boolean;
 }
 
 interface Held {
-  /** The alerts that were firing when a notification was held. */
+  /** The alerts that were firing when a notification was held back. */
   readonly alerts: readonly string[];
-  /** What a digest that is not delivered yet says of the group. */
+  /** The group's alerts in a digest that was created but is not delivered yet. */
   readonly sent?: Pick<LastNotified, 'notification' | 'firing' | 'resolved'>;
 }
 
 export interface Escalation extends NonNullable<EscalationChange['next']> {
-  /** The alerts that it has notified, also those in a dip, which may have left the group. */
+  /**
+   * The alerts that the escalation has notified. This includes alerts that have just resolved and may fire again, even
+   * if they have left the group.
+   */
   readonly alerts: readonly string[];
-  /** The log index of its last change. An alert that has fired again since is not one of `alerts`. */
+  /**
+   * The log index of the escalation's last change. If one of `alerts` began a new occurrence after this index, that
+   * occurrence does not belong to the escalation.
+   */
   readonly index: number;
-  /** When it began. Present only if its group had notified before, so that those deliveries do not count as its own. */
+  /**
+   * When the escalation began. Present only if the group had notified before, so that the earlier deliveries do not
+   * count for this escalation.
+   */
   readonly startedAt?: number;
-  /** Absent while it runs. During a pause, `nextAt` and each `dueAt` stay as they were when the pause began. */
+  /**
+   * Present while the escalation is paused. During a pause, `nextAt` and each `dueAt` keep the values that they had
+   * when it began.
+   */
   readonly pause?: Pause;
 }
 
@@ -89,7 +130,10 @@ export interface Pause {
   readonly since: number;
   /** The escalation ends unless it has resumed by this time. */
   readonly until: number;
-  /** Whether the group has had a tick during the pause. Until then, any open alert of the group resumes the escalation. */
+  /**
+   * Whether the group has had a tick during the pause. Before that tick, any open alert of the group resumes the
+   * escalation; after it, only an alert of the escalation does.
+   */
   readonly hasTicked: boolean;
 }
 
@@ -97,39 +141,51 @@ export interface LastNotified {
   readonly at: number;
   readonly firing: readonly string[];
   readonly resolved: readonly string[];
-  /** Alerts of earlier notifications whose end it is still owed: see `on-call/announced.ts`. Absent without any. */
+  /**
+   * Alerts that earlier notifications listed as firing, and whose resolution the integration is still owed: see
+   * `on-call/announced.ts`. Absent if there are none.
+   */
   readonly unresolved?: readonly string[];
-  /** Alerts of an escalation that have left the group in a dip, without this integration being told of their end. */
+  /**
+   * Alerts of the escalation that have resolved and left the group without this integration being notified of the
+   * resolution.
+   */
   readonly leftUntold?: readonly string[];
   /** The id of the notification. */
   readonly notification: string;
-  /** The receipt of its receiver, which identifies the message; absent without one. */
+  /** The receiver's identifier for the message, if it returned one. */
   readonly receipt?: Receipt;
-  /** Present while a service has only accepted the notification, and after it has reached nobody. */
+  /**
+   * Present while a service has accepted the notification but not confirmed its delivery. It stays if the notification
+   * reached nobody.
+   */
   readonly unconfirmed?: Unconfirmed;
 }
 
-/** What a service has accepted for an integration since its last confirmed delivery. */
+/** The notifications that a service has accepted for an integration since the last confirmed delivery. */
 export interface Unconfirmed {
   /** The ids of the accepted notifications, the oldest first. */
   readonly notifications: readonly string[];
   /** The alerts that these notifications list as firing, and that no confirmed delivery has listed. */
   readonly alerts: readonly string[];
-  /** When a delivery was last confirmed; 0 for never. */
+  /** When a delivery was last confirmed; 0 if none ever was. */
   readonly deliveredAt: number;
   /** Present if the last of these notifications has reached nobody. */
   readonly isUndelivered?: true;
 }
 
-/** Attempts with an unknown outcome since the last delivery. */
+/** An integration's attempts with an unknown outcome since its last delivery. */
 export interface UncertainDelivery {
-  /** The notification of the last such attempt. */
+  /** The id of the notification of the last such attempt. */
   readonly notification: string;
-  /** Alerts that each of these attempts notified as firing. */
+  /** The alerts that all of these attempts listed as firing. */
   readonly surely: readonly string[];
-  /** Alerts that any of them notified as firing. */
+  /** The alerts that at least one of these attempts listed as firing. */
   readonly maybe: readonly string[];
-  /** An escalation has reached the integration since, so what follows is no copy of that notification. */
+  /**
+   * Present if an escalation step has reached the integration since. The next notification is then a new message, not a
+   * repeat of the uncertain one.
+   */
   readonly isSuperseded?: true;
 }
 
@@ -144,12 +200,13 @@ export interface LastFlush {
   }[];
 }
 
-/** So many fingerprints are sorted in under a millisecond. */
+/** Up to this many fingerprints are sorted without yielding, which takes under a millisecond. */
 const SORTED_AT_ONCE = 1_024;
 
 /**
- * Alerts are stored as the keys of an object, each with 1. The fold has a list, because an entry copies all alerts
- * of each group that one joins: a list of a thousand takes 2 µs, an object 200.
+ * In a snapshot, a group's alerts are the keys of an object whose values are all 1. In memory they are an array,
+ * because an entry copies them whenever an alert joins the group: copying a thousand takes 2 µs as an array and 200 µs
+ * as an object.
  */
 const form: StoredForm<Group> = {
   stored: (group, underKeys) => ({

@@ -1,4 +1,4 @@
-/** What is known of the job of each heartbeat, by the name of the heartbeat. */
+/** The table that holds the status of each heartbeat's job, keyed by the name of the heartbeat. */
 
 import type { Ping } from '../../commands/heartbeats.ts';
 import { entries, type Table } from '../store/table.ts';
@@ -6,40 +6,49 @@ import { keyed, section } from './layout.ts';
 
 export type DownReason = 'late' | 'failed' | 'overrun';
 
-/** One instant by two clocks. */
+/** An instant, given both in log time and in listening time. */
 export interface Instant {
-  /** A log time. It moves when log time is set forward. */
+  /** The log time. It is shifted when log time jumps forward. */
   readonly at: number;
-  /** The listening time, which leaves gaps out. */
+  /** The listening time: log time minus the gaps in which no node listened. */
   readonly listenedAt: number;
 }
 
 export interface HeartbeatRow {
-  /** The last success or failure, or else the definition. */
+  /** When the wait for the next ping began: at the last success or failure, or else when the heartbeat was defined. */
   readonly since: Instant;
   /** The log time of the last success or failure, or 0. */
   readonly lastPingAt: number;
-  /** The first time of `cron` after `since`; 0 until the leader has recorded it, and without `cron`. */
+  /**
+   * The first time after `since` that matches `cron`. It is 0 until the leader has recorded it, and if the heartbeat
+   * has no `cron`.
+   */
   readonly cronDueAt: number;
-  /** The newest start, while it is watched for an overrun. */
+  /** When the newest run started, while that run is watched for taking too long. Otherwise null. */
   readonly started: Instant | null;
-  /** The starts without an end, the oldest first. Absent until the first start under the rule `pingDetails`. */
+  /**
+   * The runs that have started and not ended, oldest first. Absent until the first start under the fold rule
+   * `pingDetails`.
+   */
   readonly openRuns?: readonly OpenRun[];
-  /** The oldest first. Absent until the first ping under the rule `pingDetails`. */
+  /** The most recent pings, oldest first. Absent until the first ping under the fold rule `pingDetails`. */
   readonly recentPings?: readonly RecentPing[];
-  /** The last success after a start: the log index of its ping, and how long the job ran. */
+  /** The last successful run whose start was reported: the log index of its success ping, and how long it took. */
   readonly lastRun: { readonly index: number; readonly durationMs: number } | null;
   readonly down: Down | null;
-  /** Its time in `foldTimers`, or 0. After a gap it is early. */
+  /**
+   * The time of the heartbeat's timer in `foldTimers`, or 0 if it has none. After a gap in listening, the timer is
+   * earlier than the real deadline.
+   */
   readonly wakeAt: number;
-  /** Its time in `scheduleTimers`, or 0. */
+  /** The time of the heartbeat's timer in `scheduleTimers`, or 0 if it has none. */
   readonly scheduleAt: number;
 }
 
 export interface OpenRun {
-  /** Null for a start without a run id. */
+  /** The id that the job gave this run; null if it gave none. */
   readonly runId: string | null;
-  /** The log time of the start. It moves when log time is set forward. */
+  /** The log time at which the run started. It is shifted when log time jumps forward. */
   readonly at: number;
 }
 
@@ -48,21 +57,21 @@ export interface RecentPing extends Pick<Ping, 'exitStatus' | 'signal'> {
   readonly index: number;
   readonly at: number;
   readonly runId: string | null;
-  /** For an end whose start is known: how long the job ran. */
+  /** How long the job ran, if this ping ends a run whose start is known. Otherwise null. */
   readonly durationMs: number | null;
-  /** The end of its body. */
+  /** The last part of the ping's request body. */
   readonly output: string;
 }
 
 export interface Down {
-  /** A log time. */
+  /** The log time at which the heartbeat went down. */
   readonly since: number;
   readonly reason: DownReason;
-  /** The beginning of a failure's body. */
+  /** The first part of the request body of the ping that reported a failure. */
   readonly output: string;
-  /** The end of that body; absent if `output` is the whole body. */
+  /** The last part of the same request body. Absent if `output` is the whole body. */
   readonly outputEnd?: string;
-  /** Whether its alert waits for capacity. */
+  /** Whether the heartbeat's alert is waiting for capacity. */
   readonly isDeferred: boolean;
 }
 

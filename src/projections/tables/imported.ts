@@ -1,6 +1,6 @@
 /**
- * Imported notifications of another alerter, by receiver and group, until the first own
- * notification.
+ * The table of notifications imported from Alertmanager, keyed by receiver and group. They apply until this cluster has
+ * notified the group itself.
  */
 
 import { keyed } from './layout.ts';
@@ -13,7 +13,7 @@ export interface ImportedGroup {
 
 export interface ImportedNotification {
   readonly at: number;
-  /** Hashes of alerts: see `label-hash.ts`. */
+  /** The hashes of the alerts that were notified as firing: see `notifications/label-hash.ts`. */
   readonly firing: readonly string[];
   readonly resolved: readonly string[];
 }

@@ -1,6 +1,6 @@
 /**
- * The layout of a table of the state: how its rows are stored, and how `tocsin snapshot show`
- * prints them. A file of this folder defines each table; `../tables.ts` lists them.
+ * Types and helpers to define a table of the state: how its rows are stored, and how `tocsin snapshot show` prints
+ * them. Each table is defined in a file of this folder, and `../tables.ts` lists them all.
  */
 
 import type { Pages } from '../store/pages.ts';
@@ -9,44 +9,47 @@ import type { Steps } from '../store/steps.ts';
 import { emptyTable, type Table } from '../store/table.ts';
 import type { Timers } from '../store/timers.ts';
 
-/** One row, which is one page. */
+/** A table that consists of a single row, stored as one page. */
 export interface WholeLayout<Row> {
   readonly layout: 'whole';
   /** The row before the first entry of a log. */
   readonly initial: Row;
   /**
-   * False for a row that means the same as an absent page, so that the root hashes of older
-   * snapshots do not change.
+   * Whether the row is stored at all. Return false for a row that means the same as a missing page, so that the root
+   * hashes of older snapshots do not change.
    */
   hasPage(row: Row): boolean;
-  /** What tools show as a row: the whole, or each field under its name. */
+  /** Whether tools show the table as one row (`whole`), or each of its fields as a separate row (`fields`). */
   readonly rows: 'whole' | 'fields';
 }
 
-/** Rows by a text, such as a fingerprint or an id. */
+/** A table whose rows are keyed by a string, such as a fingerprint or an id. */
 export interface KeyedLayout<Row> {
   readonly layout: 'keyed';
   readonly initial: Table<Row>;
-  /** For rows that snapshots and tools have in another form than the fold. */
+  /** Present if snapshots and tools use a different form of the rows than the fold does. */
   readonly form?: StoredForm<Row>;
 }
 
-/** Both ways between a row of the fold and the same row as it is stored and shown. */
+/** Converts a row between its form in memory and the form in which it is stored and shown. */
 export interface StoredForm<Row> {
   stored(row: Row, underKeys: UnderKeys): object;
   restored(stored: unknown): Row;
-  /** For rows that can be large: a row with the same stored form, for which `stored` takes a short time. */
+  /**
+   * Does the slow part of converting a large row in advance, yielding to the event loop. Returns an equivalent row for
+   * which `stored` is fast.
+   */
   prepared?(row: Row): Steps<Row>;
 }
 
-/** Rows by a small whole number. */
+/** A table whose rows are keyed by a small integer. */
 export interface NumberedLayout<Row> {
   readonly layout: 'numbered';
   readonly initial: Pages<Row>;
   readonly form?: StoredForm<Row>;
 }
 
-/** Times by key, found by the earliest. */
+/** A table of timers: a time for each key, indexed so that the earliest is found quickly. */
 export interface TimersLayout {
   readonly layout: 'timers';
   readonly initial: Timers;
@@ -66,7 +69,10 @@ export function timers(): TimersLayout {
   return { layout: 'timers', initial: {} };
 }
 
-/** A log time as text in UTC; 0 is "not set". The pure folders have no time zones. */
+/**
+ * Formats a log time in UTC, where 0 means "not set". The caller supplies it, because the pure folders have no date
+ * formatting.
+ */
 export type TimeText = (epochMs: number) => string;
 
 export interface Column<Row> {
@@ -74,12 +80,12 @@ export interface Column<Row> {
   readonly cell: (row: Row, timeText: TimeText) => string;
 }
 
-/** How a table is printed as text. `Needed` is the part of the state that it reads. */
+/** Describes how a table is printed as text. `Needed` is the part of the state that printing reads. */
 export interface Section<Needed> {
   readonly title: string;
-  /** Titles of columns; null where each row is a name with its value. */
+  /** The titles of the columns; null if each row is a name with its value. */
   readonly columns: readonly string[] | null;
-  /** The cells of the first `max` rows, and the number of all rows. */
+  /** Returns the cells of the first `max` rows, and the total number of rows. */
   readonly print: (state: Needed, max: number, timeText: TimeText) => SectionRows;
 }
 
@@ -88,7 +94,7 @@ export interface SectionRows {
   readonly count: number;
 }
 
-/** A section with one line for each row that `rowsOf` finds. */
+/** Creates a section that prints one line for each row that `rowsOf` returns. */
 export function section<Needed, Row>(
   title: string,
   rowsOf: (state: Needed) => Iterable<Row>,
@@ -104,9 +110,9 @@ export function section<Needed, Row>(
 
 /** What `../tables.ts` requires of each table, in addition to its layout. */
 export interface Presentation {
-  /** Null for tables that only tools read: `-o json` has the rows of all. */
+  /** How the table is printed as text. Null if it has no text section; `-o json` still includes its rows. */
   readonly section: Section<never> | null;
-  /** Whether `snapshot show` prints the number of rows, and whether it prints 0. */
+  /** When `snapshot show` prints the table's number of rows: always, only if it has rows, or never. */
   readonly counted: 'always' | 'with rows' | 'never';
 }
 

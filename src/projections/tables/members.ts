@@ -1,4 +1,4 @@
-/** Members of the cluster by node id, and the last ones that were removed. */
+/** The table of the cluster's members, keyed by node id. It also has the most recently removed members. */
 
 import { keyed } from './layout.ts';
 
@@ -9,13 +9,13 @@ export interface Member {
   readonly version: string;
   readonly reducersMax: number;
   readonly configHash: string;
-  /** When it was first announced. */
+  /** When the member was first recorded in the log. */
   readonly since: number;
-  /** True once it was removed: it never comes back under this id. */
+  /** True once the member was removed. It can never rejoin under this id. */
   readonly removed: boolean;
-  /** When it was removed, or 0. */
+  /** When the member was removed, or 0. */
   readonly removedAt: number;
 }
 
-/** A single node that was never in a cluster has no row, and its count is not printed. */
+/** A single node that was never part of a cluster has no rows here, so a count of 0 is not printed. */
 export const MEMBERS = { ...keyed<Member>(), counted: 'with rows', section: null } as const;

@@ -1,4 +1,6 @@
-/** Notifications by id: the owed ones, and for a day the final ones. */
+/**
+ * The table of notifications, keyed by id. It has the owed notifications, and keeps finished notifications for a day.
+ */
 
 import type { Reason } from '../../commands/decisions.ts';
 import type { Labels } from '../../commands/labels.ts';
@@ -7,89 +9,103 @@ import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
 
 /**
- * One message owed to one integration. Its id is `<log index of the decision>.<count>`, as an entry
- * may hold many decisions.
+ * One message to one integration. Its id is `<log index of the decision>.<count>`, because one entry can create many
+ * notifications.
  */
 export interface Notification {
   readonly group: string;
   readonly groupText: string;
   readonly groupLabels: Labels;
-  /** Labels by which the integration is found again: the receiver's name and its key. */
+  /**
+   * The name of the receiver. Together with the key in `integration`, it locates the integration in the configuration.
+   */
   readonly receiver: string;
   readonly integration: string;
   readonly reason: Reason;
   readonly decidedAt: number;
-  /** The alerts at the time of the decision; emptied when the notification is final. */
+  /**
+   * The alerts as they were when the decision was folded. The list is emptied when the notification reaches a final
+   * status.
+   */
   readonly alerts: readonly NotifiedAlert[];
   readonly firing: readonly string[];
   readonly resolved: readonly string[];
   readonly status: NotificationStatus;
-  /** Attempts started. */
+  /** The number of attempts that have started. */
   readonly tries: number;
-  /** When the next attempt is due, or when a final row is removed. */
+  /** When the next attempt is due. For a finished notification, when its row is removed. */
   readonly wakeAt: number;
   /**
-   * True once any attempt had an unknown outcome, or an earlier one to its integration had and
-   * nothing was delivered since: the next attempt is marked as a possible duplicate.
+   * True if the integration may already have this message. That is so after an attempt with an unknown outcome, of this
+   * notification or of an earlier one with no delivery since. The next attempt is then marked as a possible duplicate.
    */
   readonly uncertain: boolean;
   /**
-   * Attempts with an unreadable answer, including those of earlier notifications with the same
-   * content; absent without any.
+   * The number of attempts whose response could not be parsed, including attempts of earlier notifications with the
+   * same content. Absent if 0.
    */
   readonly unreadable?: number;
   /**
-   * The notification whose key it has, if not its own: one with the same content that may have
-   * arrived.
+   * Present if the notification reuses the idempotency key of an earlier notification, which had the same content and
+   * may have arrived.
    */
   readonly key?: NotificationKey;
-  /** The node of the running attempt, or of the last one. */
+  /** The name of the node that makes the running attempt, or that made the last attempt. */
   readonly node: string;
   /** The result of the last attempt. */
   readonly lastResult: string;
   readonly lastAt: number;
-  /** The last attempts that ended, the oldest first; absent before the first, and by versions before 5. */
+  /**
+   * The most recent finished attempts, oldest first. Absent until the first attempt has finished, and before reducer
+   * version 5.
+   */
   readonly attempts?: readonly EndedAttempt[];
-  /** Absent for a notification that is as in Alertmanager. */
+  /** Absent for an ordinary notification that involves no escalation, fallback, person or digest. */
   readonly onCall?: OnCallContext;
 }
 
-/** The key `tocsin` of a message; a field that does not apply is absent. */
+/**
+ * The on-call details of a notification, which a message carries under the key `tocsin`. Fields that do not apply are
+ * absent.
+ */
 export interface OnCallContext {
   readonly escalation?: string;
   readonly round?: number;
   readonly step?: number;
   readonly schedule?: string;
   readonly person?: string;
-  /** Removed when the notification is final. */
+  /** The acknowledged alerts and who acknowledged each. Removed when the notification reaches a final status. */
   readonly acknowledged?: readonly (readonly [fingerprint: string, author: string])[];
-  /** The integration that has not delivered in time. */
+  /** For a fallback notification, the key of the integration that did not deliver in time. */
   readonly fallbackFor?: string;
-  /** What a digest has. Such a message has no group labels and no link. */
+  /** For a digest, the number of groups and alerts in it. A digest has no group labels and no acknowledgement link. */
   readonly digest?: { readonly groups: number; readonly firing: number; readonly resolved: number };
 }
 
 interface EndedAttempt {
   readonly startedAt: number;
-  /** The duration that its sender measured; 0 if the outcome is unknown. */
+  /** How long the attempt took, as measured by the node that made it; 0 if the outcome is unknown. */
   readonly tookMs: number;
   readonly node: string;
-  /** Its result, truncated; `lastResult` has the whole text of the last one. */
+  /** The result of the attempt, truncated. `lastResult` has the full result of the last attempt. */
   readonly result: string;
 }
 
 export interface NotificationKey {
   /** The id of the notification that was first sent under the key. */
   readonly notification: string;
-  /** When that one was decided. */
+  /** When that first notification was decided. */
   readonly since: number;
 }
 
 /**
- * `owed`: waits for its next attempt. `trying`: an attempt has started and has no outcome.
- * `delivered`, `rejected`: final. `replaced`: the next flush of its group created a newer
- * notification, or none. `unconfirmed`: a service has accepted it, so it is not sent again; it becomes
- * `delivered` or `rejected` if the service reports its end.
+ * The status of a notification:
+ * - `owed`: it waits for its next attempt.
+ * - `trying`: an attempt has started and has no outcome yet.
+ * - `delivered`, `rejected`: these are final.
+ * - `replaced`: it was given up, usually because the group's next decision superseded it. This is final too.
+ * - `unconfirmed`: a service has accepted it, so it is not sent again. It becomes `delivered` or `rejected` if the
+ *   service reports a final status.
  */
 export type NotificationStatus =
   | 'owed'
@@ -130,7 +146,7 @@ export const NOTIFICATIONS = {
 
 const ATTEMPT_RESULT_MAX = 200;
 
-/** The result of an attempt, cut to the length that a notification keeps. */
+/** Truncates the result of an attempt to the length that a notification stores. */
 export function attemptResult(text: string): string {
   return text.slice(0, ATTEMPT_RESULT_MAX).toWellFormed();
 }

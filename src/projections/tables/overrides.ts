@@ -1,4 +1,7 @@
-/** The overrides of each schedule by its name, in the order of the log. A row is never empty. */
+/**
+ * The table of on-call overrides, keyed by the name of the schedule. Each row lists a schedule's overrides in log
+ * order, and is never empty.
+ */
 
 import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
@@ -6,13 +9,16 @@ import { keyed, section } from './layout.ts';
 export interface Override {
   readonly id: string;
   readonly person: string;
-  /** By the clock of clients. */
+  /** When the override begins. `startsAt` and `endsAt` are wall-clock times, not log times. */
   readonly startsAt: number;
   readonly endsAt: number;
   readonly author: string;
   readonly comment: string;
   readonly at: number;
-  /** The earliest of a schedule is its time in `foldTimers`. */
+  /**
+   * The log time at which the override is deleted. A schedule's timer in `foldTimers` is set to its earliest
+   * `forgetAt`.
+   */
   readonly forgetAt: number;
 }
 

@@ -1,22 +1,25 @@
-/** The last poll of each monitor that has polled, by its name. */
+/** The table that holds the result of each monitor's last poll, keyed by the name of the monitor. */
 
 import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
 
-/** Further failing rule groups of a monitor are not recorded. */
+/** The most failing Prometheus rule groups that are recorded for one monitor. Further failures are not recorded. */
 export const POLL_FAILURES_MAX = 32;
 
 export interface PollRow {
   readonly polledAt: number;
-  /** The oldest first. */
+  /** The current failures, oldest first. */
   readonly failures: readonly PollFailure[];
 }
 
 export interface PollFailure {
-  /** As in the command `polls`. */
+  /**
+   * The part of the monitor that fails, such as a Prometheus rule group. It has the same form as in the command
+   * `polls`.
+   */
   readonly part: string;
   readonly problem: string;
-  /** Every poll has failed since then, whichever member made it. */
+  /** The time since which every poll has failed, whichever member made it. */
   readonly since: number;
 }
 

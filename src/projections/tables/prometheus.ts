@@ -1,8 +1,9 @@
 /**
- * The state of Prometheus rules: a row for each group and rule that was evaluated, and one for each label set that is
- * pending or firing.
+ * The tables of Prometheus rules. There is a row for each rule group and each rule that was evaluated, and for each
+ * label set that is pending or firing.
  *
- * A *rule time* is the time of an evaluation without the intervals that the rule has lost in gaps.
+ * A *rule time* is the time of an evaluation, minus the evaluation intervals that the rule missed because no node was
+ * running.
  */
 
 import type { ReplicaStatus } from '../../commands/evaluation.ts';
@@ -12,73 +13,84 @@ import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
 
 export interface RuleGroupRow {
-  /** The `at` of its last evaluation. */
+  /** The time (`at`) of the group's last evaluation. */
   readonly evaluatedAt: number;
   readonly isAnswered: boolean;
 }
 
 export interface RuleRow {
-  /** The `at` of its last evaluation. */
+  /** The time (`at`) of the rule's last evaluation. */
   readonly evaluatedAt: number;
-  /** The same as a rule time. */
+  /** `evaluatedAt` as a rule time, which excludes the evaluations missed during gaps. */
   readonly clock: number;
-  /** Whether the last command said that the result continues. */
+  /** Whether the last result was split over several commands, and more of them are to come. */
   readonly hasMore: boolean;
-  /** Why the last evaluation had no result. */
+  /** Why the last evaluation failed; null if it succeeded. */
   readonly error: string | null;
   readonly tookMs: number;
   readonly generatorUrl: string;
   /** The listening time at which the last result was folded. */
   readonly resultAt: number;
-  /** Its time in `foldTimers` while it has label sets, or 0. It may be early. */
+  /**
+   * The time of the rule's timer in `foldTimers` while it has label sets, or 0. The timer may be earlier than
+   * necessary.
+   */
   readonly wakeAt: number;
-  /** Its keys in `labelSets`. */
+  /** The keys of the rule's rows in `labelSets`. */
   readonly sets: SortedList<string>;
-  /** All replicas, if some of them had no part in the last result. */
+  /** The status of every Prometheus replica. Present only if some replicas did not contribute to the last result. */
   readonly replicas?: readonly ReplicaStatus[];
-  /** Present from a reload that may have changed the labels of its alerts, until their successors are known. */
+  /**
+   * Present after a reload that may have changed the labels of the rule's alerts, until the successors of these alerts
+   * are known.
+   */
   readonly edit?: RuleEdit;
 }
 
 export interface RuleEdit {
   /** The log time of the reload. */
   readonly at: number;
-  /** The names of the labels that the rule or its monitor now sets in another way. */
+  /** The names of the labels that the rule or its monitor sets differently since the reload. */
   readonly changedLabels: readonly string[];
-  /** The `sets` of the rule at the reload. */
+  /** The rule's `sets` at the time of the reload. */
   readonly formerSets: SortedList<string>;
 }
 
-/** The labels of an alert, with each rule that gives them. */
+/** The labels of one alert, with the state of each Prometheus rule that produces these labels. */
 export interface LabelSet {
   readonly labels: Labels;
-  /** At least one, in the order in which they began. The first that fires gives the alert its annotations. */
+  /**
+   * One item for each rule, in the order in which they became active; never empty. The first item that fires supplies
+   * the alert's annotations.
+   */
   readonly alerts: readonly RuleAlert[];
 }
 
-/** A label set as one rule has it. */
+/** The state of one label set in one Prometheus rule. */
 export interface RuleAlert {
   readonly rule: string;
-  /** `deferred` waits for capacity. */
+  /** `deferred` means that the alert should fire but waits for capacity. */
   readonly phase: 'pending' | 'deferred' | 'firing';
-  /** The `at` of the first evaluation that had it. */
+  /** The time (`at`) of the first evaluation that returned this label set. */
   readonly activeAt: number;
-  /** The same as a rule time. */
+  /** `activeAt` as a rule time, which excludes the evaluations missed during gaps. */
   readonly since: number;
-  /** The rule time of the first evaluation without it; null while it is in the result. */
+  /**
+   * The rule time of the first evaluation that no longer returned this label set; null while the result contains it.
+   */
   readonly absentSince: number | null;
-  /** Expanded text. */
+  /** The annotations, with their templates already expanded. */
   readonly annotations: Labels;
-  /** As the API of Prometheus writes it. */
+  /** The sample value, formatted as in the API of Prometheus. */
   readonly value: string;
-  /** The replicas whose last result lacked it; absent for none. */
+  /** The replicas whose last result did not contain this label set. Absent if there are none. */
   readonly lackedBy?: readonly string[];
 }
 
-/** By the id of the group. */
+/** The last evaluation of each Prometheus rule group, keyed by the id of the group. */
 export const RULE_GROUPS = { ...keyed<RuleGroupRow>(), counted: 'never', section: null } as const;
 
-/** By the id of the rule. */
+/** The state of each Prometheus rule, keyed by the id of the rule. */
 export const ALERTING_RULES = {
   ...keyed<RuleRow>(),
   counted: 'with rows',
@@ -94,7 +106,7 @@ export const ALERTING_RULES = {
   ),
 } as const;
 
-/** By the fingerprint of the labels. */
+/** The pending and firing label sets of Prometheus rules, keyed by fingerprint. */
 export const LABEL_SETS = {
   ...keyed<LabelSet>(),
   counted: 'with rows',

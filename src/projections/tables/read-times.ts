@@ -1,32 +1,36 @@
 /**
- * When each series was last read, and when each check was last edited. Views compare the two times to tell whether a
- * check has evaluated a series. No alert depends on these tables.
+ * The tables that record when each series last had a reading, and when each check was last edited. Views compare the
+ * two times to tell whether a check has evaluated a series yet. No alert depends on these tables.
  */
 
 import { numbered } from './layout.ts';
 
 /**
- * The times of 32 series with consecutive ids, as pairs: a coarse listening time, and a bit for each series that was last
- * read then. The newest pair is first. Series that report regularly share one or two pairs.
+ * The read times of 32 series with consecutive ids, as a flat list of pairs, newest first. Each pair is a coarse
+ * listening time and a bit mask of the series that were last read at that time. Series that report regularly need only
+ * one or two pairs.
  */
 export type ReadTimeBlock = readonly number[];
 
-/** By the id of a series, divided by 32. */
+/** The blocks of read times, keyed by series id divided by 32. */
 export const READ_TIMES = {
   ...numbered<ReadTimeBlock>(),
   counted: 'never',
   section: null,
 } as const;
 
-/** The creation of a check, or the last change of what it evaluates. */
+/** Records when a check was created, or when its patterns or condition last changed. */
 export interface CheckEdit {
   /** The log time of the edit. */
   readonly at: number;
-  /** A listening time that is after the read time of every earlier reading, and not after the read time of any later reading. */
+  /**
+   * The time of the edit, for comparison with read times. Every reading before the edit has a smaller read time, and
+   * every reading after it has an equal or greater read time.
+   */
   readonly readTime: number;
-  /** Whether no check had its name before. */
+  /** True if the edit created the check: no check had this name before. */
   readonly isNew: boolean;
 }
 
-/** By the id of the check. A check that was last edited before version 9 has no row. */
+/** The last edit of each check, keyed by check id. A check that was last edited before reducer version 9 has no row. */
 export const CHECK_EDITS = { ...numbered<CheckEdit>(), counted: 'never', section: null } as const;

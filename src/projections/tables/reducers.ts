@@ -1,10 +1,10 @@
-/** The version of the rules by which the log is folded. */
+/** The table that holds the reducer version, which selects the rules of the fold. */
 
 import type { WholeLayout } from './layout.ts';
 
 /**
- * The reducer version before the log names another one. It never changes, because old logs depend
- * on it.
+ * The reducer version with which every log starts, until a command switches it. Never change this: old logs depend on
+ * it.
  */
 export const REDUCER_VERSION = 1;
 
@@ -15,5 +15,5 @@ const LAYOUT: WholeLayout<{ readonly version: number }> = {
   rows: 'fields',
 };
 
-/** The manifest names the version, so it has no section. */
+/** This table has no text section, because the snapshot's manifest already shows the version. */
 export const REDUCERS = { ...LAYOUT, counted: 'never', section: null } as const;

@@ -1,4 +1,4 @@
-/** The secrets that a cluster has made for itself, by their purpose. No tool prints their values. */
+/** The table of secrets that the cluster has generated for itself, keyed by purpose. No tool prints their values. */
 
 import { keyed } from './layout.ts';
 
@@ -6,7 +6,10 @@ export interface Secret {
   readonly value: string;
 }
 
-/** The row with the key that signs the links in messages. It lasts as long as the cluster. */
+/**
+ * The name of the row that holds the key for signing acknowledgement links. That key never changes during the life of
+ * the cluster.
+ */
 export const LINK_KEY = 'links';
 
 export const SECRETS = { ...keyed<Secret>(), counted: 'never', section: null } as const;

@@ -1,27 +1,42 @@
-/** The clusters that forward alerts to this one, by name. */
+/**
+ * The table of senders, keyed by name. A sender is another cluster, usually a shard, that forwards its alerts to this
+ * cluster.
+ */
 
 import type { SenderTerms } from '../../commands/senders.ts';
 import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
 
-/** `expected`: others list it, and it has not announced itself. `left`: it was retired, or has said goodbye. */
+/**
+ * `expected` means that other shards list the sender, but it has not announced itself yet. `left` means that it was
+ * retired or has said goodbye.
+ */
 type SenderState = 'expected' | 'up' | 'down' | 'left';
 
 export interface Sender {
   readonly state: SenderState;
-  /** Before its first announcement, those of the shard that listed it. */
+  /**
+   * The settings that the sender last announced. Before its first announcement, the settings of the shard that listed
+   * it.
+   */
   readonly terms: SenderTerms;
-  /** The log time of its last announcement, or 0. */
+  /** The log time of the sender's last announcement, or 0. */
   readonly heardAt: number;
-  /** The listening time from which its state counts: of the last announcement while it is up. */
+  /**
+   * The listening time from which the timeout of the current state counts. While the sender is up, it is the time of
+   * the last announcement.
+   */
   readonly since: number;
-  /** The listening time before which none of its alerts expires. */
+  /** The listening time before which none of the sender's alerts may expire. */
   readonly holdsUntil: number;
-  /** The listening time since which it has had its list of shards and has not been silent, or has left. Absent before version 9. */
+  /**
+   * The listening time since which the sender has announced its current list of shards without interruption, or at
+   * which it left. Absent before reducer version 9.
+   */
   readonly readyAt?: number;
-  /** Whether it is down and its alert waits for capacity. */
+  /** Whether the sender is down, and the alert that reports this is waiting for capacity. */
   readonly isDeferred: boolean;
-  /** Its time in `foldTimers`. It may be early. */
+  /** The time of the sender's timer in `foldTimers`. The timer may be earlier than necessary. */
   readonly wakeAt: number;
 }
 

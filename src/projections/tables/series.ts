@@ -1,4 +1,4 @@
-/** Series and the results of checks on them: names, breaches, the time of the last reading. */
+/** The tables of series and plain checks: the names of series, their breaches, and their last readings. */
 
 import { labelsText } from '../../commands/labels.ts';
 import { rowAt, rowsOf, type Pages } from '../store/pages.ts';
@@ -6,25 +6,25 @@ import type { AppliedConfig } from './config.ts';
 import type { Facts } from './facts.ts';
 import { numbered, section, type StoredForm } from './layout.ts';
 
-/** The breaches of one series, in the order of the ids of their checks. */
+/** The breaches of one series, sorted by check id. */
 export type SeriesBreaches = readonly Breach[];
 
 export interface Breach {
   readonly checkId: number;
   /** The time of the first reading in breach. */
   readonly since: number;
-  /** The value of that reading; 0 for `missing`. */
+  /** The value of the first reading in breach; 0 for a `missing` check. */
   readonly value: number;
   /**
-   * When `for` ends, without later gaps: see `gaps.ts`. 0 once the alert fires, and {@link DEFERRED_FIRES_AT} while it
-   * is deferred.
+   * When `for` will have elapsed, not counting later gaps in listening (see `time/gaps.ts`). It is 0 once the alert
+   * fires, and {@link DEFERRED_FIRES_AT} while the alert is deferred.
    */
   readonly firesAt: number;
-  /** The length of the gaps up to `firesAt`; absent without any. */
+  /** The total length of the gaps that `firesAt` already accounts for. Absent if 0. */
   readonly gapsMs?: number;
 }
 
-/** Stands for a time, because a separate field would enlarge every breach. */
+/** The value of `firesAt` that marks a deferred breach. A separate field would make every breach larger. */
 export const DEFERRED_FIRES_AT = -1;
 
 /** Whether `for` has elapsed and the alert waits for capacity. */
@@ -32,7 +32,7 @@ export function isDeferred({ firesAt }: Pick<Breach, 'firesAt'>): boolean {
   return firesAt === DEFERRED_FIRES_AT;
 }
 
-/** The breach of one check among those of a series. */
+/** Finds the breach of one check among the breaches of a series, by binary search. */
 export function breachOf(
   breaches: SeriesBreaches | undefined,
   checkId: number,
@@ -52,7 +52,10 @@ export function breachOf(
 
 type StoredBreach = Omit<Breach, 'checkId'>;
 
-/** Stores have each breach under the id of its check. In memory, such an object takes up to 12 kB. */
+/**
+ * A snapshot stores the breaches of a series as an object keyed by check id. In memory they are an array, because such
+ * an object can take up to 12 kB.
+ */
 const BY_CHECK: StoredForm<SeriesBreaches> = {
   stored: (breaches, underKeys) =>
     underKeys({ keys: breaches.map(({ checkId }) => checkId), rows: breaches.map(storedBreach) }),
@@ -67,10 +70,10 @@ function storedBreach({ since, value, firesAt, gapsMs }: StoredBreach): StoredBr
   return gapsMs === undefined ? { since, value, firesAt } : { since, value, firesAt, gapsMs };
 }
 
-/** Names of series by id. A name is never changed; a removed series frees its id. */
+/** The name of each series, by id. A name never changes, but the id of a removed series can be reused. */
 export const SERIES = { ...numbered<string>(), counted: 'always', section: null } as const;
 
-/** Breaches by series id; a series without a breach has no row. */
+/** The breaches of each series, by series id. A series without a breach has no row. */
 export const BREACHES = {
   ...numbered(BY_CHECK),
   counted: 'never',
@@ -89,13 +92,16 @@ export const BREACHES = {
   ]),
 } as const;
 
-/** The newest reading of a series in breach; absent while each of its breaches began with that value. */
+/**
+ * The newest reading of each series in breach. A series has no row while that reading equals the `value` of all its
+ * breaches.
+ */
 export const VALUES = { ...numbered<number>(), counted: 'never', section: null } as const;
 
-/** The series that have a deferred breach, so that finding one does not read those that fire. */
+/** The ids of the series that have a deferred breach, so that they can be found without scanning all breaches. */
 export const DEFERRED = { ...numbered<true>(), counted: 'never', section: null } as const;
 
-/** The coarse time of the last reading, only of series that a `missing` check watches. */
+/** The approximate time of the last reading of each series that a `missing` check watches. */
 export const SEEN = { ...numbered<number>(), counted: 'never', section: null } as const;
 
 interface ShownBreach extends StoredBreach {
@@ -103,7 +109,10 @@ interface ShownBreach extends StoredBreach {
   readonly check: string;
 }
 
-/** A damaged snapshot may lack the page with the name of a series or of a check: then its id is shown. */
+/**
+ * Yields the breaches for printing. If a damaged snapshot lacks the name of a series or a check, its id is shown
+ * instead.
+ */
 function* shownBreaches(state: {
   readonly breaches: Pages<SeriesBreaches>;
   readonly series: Pages<string>;

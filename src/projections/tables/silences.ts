@@ -1,4 +1,4 @@
-/** Silences by id. */
+/** The table of silences, keyed by id. */
 
 import type { Labels } from '../../commands/labels.ts';
 import { matcherText, type Matcher } from '../../commands/matchers.ts';

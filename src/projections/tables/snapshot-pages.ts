@@ -1,8 +1,8 @@
 /**
- * Splits the state into the pages that a snapshot stores, and restores it from them.
+ * Splits the state into the pages that a snapshot stores, and restores the state from these pages.
  *
- * Promise: an unchanged page is the same object as in the previous snapshot, so stored pages are
- * recognised without being read; every part of the state is in exactly one page.
+ * Every part of the state is in exactly one page. An unchanged page is the same object as in the previous snapshot, so
+ * the snapshot writer can skip it without reading it.
  */
 
 import { INITIAL_STATE } from '../initial.ts';
@@ -19,7 +19,7 @@ import type { Table } from '../store/table.ts';
 import type { Layout } from './layout.ts';
 import { definitionOf, formOf, namesOf, TABLES, type State, type TableName } from '../tables.ts';
 
-/** A page as the state has it, with its path, such as `alerts/3/17`. */
+/** A page in its in-memory form, with its path, such as `alerts/3/17`. */
 export interface StatePage {
   readonly path: string;
   readonly page: object;
@@ -28,7 +28,7 @@ export interface StatePage {
 type Levels = Readonly<Record<string, Readonly<Record<string, object>>>>;
 
 const NAMES = Object.keys(TABLES) as readonly TableName[];
-/** The order in which stores and backups have their pages. */
+/** The order of the tables' pages in snapshot stores and backups. */
 const PAGE_ORDER: readonly TableName[] = [
   ...namesOf('whole'),
   ...namesOf('keyed'),
@@ -36,7 +36,7 @@ const PAGE_ORDER: readonly TableName[] = [
   ...namesOf('timers'),
 ];
 
-/** All pages, in a fixed order of paths. */
+/** Yields all pages of the state, in a fixed order. */
 export function* pagesOf(state: State): Generator<StatePage> {
   for (const name of PAGE_ORDER) {
     const table = TABLES[name];
@@ -49,7 +49,7 @@ export function* pagesOf(state: State): Generator<StatePage> {
   }
 }
 
-/** The directories of a table, each with its pages; a page of timers is a directory of a minute. */
+/** Returns a table as two levels: directories, and the pages in each. For timers, the first level is the minute. */
 function levelsOf(state: State, name: TableName): Levels {
   return TABLES[name].layout === 'keyed'
     ? (state[name] as Table<unknown>).directories
@@ -64,7 +64,10 @@ function* pagesUnder(name: string, levels: Levels): Generator<StatePage> {
   }
 }
 
-/** A page as it is stored and shown: rows under their keys, which `underKeys` puts there. */
+/**
+ * Converts a page to the form in which it is stored and shown: an object that maps keys to rows. `underKeys` builds
+ * that object.
+ */
 export function storedPage({ path, page }: StatePage, underKeys: UnderKeys = rowsByKey): object {
   switch (layoutOf(path)) {
     case 'keyed':
@@ -78,7 +81,7 @@ export function storedPage({ path, page }: StatePage, underKeys: UnderKeys = row
   }
 }
 
-/** The same for a node, which must not wait for a large row. */
+/** Like {@link storedPage}, but yields while it converts large rows, so that a running node does not stall. */
 export function* storedPageInSteps({ path, page }: StatePage, underKeys: UnderKeys): Steps<object> {
   const form = formOf(tableOf(path));
   if (form?.prepared === undefined) return storedPage({ path, page }, underKeys);
@@ -96,7 +99,7 @@ export function restoredPage(path: string, decoded: object): object {
       return restoredRows(path, pageOfNumbered(decoded as Rows));
     case 'timers':
       return mapped(decoded as Buckets<Rows>, pageOfRows);
-    // A page that belongs to no table is refused when the state is restored.
+    // A page of an unknown table passes through here. `stateFrom` rejects it later.
     case undefined:
     case 'whole':
       return decoded;
@@ -124,7 +127,7 @@ function layoutOf(path: string): Layout | undefined {
   return definitionOf(tableOf(path))?.layout;
 }
 
-/** The name of the table that has the page at `path`. */
+/** Returns the name of the table that the page at `path` belongs to. */
 export function tableOf(path: string): string {
   return path.split('/', 1)[0] as string;
 }
@@ -133,12 +136,12 @@ function mapped<From, To>(buckets: Buckets<From>, convert: (bucket: From) => To)
   return Object.fromEntries(Object.entries(buckets).map(([low, each]) => [low, convert(each)]));
 }
 
-/** The chunks of a snapshot are not a valid state; the store is unchanged. */
+/** Thrown when the chunks of a snapshot do not form a valid state. The store is left unchanged. */
 export class UnusableSnapshot extends Error {}
 
 /**
- * Restores a state from its pages. Throws an Error that names the page when its path belongs to no
- * part of the state; the hash of a page proves its content.
+ * Restores a state from its pages. Throws an error that names the page if its path belongs to no table. The content of
+ * a page is not validated, because its hash has already verified it.
  */
 export function stateFrom(pages: Iterable<StatePage>): State {
   const state: Record<string, object> = {};
@@ -168,7 +171,7 @@ interface MutableTable {
   readonly directories: MutableLevels;
 }
 
-/** The number of rows by table. */
+/** Returns the number of rows of each table whose size is shown. */
 export function sizesOf(state: State): Readonly<Record<string, number>> {
   const sizes: Record<string, number> = {};
   for (const name of NAMES) {

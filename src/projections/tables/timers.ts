@@ -1,4 +1,4 @@
-/** Deadlines: four indexes of timers. */
+/** The four tables of timers. */
 
 import { dueTimers, type Timers } from '../store/timers.ts';
 import { section, timers } from './layout.ts';
@@ -10,16 +10,19 @@ interface AllTimers {
   readonly attemptTimers: Timers;
 }
 
-/** When the fold itself must act: `for` elapsed, an alert expired, a reading missing. */
+/** The timers that the fold handles itself, such as the end of `for`, the expiry of an alert, or a missing reading. */
 export const FOLD_TIMERS = { ...timers(), counted: 'never', section: null } as const;
 
-/** When a group is due for a decision. */
+/** The times at which groups and digests are due for a decision by the leader. */
 export const FLUSH_TIMERS = { ...timers(), counted: 'never', section: null } as const;
 
-/** Since when a heartbeat waits for the leader to record its time of cron. */
+/** For each heartbeat with `cron`, the time since which it has waited for the leader to compute its next due time. */
 export const SCHEDULE_TIMERS = { ...timers(), counted: 'never', section: null } as const;
 
-/** When an owed notification is due for an attempt. The section has the timers of all four. */
+/**
+ * The times at which owed notifications are due for an attempt. This table's section prints the timers of all four
+ * tables.
+ */
 export const ATTEMPT_TIMERS = {
   ...timers(),
   counted: 'never',

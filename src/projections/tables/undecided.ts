@@ -1,8 +1,11 @@
-/** The new series of a shard that may still have an alert on their former shard: see `series/undecided.ts`. */
+/**
+ * The table of series that are new on this shard and may still have an alert on their former shard: see
+ * `series/undecided.ts`.
+ */
 
 import { numbered } from './layout.ts';
 
-/** By series id: the ids of plain checks. A row is never empty. */
+/** For each series id, the ids of the plain checks that have not yet ruled out such an alert. A row is never empty. */
 export const UNDECIDED = {
   ...numbered<readonly number[]>(),
   counted: 'never',

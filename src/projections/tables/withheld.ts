@@ -1,32 +1,34 @@
-/** What each silence has withheld, by the id of the silence. */
+/** The table of statistics on what each silence has withheld, keyed by the id of the silence. */
 
 import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
 
 export interface Withheld {
   /**
-   * Alerts that it has withheld. An alert counts again when it is withheld again after it was
-   * dropped from `latest`.
+   * The number of alerts that the silence has withheld. An alert is counted again if it is withheld again after it has
+   * dropped out of `latest`.
    */
   readonly alerts: number;
-  /** Decisions in which it withheld an alert; each is about one group. */
+  /** The number of group decisions in which the silence withheld at least one alert. */
   readonly decisions: number;
-  /** Notifications that would have named a withheld alert. Absent in a row from before version 8. */
+  /**
+   * The number of notifications that would have listed a withheld alert. Absent in rows from before reducer version 8.
+   */
   readonly notifications?: number;
   readonly firstAt: number;
   readonly lastAt: number;
-  /** The alerts that it withheld last, by fingerprint. */
+  /** The alerts that the silence withheld most recently, by fingerprint. */
   readonly latest: Readonly<Record<string, WithheldAlert>>;
 }
 
 export interface WithheldAlert {
-  /** Its labels as text, truncated: the alert itself may be removed. */
+  /** The alert's labels as a truncated string. They are copied here because the alert itself may be removed. */
   readonly labels: string;
   readonly firstAt: number;
   readonly lastAt: number;
 }
 
-/** Versions of the fold before 5 keep none, so a count of 0 is left out. */
+/** The count is not printed when it is 0, because reducer versions before 5 store no rows here. */
 export const WITHHELD = {
   ...keyed<Withheld>(),
   counted: 'with rows',

@@ -1,32 +1,37 @@
 /**
- * Conversion between the times of clients and log time.
+ * Converts between the times that clients send and log time.
  *
- * Promise: rows have such times as they were sent, with the offset of the client's clock from log
- * time when they were accepted. All comparisons with the time of an entry use this module.
+ * Rows store a client's times as they were sent, together with the offset between the client's clock and log time at
+ * that moment. Every comparison of such a time with the time of an entry must go through this file.
  */
 
-/** A row with times by the clock of a client; without the field by log time itself. */
+/**
+ * A row whose times are by a client's clock, which is `offsetMs` ahead of log time. Without that field, the times are
+ * log times.
+ */
 export interface ByClientClock {
   readonly offsetMs?: number;
 }
 
-/** A time of the row in log time; 0 stays "not set". */
+/** Converts one of a row's times to log time. 0 means "not set", and stays 0. */
 export function logTimeOf(sent: number, { offsetMs = 0 }: ByClientClock): number {
   return sent === 0 ? 0 : sent - offsetMs;
 }
 
-/** A log time in the clock of the row. */
+/** Converts a log time to the clock that a row's times use. */
 export function clientTimeOf(at: number, { offsetMs = 0 }: ByClientClock): number {
   return at + offsetMs;
 }
 
-/** Log time was set forward by `stepMs`: the times of the row move by the same amount. */
+/**
+ * Shifts all times of a row later by `stepMs` in log time, by changing its offset. Used after log time has jumped
+ * forward.
+ */
 export function postponeRow(row: { offsetMs?: number }, stepMs: number): void {
-  // A row without the field has times by log time itself.
   row.offsetMs = (row.offsetMs ?? 0) - stepMs;
 }
 
-/** The field, if the offset is not zero. */
+/** Returns an object with `offsetMs` to spread into a row, or an empty object if the offset is zero. */
 export function byClientClock(offsetMs: number | undefined): ByClientClock {
   return offsetMs === undefined || offsetMs === 0 ? {} : { offsetMs };
 }

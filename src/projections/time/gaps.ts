@@ -1,10 +1,10 @@
 /**
- * Gaps, in which no node listened: the process was stopped, the machine was suspended, or the
- * cluster had no leader.
+ * Tracks gaps: periods in which no node was listening, because the process was stopped, the machine was suspended, or
+ * the cluster had no leader.
  *
- * Promise: from reducer version 2 on, a gap counts neither towards `for` and `missing` nor towards
- * a repeat interval, and pushed alerts get the same time to be renewed. The number of stored gaps
- * is bounded: two are merged into one, which makes a deadline later and never earlier.
+ * Since reducer version 2, a gap does not count towards `for`, `missing` or a repeat interval, and pushed alerts get
+ * that much longer to be renewed. The number of stored gaps is bounded. Beyond the bound, two gaps are merged, which
+ * can make a deadline later but never earlier.
  */
 
 import type { Lead } from '../../commands/leadership.ts';
@@ -13,17 +13,24 @@ import type { Transaction } from '../transaction.ts';
 import type { LeaderBegan } from '../transitions.ts';
 import { hasRule } from '../rules.ts';
 
-/** After a longer gap senders get time to return. Inputs of a shorter gap may still wait at a member, or be sent again. */
+/**
+ * After a gap longer than this, senders get extra time to reconnect. The inputs of a shorter gap are probably still
+ * queued at a member, or will be sent again.
+ */
 const LONG_GAP_MS = 10_000;
-/** A change of leaders, or a pause of the runtime, is shorter than this. */
+/**
+ * Interruptions up to this length are not recorded as gaps. A change of leader or a pause of the runtime is shorter.
+ */
 export const GAP_MS = 1_000;
 const GAPS_MAX = 64;
-/** The time that senders get after a long gap to connect again and to send. */
+/** The time that senders get after a long gap to reconnect and send again. */
 export const RETURN_MS = 120_000;
-/** Long gaps in quick succession that each give senders their time. */
+/** The most long gaps in quick succession that are remembered. Each of them gives senders `RETURN_MS` again. */
 const RESUMPTIONS_MAX = 16;
 
-/** Folds the gap that a leader records; returns by how much log time was set forward. */
+/**
+ * Folds a `lead` command, and records the gap before it if there was one. Returns how far log time has jumped forward.
+ */
 export function resumeListening(tx: Transaction, command: Lead): number {
   const { previousAt, stepMs = 0 } = command;
   const quietMs = longGapBefore(command, tx.at);
@@ -35,7 +42,7 @@ export function resumeListening(tx: Transaction, command: Lead): number {
   if (previousAt === 0) return 0;
   if (!hasRule(tx, 'gaps')) return 0;
   const { gaps = [] } = tx.facts;
-  // Two successive leaders may record overlapping gaps; the first gap has none before it.
+  // Two successive leaders may report overlapping gaps, so count only from the end of the previous gap.
   const ms = tx.at - Math.max(previousAt, gaps.at(-1)?.until ?? 0);
   if (ms <= GAP_MS) return 0;
   const gap = { until: tx.at, ms, ...(stepMs === 0 ? {} : { stepMs }) };
@@ -49,8 +56,9 @@ export function resumeListening(tx: Transaction, command: Lead): number {
 }
 
 /**
- * The listening time at which a wait of `waitMs` for a reading or a ping ends; `dueAt` without long gaps. A wait that a long
- * gap interrupts goes on for at least the shorter of `waitMs` and {@link RETURN_MS}. A wait that was over stays over.
+ * Returns the listening time at which a wait of `waitMs` for a reading or a ping ends. Without long gaps, that is
+ * `dueAt`. If a long gap interrupts the wait, it continues afterwards for at least `waitMs` or {@link RETURN_MS},
+ * whichever is shorter. A wait that had already ended is not extended.
  */
 export function endOfWait({ resumedAt }: Resumptions, dueAt: number, waitMs: number): number {
   if (resumedAt === undefined) return dueAt;
@@ -62,7 +70,10 @@ export function endOfWait({ resumedAt }: Resumptions, dueAt: number, waitMs: num
 
 export type Resumptions = Pick<Facts, 'resumedAt'>;
 
-/** The log time at which a plain check finds a series missing. `seenAt` is up to `stepMs` before its last reading. */
+/**
+ * Returns the log time at which a plain check counts a series as missing. `seenAt` is the stored time of the last
+ * reading, which may be up to `stepMs` too early.
+ */
 export function missingAt(
   state: Pick<State, 'facts' | 'reducers'>,
   seenAt: number,
@@ -77,16 +88,13 @@ export function missingAt(
   return Math.max(dueAt, listeningSince + leastMs);
 }
 
-/**
- * The length of the gap before a node began to lead, in milliseconds; 0 if it was so short that
- * monitors continue.
- */
+/** Returns the length of the gap before a node became leader, in milliseconds, or 0 if it was not a long gap. */
 export function longGapBefore({ previousAt, stepMs = 0 }: Lead, at: number): number {
   const quietMs = previousAt === 0 ? 0 : at - previousAt - stepMs;
   return quietMs > LONG_GAP_MS ? quietMs : 0;
 }
 
-/** The new leader, and how long there was none. */
+/** Returns the transition for a new leader, which says how long the cluster had none. */
 export function leaderBegan({ node, previousAt, stepMs = 0 }: Lead, at: number): LeaderBegan {
   const leaderlessMs = previousAt === 0 ? 0 : Math.max(0, at - previousAt - stepMs);
   return { kind: 'leader', node, previousAt, leaderlessMs };
@@ -97,15 +105,15 @@ function withGap(tx: Transaction, gaps: readonly Gap[], gap: Gap): readonly Gap[
   if (all.length <= GAPS_MAX) return all;
   const position = hasRule(tx, 'resumedWaits') ? cheapestMerge(all) : 0;
   const [first, second] = [all[position] as Gap, all[position + 1] as Gap];
-  // Most gaps have no step of log time.
   const stepMs = (first.stepMs ?? 0) + (second.stepMs ?? 0);
   const both = { until: second.until, ms: first.ms + second.ms };
   return all.toSpliced(position, 2, stepMs === 0 ? both : { ...both, stepMs });
 }
 
 /**
- * The position of the gap to merge into the next gap. A wait that began between the two becomes longer by the first gap, so
- * this is the gap that is shortest in proportion to the age of such a wait.
+ * Returns the index of the gap that does the least harm when merged into the next gap. A merge lengthens every wait
+ * that began between the two gaps by the length of the first. So pick the gap that is shortest relative to the age of
+ * such a wait.
  */
 function cheapestMerge(gaps: readonly Gap[]): number {
   const now = gaps.at(-1)?.until ?? 0;
@@ -113,22 +121,25 @@ function cheapestMerge(gaps: readonly Gap[]): number {
   return costs.indexOf(Math.min(...costs));
 }
 
-/** The length of all gaps since `since` in log time, in milliseconds. */
+/** Returns the total length of the gaps that ended after log time `since`, in milliseconds. */
 export function gapsSince(facts: Facts, since: number): number {
   return sumSince(facts, since, ({ ms }) => ms);
 }
 
-/** A log time without the gaps so far. Durations between two such times contain no gap. */
+/**
+ * Converts a log time to listening time by subtracting all gaps so far. The difference between two listening times
+ * contains no gap.
+ */
 export function listeningTime(facts: Facts, at: number): number {
   return facts.gaps === undefined ? at : at - gapsSince(facts, 0);
 }
 
-/** The log time since which nodes have listened for `ms` at the log time `at`. */
+/** Goes back `ms` of listening time from log time `at`, skipping gaps, and returns the resulting log time. */
 export function listenedSince({ gaps = [] }: Facts, at: number, ms: number): number {
   return gaps.reduceRight((since, gap) => (gap.until > since ? since - gap.ms : since), at - ms);
 }
 
-/** The same as {@link gapsSince} without steps of log time. */
+/** Like {@link gapsSince}, but without the part of the gaps that was a jump of log time. */
 export function lostSince(facts: Facts, since: number): number {
   return sumSince(facts, since, ({ ms, stepMs = 0 }) => ms - stepMs);
 }
@@ -144,17 +155,17 @@ function sumSince({ gaps = [] }: Facts, since: number, msOf: (gap: Gap) => numbe
 }
 
 /**
- * When `for` ends for a breach that lasts, including all gaps. A breach without `gapsMs` was never
- * postponed.
+ * Returns when a pending breach will have lasted for `for`, taking all gaps into account. `gapsMs` is the part that
+ * `breach.firesAt` already includes.
  */
 export function firesAt(facts: Facts, breach: Breach): number {
   return breach.firesAt + gapsSince(facts, breach.since) - (breach.gapsMs ?? 0);
 }
 
-/** By page and by table of breaches, because states are immutable. */
+/** Caches the result of `hasPending` for each page and each table of breaches, which are immutable. */
 const pending = new WeakMap<object, boolean>();
 
-/** Whether any breach waits for the end of its `for`. Only changed pages are read again. */
+/** Whether any breach is still waiting for `for` to elapse. Only changed pages are read again. */
 export function hasPending(breaches: State['breaches']): boolean {
   return cached(breaches, () =>
     Object.values(breaches)
