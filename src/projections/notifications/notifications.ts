@@ -21,9 +21,10 @@ import {
 import { attemptResult } from '../tables/notifications.ts';
 import { reusableKey, repeatsContent } from './uncertain-deliveries.ts';
 import { markUncertain, markFailed, markNotified } from '../alerts/groups.ts';
+import { backoffMs, pauseAfter } from './back-off.ts';
 import { noteAttempt } from './failures.ts';
 import { asUnconfirmed, endsFollowing, follow, settleGroups, withEnd } from './followed.ts';
-import { catchUp, hasMissedTick } from '../alerts/missed-ticks.ts';
+import { catchUp } from '../alerts/missed-ticks.ts';
 import { noteRefusal } from '../on-call/escalations.ts';
 import { digestOutcome } from '../on-call/digest-outcomes.ts';
 import { hastenDeadline } from '../on-call/fallbacks.ts';
@@ -38,7 +39,7 @@ import type {
   State,
 } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
-import { get, hashOf } from '../store/table.ts';
+import { get } from '../store/table.ts';
 import type { Transaction } from '../transaction.ts';
 import type { GivenUp } from '../transitions.ts';
 import { withFields } from '../store/with-fields.ts';
@@ -57,12 +58,6 @@ const FINAL_KEEP_IN_STORM_MS = 60_000;
 const UNCONFIRMED_KEEP_IN_STORM_MS = 15 * 60_000;
 /** The number of most recent attempts that a notification records. */
 const ATTEMPTS_KEPT = 10;
-/** The back-off before the second attempt. It grows with each further attempt. */
-const BACKOFF_FIRST_MS = 500;
-/** {@link hashOf} returns a number below this. */
-const HASHES = 4_096;
-/** The longest back-off between two attempts. */
-const BACKOFF_LAST_MS = 30_000;
 
 /**
  * The number of copies that are sent at the normal retry pace to a receiver whose responses cannot be parsed. After
@@ -449,35 +444,6 @@ function withoutAuthors(row: Notification): Notification {
   if (row.onCall?.acknowledged === undefined) return row;
   const { acknowledged: _authors, ...onCall } = row.onCall;
   return { ...row, onCall };
-}
-
-/**
- * Returns how long to wait before retrying a failed attempt. As in Alertmanager, the back-off counts from the start of
- * the attempt, so the time that the attempt took is subtracted.
- */
-function pauseAfter(tx: Transaction, id: string, row: Notification): number {
-  const pauseMs = backoffMs(tx, id, row.tries);
-  if (!hasRule(tx, 'quickRetries')) return pauseMs;
-  const group = tx.get('groups', row.group);
-  // The group missed a tick during the attempt, and is decided now. Wait the full back-off, so that the new decision
-  // can replace this notification before another attempt starts.
-  if (group !== undefined && hasMissedTick(group, row.integration)) return pauseMs;
-  return Math.max(0, row.lastAt + pauseMs - tx.at);
-}
-
-/**
- * Returns the back-off after a failed attempt. Jitter shortens it by up to half, so that notifications that failed
- * together are not retried together. The jitter is a hash of the id and the attempt number, so every node computes the
- * same time.
- */
-function backoffMs(tx: Transaction, id: string, tries: number): number {
-  const factor = hasRule(tx, 'quickRetries') ? 1.5 : 2;
-  let pauseMs = BACKOFF_FIRST_MS;
-  for (let i = 1; i < tries && pauseMs < BACKOFF_LAST_MS; i++) {
-    pauseMs = Math.min(BACKOFF_LAST_MS, pauseMs * factor);
-  }
-  if (!hasRule(tx, 'failures')) return pauseMs;
-  return Math.round(pauseMs * (1 - hashOf(`${id}/${tries}`) / HASHES / 2));
 }
 
 function sendsResolved(tx: Transaction, content: NotificationContent): boolean {
