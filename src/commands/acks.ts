@@ -1,10 +1,13 @@
-/** `ack` and `unack`: somebody takes firing alerts, or gives them back. The member that gets the request appends them. */
+/**
+ * The commands `ack` and `unack`, by which a person acknowledges firing alerts or withdraws the acknowledgement. The
+ * member that receives the request appends the command.
+ */
 
 import { actorField } from './actor.ts';
 import { LIMITS } from './limits.ts';
 import { list, optional, record, span, text, time, type Since2, type TypeOf } from './schema.ts';
 
-/** Alerts in one command. */
+/** The maximum number of alerts in one `ack` or `unack` command. */
 export const ACKS_PER_COMMAND = 4_096;
 export const ACK_COMMENT_MAX = 1_024;
 
@@ -14,9 +17,12 @@ export const ackSchema = record({
   alerts: fingerprints,
   author: text(LIMITS.name),
   comment: text(ACK_COMMENT_MAX),
-  /** Null for `ack_timeout`. */
+  /** How long the acknowledgement lasts. Null means that `ack_timeout` of the configuration applies. */
   durationMs: optional(span),
-  /** A log index: an alert that began to fire there or later is another occurrence. */
+  /**
+   * A log index. Only alerts that began to fire before this index are acknowledged. So an old request cannot
+   * acknowledge an alert that has resolved and fired again.
+   */
   before: time,
   actor: actorField,
 });
@@ -27,7 +33,10 @@ export const unackSchema = record({ alerts: fingerprints, actor: actorField });
 
 export type Unacknowledge = { readonly kind: 'unack' } & Since2<typeof unackSchema, 'actor'>;
 
-/** A leader appends the key that signs links, once, before the first message that has one. It is a secret. */
+/**
+ * The command `linkKey` stores the secret key that signs the links in notifications. A leader appends the command once,
+ * before the first notification that has such a link.
+ */
 export const linkKeySchema = record({ key: text(LIMITS.name) });
 
 export type SetLinkKey = { readonly kind: 'linkKey' } & TypeOf<typeof linkKeySchema>;

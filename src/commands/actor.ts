@@ -1,17 +1,20 @@
 /**
- * The actor of a command, as the node that accepted the request has authenticated it.
+ * The actor of a command is who caused it, as authenticated by the node that accepted the request.
  *
- * Promise: an actor comes from credentials, the address of a connection or a signal, never from the
- * content of a request. The actor of a command without this field is unknown.
+ * An actor always comes from credentials, from the address of a connection or from a signal, and never from the content
+ * of a request. If a command has no `actor` field, its actor is unknown.
  */
 
 import { LIMITS } from './limits.ts';
 import { oneOf, omittable, record, text, type Schema, type TypeOf } from './schema.ts';
 
 /**
- * `user`: of basic authentication. `token`: the name of a bearer token. `address`: of the client,
- * if no authentication is required. `signal`: sent to the process. `node`: a node that acts by
- * itself.
+ * The kinds of actor:
+ * - `user`: a user name of basic authentication.
+ * - `token`: the name of a bearer token.
+ * - `address`: the address of the client, if no authentication is required.
+ * - `signal`: a signal that was sent to the process.
+ * - `node`: a node that acts without a request.
  */
 export const ACTOR_KINDS = ['user', 'token', 'address', 'signal', 'node'] as const;
 
@@ -21,15 +24,17 @@ export const actorSchema = record({ kind: oneOf(ACTOR_KINDS), name: text(LIMITS.
 
 export type Actor = TypeOf<typeof actorSchema>;
 
-/** An actor that can be stored: a name that is too long is truncated. */
+/** Returns an actor that can be stored. A name that is too long is truncated. */
 export function actorOf(kind: ActorKind, name: string): Actor {
   return { kind, name: name.slice(0, LIMITS.actorName).toWellFormed() };
 }
 
-/** The last field of a command that a user causes; absent is written as null. */
+/**
+ * The schema of the `actor` field, which comes last in a command that a user causes. An absent actor is stored as null.
+ */
 export const actorField: Schema<Actor | undefined> = omittable(actorSchema);
 
-/** As text: `user ann`. */
+/** Formats an actor, such as `user ann`. */
 export function actorText(actor: Actor | null): string {
   return actor === null ? 'unknown' : `${actor.kind} ${actor.name}`;
 }

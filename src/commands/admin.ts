@@ -1,9 +1,9 @@
 /**
- * `admin`: a request of an administrator without its own command, because it takes effect outside
- * of the log (a backup, an accepted clock) or through consensus (membership, leadership).
+ * The command `admin` records an administrator's request that has no command of its own. Such a request takes effect
+ * outside of the log (a backup, an accepted clock) or through consensus (membership, leadership).
  *
- * It is appended before the action, so that there is no action without a record; it records the
- * request, not its success.
+ * The command is appended before the action, so no action lacks a record. It records the request, and does not say
+ * whether the action succeeded.
  */
 
 import { actorField } from './actor.ts';
@@ -18,7 +18,10 @@ export const ADMIN_ACTIONS = [
   'backup',
   'forceNewCluster',
   'mergeCluster',
-  /** Only behind the switch that it records: releases before reducer version 8 cannot read it. */
+  /**
+   * Append this action only after the switch of the reducer version that it records. Releases before reducer version 8
+   * cannot read it.
+   */
   'finalizeUpgrade',
 ] as const;
 
@@ -26,16 +29,16 @@ export type AdminAction = (typeof ADMIN_ACTIONS)[number];
 
 export const adminSchema = record({
   action: oneOf(ADMIN_ACTIONS),
-  /** Its subject: a node id or a cluster id; empty if the leader chooses. */
+  /** The node id or cluster id that the action concerns. Empty if the leader chooses the node. */
   subject: text(LIMITS.auditText),
-  /** A text, such as the name of the node. */
+  /** Further information for the audit, such as the name of the node. */
   detail: text(LIMITS.auditText),
   actor: actorField,
 });
 
 export type Admin = { readonly kind: 'admin' } & Since2<typeof adminSchema, 'actor'>;
 
-/** The part of a user's text that can be stored: its beginning. */
+/** Truncates a user's string to the length that an `admin` command can store. */
 export function auditText(said: string): string {
   return said.slice(0, LIMITS.auditText).toWellFormed();
 }

@@ -1,9 +1,9 @@
 /**
- * `alerts`: alerts that Prometheus, amtool or a script pushed. `refresh`: the short form of a push
- * that repeats stored alerts with other ends.
+ * The command `alerts` holds alerts that Prometheus, amtool or a script has pushed. The command `refresh` is the short
+ * form of a push that repeats stored alerts and changes only their end times.
  *
- * Zero means "not set" for both times, and is filled in when the command is folded: only then is
- * the time of receipt (`at`) and the live `resolve_timeout` known.
+ * In `startsAt` and `endsAt`, zero means "not set". The fold fills in the defaults, because only the fold knows the
+ * time of receipt (`at`) and the `resolve_timeout` that applies then.
  */
 
 import { annotationsSchema, fingerprintText, labelsSchema } from './labels.ts';
@@ -32,10 +32,10 @@ const pushedAlertSchema = record({
 export type PushedAlert = TypeOf<typeof pushedAlertSchema>;
 
 export const pushAlertsSchema = record({
-  /** The client: the User-Agent's first word, or the peer address. */
+  /** Identifies the client: the first word of its User-Agent, or else its address. */
   source: text(LIMITS.name),
   alerts: list(pushedAlertSchema, LIMITS.alertsPerCommand),
-  /** How far the clock of their times was ahead of log time when they were accepted. */
+  /** How far the wall clock was ahead of log time when the alerts were accepted. Their times are wall-clock times. */
   offsetMs: offset,
 });
 
@@ -47,7 +47,7 @@ const DIGIT_VALUES = Int8Array.from({ length: 128 }, (_, code) =>
   DIGITS.indexOf(String.fromCharCode(code)),
 );
 
-/** Fingerprints as one column of bytes. */
+/** Stores a list of fingerprints as one byte array, with 8 bytes for each fingerprint. */
 const fingerprintColumn: Schema<readonly string[]> = {
   encode: (keys, where) => {
     if (keys.length > LIMITS.alertsPerCommand) {
@@ -92,7 +92,10 @@ const differences = list(
   LIMITS.alertsPerCommand,
 );
 
-/** Each time as its difference to the one before: the alerts of one evaluation have the same end, which takes a byte. */
+/**
+ * Stores each time as the difference from the previous time. The alerts of one Prometheus evaluation have the same end
+ * time, so most differences are zero and take one byte.
+ */
 const timeColumn: Schema<readonly number[]> = {
   encode: (value, where) => times.decode(value, where).map((each, i) => each - (value[i - 1] ?? 0)),
   decode: (wire, where) => {
@@ -104,18 +107,24 @@ const timeColumn: Schema<readonly number[]> = {
   },
 };
 
-/** In a refresh, the end of a push that has no start either: it begins an alert at the time of its entry. */
+/**
+ * In `ends` of a refresh, this value means that the push had neither a start nor an end. Such a push counts as starting
+ * at the time of its log entry.
+ */
 export const NO_TIMES = 1;
 
 const refreshFields = record({
   source: text(LIMITS.name),
   fingerprints: fingerprintColumn,
-  /** The `endsAt` of each, or {@link NO_TIMES}. */
+  /** For each fingerprint, the pushed `endsAt` or {@link NO_TIMES}. */
   ends: timeColumn,
   offsetMs: offset,
 });
 
-/** Proposed by the member that got the push, for alerts that its state holds unchanged (docs/adr/0051). */
+/**
+ * The member that receives a push proposes a refresh for the alerts that its state already holds unchanged
+ * (docs/adr/0051).
+ */
 export type RefreshAlerts = { readonly kind: 'refresh' } & Since2<typeof refreshFields, 'offsetMs'>;
 
 export const refreshAlertsSchema: typeof refreshFields = {

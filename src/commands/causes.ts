@@ -1,18 +1,20 @@
 /**
- * Why an alert is muted: the list of causes, with their stored and displayed forms.
+ * The causes for which an alert can be muted, with their stored and displayed forms.
  *
- * Promise: the compiler requires a suppressor for each kind that is added here. The stored form is
- * a text that every build reads, so a new kind needs no version of a command or of the fold.
+ * The compiler requires a suppressor for each kind of cause that is added here. A cause is stored as a string that
+ * every build can read, so a new kind needs neither a new command version nor a new reducer version.
  */
 
 /**
- * `stored` is the part of the recorded text before the colon, and never changes. `words` introduce
- * the subject in texts. `field` is the list of Alertmanager's API v2 that names the subject.
+ * A cause is a kind and a subject, such as a silence and its id. For each kind:
+ * - `stored` is the part of the recorded string before the colon. It never changes.
+ * - `words` precede the subject in text for people.
+ * - `field` is the list in Alertmanager's API v2 that holds the subject.
  */
 const CAUSES = {
   /** The subject is the fingerprint of the alert that inhibits. */
   inhibition: { stored: 'inhibited', words: 'inhibited by', field: 'inhibitedBy' },
-  /** The subject is the name of the time interval; `outside NAME` for an active interval. */
+  /** The subject is the name of the time interval. It is `outside NAME` if the route is muted outside that interval. */
   interval: { stored: 'interval', words: 'interval', field: 'mutedBy' },
   /** The subject is the id of the silence. */
   silence: { stored: 'silence', words: 'silence', field: 'silencedBy' },
@@ -22,16 +24,16 @@ export type CauseKind = keyof typeof CAUSES;
 
 export interface Cause {
   readonly kind: CauseKind;
-  /** The subject of the cause: see the kinds above. */
+  /** Identifies the inhibiting alert, the time interval or the silence; see {@link CAUSES}. */
   readonly subject: string;
 }
 
-/** The form in which decisions record a cause: `silence:<id>`. */
+/** Formats a cause as decisions record it, such as `silence:<id>`. */
 export function causeText({ kind, subject }: Cause): string {
   return `${CAUSES[kind].stored}:${subject}`;
 }
 
-/** Reads a cause as a decision records it; null for one of a later build. */
+/** Parses a cause that a decision has recorded. Returns null for a kind that only a later build knows. */
 export function causeFrom(text: string): Cause | null {
   const colon = text.indexOf(':');
   const kinds = Object.keys(CAUSES) as CauseKind[];
@@ -39,17 +41,17 @@ export function causeFrom(text: string): Cause | null {
   return kind === undefined ? null : { kind, subject: text.slice(colon + 1) };
 }
 
-/** As text: `inhibited by 0123456789abcdef`. */
+/** Formats a cause for people, such as `inhibited by 0123456789abcdef`. */
 export function causeWords({ kind, subject }: Cause): string {
   return `${CAUSES[kind].words} ${subject}`;
 }
 
-/** Causes as the fields of our API and of Alertmanager's, each a list of subjects. */
+/** The subjects of causes, in the three lists that Tocsin's API and Alertmanager's API use. */
 export type CausesByField = Readonly<
   Record<(typeof CAUSES)[CauseKind]['field'], readonly string[]>
 >;
 
-/** The subjects of causes by the field that names them, in the order of the causes. */
+/** Sorts the subjects of `causes` into the lists of the API. Each list keeps the order of `causes`. */
 export function causesByField(causes: readonly Cause[]): CausesByField {
   const fields: Record<keyof CausesByField, string[]> = {
     inhibitedBy: [],

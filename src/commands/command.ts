@@ -1,9 +1,9 @@
 /**
- * The union of all commands, and the table with the stored form of each kind.
+ * Defines the union of all commands, and how each kind of command is stored.
  *
- * Promise: `[tag, version, fields]` read by any later build gives the command of today, because a
- * tag is never reused and every older version has an upcaster. The compiler requires a reducer for
- * each kind that is added here.
+ * A command is stored as `[tag, version, fields]`. Every later build can read that form, because a tag is never reused
+ * and every older version has an upcaster. For each kind that is added here, the compiler requires a reducer, a fold
+ * rule, a timeline event and a redaction.
  */
 
 import {
@@ -106,17 +106,17 @@ export type Command =
 
 export type CommandKind = Command['kind'];
 
-/** The content of one log entry: commands with one time. */
+/** The content of one log entry: a list of commands that share one time. */
 export interface Batch {
-  /** Epoch milliseconds, stamped by the leader; never smaller than that of the entry before. */
+  /** Epoch milliseconds, stamped by the leader. The time is never earlier than the time of the previous entry. */
   readonly at: number;
   readonly commands: readonly Command[];
 }
 
-/** Turns the fields of one version into those of the next; pure and mechanical. */
+/** A pure function that converts the stored fields of one command version to the fields of the next version. */
 interface Upcaster {
   (fields: unknown, where: string): unknown;
-  /** The value of the last field of the next version when it is absent. */
+  /** The value that the next version's new last field gets when an older command is read. */
   readonly absent?: 0 | null;
 }
 
@@ -124,12 +124,12 @@ interface Family {
   readonly tag: number;
   readonly version: number;
   readonly schema: Schema<unknown>;
-  /** `upcasters[i]` lifts version i + 1 to version i + 2. */
+  /** `upcasters[i]` converts version i + 1 to version i + 2. */
   readonly upcasters: readonly Upcaster[];
 }
 
 /**
- * Upcasts to a version with one more field at the end, with the value that this field had before.
+ * Returns an upcaster for a version that has added one field at the end. Older commands get `absent` for that field.
  */
 function appends(absent: 0 | null): Upcaster {
   return Object.assign(
@@ -141,12 +141,12 @@ function appends(absent: 0 | null): Upcaster {
   );
 }
 
-/** A number that was zero before there was one. */
+/** The upcaster for a new numeric field, which is zero in older commands. */
 const withZero = appends(0);
-/** An actor, a receipt, templates, limits, route labels or times of points, which were absent before. */
+/** The upcaster for a new optional field, such as the actor, which is absent in older commands. */
 const withNull = appends(null);
 
-/** Tags are forever: a removed kind keeps its number. */
+/** The stored form of each kind of command. A tag is never reused, even after its kind has been removed. */
 const FAMILIES: { readonly [K in CommandKind]: Family } = {
   observe: { tag: 1, version: 4, schema: observeSchema, upcasters: [withZero, withNull, withNull] },
   alerts: { tag: 2, version: 2, schema: pushAlertsSchema, upcasters: [withZero] },
@@ -198,22 +198,22 @@ const FAMILIES: { readonly [K in CommandKind]: Family } = {
 
 export const COMMAND_KINDS = Object.keys(FAMILIES) as readonly CommandKind[];
 
-/** Marks readings in the bytes of a batch. */
+/** The tag that identifies an `observe` command in an encoded batch. */
 export const OBSERVE_TAG = FAMILIES.observe.tag;
 
-/** Marks a kind of command in the bytes of a batch. */
+/** Returns the tag that identifies a kind of command in an encoded batch. */
 export function tagOf(kind: CommandKind): number {
   return FAMILIES[kind].tag;
 }
 
 const kindByTag = new Map(COMMAND_KINDS.map((kind) => [FAMILIES[kind].tag, kind]));
 
-/** The version of the batch's own frame, apart from the versions of the commands in it. */
+/** The version of the batch format itself. Each command in a batch has a separate version. */
 export const BATCH_VERSION = 1;
 
 /**
- * The wire form of a batch. Throws {@link MalformedCommand} on what does not fit its schema. `toWire` gives that of
- * its commands, for those who have it already.
+ * Returns the wire form of a batch. Throws {@link MalformedCommand} if a value does not fit its schema. A caller that
+ * already has the wire form of the commands can supply it through `toWire`.
  */
 export function batchToWire(
   batch: Batch,
@@ -225,15 +225,17 @@ export function batchToWire(
   return [BATCH_VERSION, time.encode(batch.at, 'batch.at'), toWire(batch.commands)];
 }
 
-/** The wire form of commands in a batch. */
+/** Returns the wire form of the commands of a batch. */
 export function commandsToWire(commands: readonly Command[]): readonly Wire[] {
   return eachCommand(commands, commandToWire);
 }
 
 /**
- * The commands as they are after decoding the result of {@link commandsToWire}. All members of a
- * cluster must fold the same values, so no member folds its original input: a zero may have been a
- * minus zero. Pushed alerts contain only texts and whole numbers, which do not change.
+ * Returns `commands` as other members will see them, by decoding `wire`, the result of {@link commandsToWire}.
+ *
+ * All members must fold the same values, and encoding can change a value: minus zero becomes zero. So even the proposer
+ * folds the decoded commands. Pushed alerts are not decoded again, because they hold only strings and whole numbers,
+ * which encoding leaves unchanged.
  */
 export function commandsFromWire(
   wire: readonly Wire[],
@@ -244,7 +246,7 @@ export function commandsFromWire(
   });
 }
 
-/** Reads what {@link batchToWire} wrote, or an older build wrote. Throws {@link MalformedCommand}. */
+/** Decodes a batch that {@link batchToWire} of this build or an older build wrote. Throws {@link MalformedCommand}. */
 export function batchFromWire(wire: unknown): Batch {
   if (!Array.isArray(wire) || wire.length !== 3 || !Array.isArray(wire[2])) {
     throw new MalformedCommand('batch', 'is not a list of version, time and commands');
@@ -262,7 +264,7 @@ export function batchFromWire(wire: unknown): Batch {
   };
 }
 
-/** The location of an error is composed only for refused values. */
+/** Converts each command. If a command is invalid, adds its index to the location of the error. */
 function eachCommand<From, To>(
   commands: readonly From[],
   convert: (command: From) => To,
@@ -279,8 +281,7 @@ function eachCommand<From, To>(
 function commandToWire(command: Command): Wire {
   const { schema, tag, upcasters, version } = FAMILIES[command.kind];
   const fields = schema.encode(command, `.${command.kind}`) as readonly Wire[];
-  // Commands without newer fields are written in the older version, so that earlier builds can read
-  // them.
+  // Drop trailing fields that are absent, and write the oldest version that fits, so that earlier builds can read it.
   let said = fields.length;
   let written = version;
   for (let i = upcasters.length - 1; i >= 0; i--) {
@@ -304,7 +305,10 @@ function commandFromWire(wire: unknown): Command {
   return { kind, ...(FAMILIES[kind].schema.decode(fields, place) as object) } as Command;
 }
 
-/** Describes a value that should be a number; another value may not be convertible to text. */
+/**
+ * Describes a value that should have been a number. Other values are named by type, because `String()` may throw on
+ * them.
+ */
 function shown(value: unknown): string {
   return typeof value === 'number' ? String(value) : `of type ${typeof value}`;
 }
@@ -325,7 +329,7 @@ function upcast(family: Family, version: unknown, fields: unknown, where: string
     .reduce<unknown>((older, lift) => lift(older, where), fields);
 }
 
-/** The number of readings in all `observe` commands. */
+/** Returns the total number of readings in the `observe` commands. */
 export function readingsIn(commands: readonly Command[]): number {
   let count = 0;
   for (const command of commands) if (command.kind === 'observe') count += command.ids.length;

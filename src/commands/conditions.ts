@@ -1,21 +1,21 @@
-/** The threshold of a check, as the configuration command stores it. */
+/** The threshold condition of a check, as the `config` command stores it. */
 
 import { finite, oneOf, record, span } from './schema.ts';
 
 /**
- * When a check is in breach. Values are compared as they were received. With `recover` a breach
- * lasts until the value has passed it, so that a value at the threshold does not flap.
+ * Says when a series is in breach of a check. Values are compared as they were received. If `recover` is set, a breach
+ * lasts until the value has reached the recovery bound. So a value near the threshold does not make the alert flap.
  */
 export const conditionSchema = record({
   kind: oneOf(['above', 'below', 'outside', 'missing']),
-  /** `below` and `outside`: in breach under this. */
+  /** For `below` and `outside`: a value under this bound is in breach. */
   low: finite,
-  /** `above` and `outside`: in breach over this. */
+  /** For `above` and `outside`: a value over this bound is in breach. */
   high: finite,
-  /** In breach until the value is at least this (`below`, `outside`). */
+  /** For `below` and `outside`: a breach lasts until the value is at least this bound. */
   recoverLow: finite,
-  /** In breach until the value is at most this (`above`, `outside`). */
+  /** For `above` and `outside`: a breach lasts until the value is at most this bound. */
   recoverHigh: finite,
-  /** `missing`: in breach after this long without a reading. */
+  /** For `missing`: a series is in breach after this long without a reading. */
   missingMs: span,
 });

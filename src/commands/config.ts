@@ -1,11 +1,10 @@
 /**
- * `config`: a configuration that was applied, as a command, so that a replay knows which
- * configuration was applied at each index.
+ * The command `config` records an applied configuration, so that a replay knows which configuration held at each index.
  *
- * The model is what the fold and the senders read; it is made from the file at the edge, with all
- * inheritance resolved. The text of the file is included for `/api/v2/status` and for tools.
- * Secrets in the file are therefore in the log, which is why data directories are private; `*_file`
- * keys keep them out (docs/adr/0005).
+ * The command holds the parsed model, with all inheritance resolved. The fold and the integrations read only this
+ * model. The command also holds the text of the file, for `/api/v2/status` and for the history tools. Secrets in the
+ * file are therefore in the log, which is why data directories are private. The `*_file` keys keep secrets out of the
+ * log (docs/adr/0005).
  */
 
 import { actorField } from './actor.ts';
@@ -48,20 +47,25 @@ export interface Route {
   readonly receiver: string;
   readonly matchers: readonly Matcher[];
   readonly groupBy: readonly string[];
-  /** `group_by: ['...']`: every label set is a group of its own. */
+  /** True for `group_by: ['...']`, which puts each label set into a separate group. */
   readonly groupByAll: boolean;
   readonly groupWaitMs: number;
   readonly groupIntervalMs: number;
   readonly repeatIntervalMs: number;
   readonly continue: boolean;
-  /** Names of the intervals in which this route is muted. */
+  /** The names of the time intervals during which this route is muted. */
   readonly muteIntervals: readonly string[];
-  /** Names of the intervals outside which this route is muted; empty means always active. */
+  /**
+   * The names of the time intervals outside which this route is muted. If the list is empty, the route is always
+   * active.
+   */
   readonly activeIntervals: readonly string[];
   readonly routes: readonly Route[];
-  /** A route of a check or a heartbeat, which takes no alert from elsewhere; absent for others. */
+  /**
+   * True if a check or a heartbeat defines this route. Such a route accepts only the alerts of that check or heartbeat.
+   */
   readonly isOfDefinition?: boolean;
-  /** The name of its escalation policy; absent without one. */
+  /** The name of the route's escalation policy; absent if the route has none. */
   readonly escalation?: string;
 }
 
@@ -86,23 +90,26 @@ const routeSchema: Schema<Route> = recursive<Route>(LIMITS.routeDepth, (self) =>
 
 const integrationSchema = record(
   {
-    /** `webhook`, `email`, `slack` …: the key of the configuration without `_configs`. */
+    /** The type, such as `webhook` or `email`. It is the key in the configuration file without `_configs`. */
     type: name,
-    /** The index in its list, from 0. */
+    /** The index of the integration among the receiver's integrations of this type, from 0. */
     position: whole(0, 4_096),
     sendResolved: flag,
-    /** The settings for the sender of this type, as JSON with sorted keys. */
+    /** The settings that are specific to the type, as JSON with sorted keys. */
     settings: text(LIMITS.labelValue),
   },
   {
-    /** In the ladder of a person: how long after the person was reached it is notified. */
+    /**
+     * Only for a person's integration: the delay from the escalation reaching the person until this integration is
+     * notified.
+     */
     afterMs: span,
   },
 );
 
 export type Integration = TypeOf<typeof integrationSchema>;
 
-/** Receivers and people together. */
+/** The maximum number of receivers and people together. */
 export const RECEIVERS_MAX = 16_384;
 
 export const receiverSchema = record(
@@ -111,13 +118,20 @@ export const receiverSchema = record(
     integrations: list(integrationSchema, LIMITS.integrationsPerReceiver),
   },
   {
-    /** True for an item of `people`, which only steps can name; absent for others. */
+    /**
+     * True for an item of `people`, and absent for an item of `receivers`. A route cannot name a person; an escalation
+     * can.
+     */
     isPerson: flag,
     /** True for `resolved_contract: always`; absent otherwise. */
     resolvesAlways: flag,
-    /** The receiver that is notified when an integration has not delivered in time. */
+    /** The receiver that is notified if one of the integrations has not delivered within `afterMs`. */
     fallback: record({ receiver: name, afterMs: span }),
-    /** At most `limit` notifications in `perMs`, unless a firing alert matches all of `except`, which may be empty. */
+    /**
+     * Limits each integration to `limit` notifications in `perMs`; further notifications wait for a digest. A
+     * notification is exempt if one of its firing alerts matches all matchers of `except`. An empty `except` exempts
+     * nothing.
+     */
     digest: record({ limit: whole(1, 1_000_000), perMs: span, except: matchersSchema }),
   },
 );
@@ -135,17 +149,20 @@ export type InhibitRule = TypeOf<typeof inhibitRuleSchema>;
 const rangeSchema = record({ from: whole(-366, 9_999), to: whole(-366, 9_999) });
 const ranges = list(rangeSchema, 366);
 
-/** Each list is a choice, each field a condition; an empty list means "any". */
+/**
+ * One part of a time interval. A time is inside the part if it satisfies every field. It satisfies a list if it is in
+ * any of the list's ranges, or if the list is empty.
+ */
 const intervalPartSchema = record({
   /** Minutes of the day, `from` inclusive, `to` exclusive. */
   times: ranges,
   /** Days of the week, Sunday is 0, both ends inclusive. */
   weekdays: ranges,
-  /** Days of the month from 1, negative from its end, both ends inclusive. */
+  /** Days of the month from 1, both ends inclusive. A negative day counts back from the end of the month. */
   daysOfMonth: ranges,
   months: ranges,
   years: ranges,
-  /** An IANA zone; UTC when the file names none. */
+  /** An IANA time zone; UTC if the file names none. */
   zone: name,
 });
 
@@ -163,12 +180,17 @@ export const checkSchema = record(
     series: text(LIMITS.seriesName),
     condition: conditionSchema,
     forMs: span,
-    /** All labels but `series`: `alertname`, `severity` and those of the file. */
+    /**
+     * The labels of the check's alerts, except `series`: `alertname`, `severity` and the labels that the file gives.
+     */
     labels: labelsSchema,
     annotations: annotationsSchema,
   },
   {
-    /** Only views use it; absent for the default. */
+    /**
+     * After this long without a reading, views show the series as having no value. No alert depends on the field. It is
+     * absent for the default.
+     */
     staleAfterMs: span,
     exclude: excludeSchema,
   },
@@ -182,27 +204,32 @@ export const monitorSchema = record(
     type: oneOf(['http', 'graphite', 'host', 'prometheus', 'tcp']),
     intervalMs: span,
     timeoutMs: span,
-    /** The settings for the monitor of this type, as JSON with sorted keys. */
+    /** The settings that are specific to the type, as JSON with sorted keys. */
     settings: text(LIMITS.labelValue),
   },
   {
-    /** The groups with alerting rules in the rule files of a `prometheus` monitor. */
+    /** Only for a `prometheus` monitor: the groups in its rule files that have alerting rules. */
     ruleGroups: list(ruleGroupSchema, RULE_GROUPS_MAX),
-    /** Absent where the leader polls. */
+    /** Which members poll. Absent if only the leader polls. */
     pollFrom: oneOf(['any', 'all']),
   },
 );
 
 export type Monitor = TypeOf<typeof monitorSchema>;
 
-/** The prefix itself is a secret. */
+/**
+ * The hash and the length of the prefix that is cut from series names. The prefix is an API key, so it is not stored.
+ */
 const metricPrefixSchema = record({ hash: text(LIMITS.hash), length: whole(1, LIMITS.name) });
 
 export type MetricPrefix = TypeOf<typeof metricPrefixSchema>;
 
 export const SHARDS_MAX = 256;
 
-/** `of` is in the order of the relay's hash, and never empty. A shard on standby is not in it, and owns nothing. */
+/**
+ * `name` is this shard. `of` lists the shards that own series, in the order that the relay's hash uses, and is never
+ * empty. A shard on standby is not listed in `of`, and owns no series.
+ */
 const shardSchema = record({ name, of: list(name, SHARDS_MAX) });
 
 export type Shard = TypeOf<typeof shardSchema>;
@@ -218,12 +245,12 @@ export const configSchema = record(
     monitors: list(monitorSchema, 16_384),
   },
   {
-    /** Absent without any, like all that follow. */
+    /** This field and all following fields are absent if the file does not use them. */
     expressionChecks: list(expressionCheckSchema, 65_536),
     heartbeats: list(heartbeatSchema, HEARTBEATS_MAX),
     schedules: list(onCallScheduleSchema, SCHEDULES_MAX),
     escalations: list(escalationPolicySchema, ESCALATIONS_MAX),
-    /** For acknowledgements without a duration. */
+    /** How long an acknowledgement lasts if its author gives no duration. */
     ackTimeoutMs: span,
     hostedGraphite: record(
       {},
@@ -239,8 +266,8 @@ const wireByConfig = new WeakMap<Config, Wire>();
 const configByWire = new WeakMap<object, Config>();
 
 /**
- * From now on `wire` is written for this very object, and read as it, without any check: the caller has both from
- * {@link configSchema}.
+ * Caches `wire` as the encoded form of the object `config`. From now on each is converted to the other without
+ * validation, so the caller must have obtained both from {@link configSchema}.
  */
 export function keepWire(config: Config, wire: object): void {
   wireByConfig.set(config, wire as Wire);
@@ -253,7 +280,7 @@ const configField: Schema<Config> = {
 };
 
 const templateFileSchema = record({
-  /** The path as the configuration file names it: relative to its folder unless it is absolute. */
+  /** The path as written in the configuration file. A relative path starts at the folder of that file. */
   name: text(LIMITS.seriesName),
   text: text(LIMITS.templateText),
 });
@@ -262,7 +289,7 @@ export type TemplateFile = TypeOf<typeof templateFileSchema>;
 
 const templateFiles = list(templateFileSchema, LIMITS.templateFiles);
 
-/** The template files, in the order in which they are read; absent without any. */
+/** The template files, in the order in which they are read. Absent if there are none. */
 const templatesField: Schema<readonly TemplateFile[] | undefined> = {
   encode: (value, where) =>
     value === undefined ? null : templateFiles.encode(bounded(value, where), where),
@@ -279,36 +306,36 @@ function bounded(files: readonly TemplateFile[], where: string): readonly Templa
   );
 }
 
-/** The limits of the state. Existing rows are kept when a limit is lowered. */
+/** The limits on the size of the state. Lowering a limit does not remove existing rows. */
 export const stateLimitsSchema = record({
-  /** Names of series. */
+  /** The maximum number of series. */
   maxSeries: whole(1, LIMITS.seriesIds),
-  /** A series without a reading for this time is removed. */
+  /** A series is removed after this long without a reading. */
   seriesExpiryMs: span,
-  /** Alerts, resolved ones included, and their groups. */
+  /** The maximum number of alerts, including resolved alerts. The limit also bounds their groups. */
   maxAlerts: whole(1, 100_000_000),
-  /** Silences, expired ones included. */
+  /** The maximum number of silences, including expired silences. */
   maxSilences: whole(1, 100_000_000),
 });
 
 export type StateLimits = TypeOf<typeof stateLimitsSchema>;
 
-/** Absent is written as null. */
+/** Absent limits are stored as null. */
 const limitsField: Schema<StateLimits | undefined> = omittable(stateLimitsSchema);
 
 const ownLabelsSchema = record({
   /** The position of the route in the tree, depth first; the root is 0. */
   route: whole(0, LIMITS.configText),
-  /** Templates; an empty one replaces an inherited label. */
+  /** The values are templates. An empty value overrides a label that the route would inherit. */
   labels: annotationsSchema,
 });
 
-/** The labels that one route sets itself. */
+/** The labels that one route sets itself, without the labels that it inherits. */
 export type RouteLabels = TypeOf<typeof ownLabelsSchema>;
 
 const routeLabelsList = list(ownLabelsSchema, 65_536);
 
-/** Absent is written as null. */
+/** Absent route labels are stored as null. */
 const routeLabelsField: Schema<readonly RouteLabels[] | undefined> = omittable(routeLabelsList);
 
 export const applyConfigSchema = record({
@@ -316,16 +343,18 @@ export const applyConfigSchema = record({
   origin: text(LIMITS.seriesName),
   /** The text of the file, unchanged. */
   source: text(LIMITS.configText),
-  /** The URL under which users reach this cluster; it goes into every notification. */
+  /** The URL at which users reach this cluster. Every notification includes it. */
   externalUrl: optional(text(LIMITS.seriesName)),
   config: configField,
-  /** The authenticated actor who applied it. */
+  /** The authenticated actor who applied the configuration. */
   actor: actorField,
-  /** The texts of the files that `templates` names, so that every leader renders the same. */
+  /**
+   * The contents of the files that `templates` names. They are in the log so that every leader renders the same text.
+   */
   templates: templatesField,
-  /** The limits of the file; absent if it has none. */
+  /** The limits that the file sets; absent if it sets none. */
   limits: limitsField,
-  /** The labels of routes, in the order of the tree; absent if no route has any. */
+  /** The labels of routes, in depth-first order of the routes; absent if no route has labels. */
   routeLabels: routeLabelsField,
 });
 
@@ -334,12 +363,12 @@ export type ApplyConfig = { readonly kind: 'config' } & Since2<
   'actor' | 'templates' | 'limits' | 'routeLabels'
 >;
 
-/** The items of `receivers` in the file: those that are not people. */
+/** Returns the receivers that are not people, which are the items of `receivers` in the file. */
 export function withoutPeople(receivers: readonly Receiver[]): readonly Receiver[] {
   return receivers.filter(({ isPerson }) => isPerson !== true);
 }
 
-/** The key of an integration in decisions, metrics and tables: `team-web/webhook[0]`. */
+/** Returns the key that identifies an integration in decisions, metrics and tables, such as `team-web/webhook[0]`. */
 export function integrationKey(receiver: string, integration: Integration): string {
   return `${receiver}/${integration.type}[${integration.position}]`;
 }

@@ -1,15 +1,17 @@
 /**
- * `flush`: the decision about one group at one of its ticks: notify these integrations and not
- * those, each with its reason.
+ * The command `flush` is the leader's decision about one group at one of its ticks. It says which integrations are
+ * notified and which are not, and gives the reason for each.
  *
- * `tick` is the flush time that the decision uses up. The fold ignores a decision whose tick is no
- * longer the group's next one, so two leaders in a row cannot decide twice.
+ * `tick` is the scheduled flush time that the decision is for. The fold ignores a decision if its tick is no longer the
+ * group's next tick. So two successive leaders cannot both decide the same tick.
  */
 
 import { LIMITS } from './limits.ts';
 import { flag, list, oneOf, optional, record, text, time, whole, type TypeOf } from './schema.ts';
 
-/** Why an integration is notified. The first five are the texts that Alertmanager 0.33 puts into a webhook. */
+/**
+ * The reasons for notifying an integration. The first five are the strings that Alertmanager 0.33 puts into a webhook.
+ */
 export const NOTIFY_REASONS = [
   'first notification',
   'new alerts added',
@@ -22,7 +24,7 @@ export const NOTIFY_REASONS = [
   'digest',
 ] as const;
 
-/** Why an integration is not notified. */
+/** The reasons for not notifying an integration. These strings are stored in the log, so they never change. */
 export const WITHHOLD_REASONS = [
   'nothing new, repeat interval not elapsed',
   'every alert is muted',
@@ -45,29 +47,40 @@ export function isNotifyReason(reason: Reason): boolean {
 
 const fingerprints = list(text(16), LIMITS.alertsPerGroup);
 
-/** The integrations that one escalation remembers; beyond them it forgets the first. */
+/** The maximum number of reached integrations that one escalation remembers. Beyond it, the oldest are forgotten. */
 export const REACHED_MAX = 4_096;
 export const VERDICTS_MAX = LIMITS.integrationsPerReceiver + 2 * REACHED_MAX;
 
 const name = text(LIMITS.name);
 const ordinal = whole(1, Number.MAX_SAFE_INTEGER);
 
-/** The step that named an integration, and the schedule through which it did. Rounds and steps count from 1. */
+/**
+ * The escalation step that reached an integration, and the schedule, if any, through which the step found the person.
+ * Rounds and steps count from 1.
+ */
 const via = { round: ordinal, step: ordinal, schedule: optional(name) };
 
 const reachSchema = record(
   {
     integration: text(LIMITS.integrationKey),
     ...via,
-    /** `waiting`: its turn in the ladder has not come yet. `refused`: for good, since it was last notified. */
+    /**
+     * `waiting` means that the integration's `after` delay has not passed yet. `refused` means that delivery has failed
+     * permanently since the integration was last notified.
+     */
     status: oneOf(['waiting', 'notified', 'refused']),
-    /** When its ladder notifies it next; 0 for never. */
+    /** When the escalation is due to notify this integration next; 0 if it is not due. */
     dueAt: time,
   },
   {
-    /** True if its person is no longer on call, or no longer in the policy. It then gets only resolutions. */
+    /**
+     * True if the person is no longer on call, or no longer in the policy. The integration then gets only resolutions.
+     */
     isOffCall: flag,
-    /** True if the notification at `dueAt` is no step, and only says that an alert has returned. */
+    /**
+     * True if the notification at `dueAt` only reports that an alert has fired again, and is not for an escalation
+     * step.
+     */
     isDueForReturn: flag,
   },
 );
@@ -77,23 +90,26 @@ export type Reach = TypeOf<typeof reachSchema>;
 
 const escalationChangeSchema = record(
   {
-    /** The `index` of the escalation that the leader saw; 0 for none. */
+    /**
+     * The `index` of the group's escalation when the leader decided, or 0 if there was none. If the escalation has
+     * changed since, the decision is out of date.
+     */
     basedOn: time,
-    /** Whether it begins anew, after the end of the escalation that ran. */
+    /** True if a new escalation starts. Any escalation that was running ends first. */
     isStart: flag,
-    /** The running escalation from here on; null for its end or its pause. */
+    /** The running escalation after this decision. Null if the escalation ends or pauses. */
     next: optional(
       record(
         {
           name,
           round: ordinal,
-          /** The last one taken. */
+          /** The last step that the escalation has taken. */
           step: ordinal,
           nextAt: time,
           reached: list(reachSchema, REACHED_MAX),
         },
         {
-          /** When a leader must look at the escalation before its next step, as at a change of shifts. */
+          /** When the leader must review the escalation before its next step is due, such as at a change of shifts. */
           reviewAt: time,
         },
       ),
@@ -109,20 +125,26 @@ export type EscalationChange = TypeOf<typeof escalationChangeSchema>;
 
 const verdictSchema = record(
   {
-    /** `receiver/type[n]`, as {@link integrationKey} writes it. */
+    /** The key `receiver/type[n]`, as {@link integrationKey} returns it. */
     integration: text(LIMITS.integrationKey),
     notify: flag,
     reason: oneOf([...NOTIFY_REASONS, ...WITHHOLD_REASONS]),
   },
   {
     via: record(via),
-    /** True if a step, a ladder or a hand-over reaches it now; absent if a tick decides what it is still owed. */
+    /**
+     * True if the escalation reaches the integration with this decision: by a step, an `after` delay or a hand-over.
+     * Absent if the verdict is an ordinary update at a tick of the group.
+     */
     isReached: flag,
-    /** The integration that it stands in for. */
+    /** If this integration is notified as a fallback: the key of the integration that did not deliver in time. */
     fallbackFor: text(LIMITS.integrationKey),
-    /** True if it counts towards the limit of a digest. */
+    /** True if the notification counts towards the `limit` of the receiver's digest. */
     isCounted: flag,
-    /** True if it holds a group for a digest, and the leader saw that group held already. */
+    /**
+     * True if the verdict holds the group for a digest, and the group was already held when the leader decided. The
+     * fold uses this to detect that the digest was delivered in between.
+     */
     wasHeld: flag,
   },
 );
@@ -131,7 +153,7 @@ export type Verdict = TypeOf<typeof verdictSchema>;
 
 const mutedSchema = record({
   fingerprint: text(16),
-  /** Each cause in the form of `causeText` (causes.ts), such as `silence:<id>`. */
+  /** The causes that mute the alert, each as `causeText` (causes.ts) formats it, such as `silence:<id>`. */
   by: list(text(2 * LIMITS.name), LIMITS.causesPerAlert),
 });
 
@@ -139,7 +161,7 @@ export type Muted = TypeOf<typeof mutedSchema>;
 
 export const flushSchema = record(
   {
-    /** The key of the group's row, which begins with the position of its route. */
+    /** The key of the group's row. The key begins with the position of the group's route. */
     group: text(LIMITS.groupKey),
     tick: time,
     firing: fingerprints,
@@ -148,31 +170,36 @@ export const flushSchema = record(
     verdicts: list(verdictSchema, VERDICTS_MAX),
   },
   {
-    /** True if `tick` is the time of the group's second timer, which leaves its ticks as they are. */
+    /**
+     * True if the decision is for an escalation or a delivery deadline that fell due between two ticks. `tick` is then
+     * that due time, and the group's regular ticks do not move.
+     */
     isOffTick: flag,
-    /** Absent if the group has no escalation before and after. */
+    /** How the group's escalation changes. Absent if the group has no escalation before or after the decision. */
     escalation: escalationChangeSchema,
-    /** The integrations whose deadlines pass with it; absent without any. */
+    /**
+     * The keys of the integrations whose delivery deadlines have passed with this decision; absent if there are none.
+     */
     overdue: list(text(LIMITS.integrationKey), VERDICTS_MAX),
   },
 );
 
 export type Flush = { readonly kind: 'flush' } & TypeOf<typeof flushSchema>;
 
-/** What one digest has at most; the other groups follow in the next one. */
+/** The maximum numbers of groups and alerts in one digest. Further groups wait for the next digest. */
 export const DIGEST_GROUPS_MAX = 32_768;
 export const DIGEST_ALERTS_MAX = 131_072;
 
 export const digestSchema = record({
   integration: text(LIMITS.integrationKey),
-  /** The end of the window, which it uses up. */
+  /** The end of the digest window that this decision is for. */
   tick: time,
-  /** A group without alerts has nothing to tell any more. */
+  /** The groups that were held for the digest. A group is listed without alerts if it has nothing left to notify. */
   groups: list(
     record({ group: text(LIMITS.groupKey), firing: fingerprints, resolved: fingerprints }),
     DIGEST_GROUPS_MAX,
   ),
 });
 
-/** The decision at the end of a digest's window. */
+/** The leader's decision at the end of a digest window, which says what the digest contains. */
 export type Digest = { readonly kind: 'digest' } & TypeOf<typeof digestSchema>;

@@ -1,6 +1,7 @@
 /**
- * `define`: checks, heartbeats, monitors, receivers and time intervals that the API creates, changes or deletes. The
- * member that gets the request reads them as the file is read, and appends them.
+ * The command `define` creates, changes or deletes checks, heartbeats, monitors, receivers and time intervals through
+ * the API. The member that receives the request parses the items with the reader of the configuration file, and appends
+ * the command.
  */
 
 import { actorField } from './actor.ts';
@@ -36,20 +37,26 @@ export const DEFINITION_KINDS = [
 
 export type DefinitionKind = (typeof DEFINITION_KINDS)[number];
 
-/** Of one kind, among those that the API owns. */
+/** The maximum number of definitions of one kind that the API owns. */
 export const DEFINITIONS_MAX = 10_000;
-/** Characters of one definition as JSON. */
+/** The maximum length of one definition as JSON, in characters. */
 export const DEFINITION_TEXT_MAX = 65_536;
-/** Routes of one definition, at all depths. */
+/** The maximum number of routes of one definition, including nested routes. */
 export const OWN_ROUTES_MAX = 256;
-/** A rename changes everything that names the old name. */
+/**
+ * The maximum number of changes in one command. A rename also changes every check and heartbeat that refers to the old
+ * name.
+ */
 const CHANGES_MAX = 2 * DEFINITIONS_MAX + 2;
 
 const name = text(LIMITS.name);
 const names = list(name, 4_096);
 const logIndex = whole(0, Number.MAX_SAFE_INTEGER);
 
-/** A route as it was written. What is absent is inherited in the fold, because a reload may change the root. */
+/**
+ * A route with only the settings that its author wrote. The fold fills in the absent settings by inheritance, because a
+ * reload may change the root route that they come from.
+ */
 export interface WrittenRoute {
   readonly matchers: readonly Matcher[];
   readonly continue: boolean;
@@ -58,9 +65,9 @@ export interface WrittenRoute {
   readonly labels: Labels;
   readonly routes: readonly WrittenRoute[];
   readonly receiver?: string;
-  /** Empty for none, even if the parent has one. */
+  /** The empty string means no escalation, even if the parent route has one. */
   readonly escalation?: string;
-  /** `...` stands alone. */
+  /** If the list has `...`, which groups by all labels, it has no other item. */
   readonly groupBy?: readonly string[];
   readonly groupWaitMs?: number;
   readonly groupIntervalMs?: number;
@@ -90,7 +97,10 @@ const writtenRouteSchema: Schema<WrittenRoute> = recursive<WrittenRoute>(
     ),
 );
 
-/** Exactly one field is present. Each has the name of the list of the configuration that it goes into. */
+/**
+ * The parsed form of one definition. Exactly one field is present. Its name is that of the list in `Config` to which
+ * the definition belongs.
+ */
 const modelSchema = record(
   {},
   {
@@ -117,7 +127,9 @@ export const LISTS_OF: Readonly<Record<DefinitionKind, readonly ListName[]>> = {
 const definitionSchema = record({
   /** The item as it was written, in JSON, with its secrets. */
   text: text(DEFINITION_TEXT_MAX),
-  /** What an API that translates into definitions keeps with it, in JSON; empty for others. */
+  /**
+   * Extra JSON that a compatibility API, such as that of Hosted Graphite, stores with the definition. Otherwise empty.
+   */
   attachment: text(DEFINITION_TEXT_MAX),
   model: modelSchema,
   routes: list(writtenRouteSchema, OWN_ROUTES_MAX),
@@ -128,32 +140,41 @@ export type Definition = TypeOf<typeof definitionSchema>;
 const changeSchema = record({
   kind: oneOf(DEFINITION_KINDS),
   name,
-  /** The version that it replaces: 0 if the name must be free, null for any. */
+  /**
+   * The version that the definition must have for the change to apply. 0 means that the name must be unused, and null
+   * accepts any version.
+   */
   expected: optional(logIndex),
-  /** Null deletes it. */
+  /** The new definition. Null deletes the definition. */
   definition: optional(definitionSchema),
 });
 
 export type DefinitionChange = TypeOf<typeof changeSchema>;
 
 export const defineSchema = record({
-  /** By this id its sender learns whether it took effect. */
+  /**
+   * The id of the request. The proposing member looks for this id in the state to learn whether the command took
+   * effect.
+   */
   request: mintedId,
-  /** The index of the configuration whose `global` it was read with; null if it depends on none. */
+  /**
+   * The log index of the configuration whose `global` section was used to parse the definitions. Null if they do not
+   * depend on that section.
+   */
   readWith: optional(logIndex),
-  /** All take effect, or none. Each has another kind or name. */
+  /** The changes take effect together or not at all. No two changes have the same kind and name. */
   changes: list(changeSchema, CHANGES_MAX),
   actor: actorField,
 });
 
 export type Define = { readonly kind: 'define' } & Since2<typeof defineSchema, 'actor'>;
 
-/** Names a definition in the state and in the audit: `checks/HighLoad`. */
+/** Returns the key of a definition in the state and in the audit, such as `checks/HighLoad`. */
 export function definitionKey(kind: DefinitionKind, ownName: string): string {
   return `${kind}/${ownName}`;
 }
 
-/** `time interval` for `time_intervals`. */
+/** Returns the singular of a kind in words, such as `time interval` for `time_intervals`. */
 export function singular(kind: DefinitionKind): string {
   return kind.slice(0, -1).replace('_', ' ');
 }

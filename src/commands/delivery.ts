@@ -1,10 +1,11 @@
 /**
- * `attempt` and `outcome`: the two records of one attempt to deliver a notification.
+ * The commands `attempt` and `outcome` record the start and the result of one attempt to deliver a notification.
  *
- * The attempt is committed before anything is sent, the outcome afterwards. An attempt without an
- * outcome is `unknown`: the process ended in between, and only the receiver knows the result.
+ * The attempt is committed before anything is sent, and the outcome afterwards. If the process ends in between, the
+ * result is `unknown`: only the receiver knows whether the notification arrived.
  *
- * An attempt that a service has only `accepted` gets a second outcome when the service reports its end.
+ * If a service has only `accepted` the notification, a second outcome follows when the service reports the final
+ * result.
  */
 
 import { LIMITS } from './limits.ts';
@@ -24,15 +25,15 @@ import {
 const tryNumber = whole(1, 1_000_000);
 
 /**
- * The part of a receiver's answer that identifies its message, such as the `ts` and the `channel`
- * of Slack: texts by name. The next delivery for the same group and integration gets it, so that it
- * can update that message. A name has the form of {@link RECEIPT_NAME}; no value is empty.
+ * The named strings in a receiver's response that identify the message, such as Slack's `ts` and `channel`. The next
+ * delivery for the same group and integration gets the receipt, so that it can update that message. Each name matches
+ * {@link RECEIPT_NAME}, and no value is empty.
  */
 export type Receipt = Readonly<Record<string, string>>;
 
 const RECEIPT_NAME = /^[A-Za-z][A-Za-z0-9_.-]{0,63}$/;
 
-/** Why a receipt cannot be stored, or null. */
+/** Returns why a receipt cannot be stored, or null if it is valid. */
 export function receiptProblem(receipt: Receipt): string | null {
   const pairs = Object.entries(receipt);
   if (pairs.length === 0) return 'is empty';
@@ -53,7 +54,7 @@ export function receiptProblem(receipt: Receipt): string | null {
 
 const receiptTexts = list(text(LIMITS.receiptValue), 2 * LIMITS.receiptEntries);
 
-/** Written as `[name, value, …]`, sorted by name; absent is written as null. */
+/** A receipt is stored as `[name, value, …]`, sorted by name. An absent receipt is stored as null. */
 const receiptField: Schema<Receipt | undefined> = {
   encode: (value, where) => {
     if (value === undefined) return null;
@@ -73,7 +74,7 @@ const receiptField: Schema<Receipt | undefined> = {
       }
       pairs.push([name, texts[i + 1]]);
     }
-    // Not by assignment, which would lose `__proto__` instead of refusing it.
+    // Assigning to an object would silently lose the name `__proto__`. `fromEntries` keeps it, so it is rejected below.
     const receipt = Object.fromEntries(pairs) as Receipt;
     const problem = receiptProblem(receipt);
     if (problem !== null) throw new MalformedCommand(where, problem);
@@ -83,56 +84,69 @@ const receiptField: Schema<Receipt | undefined> = {
 
 const retryAfter = whole(0, LIMITS.retryAfterMs);
 
-/** The Retry-After of a receiver, in milliseconds; absent is written as zero. */
+/** The delay that a receiver asked for with Retry-After, in milliseconds. An absent delay is stored as zero. */
 const retryAfterField: Schema<number | undefined> = {
   encode: (value, where) => retryAfter.encode(value ?? 0, where),
   decode: (wire, where) => retryAfter.decode(wire, where) || undefined,
 };
 
 export const attemptSchema = record({
-  /** The notification's id: the log index of its decision and a count within that entry. */
+  /** The id of the notification: the log index of its decision, and a counter within that entry. */
   notification: text(64),
   try: tryNumber,
-  /** The node that sends. */
+  /** The name of the node that sends the notification. */
   node: text(LIMITS.name),
 });
 
 export type Attempt = { readonly kind: 'attempt' } & TypeOf<typeof attemptSchema>;
 
 /**
- * The status for an unreadable answer. No protocol uses the number, and members that do not know
- * its meaning can still read the outcome.
+ * The `status` of an outcome if the receiver's response could not be parsed. No protocol uses this number. Older
+ * members that do not know its meaning can still decode the outcome.
  */
 export const UNREADABLE_STATUS = 1;
-/** In the detail of such an outcome. The row of a failing integration has the detail, and not the status. */
+/**
+ * A phrase in the `detail` of an outcome with {@link UNREADABLE_STATUS}. The fold looks for this phrase, because the
+ * row of a failing integration stores the detail but not the status.
+ */
 export const UNREADABLE_DETAIL = 'answered what is no HTTP';
 
 /**
- * The status for an attempt that ended for a reason of the cluster, such as a crashed leader, and
- * not of the receiver. Members that do not know its meaning can still read it, like {@link
- * UNREADABLE_STATUS}.
+ * The `status` of an outcome if the attempt failed because of the cluster, such as by a crash of the leader, and not
+ * because of the receiver. Older members that do not know its meaning can still decode the outcome.
  */
 export const OWN_FAULT_STATUS = 2;
 
-/** The start of the detail of a `rejected` outcome for a message that a service had accepted. */
+/**
+ * The `detail` of a `rejected` outcome starts with this phrase if a service accepted the message and then failed to
+ * deliver it.
+ */
 export const UNDELIVERED_DETAIL = 'not delivered';
 
 export const outcomeSchema = record({
   notification: text(64),
   try: tryNumber,
   /**
-   * `delivered`: the receiver accepted it. `retry`: it did not, and a later attempt may succeed.
-   * `rejected`: every further attempt would fail as well. `unknown`: the receiver may or may not
-   * have got it. `accepted`: a service has queued it, and reports later whether it reached somebody.
+   * The result of the attempt:
+   * - `delivered`: the receiver has the notification.
+   * - `retry`: the attempt failed, and a later attempt may succeed.
+   * - `rejected`: the attempt failed, and every further attempt would fail too.
+   * - `unknown`: the receiver may or may not have the notification.
+   * - `accepted`: a service has queued the notification, and reports later whether it reached somebody.
    */
   result: oneOf(['delivered', 'retry', 'rejected', 'unknown', 'accepted']),
-  /** The HTTP status or the like; 0 when there was no answer; see {@link UNREADABLE_STATUS}. */
+  /**
+   * The HTTP status, or the status of another protocol. 0 if there was no response. See also {@link UNREADABLE_STATUS}.
+   */
   status: whole(0, 999),
   detail: text(LIMITS.detail),
   tookMs: span,
-  /** Only with `retry`. */
+  /** How long the receiver asked to wait before the next attempt. Only set if the result is `retry`. */
   retryAfterMs: retryAfterField,
-  /** With `delivered`; and with `accepted`, where it names the message whose status is polled. */
+  /**
+   * Only set if the result is `delivered` or `accepted`. For `accepted`, it identifies the message whose status is
+   * polled.
+   */
   receipt: receiptField,
 });
 
@@ -141,7 +155,7 @@ export type Outcome = { readonly kind: 'outcome' } & Since2<
   'retryAfterMs' | 'receipt'
 >;
 
-/** The one outcome that ends an attempt. */
+/** An outcome that ends an attempt, which is any outcome except `accepted`. */
 export type FinalOutcome = Outcome & { readonly result: Exclude<Outcome['result'], 'accepted'> };
 
 export function isFinalOutcome(outcome: Outcome): outcome is FinalOutcome {

@@ -1,7 +1,8 @@
 /**
- * How much goes into one entry of the log: what a leader fills entries by, and what they are filled with.
+ * Estimates the encoded size of commands, and sets how much a leader puts into one log entry.
  *
- * Promise: what {@link inEntries} puts together can be encoded; a command that is alone may be too large by itself.
+ * Every list of several commands that {@link inEntries} yields is small enough to be encoded. A single command may
+ * still be too large.
  */
 
 import type { Command } from './command.ts';
@@ -10,13 +11,21 @@ import type { Digest, Flush } from './decisions.ts';
 import type { RuleResult } from './evaluation.ts';
 import { LIMITS } from './limits.ts';
 
-/** Bytes that one entry is filled with; half of what a batch may hold, as sizes are estimates. */
+/**
+ * The estimated bytes up to which an entry is filled. This is half the limit of a batch, because estimates can be too
+ * low.
+ */
 export const ENTRY_BYTES = LIMITS.batchBytes / 2;
 
-/** Leaves capacity in a batch for proposals of the node itself and of other members. */
+/**
+ * The maximum number of commands with which an entry is filled. The rest of a batch is reserved for further proposals
+ * of this node and of other members.
+ */
 export const ENTRY_COMMANDS = LIMITS.commandsPerBatch / 4;
 
-/** Commands in their order, as a leader spreads them over entries; none of the lists is empty. */
+/**
+ * Splits commands into lists that each fit into one entry, as a leader does. The order is kept, and no list is empty.
+ */
 export function* inEntries(commands: readonly Command[]): Generator<readonly Command[]> {
   let entry: Command[] = [];
   let bytes = 0;
@@ -32,14 +41,15 @@ export function* inEntries(commands: readonly Command[]): Generator<readonly Com
   if (entry.length > 0) yield entry;
 }
 
-/** Leaves capacity for the head of a batch and the record of a gap. */
+/** The maximum size of a decision. The margin is for the header of the batch and for a command that records a gap. */
 const FLUSH_BYTES_MAX = LIMITS.batchBytes - 4_096;
-/** A list of a decision that is this short stays. */
+/** A list of alerts in a decision is not shortened further once it has at most this many items. */
 const NAMED_MIN = 16;
 
 /**
- * The decision with as many alerts as fit into an entry; a larger one would be refused each time. It
- * names fewer muted alerts first, then fewer resolved ones, which stay in the group for the next tick.
+ * Returns the decision with its lists of alerts shortened until it fits into an entry. Otherwise a very large group
+ * would be refused at every tick. Muted alerts are dropped from the decision first, then resolved alerts, and then
+ * firing alerts. The dropped alerts stay in the group for the next tick.
  */
 export function fittedFlush(flush: Flush): Flush {
   let fitted = flush;
@@ -51,12 +61,12 @@ export function fittedFlush(flush: Flush): Flush {
   return fitted;
 }
 
-/** About what commands take in the log. */
+/** Returns the approximate size of commands in the log, in bytes. */
 export function bytesOf(commands: readonly Command[]): number {
   return commands.reduce((sum, command) => sum + estimatedBytes(command), 0);
 }
 
-/** The approximate size of a command in the log; never too low for a decision. */
+/** Returns the approximate size of a command in the log, in bytes. The estimate for a decision is never too low. */
 function estimatedBytes(command: Command): number {
   switch (command.kind) {
     case 'observe':
@@ -72,7 +82,7 @@ function estimatedBytes(command: Command): number {
         64,
       );
     case 'refresh':
-      // Twice the bytes, which bounds the rows that one entry changes.
+      // Deliberately twice the encoded size, to limit the number of rows that one entry changes.
       return 34 * command.ends.length + 64 + command.source.length;
     case 'config':
       return (
@@ -81,7 +91,8 @@ function estimatedBytes(command: Command): number {
         (command.templates ?? []).reduce((sum, { text }) => sum + text.length, 4_096)
       );
     case 'define':
-      // The model repeats the text, and a receiver has the defaults of each integration.
+      // The text counts twice, because the model repeats it. The settings of integrations count too, because they
+      // include defaults.
       return command.changes.reduce(
         (sum, { definition, name }) =>
           sum +
@@ -148,12 +159,15 @@ function estimatedBytes(command: Command): number {
   }
 }
 
-/** What one group takes in a digest. */
+/** Returns an upper bound for the bytes that one group takes in a `digest` command. */
 export function digestPartBytes({ firing, group, resolved }: Digest['groups'][number]): number {
   return 18 * (firing.length + resolved.length) + mostBytes([group]) + 16;
 }
 
-/** Each may also be in a verdict. */
+/**
+ * Returns the bytes of a decision's escalation. Each reached integration counts twice, because a verdict may name it
+ * too.
+ */
 function reachedBytes({ escalation }: Flush): number {
   const { name = '', reached = [] } = escalation?.next ?? {};
   return reached.reduce(
@@ -188,7 +202,7 @@ function textBytes(texts: readonly string[]): number {
   return texts.reduce((sum, text) => sum + text.length + 3, 0);
 }
 
-/** A UTF-16 unit takes up to three bytes. */
+/** Returns an upper bound for the encoded size of strings. Outside ASCII, a UTF-16 unit takes up to three bytes. */
 function mostBytes(texts: readonly string[]): number {
   return texts.reduce((sum, text) => sum + (/[^ -~]/.test(text) ? 3 : 1) * text.length + 3, 0);
 }

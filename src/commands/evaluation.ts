@@ -1,9 +1,10 @@
 /**
- * `evaluation`: one evaluation of a group of Prometheus rules, appended by the member that polls the group. It has the
- * difference between the results and the state, so a label set that it does not name is as present as it was before.
+ * The command `evaluation` records one evaluation of a group of Prometheus rules. The member that polls the group
+ * appends it. The command holds only the differences between the query results and the state, so a label set that it
+ * does not mention is unchanged.
  *
- * Promise: a repeated or overtaken evaluation changes nothing, because it names the evaluation that it follows. One that
- * is too large for a command continues in further ones with the same `at`.
+ * Each evaluation names the previous evaluation, so the fold ignores a duplicate or an outdated command. An evaluation
+ * that is too large for one command continues in further commands with the same `at`.
  */
 
 import { annotationsSchema, labelsSchema } from './labels.ts';
@@ -22,29 +23,29 @@ import {
   type TypeOf,
 } from './schema.ts';
 
-/** Label sets in the result of one rule; a larger result is an error of the rule. */
+/** The maximum number of label sets in the result of one rule. With a larger result, the rule fails with an error. */
 export const RULE_ALERTS_MAX = 50_000;
 
 const fingerprint = hexText(16);
-/** As the API of Prometheus writes it, so also `NaN`, `+Inf` and `-Inf`. */
+/** The value of a sample as the API of Prometheus formats it, which includes `NaN`, `+Inf` and `-Inf`. */
 const value = text(32);
 
-/** The URLs of one monitor. */
+/** The maximum number of URLs (replicas of Prometheus) of one monitor. */
 export const REPLICAS_MAX = 16;
 
-/** A fingerprint of the URL, so that it survives a reload that reorders the URLs. */
+/** The id of a replica is a fingerprint of its URL, so the id stays the same if a reload reorders the URLs. */
 const replicaId = hexText(16);
 
 const replicaSchema = record({
   id: replicaId,
-  /** The evaluations in a row in which it gave no result while another replica gave one. */
+  /** The number of consecutive evaluations in which this replica returned no result although another replica did. */
   failures: whole(0, Number.MAX_SAFE_INTEGER),
 });
 
 export type ReplicaStatus = TypeOf<typeof replicaSchema>;
 
 const ofReplicas = {
-  /** The replicas whose last result lacked the label set; absent for none. */
+  /** The ids of the replicas whose last result did not have this label set; absent if there are none. */
   lackedBy: list(replicaId, REPLICAS_MAX),
 };
 
@@ -52,7 +53,7 @@ const appearedSchema = record(
   {
     /** The labels of the alert, with `alertname` and the external labels. */
     labels: labelsSchema,
-    /** Expanded: final text, never a template. */
+    /** The annotations with their templates already expanded. */
     annotations: annotationsSchema,
     value,
   },
@@ -62,7 +63,7 @@ const appearedSchema = record(
 const updatedSchema = record(
   {
     fingerprint,
-    /** Null if they have not changed. */
+    /** Null if the annotations have not changed. */
     annotations: optional(annotationsSchema),
     value,
   },
@@ -72,22 +73,26 @@ const updatedSchema = record(
 const ruleResultSchema = record(
   {
     rule: ruleId,
-    /** Why the rule has no result; its lists are then empty. Null for a healthy rule. */
+    /** Why the rule has no result, or null if the rule is healthy. With an error, the lists below are empty. */
     error: optional(text(LIMITS.detail)),
     tookMs: span,
-    /** The query at the URL that answered; null if it has not changed. */
+    /** The link to the query on the replica that answered; null if the link has not changed. */
     generatorUrl: optional(text(LIMITS.labelValue)),
-    /** Label sets that the last result lacked: new ones, and those that `keep_firing_for` holds. */
+    /**
+     * The label sets that were not in the previous result. They are new, or were only kept firing by `keep_firing_for`.
+     */
     appeared: list(appearedSchema, RULE_ALERTS_MAX),
-    /** Label sets of the last result with another value, other annotations or other replicas. */
+    /** The label sets of the previous result whose value, annotations or replicas have changed. */
     updated: list(updatedSchema, RULE_ALERTS_MAX),
-    /** Label sets of the last result that this one lacks. */
+    /** The fingerprints of the label sets that were in the previous result and are not in this result. */
     vanished: list(fingerprint, RULE_ALERTS_MAX),
-    /** The lists continue in the next command, so `for` and `keep_firing_for` are not judged yet. */
+    /**
+     * True if the lists continue in the next command. The fold then does not evaluate `for` and `keep_firing_for` yet.
+     */
     hasMore: flag,
   },
   {
-    /** All replicas, if some gave a result and others did not. */
+    /** The status of every replica. Only present if some replicas returned a result and others did not. */
     replicas: list(replicaSchema, REPLICAS_MAX),
   },
 );
@@ -96,16 +101,21 @@ export type RuleResult = TypeOf<typeof ruleResultSchema>;
 
 export const evaluationSchema = record({
   group: ruleId,
-  /** The time of the evaluation, in log time. The results of a slow replica follow with one millisecond more. */
+  /**
+   * The log time of the evaluation. Results of a slow replica follow in a command whose `at` is one millisecond later.
+   */
   at: time,
   /**
-   * The `at` of the group's last evaluation in the state that the results were compared with; 0 without one. It equals
-   * `at` in a continuation.
+   * The `at` of the group's previous evaluation, in the state with which the results were compared; 0 if there was
+   * none. In a command that continues an evaluation, it equals `at`.
    */
   previousAt: time,
-  /** Whether some URL answered some query. */
+  /** True if at least one replica answered at least one query. */
   isAnswered: flag,
-  /** In the order of the group. A rule is in at most one command of the evaluation, or with `hasMore` in several. */
+  /**
+   * The results in the order of the group's rules. A rule appears in only one command of an evaluation, unless
+   * `hasMore` is set.
+   */
   results: list(ruleResultSchema, GROUP_RULES_MAX),
 });
 

@@ -1,4 +1,7 @@
-/** Heartbeats: their model in the configuration, the pings of jobs, and the due times that a leader reads from cron. */
+/**
+ * Defines the model of a heartbeat in the configuration, and two commands. `ping` records a call from a job. `schedule`
+ * records the next due time that the leader has computed from a cron expression.
+ */
 
 import { annotationsSchema, labelsSchema } from './labels.ts';
 import { LIMITS } from './limits.ts';
@@ -9,7 +12,7 @@ export const HEARTBEATS_MAX = 65_536;
 export const HEARTBEAT_NAME_MAX = 200;
 export const CRON_LENGTH_MAX = 400;
 export const KEY_LENGTH_MIN = 16;
-/** Characters that are kept of the beginning of a ping's body, and of its end. */
+/** How many characters are kept from the beginning of a ping's body, and how many from its end. */
 const OUTPUT_CHARACTERS_MAX = 1_000;
 export const EXIT_STATUS_MAX = 255;
 export const RUN_ID_LENGTH_MAX = 64;
@@ -17,9 +20,9 @@ export const RUN_ID_LENGTH_MAX = 64;
 const name = text(HEARTBEAT_NAME_MAX);
 
 const cronSchema = record({
-  /** Five fields. */
+  /** A cron expression with five fields. */
   expression: text(CRON_LENGTH_MAX),
-  /** An IANA zone. */
+  /** An IANA time zone. */
   zone: text(LIMITS.name),
 });
 
@@ -31,13 +34,16 @@ export function isSameCron(a: Cron | null, b: Cron | null): boolean {
 
 export const heartbeatSchema = record({
   name,
-  /** 0 with `cron`. */
+  /** The expected time between two pings; 0 if `cron` is set. */
   intervalMs: span,
   cron: optional(cronSchema),
   graceMs: span,
-  /** The SHA-256 of its key, so that the content of a `key_file` stays out of the log; empty without a key. */
+  /**
+   * The SHA-256 of the heartbeat's key, or empty if it has no key. Storing the hash keeps the content of a `key_file`
+   * out of the log.
+   */
   keyHash: hexText(LIMITS.hash),
-  /** `alertname`, `severity` and those of the file. */
+  /** `alertname`, `severity` and the labels that the file gives. */
   labels: labelsSchema,
   annotations: annotationsSchema,
 });
@@ -53,23 +59,26 @@ export const pingSchema = record(
   {
     heartbeat: name,
     signal: oneOf(PING_SIGNALS),
-    /** Null unless the job has sent one. */
+    /** The exit status of the job, or null if the job sent none. */
     exitStatus: optional(whole(0, EXIT_STATUS_MAX)),
-    /** The beginning of a failure's body; empty for other signals. */
+    /** The beginning of the body if the signal is `fail`; otherwise empty. */
     output: outputText,
   },
   {
-    /** The same in the start and the end of one run of the job. */
+    /** Pairs the start of one run of the job with its end: both pings have the same id. */
     runId: text(RUN_ID_LENGTH_MAX),
     /** The end of the body, for any signal; absent if `output` is the whole body. */
     outputEnd: outputText,
   },
 );
 
-/** Appended by the member that a job has called. */
+/** The member that receives the job's request appends this command. */
 export type Ping = { readonly kind: 'ping' } & TypeOf<typeof pingSchema>;
 
-/** The signal of the last part of a ping's URL, which is empty for a plain success; null if it is none. */
+/**
+ * Parses the last part of a ping's URL: `start`, `fail`, `log`, an exit status, or the empty string for a success.
+ * Returns null for anything else.
+ */
 export function signalOf(suffix: string): Pick<Ping, 'exitStatus' | 'signal'> | null {
   if (suffix === '') return { signal: 'success', exitStatus: null };
   if (suffix === 'start' || suffix === 'fail' || suffix === 'log') {
@@ -80,7 +89,7 @@ export function signalOf(suffix: string): Pick<Ping, 'exitStatus' | 'signal'> | 
   return { signal: exitStatus === 0 ? 'success' : 'fail', exitStatus };
 }
 
-/** What a ping keeps of its body. */
+/** Returns the parts of a ping's body that are stored. */
 export function outputsOf(
   signal: Ping['signal'],
   body: string,
@@ -91,7 +100,10 @@ export function outputsOf(
   return { output, outputEnd: lastCharacters(body, OUTPUT_CHARACTERS_MAX) };
 }
 
-/** Never splits a character. The result is a copy, so it does not keep the whole text in memory. */
+/**
+ * Returns the last `count` characters, without splitting a surrogate pair. The result is a copy, so it does not keep
+ * the whole body in memory.
+ */
 export function lastCharacters(body: string, count: number): string {
   return Array.from(body.slice(-2 * count))
     .slice(-count)
@@ -102,9 +114,12 @@ export const scheduleSchema = record({
   heartbeat: name,
   cron: cronSchema,
   after: time,
-  /** The first time of `cron` after `after`. */
+  /** The first time that matches `cron` and is later than `after`. */
   dueAt: time,
 });
 
-/** Appended by the leader, because the rules of time zones differ between builds and must not enter the fold. */
+/**
+ * The leader computes the due time and appends this command. The fold cannot compute it, because builds may have
+ * different time zone data, and all members must fold to the same state.
+ */
 export type Schedule = { readonly kind: 'schedule' } & TypeOf<typeof scheduleSchema>;

@@ -1,19 +1,20 @@
 /**
- * `imported`: notifications about one group that another alerter sent before this cluster replaced
- * it. The receivers of the group get no notification twice, and are still notified of an end.
+ * The command `imported` records the notifications that another alerter sent about one group before this cluster
+ * replaced that alerter. As a result, the receivers of the group are not notified twice, and are still notified of the
+ * resolution.
  */
 
 import { LIMITS } from './limits.ts';
 import { hexText, list, record, text, time, type TypeOf } from './schema.ts';
 
-/** 16 hexadecimal digits each: see `projections/notifications/label-hash.ts`. */
+/** Hashes of label sets, each with 16 hexadecimal digits; see `projections/notifications/label-hash.ts`. */
 const hashes = list(hexText(16), LIMITS.alertsPerGroup);
 
 export const importedSchema = record({
   /** The key of the group as Alertmanager writes it: `{}/{team="x"}:{alertname="y"}`. */
   group: text(LIMITS.labelValue),
   receiver: text(LIMITS.name),
-  /** When it expires, in log time. */
+  /** The log time at which this record expires. */
   expiresAt: time,
   /** The last notification of each integration. */
   notified: list(

@@ -1,10 +1,10 @@
 /**
- * Label sets: a flat list `[name, value, name, value, …]`, sorted by name, no name twice and no
- * empty value (an empty value is the same as an absent label, as in Prometheus). Annotations are
- * also such a list, but may have empty values, which receivers read.
+ * A label set is a flat list `[name, value, name, value, …]`, sorted by name. No name occurs twice and no value is
+ * empty, because an empty value means an absent label, as in Prometheus. Annotations use the same list, but may have
+ * empty values, which receivers can see.
  *
- * Promise: equal sets are equal lists, so they hash alike everywhere; a label called `__proto__` is
- * ordinary text. A list is used because that name is special in a plain object.
+ * Equal label sets are equal lists, so they have the same hash everywhere. A list is used instead of an object so that
+ * a label named `__proto__` needs no special handling.
  */
 
 import { LIMITS } from './limits.ts';
@@ -14,27 +14,33 @@ export type Labels = readonly string[];
 
 type LabelPair = readonly [name: string, value: string];
 
-/** Makes a label set from pairs in any order; a later pair replaces an earlier one. */
+/** Returns a label set from pairs in any order. If a name occurs twice, the later pair wins. */
 export function labelsFrom(pairs: Iterable<LabelPair>): Labels {
   return labelsFromList(flatList(pairs));
 }
 
-/** The same for annotations, which keep those whose value is empty. */
+/** Like {@link labelsFrom}, but keeps pairs whose value is empty. */
 export function annotationsFrom(pairs: Iterable<LabelPair>): Labels {
   return annotationsFromList(flatList(pairs));
 }
 
-/** Labels from a list `[name, value, …]` in any order; the list itself where it is in order. */
+/**
+ * Returns a label set from a list `[name, value, …]` in any order. A list that is already a valid label set is not
+ * copied.
+ */
 export function labelsFromList(list: readonly string[]): Labels {
   return isInOrder(list, false) ? list : sortedList(list, false);
 }
 
-/** The same for annotations. */
+/** Like {@link labelsFromList}, but keeps pairs whose value is empty. */
 export function annotationsFromList(list: readonly string[]): Labels {
   return isInOrder(list, true) ? list : sortedList(list, true);
 }
 
-/** Most senders are written in Go, which writes maps in this order. */
+/**
+ * Returns whether a list is already a valid label set. It usually is, because most senders are written in Go, which
+ * sorts the keys of a map in JSON.
+ */
 function isInOrder(list: readonly string[], allowsEmpty: boolean): boolean {
   for (let i = 0; i < list.length; i += 2) {
     if (list[i + 1] === '' && !allowsEmpty) return false;
@@ -55,7 +61,7 @@ function sortedList(list: readonly string[], keepsEmpty: boolean): Labels {
   return names.sort(byCodePoint).flatMap((name) => [name, byName.get(name) as string]);
 }
 
-/** The value of a label; an absent label is the empty string. */
+/** Returns the value of a label, or the empty string if the label is absent. */
 export function labelValue(labels: Labels, name: string): string {
   for (let i = 0; i < labels.length; i += 2) {
     if (labels[i] === name) return labels[i + 1] as string;
@@ -63,12 +69,12 @@ export function labelValue(labels: Labels, name: string): string {
   return '';
 }
 
-/** The schema refuses a list with a name that has no value. */
+/** Yields each name with its value. Every name has a value, because the schema rejects a list of odd length. */
 export function* labelPairs(labels: Labels): Generator<readonly [string, string]> {
   for (let i = 0; i < labels.length; i += 2) yield [labels[i] as string, labels[i + 1] as string];
 }
 
-/** The set as `{a="1", b="2"}`, the way Prometheus prints it. */
+/** Formats a label set as Prometheus does: `{a="1", b="2"}`. */
 export function labelsText(labels: Labels): string {
   const parts = [...labelPairs(labels)].map(([name, value]) => `${name}=${JSON.stringify(value)}`);
   return `{${parts.join(', ')}}`;
@@ -79,10 +85,12 @@ export function sameLabels(a: Labels, b: Labels): boolean {
 }
 
 /**
- * The fingerprint of a label set: 64-bit FNV-1a over each name, 0xFF, value, 0xFF in the order of
- * names, as 16 hexadecimal digits. It is Prometheus' `LabelSet.Fingerprint`, so that tools which
- * compare fingerprints find the same values. The 64 bits are kept as two 32-bit limbs because a
- * JavaScript number holds only 53 and BigInt costs twenty times as much.
+ * Returns the fingerprint of a label set as 16 hexadecimal digits. It is the 64-bit FNV-1a hash of name, 0xFF, value,
+ * 0xFF for each label in order. This equals `LabelSet.Fingerprint` of Prometheus, so tools that compare fingerprints
+ * find the same values.
+ *
+ * The 64 bits are kept in two 32-bit halves, because a JavaScript number holds only 53 bits and BigInt is twenty times
+ * slower.
  */
 export function fingerprint(labels: Labels): string {
   let low = 0x84222325 | 0;
@@ -93,7 +101,7 @@ export function fingerprint(labels: Labels): string {
     for (let i = 0; i <= length; i++) {
       let byte = i === length ? 0xff : bytes === null ? part.charCodeAt(i) : (bytes[i] as number);
       if (byte >= 0x80 && bytes === null && i < length) {
-        // Up to here the text is ASCII, so the position is the same in its UTF-8 form.
+        // Switch to the UTF-8 bytes. The string was ASCII so far, so the index `i` stays valid.
         bytes = encoder.encode(part);
         ({ length } = bytes);
         byte = bytes[i] as number;
@@ -108,9 +116,9 @@ export function fingerprint(labels: Labels): string {
   return fingerprintText(high, low);
 }
 
-/** The 16 digits of a fingerprint, from its upper and lower 32 bits. */
+/** Formats the upper and lower 32 bits of a fingerprint as 16 hexadecimal digits. */
 export function fingerprintText(high: number, low: number): string {
-  // One call for the whole text: joining several texts takes six times as long.
+  // One call builds the whole string, because joining several strings takes six times as long.
   return String.fromCharCode(
     digit(high, 28),
     digit(high, 24),
@@ -137,8 +145,8 @@ export const labelsSchema: Schema<Labels> = {
 };
 
 /**
- * Annotations are stored as labels are, and those with an empty value are kept. A build that folds by
- * version 1 alone cannot read them: see the rule `emptyAnnotations`.
+ * Annotations are stored like labels, except that empty values are allowed. A build that only has reducer version 1
+ * cannot read empty values; see the fold rule `emptyAnnotations`.
  */
 export const annotationsSchema: Schema<Labels> = {
   encode: (value, where) => checkedLabels(value, where, true),
@@ -175,8 +183,8 @@ function checkedLabels(value: unknown, where: string, allowsEmpty: boolean): Lab
 }
 
 /**
- * The order of code points, which is that of UTF-8 bytes and so that of Go: the fingerprint
- * depends on it. `<` orders by UTF-16 units, where an emoji comes before U+FFFD.
+ * Compares strings by code point. This is the order of their UTF-8 bytes, which Go uses and on which the fingerprint
+ * depends. The operator `<` differs: it compares UTF-16 units, and so sorts an emoji before U+FFFD.
  */
 export function byCodePoint(a: string, b: string): number {
   const length = Math.min(a.length, b.length);
@@ -188,14 +196,14 @@ export function byCodePoint(a: string, b: string): number {
   return a.length - b.length;
 }
 
-/** Surrogates represent the code points after all others. */
+/** Ranks surrogates after all other UTF-16 units, because they encode the highest code points. */
 function codePointRank(unit: number): number {
   return unit >= 0xd800 && unit <= 0xdfff ? unit + 0x10000 : unit;
 }
 
 const encoder = new TextEncoder();
 
-/** The character code of the hexadecimal digit that begins at a bit. */
+/** Returns the character code of the hexadecimal digit for the four bits of `limb` that start at `bit`. */
 function digit(limb: number, bit: number): number {
   const value = (limb >>> bit) & 0xf;
   return value < 10 ? 0x30 + value : 0x57 + value;

@@ -1,9 +1,11 @@
 /**
- * `clock` and `lead`: records of time and of leadership.
+ * The commands `clock` and `lead` record the passing of time and changes of leadership.
  *
- * `clock` has no content except the `at` of its entry: it is appended when a deadline has come and
- * there is no other command. `lead` is the first command of a new leader, and of one after a gap
- * (it was suspended, or log time was set), so that the gap does not count as missing readings.
+ * `clock` has no fields, and only carries the time `at` of its entry. The leader appends it when a deadline is due and
+ * there is no other command to append.
+ *
+ * `lead` is the first command of a new leader. A leader also appends it after a gap, such as when its process was
+ * suspended or log time was set forward. The fold then does not count the gap as time with missing readings.
  */
 
 import { LIMITS } from './limits.ts';
@@ -15,9 +17,9 @@ export type Clock = { readonly kind: 'clock' };
 
 export const leadSchema = record({
   node: text(LIMITS.name),
-  /** The start of the gap: the `at` of the last sign of a leader; 0 in an empty log. */
+  /** The start of the gap: the last log time at which a leader is known to have run. 0 in an empty log. */
   previousAt: time,
-  /** By how much log time was set forward since then. */
+  /** How many milliseconds of the gap are due to log time being set forward. */
   stepMs: offset,
 });
 

@@ -1,13 +1,13 @@
 /**
- * `lost`: readings that arrived at a member and are not in the log, so that the log shows when data
- * was missing. A member counts them and appends one command a minute at most.
+ * The command `lost` counts readings that reached a member but were not appended to the log. So the log shows when data
+ * was missing. Each member appends at most one such command a minute.
  */
 
 import { LIMITS } from './limits.ts';
 import { list, record, span, text, whole, type TypeOf } from './schema.ts';
 
 const lossSchema = record({
-  /** Why, as the metrics name it: `queue-full`, `late`. */
+  /** Why the readings were lost, spelled as in the metrics, such as `queue-full` or `late`. */
   reason: text(LIMITS.name),
   count: whole(1, Number.MAX_SAFE_INTEGER),
 });
@@ -15,7 +15,7 @@ const lossSchema = record({
 export const lostSchema = record({
   /** The name of the member. */
   node: text(LIMITS.name),
-  /** The period before the entry in which they were lost, in milliseconds. */
+  /** The readings were lost within this many milliseconds before the time of the entry. */
   withinMs: span,
   losses: list(lossSchema, LIMITS.lossReasons),
 });

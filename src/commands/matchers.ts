@@ -1,6 +1,6 @@
 /**
- * Matchers: the conditions on labels that routes, silences and inhibition rules are made of,
- * exactly as in Alertmanager. This file has only the stored form; matching is in `projections/`.
+ * A matcher is a condition on one label, exactly as in Alertmanager. Routes, silences and inhibition rules use
+ * matchers. This file has only their stored form; the matching is in `projections/`.
  */
 
 import { LIMITS } from './limits.ts';
@@ -16,7 +16,7 @@ export type Matcher = TypeOf<typeof matcherSchema>;
 
 export const matchersSchema = list(matcherSchema, LIMITS.matchersPerList);
 
-/** The matcher as text: `severity=~"critical|page"`. */
+/** Formats a matcher, such as `severity=~"critical|page"`. */
 export function matcherText(matcher: Matcher): string {
   return `${matcher.name}${matcher.op}${JSON.stringify(matcher.value)}`;
 }

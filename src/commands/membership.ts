@@ -1,33 +1,34 @@
 /**
- * Commands about the cluster itself: its members, the requests that it has handled, and its reducer
- * version.
+ * The commands about the cluster itself:
+ * - `member` records the name, addresses and versions of a node when they have changed.
+ * - `forgetMember` records that a node was removed.
+ * - `request` precedes the commands that a node forwards to the leader. It lets the node send them again after a lost
+ *   response, without their taking effect twice.
+ * - `reducers` switches all members to another reducer version at the same log index.
  *
- * `member` is appended for a node whose data has changed, `forgetMember` when a node was removed.
- * The voters are not part of these commands: Raft has them, by node id. `request` precedes the
- * commands that a node forwards to the leader, so that they can be sent again when no answer came.
- * `reducers` switches all members to another version of the fold at one index.
+ * These commands do not say which nodes are voters. Raft keeps the voters itself, by node id.
  */
 
 import { LIMITS } from './limits.ts';
 import { hexText, mintedId, record, text, whole, type TypeOf } from './schema.ts';
 
-/** The range of a counter; 48 bits, like times. */
+/** A counter has 48 bits, like a time. */
 const counter = whole(0, 281_474_976_710_655);
 
 const foldVersion = whole(1, 1_000_000);
 
 export const setMemberSchema = record({
   node: mintedId,
-  /** A readable name; two members may have the same one. */
+  /** The name that people see. Two members may have the same name. */
   name: text(LIMITS.name),
   /** The addresses for peers and for HTTP clients, as HOST:PORT. */
   peer: text(LIMITS.address),
   http: text(LIMITS.address),
   /** The version of the program. */
   version: text(LIMITS.name),
-  /** The highest reducer version that it supports. */
+  /** The highest reducer version that the node supports. */
   reducersMax: foldVersion,
-  /** The hash of its configuration file, or nothing when it has none. */
+  /** The hash of the node's configuration file; empty if the node has no such file. */
   configHash: hexText(LIMITS.hash),
 });
 
@@ -37,21 +38,23 @@ export const forgetMemberSchema = record({ node: mintedId });
 
 export type ForgetMember = { readonly kind: 'forgetMember' } & TypeOf<typeof forgetMemberSchema>;
 
-/** The commands behind it, up to the next one or to the end of the batch, are one request. */
+/**
+ * Starts a request. The request consists of the following commands, up to the next `request` or the end of the batch.
+ */
 export const beginRequestSchema = record({
   node: mintedId,
-  /** The incarnation of the node. */
+  /** How often the node has started. */
   incarnation: counter,
-  /** Its number among the requests of that incarnation; the same for each repetition. */
+  /** The number of the request within this incarnation. A request that is sent again keeps its number. */
   sequence: counter,
-  /** No client waits any more for a request with a smaller number. */
+  /** No client is still waiting for a request whose `sequence` is below this number. */
   settledBelow: counter,
 });
 
 export type BeginRequest = { readonly kind: 'request' } & TypeOf<typeof beginRequestSchema>;
 
 export const setReducersSchema = record({
-  /** Applies from the next command on. */
+  /** The reducer version that applies from the next command on. */
   version: foldVersion,
 });
 

@@ -1,10 +1,11 @@
 /**
- * `observe`: readings of monitors, in columns of ids and numbers.
+ * The command `observe` holds readings from monitors, as parallel arrays of series ids and values.
  *
- * A known series is sent as its id; a new one is sent as a name and gets its id when the command is
- * folded, so that every node gives it the same id. Twelve bytes a reading: an object for each would
- * cost a hundred times as much to code. The time that the sender gave a point takes at most one more
- * byte in usual traffic (docs/adr/0014).
+ * A known series is sent as its id. A new series is sent by name, and gets its id when the command is folded, so that
+ * every node assigns the same id.
+ *
+ * A reading takes twelve bytes. An object for each reading would take a hundred times as long to encode and decode. In
+ * usual traffic, the time that the sender gave a point adds at most one byte (docs/adr/0014).
  */
 
 import { LIMITS } from './limits.ts';
@@ -12,59 +13,61 @@ import { MalformedCommand, flag, list, omittable, text, whole, type Schema } fro
 
 export interface Observe {
   readonly kind: 'observe';
-  /** The source: `carbon`, `push`, or the name of a monitor. */
+  /** Where the readings come from: `carbon`, `push`, or the name of a monitor. */
   readonly source: string;
-  /** Names for which the sender knew no id. */
+  /** The names of the series for which the proposing node knew no id. */
   readonly names: readonly string[];
-  /** A series id, or `-1 - i` for `names[i]`. */
+  /** For each reading, the id of its series, or `-1 - i` if the series is `names[i]`. */
   readonly ids: Int32Array;
   /** One finite value for each id. */
   readonly values: Float64Array;
   /**
-   * The generation of series in which the ids were looked up: the number of removals of series in
-   * the log that the sender had folded. An id that was assigned to another name since then is
-   * ignored. Absent is 0.
+   * How many removals of series the proposing node had folded when it looked up the ids; absent means 0. A removal
+   * frees ids for reuse, so the fold ignores a reading whose id has been freed since.
    */
   readonly generation?: number | undefined;
   /**
-   * The time that the sender gave each point, as {@link packTimes} writes it. Read it with {@link timeOfPoint}.
-   * Absent if no point has a time.
+   * The time that the sender gave each point, packed by {@link packTimes}. Read a time with {@link timeOfPoint}. Absent
+   * if no point has a time.
    */
   readonly times?: Uint8Array | undefined;
   /**
-   * Set by polls: a point replaces the earlier point of the same series and time. Without it, all points
-   * with equal times count.
+   * If true, a point replaces an earlier point with the same series and time. Polling monitors set this. Otherwise all
+   * points count, even if their times are equal.
    */
   readonly replaces?: boolean | undefined;
 }
 
-/** In a column of times: the sender gave the point no time. */
+/** In an array of point times, this value means that the sender gave the point no time. */
 export const NO_TIME = 0;
 
 /** The latest time that the log can hold, in epoch milliseconds. */
 export const POINT_TIME_MAX = 281_474_976_710_655;
 
-/** A point that is further ahead of its arrival comes from a wrong clock. */
+/** A point whose time is further ahead of its arrival than this is assumed to come from a wrong clock. */
 const AHEAD_MS_MAX = 60_000;
 
 /**
- * The time of the point at position `i`, in epoch milliseconds, as its sender wrote it. A point without a
- * time, or with a time over a minute ahead, has the time of its arrival: `at`, the time of its entry.
+ * Returns the time of the point at index `i` as its sender wrote it, in epoch milliseconds. Returns `at`, the time of
+ * the log entry, if the point has no time or its time is more than a minute ahead of `at`.
  */
 export function timeOfPoint(command: Observe, i: number, at: number): number {
   const times = sentTimes(command);
   return times === undefined ? at : timeOrArrival(times[i] as number, at);
 }
 
-/** As {@link timeOfPoint}, for an item of {@link sentTimes}. */
+/** Like {@link timeOfPoint}, but takes an item of the array that {@link sentTimes} returns. */
 export function timeOrArrival(sentTime: number, at: number): number {
   return sentTime === NO_TIME || sentTime > at + AHEAD_MS_MAX ? at : sentTime;
 }
 
-/** The times that were unpacked last. Most readings of plain checks need no time, so times are unpacked on demand. */
+/** Caches the times that were unpacked last. Times are unpacked on demand, because plain checks rarely need them. */
 let lastUnpacked: { readonly packed: Uint8Array; readonly times: Float64Array } | undefined;
 
-/** The time that the sender gave each point, or {@link NO_TIME}; undefined if no point has a time. Do not change it. */
+/**
+ * Returns the time that the sender gave each point, or {@link NO_TIME} for a point without a time. Returns undefined if
+ * no point has a time. The array is cached, so do not modify it.
+ */
 export function sentTimes({ ids, times: packed }: Observe): Float64Array | undefined {
   if (packed === undefined) return undefined;
   if (lastUnpacked?.packed !== packed) {
@@ -75,7 +78,10 @@ export function sentTimes({ ids, times: packed }: Observe): Float64Array | undef
   return lastUnpacked.times;
 }
 
-/** The field `times` of a command whose points have these times; no field if no point has a time. */
+/**
+ * Returns the `times` field for a command whose points have the `given` times. The result is empty if no point has a
+ * time.
+ */
 export function timesField(given: Float64Array | readonly number[]): Pick<Observe, 'times'> {
   const times = given instanceof Float64Array ? given : Float64Array.from(given);
   for (let i = 0; i < times.length; i++) {
@@ -84,20 +90,23 @@ export function timesField(given: Float64Array | readonly number[]): Pick<Observ
   return {};
 }
 
-/** The fields `times` and `replaces` of a command that has only the points at these positions of `command`. */
+/**
+ * Returns the fields `times` and `replaces` for a new command that keeps only the points of `command` at `positions`.
+ */
 export function timesAt(
   command: Observe,
   positions: readonly number[],
 ): Pick<Observe, 'times' | 'replaces'> {
   const times = sentTimes(command);
   return {
-    // Packed also if none of these points has a time, so that the field overwrites the times of `command` in a copy.
+    // Pack the times even if none of the kept points has one. A caller that spreads the result over a copy of `command`
+    // must overwrite the old times.
     ...(times && { times: packTimes(Float64Array.from(positions, (i) => times[i] as number)) }),
     ...(command.replaces === true && { replaces: true }),
   };
 }
 
-/** The number of removals of series. */
+/** The schema of a series generation, which counts the removals of series. */
 export const seriesGeneration = whole(0, Number.MAX_SAFE_INTEGER);
 
 const source = text(LIMITS.name);
@@ -112,7 +121,7 @@ export const observeSchema: Schema<Observe> = {
       names.encode(value.names, `${where}.names`),
       bytesOf(value.ids),
       bytesOf(value.values),
-      // Absent while no series was ever removed.
+      // The generation is 0 until series are removed for the first time.
       seriesGeneration.encode(value.generation ?? 0, `${where}.generation`),
       value.times ?? null,
       replacesFlag.encode(value.replaces === true ? true : undefined, `${where}.replaces`),
@@ -134,7 +143,7 @@ export const observeSchema: Schema<Observe> = {
       ids: new Int32Array(column(wire[2], 4, `${where}.ids`)),
       values: new Float64Array(column(wire[3], 8, `${where}.values`)),
       ...(generation === 0 ? {} : { generation }),
-      // A copy, because the buffer of the frame may be used again.
+      // Copy the bytes, because the buffer of the frame may be reused.
       ...(times !== null && { times: new Uint8Array(times) }),
       ...(replacesFlag.decode(wire[6], `${where}.replaces`) === true && { replaces: true }),
     };
@@ -143,7 +152,10 @@ export const observeSchema: Schema<Observe> = {
   },
 };
 
-/** Checks what the types cannot express: columns of equal length, finite values, existing names. */
+/**
+ * Checks what the types cannot express: the arrays have equal lengths, the values are finite, and each negative id
+ * refers to a name.
+ */
 function checkReadings({ names: newNames, ids, times, values }: Observe, where: string): void {
   if (ids.length !== values.length) {
     throw new MalformedCommand(where, `has ${ids.length} ids for ${values.length} values`);
@@ -168,31 +180,34 @@ function checkReadings({ names: newNames, ids, times, values }: Observe, where: 
 }
 
 /**
- * The codes of packed times. Each code is one byte, and gives the time of the next point as a difference from
- * the last time before it, which is 0 at the start.
+ * The codes of packed times. Each code is one byte. Most codes give the time of the next point as a difference from the
+ * previous time, which starts at 0.
  */
 const CODE = {
   /** The codes 0 to 180 are differences of -90 to 90 whole seconds. */
   zeroSeconds: 90,
   /** The codes 181 to 251 are differences of -35 to 35 milliseconds. */
   zeroMs: 216,
-  /** A number follows: the milliseconds by which the time is later, or earlier. */
+  /** These two codes are followed by a number: the milliseconds by which the time is later or earlier. */
   later: 252,
   earlier: 253,
   /** The point has no time. */
   noTime: 254,
-  /** A number follows: so many further points are like the point before them. */
+  /** This code is followed by a number: how many further points have the same time as the previous point. */
   repeat: 255,
 } as const;
 const SHORT_SECONDS_MAX = 90;
 const SHORT_MS_MAX = 35;
-/** A number has seven bits in each byte, the lowest first. The high bit says that another byte follows. */
+/**
+ * A number is stored with seven bits in each byte, the lowest bits first. The high bit of a byte says that another byte
+ * follows.
+ */
 const NUMBER_BYTES_MAX = 7;
 
-/** The space in which times are packed. It grows to the longest code for each point of the largest command so far. */
+/** The scratch buffer of {@link packTimes}. It grows to fit the worst case of the largest command so far. */
 let packing = new Uint8Array(0);
 
-/** Packs whole epoch milliseconds up to {@link POINT_TIME_MAX}, and {@link NO_TIME}. */
+/** Packs times into bytes. Each time is {@link NO_TIME}, or whole epoch milliseconds up to {@link POINT_TIME_MAX}. */
 function packTimes(times: Float64Array): Uint8Array {
   const bytesMax = (1 + NUMBER_BYTES_MAX) * times.length;
   if (packing.length < bytesMax) packing = new Uint8Array(bytesMax);
@@ -214,7 +229,7 @@ function packTimes(times: Float64Array): Uint8Array {
   return packing.slice(0, length);
 }
 
-/** Writes the code of a difference at an offset, and returns the offset after it. */
+/** Writes the code for a difference of `ms` at `offset` of the scratch buffer. Returns the offset after the code. */
 function packDifference(ms: number, offset: number): number {
   const seconds = ms / 1_000;
   if (Number.isInteger(seconds) && Math.abs(seconds) <= SHORT_SECONDS_MAX) {
@@ -227,7 +242,7 @@ function packDifference(ms: number, offset: number): number {
   return offset + 1;
 }
 
-/** Writes a code and its number at an offset, and returns the offset after them. */
+/** Writes a code and its number at `offset` of the scratch buffer. Returns the offset after the number. */
 function packNumber(code: number, number: number, offset: number): number {
   let end = offset;
   packing[end++] = code;
@@ -273,7 +288,10 @@ export function bytesOf(column: Int32Array | Float64Array): Uint8Array {
   return new Uint8Array(column.buffer, column.byteOffset, column.byteLength);
 }
 
-/** Copies a column out of its frame, since a typed array needs its own alignment. */
+/**
+ * Returns a copy of an encoded array of `width`-byte numbers. A typed array cannot point into the frame, because the
+ * bytes there may be unaligned.
+ */
 export function column(wire: unknown, width: number, where: string): ArrayBuffer {
   assertLittleEndian();
   if (!(wire instanceof Uint8Array) || wire.length % width !== 0) {

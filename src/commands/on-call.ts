@@ -1,6 +1,6 @@
 /**
- * The parts of the configuration that say who is on call and in which order people are notified, and the commands that
- * create and revoke a secret link to the calendar of a schedule.
+ * Defines the models of on-call schedules and escalation policies. Also defines the commands that create and revoke a
+ * secret link to the calendar of a schedule.
  */
 
 import { actorField } from './actor.ts';
@@ -11,13 +11,16 @@ export const SCHEDULES_MAX = 4_096;
 export const ROTATIONS_MAX = 256;
 export const ESCALATIONS_MAX = 4_096;
 export const STEPS_MAX = 64;
-/** Names in one step. */
+/** The maximum number of schedules, people and receivers that one escalation step names. */
 export const NAMES_PER_STEP_MAX = 64;
 
 const name = text(LIMITS.name);
 const names = list(name, 4_096);
 
-/** Its times are local ones, stored as the epoch milliseconds at which a clock in UTC shows them. */
+/**
+ * `start` and `end` are local times in the schedule's time zone. Each is stored as if it were UTC: 09:00 local time is
+ * stored as the epoch milliseconds of 09:00 UTC.
+ */
 const rotationSchema = record({
   people: names,
   start: time,
@@ -31,32 +34,32 @@ export type Rotation = TypeOf<typeof rotationSchema>;
 
 export const onCallScheduleSchema = record({
   name,
-  /** An IANA zone. */
+  /** An IANA time zone. */
   zone: name,
-  /** The first one that has somebody wins. */
+  /** At any time, the first rotation that has somebody on call decides who is on call. */
   rotations: list(rotationSchema, ROTATIONS_MAX),
 });
 
 export type OnCallSchedule = TypeOf<typeof onCallScheduleSchema>;
 
-/** In the whole cluster. */
+/** The maximum number of calendar links in the whole cluster. */
 export const CALENDAR_LINKS_MAX = 10_000;
 export const CALENDAR_LINK_COMMENT_MAX = 256;
 
-/** A hash of the link's token. The token itself never enters the log. */
+/** The id of a link is a hash of its token. The token itself never enters the log. */
 const calendarLinkId = text(64);
 
 export const calendarLinkSchema = record({
   id: calendarLinkId,
   schedule: name,
-  /** Null if the calendar has the shifts of all people. */
+  /** The person whose shifts the calendar shows. Null if it shows the shifts of all people. */
   person: optional(name),
   author: name,
   comment: text(CALENDAR_LINK_COMMENT_MAX),
   actor: actorField,
 });
 
-/** The member that gets the request appends this command, and also the revocation. */
+/** The member that receives the request appends this command. The same holds for {@link RevokeCalendarLink}. */
 export type CreateCalendarLink = { readonly kind: 'calendarLink' } & Since2<
   typeof calendarLinkSchema,
   'actor'
@@ -70,9 +73,9 @@ export type RevokeCalendarLink = { readonly kind: 'revokeCalendarLink' } & Since
 >;
 
 const stepSchema = record({
-  /** Schedules, people and receivers. */
+  /** The names of the schedules, people and receivers that the step notifies. */
   notify: list(name, NAMES_PER_STEP_MAX),
-  /** Null for the `repeat_interval` of the route. */
+  /** How long to wait before the next step. Null means the `repeat_interval` of the route. */
   waitMs: optional(span),
 });
 
@@ -81,7 +84,7 @@ export const RESUME_WITHIN_MS_DEFAULT = 30 * 60_000;
 export const escalationPolicySchema = record(
   { name, steps: list(stepSchema, STEPS_MAX) },
   {
-    /** How long a paused escalation can resume; absent for {@link RESUME_WITHIN_MS_DEFAULT}. */
+    /** How long a paused escalation can still resume. If absent, {@link RESUME_WITHIN_MS_DEFAULT} applies. */
     resumeWithinMs: span,
   },
 );

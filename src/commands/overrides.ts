@@ -1,6 +1,6 @@
 /**
- * `override` and `cancelOverride`: somebody takes a schedule for a time, or gives that up. The member that gets the
- * request appends them.
+ * The command `override` puts a person on call in a schedule for a period, and `cancelOverride` cancels that. The
+ * member that receives the request appends the command.
  */
 
 import { actorField } from './actor.ts';
@@ -8,7 +8,7 @@ import { LIMITS } from './limits.ts';
 import { record, text, time, type Since2 } from './schema.ts';
 
 export const OVERRIDE_COMMENT_MAX = 1_024;
-/** Including those that have ended and are still kept. */
+/** The maximum number of overrides of one schedule, including ended overrides that are still kept. */
 export const OVERRIDES_PER_SCHEDULE_MAX = 1_000;
 /** How long an override is kept after its end. */
 export const OVERRIDE_KEEP_MS = 30 * 86_400_000;
@@ -20,10 +20,10 @@ export const overrideSchema = record({
   schedule: name,
   id,
   person: name,
-  /** By the clock of clients, as shifts are. */
+  /** The start and the end are wall-clock times, like the times of shifts. */
   startsAt: time,
   endsAt: time,
-  /** In log time, which may differ from that clock. */
+  /** When the override is removed from the state. This is a log time, which may differ from the wall clock. */
   forgetAt: time,
   author: name,
   comment: text(OVERRIDE_COMMENT_MAX),

@@ -1,21 +1,22 @@
 /**
- * `pollers` and `polls`: who can poll, and which monitors fail.
+ * The command `pollers` records which members can poll, and the command `polls` records which monitors fail.
  *
- * The leader appends `pollers` when the members that it hears have changed, while a monitor has `poll_from`. A member
- * appends `polls` when the result of a monitor differs from the one in the state, not for each poll.
+ * While any monitor has `poll_from`, the leader appends `pollers` whenever the set of reachable members changes. A
+ * member appends `polls` only when the result of a monitor differs from the result in the state, and not for every
+ * poll.
  */
 
 import { LIMITS } from './limits.ts';
 import { list, optional, record, text, type TypeOf } from './schema.ts';
 
-/** Far more members than a cluster can have. */
+/** This limit is far above the number of members that a cluster can have. */
 const POLLERS_MAX = 1_024;
 export const POLL_RESULTS_MAX = 256;
 export const POLL_PROBLEM_LENGTH_MAX = 500;
 
 const name = text(LIMITS.name);
 
-/** Names of members, sorted. */
+/** The sorted names of the members that the leader can reach. */
 export const setPollersSchema = record({
   voters: list(name, POLLERS_MAX),
   learners: list(name, POLLERS_MAX),
@@ -27,9 +28,12 @@ export type SetPollers = { readonly kind: 'pollers' } & Pollers;
 
 const pollResultSchema = record({
   monitor: name,
-  /** The id of a rule group, the name of the member for `poll_from: all`, and otherwise empty. */
+  /**
+   * The part of the monitor that the result is for: the id of a rule group, or the member's name with `poll_from: all`.
+   * Otherwise empty.
+   */
   part: name,
-  /** Why the poll failed, without a secret; null if it succeeded. */
+  /** Why the poll failed, or null if it succeeded. The message never contains a secret. */
   problem: optional(text(POLL_PROBLEM_LENGTH_MAX)),
 });
 

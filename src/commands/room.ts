@@ -1,12 +1,15 @@
 /**
- * `room`: how many alerts and groups the heaps of the members can hold. The fold cannot know heaps, so the leader
- * appends this when the figure in the state is much too high or too low.
+ * The command `room` records the capacity of the members' heaps for alerts and groups. The fold cannot measure heaps,
+ * so the leader appends this command whenever the capacity in the state is much too high or too low.
  */
 
 import { record, whole, type TypeOf } from './schema.ts';
 
 export const setRoomSchema = record({
-  /** Alerts of checks are deferred while alerts and groups take so many rows; a group takes several. */
+  /**
+   * The capacity in rows, where a group counts as several rows. While the capacity is used up, new alerts of checks are
+   * deferred.
+   */
   rows: whole(0, Number.MAX_SAFE_INTEGER),
 });
 

@@ -1,4 +1,7 @@
-/** What a route takes from its parent. The reader of the file and the fold of definitions must agree on it. */
+/**
+ * Computes the settings that a route inherits from its parent. The reader of the file and the fold of API definitions
+ * share this code, because they must agree.
+ */
 
 import type { Route } from './config.ts';
 
@@ -13,7 +16,10 @@ export type Inherited = Pick<
   | 'repeatIntervalMs'
 >;
 
-/** What a route sets itself. An empty escalation is none, and `...` in `groupBy` means all labels. */
+/**
+ * The settings that a route sets itself. An empty `escalation` means no escalation, and `...` in `groupBy` means all
+ * labels.
+ */
 export type Overrides = Partial<Omit<Inherited, 'groupByAll'>>;
 
 export function inherited(parent: Inherited, own: Overrides): Inherited {

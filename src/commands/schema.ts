@@ -1,15 +1,15 @@
 /**
- * A small vocabulary for describing what may be stored: each schema writes a value as plain
- * arrays, strings, numbers and bytes in one fixed order, and reads it back with every check.
+ * The building blocks for the schemas of stored commands. A schema encodes a value as plain arrays, strings, numbers
+ * and bytes in a fixed order, and validates everything that it decodes.
  *
- * Promise: equal values give equal wire forms, so their bytes can be hashed; an invalid value is
- * refused with the location and the reason. Knows nothing of msgpack, files or sockets.
+ * Equal values have equal wire forms, so their bytes can be hashed. An invalid value is rejected with its location and
+ * the reason. This file knows nothing of msgpack, files or sockets.
  */
 
-/** What a schema writes: nothing but arrays, so that key order can never change the bytes. */
+/** The encoded form of a value. It has arrays but no objects, so the order of keys can never change the bytes. */
 export type Wire = null | boolean | number | string | Uint8Array | readonly Wire[];
 
-/** A value that does not fit its schema. `where` is a path such as `alerts[3].labels`. */
+/** The error for a value that does not fit its schema. `where` is the path of the value, such as `alerts[3].labels`. */
 export class MalformedCommand extends Error {
   readonly code = 'malformed-command';
   readonly where: string;
@@ -22,35 +22,38 @@ export class MalformedCommand extends Error {
     this.#problem = problem;
   }
 
-  /** The same problem, in a part of `where`. */
+  /** Returns the same error with `where` prepended to its path. */
   within(where: string): MalformedCommand {
     return new MalformedCommand(where + this.where, this.#problem);
   }
 }
 
 /**
- * Rethrows what went wrong in a part that was read under the location `''`. Locations are composed only
- * for errors, because a batch of a thousand alerts has ten thousand of them.
+ * Rethrows an error from a nested value, with `where` prepended to its path. Nested values are processed with the path
+ * `''`, and paths are only built for errors. Otherwise a batch of a thousand alerts would build ten thousand paths.
  */
 export function failedWithin(error: unknown, where: string): never {
   throw error instanceof MalformedCommand ? error.within(where) : error;
 }
 
 export interface Schema<T> {
-  /** Writes `value`; checks it as strictly as `decode`, so that every stored value can be read. */
+  /** Encodes `value`. It validates as strictly as `decode`, so that every stored value can be read back. */
   encode(value: T, where: string): Wire;
-  /** Reads what `encode` wrote. Throws {@link MalformedCommand}. */
+  /** Decodes the result of `encode`. Throws {@link MalformedCommand} if `wire` is invalid. */
   decode(wire: unknown, where: string): T;
 }
 
 export type TypeOf<S> = S extends Schema<infer T> ? T : never;
 
-/** A record with fields that came with a later version and may be left out. */
+/**
+ * The type of the record schema `S`, with the fields `Names` made optional. It is for fields that a later version has
+ * added.
+ */
 export type Since2<S, Names extends string> = Omit<TypeOf<S>, Names> & {
   readonly [Name in Names & keyof TypeOf<S>]?: TypeOf<S>[Name] | undefined;
 };
 
-/** Text of at most `lengthMax` UTF-16 units, without lone surrogates (they have no UTF-8 form). */
+/** A string of at most `lengthMax` UTF-16 units. Lone surrogates are rejected, because they have no UTF-8 form. */
 export function text(lengthMax: number): Schema<string> {
   return checked((value, where) => {
     if (typeof value !== 'string') throw new MalformedCommand(where, 'is not text');
@@ -62,7 +65,7 @@ export function text(lengthMax: number): Schema<string> {
   });
 }
 
-/** An id that a node minted: letters, digits and dashes, safe as a key and in a URL. */
+/** An id that a node has generated. It has only letters, digits and dashes, so it is safe as a key and in a URL. */
 export const mintedId: Schema<string> = checked((value, where) => {
   if (typeof value !== 'string' || !/^[0-9A-Za-z-]{1,64}$/.test(value)) {
     throw new MalformedCommand(where, 'is not an id of letters, digits and dashes');
@@ -70,7 +73,7 @@ export const mintedId: Schema<string> = checked((value, where) => {
   return value;
 });
 
-/** Lower-case hexadecimal text of at most `lengthMax` digits; none is allowed. */
+/** A string of at most `lengthMax` lower-case hexadecimal digits. The empty string is allowed. */
 export function hexText(lengthMax: number): Schema<string> {
   return checked((value, where) => {
     if (typeof value !== 'string' || value.length > lengthMax || !/^[0-9a-f]*$/.test(value)) {
@@ -103,13 +106,13 @@ export const time = whole(0, 281_474_976_710_655);
 
 const offsetMs = whole(-281_474_976_710_655, 281_474_976_710_655);
 
-/** How far one clock is ahead of another, in milliseconds; absent is zero. */
+/** How far one clock is ahead of another, in milliseconds. An absent offset is stored as zero. */
 export const offset: Schema<number | undefined> = {
   encode: (value, where) => offsetMs.encode(value ?? 0, where),
   decode: (wire, where) => offsetMs.decode(wire, where) || undefined,
 };
 
-/** A span of time in milliseconds. */
+/** A duration in milliseconds. */
 export const span = whole(0, 281_474_976_710_655);
 
 export const flag: Schema<boolean> = checked((value, where) => {
@@ -117,7 +120,7 @@ export const flag: Schema<boolean> = checked((value, where) => {
   return value;
 });
 
-/** One of a closed set of words. */
+/** A string that is one of `words`. */
 export function oneOf<const T extends string>(words: readonly T[]): Schema<T> {
   return checked((value, where) => {
     const found = words.find((word) => word === value);
@@ -157,7 +160,7 @@ export function list<T>(item: Schema<T>, countMax: number): Schema<readonly T[]>
   };
 }
 
-/** A value that may be absent; absent is `null`, never `undefined`. */
+/** A value or null. `undefined` is not allowed. */
 export function optional<T>(inner: Schema<T>): Schema<T | null> {
   return {
     encode: (value, where) => (value === null ? null : inner.encode(value, where)),
@@ -165,7 +168,7 @@ export function optional<T>(inner: Schema<T>): Schema<T | null> {
   };
 }
 
-/** A field that a later version of a command has added: absent is `undefined`, and is written as null. */
+/** A value or `undefined`, for a field that a later version of a command has added. `undefined` is stored as null. */
 export function omittable<T>(inner: Schema<T>): Schema<T | undefined> {
   return {
     encode: (value, where) => (value === undefined ? null : inner.encode(value, where)),
@@ -177,8 +180,10 @@ type Fields = Readonly<Record<string, Schema<unknown>>>;
 type RecordOf<F> = { readonly [K in keyof F]: TypeOf<F[K]> };
 
 /**
- * A record, written as an array of its fields in the order in which they are declared here. The `later` fields came with
- * a later reducer version and may be absent: a record without any of them has the bytes that earlier builds read.
+ * A record, which is stored as an array of its fields in the order of their declaration.
+ *
+ * The `later` fields were added by a later reducer version, and are optional. A record that has none of them is stored
+ * exactly as earlier builds stored it, so those builds can read it.
  */
 export function record<const F extends Fields>(fields: F): Schema<RecordOf<F>>;
 export function record<const F extends Fields, const L extends Fields>(
@@ -216,7 +221,7 @@ function fixedRecord<const F extends Fields>(fields: F): Schema<RecordOf<F>> {
     dotted: `.${name}`,
     schema,
   }));
-  /** The field that failed is the one after those that are done. */
+  /** Returns `.name` of the field at an index, for the path of an error. */
   const dottedAt = (place: number): string => (all[place] as (typeof all)[number]).dotted;
   return {
     encode: (value, where) => {
@@ -248,7 +253,10 @@ function fixedRecord<const F extends Fields>(fields: F): Schema<RecordOf<F>> {
   };
 }
 
-/** A schema that refers to itself, such as a tree of routes; `depthMax` stops decoder bombs. */
+/**
+ * A schema that refers to itself, such as a tree of routes. `depthMax` keeps deeply nested input from overflowing the
+ * stack.
+ */
 export function recursive<T>(depthMax: number, build: (self: Schema<T>) => Schema<T>): Schema<T> {
   let depth = 0;
   const guarded = <R>(where: string, run: () => R): R => {

@@ -1,6 +1,8 @@
 /**
- * Senders: the clusters that forward alerts to this one. Labels and annotations stay as they are, so what a forwarded alert
- * says about its way is at the end of its generator URL: in the fragment, which browsers do not send and Alertmanager keeps.
+ * Defines the commands and URL marks for senders, which here are the clusters that forward alerts to this cluster.
+ *
+ * Forwarding must not change an alert's labels or annotations. So the forwarding cluster appends its own data as marks
+ * to the fragment of the generator URL. Browsers do not send the fragment, and Alertmanager preserves it.
  */
 
 import type { Config } from './config.ts';
@@ -10,16 +12,23 @@ import { finite, hexText, list, oneOf, optional, record, text, whole } from './s
 import type { Since2, TypeOf } from './schema.ts';
 
 /**
- * `via`: a cluster that has forwarded it. `below`: the severity of a higher level of its check. `series` and `value`: what
- * another shard needs to take it over. `wait`: the milliseconds that another shard needs to raise it anew.
+ * The marks that a generator URL can have:
+ * - `via`: a cluster that has forwarded the alert.
+ * - `below`: the severity of a higher level of the alert's check.
+ * - `series` and `value`: what another shard needs to continue the alert after a hand-over.
+ * - `wait`: the milliseconds that another shard needs to raise the alert again.
+ * - `sender`: the name of the cluster that forwarded the alert last.
  */
 type Mark = 'via' | 'below' | 'series' | 'value' | 'wait' | 'sender';
 
 const MARKS = /[#?&]tocsin-(via|below|series|value|wait|sender)=([^#?&]*)/g;
-/** The sender is the last mark. */
+/** The `sender` mark always comes last in the URL. */
 const SENDER = /[#?&]tocsin-sender=[^#?&]*$/;
 
-/** The URL with one more mark. A fragment such as `#/alerts/ID` gets it as a parameter. */
+/**
+ * Returns the URL with one more mark. If the fragment is a path such as `#/alerts/ID`, the mark becomes a parameter of
+ * that path.
+ */
 export function withMark(url: string, mark: Mark, value: string): string {
   const fragmentAt = url.indexOf('#');
   const hasParameters = url.includes('?', fragmentAt) || url.startsWith('#tocsin-', fragmentAt);
@@ -27,7 +36,7 @@ export function withMark(url: string, mark: Mark, value: string): string {
   return `${url}${separator}tocsin-${mark}=${encodeURIComponent(value.toWellFormed())}`;
 }
 
-/** The values of one mark; a malformed one is left out. */
+/** Returns all values that a URL has for one mark. A value with invalid percent-encoding is skipped. */
 export function marksOf(url: string, mark: Mark): readonly string[] {
   if (!url.includes(`tocsin-${mark}=`)) return [];
   return [...url.matchAll(MARKS)].flatMap(([, name, value = '']) => {
@@ -39,27 +48,33 @@ export function marksOf(url: string, mark: Mark): readonly string[] {
   });
 }
 
-/** The URL with this sender in place of an earlier one. */
+/** Returns the URL with the `sender` mark set to `name`. An earlier `sender` mark is removed. */
 export function withSender(url: string, name: string): string {
   return withMark(url.replace(SENDER, ''), 'sender', name);
 }
 
-/** The sender that a generator URL names, or null. */
+/** Returns the sender that a generator URL names, or null if it names none. */
 export function senderOf(url: string): string | null {
   return marksOf(url, 'sender').at(-1) ?? null;
 }
 
-/** The name under which a cluster forwards. */
+/** Returns the name under which this cluster forwards alerts. */
 export function senderName({ shard }: Pick<Config, 'shard'>, clusterId: string): string {
   return shard?.name ?? `cluster-${shortId(clusterId)}`;
 }
 
-/** Names of shards need not be unique beyond one tier, so `via` has the id of the cluster. */
+/**
+ * Returns the URL with a `via` mark for this cluster, and without a `sender` mark. The mark holds the end of the
+ * cluster id, because shard names need only be unique within one tier.
+ */
 export function withVia(url: string, clusterId: string): string {
   return withMark(url.replace(SENDER, ''), 'via', shortId(clusterId));
 }
 
-/** The alerts that this cluster has not forwarded itself. In a loop the others would refresh one another for ever. */
+/**
+ * Drops the alerts that this cluster has itself forwarded earlier. Otherwise clusters that forward in a loop would keep
+ * refreshing these alerts for ever.
+ */
 export function withoutReturned<Alert extends { readonly generatorUrl: string }>(
   alerts: readonly Alert[],
   clusterId: () => string,
@@ -73,9 +88,9 @@ function shortId(clusterId: string): string {
   return clusterId.slice(-8);
 }
 
-/** Rows of the table `senders`, and so the shards that one sender can list. */
+/** The maximum number of rows in the table `senders`, and so of shards that one sender can list. */
 export const SENDERS_MAX = 1_024;
-/** How long a sender that is down is kept, and its alerts with it. */
+/** How long the state keeps a sender that is down, together with its alerts. */
 export const SENDER_KEEP_MS = 7 * 86_400_000;
 export const CLUSTER_MARK_LENGTH = 8;
 
@@ -86,35 +101,38 @@ export const senderSchema = record({
   sender: name,
   /** `alive` and `goodbye` come from the sender, `forget` from an operator. */
   signal: oneOf(['alive', 'goodbye', 'forget']),
-  /** Null if they are those of its row, which keeps most announcements small. */
+  /**
+   * The terms that the sender announces. Null if they equal the terms in the sender's row, which keeps most
+   * announcements small.
+   */
   terms: optional(
     record({
-      /** The end of its cluster id: another one means that it has lost its state. */
+      /** The last characters of the sender's cluster id. If they change, the sender has lost its state. */
       cluster: text(CLUSTER_MARK_LENGTH),
-      /** Between two announcements. */
+      /** The time between two announcements. */
       periodMs: duration,
-      /** Within this time it refreshes each alert that it has. */
+      /** The sender refreshes each of its alerts within this time. */
       refreshMs: duration,
-      /** Within this time it raises an alert anew, from an empty state. */
+      /** Starting from an empty state, the sender needs at most this long to raise an alert again. */
       settleMs: duration,
-      /** All shards of its installation; empty if it is no shard. */
+      /** The names of all shards of the sender's installation; empty if the sender is not a shard. */
       shards: list(name, SENDERS_MAX),
     }),
   ),
   actor: actorField,
 });
 
-/** Appended by the member that a sender or an operator has called. */
+/** The member that receives the request of a sender or an operator appends this command. */
 export type SenderSignal = { readonly kind: 'sender' } & Since2<typeof senderSchema, 'actor'>;
 
 export type SenderTerms = NonNullable<SenderSignal['terms']>;
 
-/** The series in one `takeOver`, and the alerts of each. */
+/** The maximum number of series in one `takeOver` command, and of alerts for each series. */
 export const TAKE_OVER_MAX = 256;
 
 const movedSeriesSchema = record({
   name: text(LIMITS.seriesName),
-  /** Those that fire, each with the reading with which it did. */
+  /** The firing alerts of the series, each with the reading at which it fired. */
   alerts: list(record({ fingerprint: hexText(16), value: finite }), TAKE_OVER_MAX),
 });
 
@@ -122,5 +140,8 @@ export type MovedSeries = TypeOf<typeof movedSeriesSchema>;
 
 export const takeOverSchema = record({ series: list(movedSeriesSchema, TAKE_OVER_MAX) });
 
-/** Appended by the leader of a shard, with what its target has answered to an announcement. */
+/**
+ * Hands the firing alerts of moved series over to this shard. The shard's leader learns these alerts when the cluster
+ * to which it forwards responds to an announcement, and then appends this command.
+ */
 export type TakeOver = { readonly kind: 'takeOver' } & TypeOf<typeof takeOverSchema>;

@@ -1,16 +1,19 @@
 /**
- * The one spelling of the path in a series name: parts joined by single dots.
+ * Normalises the path of a series name, so that its parts are joined by single dots. Series names and patterns are
+ * normalised alike, so that checks match.
  *
- * Promise: names and patterns are normalised by the same rule, so that a check matches. Carbon
- * stores `n2..a.b` in the file of `n2.a.b`, because it converts dots to folders; relays and
- * Graphite's finders also collapse dots. The value of a tag is not a path: its dots are kept.
- * Slashes are also kept, as in names that carbon forwards.
+ * Carbon converts dots to folders, and so stores `n2..a.b` in the same file as `n2.a.b`. Relays and Graphite's finders
+ * also collapse dots. The value of a tag is not a path, so its dots are kept. Slashes are kept too, as in the names
+ * that carbon forwards.
  */
 
 const RUN_OF_DOTS = /\.{2,}/g;
 const OUTER_DOTS = /^\.+|\.+$/g;
 
-/** The text with the dots of its path collapsed, and without dots around the path. */
+/**
+ * Returns a name or pattern with repeated dots in its path collapsed, and with the path's leading and trailing dots
+ * removed.
+ */
 export function withPlainDots(text: string): string {
   const tagsAt = text.indexOf(';');
   const path = tagsAt < 0 ? text : text.slice(0, tagsAt);

@@ -1,8 +1,7 @@
 /**
- * `forgetSeries`: removes series without a reading for `series_expiry`.
+ * The command `forgetSeries` removes series that have had no reading for `series_expiry`.
  *
- * The leader finds them and appends the command, so that all members free the same ids at the same
- * entry.
+ * The leader finds these series and appends the command, so that all members free the same ids at the same entry.
  */
 
 import { LIMITS } from './limits.ts';
@@ -12,7 +11,7 @@ import { MalformedCommand, time, type Schema } from './schema.ts';
 export interface ForgetSeries {
   readonly kind: 'forgetSeries';
   readonly ids: Int32Array;
-  /** Log time up to which the leader knew of readings. A breach that began later keeps its series. */
+  /** The leader had seen all readings up to this log time. A series is not removed if a breach of it began later. */
   readonly knownUntil: number;
 }
 

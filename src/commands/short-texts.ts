@@ -1,8 +1,8 @@
 /**
- * Makes equal short texts one string in memory.
+ * Interns short strings, so that equal strings share their memory. No value changes.
  *
- * `JSON.parse` does that for pushed alerts, and the decoder of stored ones does not: they would need
- * a third more memory after a start than when they were accepted. Promise: no value changes.
+ * `JSON.parse` interns the strings of pushed alerts, but the decoder of stored alerts does not. Without this class,
+ * alerts would need a third more memory after a restart than when they were pushed.
  */
 
 const LENGTH_MAX = 64;
@@ -11,7 +11,7 @@ const KNOWN_MAX = 16_384;
 export class ShortTexts {
   readonly #known = new Map<string, string>();
 
-  /** Replaces the texts of a list that was just decoded by equal ones that were seen lately. */
+  /** Replaces each short string of a freshly decoded list, in place, with an equal string that was seen recently. */
   share(texts: readonly string[]): void {
     if (this.#known.size >= KNOWN_MAX) this.#known.clear();
     for (let i = 0; i < texts.length; i++) {

@@ -1,9 +1,9 @@
 /**
- * `silence` and `expireSilence`: requests to mute alerts for a while.
+ * The command `silence` creates or edits a silence, and `expireSilence` ends one early.
  *
- * Ids are generated before the command is proposed, because a fold has no random numbers. The fold
- * decides whether an edit changes a silence in place or replaces it under `freshId`, because two
- * users may edit at once.
+ * The id is generated before the command is proposed, because the fold has no random numbers. The fold decides whether
+ * an edit changes the silence in place or replaces it with a new silence under `freshId`. Only the fold can decide
+ * that, because two users may edit the silence at once.
  */
 
 import { actorField } from './actor.ts';
@@ -13,9 +13,9 @@ import { matchersSchema } from './matchers.ts';
 import { mintedId, offset, omittable, record, text, time, type Since2 } from './schema.ts';
 
 export const setSilenceSchema = record({
-  /** The silence to edit, or the empty string for a new one. */
+  /** The id of the silence to edit, or the empty string to create a silence. */
   id: text(LIMITS.name),
-  /** The id that a new silence, or a replacement, gets. */
+  /** The id for the silence if the command creates or replaces one. */
   freshId: mintedId,
   matchers: matchersSchema,
   startsAt: time,
@@ -23,11 +23,14 @@ export const setSilenceSchema = record({
   createdBy: text(LIMITS.labelValue),
   comment: text(LIMITS.labelValue),
   annotations: annotationsSchema,
-  /** How far the clock of its times was ahead of log time when it was accepted. */
+  /** How far the wall clock was ahead of log time when the silence was accepted. Its times are wall-clock times. */
   offsetMs: offset,
-  /** The authenticated actor; `createdBy` is the name that the client gives. */
+  /** The authenticated actor. In contrast, `createdBy` is whatever name the client gives. */
   actor: actorField,
-  /** When another alerter last changed it. Only an imported silence has this, and it keeps a start in the past. */
+  /**
+   * Only for an imported silence: when the other alerter last changed it. Such a silence keeps a start that is in the
+   * past.
+   */
   updatedAt: omittable(time),
 });
 
