@@ -1,10 +1,9 @@
 /**
- * The part of a configuration that Alertmanager supports, as a file that amtool loads: it reads
- * `config.original` of `/api/v2/status` with a strict loader, and refuses a section or key of ours.
+ * Writes the part of a configuration that Alertmanager supports, for `config.original` of `/api/v2/status`. amtool
+ * parses that text strictly, and would reject Tocsin's own sections and keys.
  *
- * Promise: no secret of the source is in it. The text has no anchors and comments, keeps the order
- * of the source, and gives each field the value of the source. A hidden secret is `<secret>`; where
- * a loader requires a URL, it is a URL that contains that word.
+ * The text has the values of the source in their original order, without anchors and comments. Every secret is replaced
+ * with `<secret>`. Where amtool requires a URL, the replacement is a URL that contains `<secret>`.
  */
 
 import { isFields, Scalar, type Value } from '../schema/tree.ts';
@@ -15,19 +14,19 @@ import { isPlainTopic, SECRET, withoutUrlSecrets } from './redact.ts';
 import { isSecret } from './secret-keys.ts';
 import { parseYaml } from './files/yaml.ts';
 
-/** Sections that we ignore do not belong to Alertmanager's file, like our own sections. */
+/** The sections to write. Both Tocsin's own sections and unknown sections are left out. */
 const SECTIONS: ReadonlySet<string> = new Set(Object.keys(ALERTMANAGER_SECTIONS));
 
 const RECEIVER_KEYS = [...PROMISE_KEYS, 'forward_configs', 'ntfy_configs', 'twilio_configs'];
 
-/** Whether the key at the end of this path is one that we add to a route or a receiver. */
+/** Returns whether a path ends in a key that Tocsin adds to a route or a receiver. */
 function isOwnKey([section, ...keys]: readonly string[]): boolean {
   if (section === 'receivers') return keys.length === 1 && RECEIVER_KEYS.includes(keys[0] ?? '');
   const isOfRoute = section === 'route' && keys.slice(0, -1).every((key) => key === 'routes');
   return isOfRoute && keys.at(-1) === 'escalation';
 }
 
-/** Empty when the source is not a configuration. */
+/** Returns the text for amtool, or the empty string if `source` is not a YAML map. */
 export function alertmanagerConfig(source: string): string {
   const { root } = parseYaml(source, { ignoresLater: () => true });
   if (!isFields(root)) return '';
@@ -38,7 +37,9 @@ export function alertmanagerConfig(source: string): string {
   return sections.map(([name, value]) => `${name}:${writer.after(value, [name], '')}`).join('');
 }
 
-/** Collects each text in the place of a secret. */
+/**
+ * Adds every secret in `value` to `secrets`. `keys` is the path to `value`, and `hidden` is true inside a secret key.
+ */
 function collect(value: Value, keys: readonly string[], hidden: boolean, secrets: string[]): void {
   if (value instanceof Scalar) {
     if (hidden && value.text !== SECRET && !isPlainTopic(keys, value.text))
@@ -60,7 +61,7 @@ class Writer {
     this.#secrets = new HiddenTexts(secrets);
   }
 
-  /** A value as written after its key, with the line break that ends it. */
+  /** Returns the YAML that follows the colon of a key, including the final line break. */
   after(value: Value, keys: readonly string[], indent: string, hidden = false): string {
     if (value === null) return ' null\n';
     if (value instanceof Scalar) return ` ${this.#scalar(value, keys, hidden)}\n`;
@@ -77,7 +78,7 @@ class Writer {
     return items.length === 0 ? ' []\n' : `\n${items.join('')}`;
   }
 
-  /** An item of a list; a map or a list begins on the line of its dash. */
+  /** Returns the YAML that follows the dash of a list item. A nested map or list begins on the line of the dash. */
   #item(item: Value, keys: readonly string[], indent: string, hidden: boolean): string {
     const text = this.after(item, keys, `${indent}  `, hidden);
     return text.startsWith('\n') ? ` ${text.slice(1).trimStart()}` : text;
@@ -92,10 +93,13 @@ class Writer {
   }
 }
 
-/** As Go shows the password of a URL; `<` would make the URL unreadable. */
+/** The mask that Go uses for the password in a URL. `<secret>` would make the URL invalid. */
 const URL_MASK = 'xxxxx';
 
-/** Up to 0.25 the URL of a webhook was not a secret, and amtool requires a valid URL there. */
+/**
+ * Returns whether a path is the URL of a webhook. Up to version 0.25 that URL was not a secret, so amtool requires a
+ * valid URL there.
+ */
 function isWebhookUrl(keys: readonly string[]): boolean {
   return keys.at(-1) === 'url' && keys.includes('webhook_configs');
 }
@@ -111,7 +115,7 @@ function keyText(key: string): string {
 /** Words that mean a boolean or null when they are written without quotes. */
 const YAML_WORD = /^(?:y|n|yes|no|on|off|true|false|null)$/i;
 
-/** In double quotes, with an escape for each character that YAML does not count as printable. */
+/** Returns a string in double quotes, with an escape for each character that YAML does not count as printable. */
 function quoted(text: string): string {
   return JSON.stringify(text).replace(NOT_PRINTABLE, (char) => {
     return `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`;

@@ -1,35 +1,38 @@
 /**
- * YAML text as a document of the `yaml` library, with limits that make parsing safe.
+ * Parses YAML text into documents of the `yaml` library, and limits how deep they may nest.
  *
- * Promise: nesting is bounded before anything recursive runs. The library's first pass keeps its
- * own stack, but its second one recurses, and near the end of the stack V8 ends the whole process
- * when it must compile a regular expression: a reload would end the daemon.
+ * The depth is checked before any recursive code runs. The library's first pass keeps its own stack, but its second
+ * pass recurses. If V8 must compile a regular expression when the stack is nearly full, it aborts the whole process. So
+ * without the limit, reloading a deeply nested file could crash the daemon.
  */
 
 import { Composer, Document, isScalar, Parser, type CST, type LineCounter } from 'yaml';
 import { readGoYaml, type Span } from './files/go-yaml.ts';
 
-/** Nesting of a real file is below 20. */
+/** The maximum depth of nesting. Real files nest fewer than 20 levels. */
 export const DEPTH_MAX = 100;
 
 const OPTIONS = {
-  // All scalars remain text.
+  // This schema leaves all scalars as strings.
   schema: 'failsafe',
   prettyErrors: false,
-  // The library compares all pairs of keys, which is quadratic; the reader has a linear check.
+  // The library's check for duplicate keys takes quadratic time. files/yaml.ts has a linear check.
   uniqueKeys: false,
-  // The reader resolves `<<` itself, also after the directive %YAML 1.1.
+  // files/yaml.ts resolves `<<` itself, even after the directive %YAML 1.1.
   merge: false,
 } as const;
 
 export type Composed =
   | { readonly ok: true; readonly documents: readonly Document[] }
-  /** `tooDeepAt` is the offset of the value that is nested too deep. */
+  /** `tooDeepAt` is the offset in the text of the value that is nested too deep. */
   | { readonly ok: false; readonly tooDeepAt: number };
 
 /**
- * The documents of the text, at least one, without empty ones after it; their `errors` are the syntax errors. A text that
- * Go reads has Go's values, and then a second document has only its position.
+ * Parses the documents of a text. There is always a first document, and empty documents after it are dropped. Syntax
+ * errors are in the `errors` of each document.
+ *
+ * If Go's YAML reader would accept the text, the values are the same as in Go. A second document then has only its
+ * position, and no content.
  */
 export function composeYaml(source: string, lines?: LineCounter): Composed {
   const read = readGoYaml(source, DEPTH_MAX);
@@ -45,7 +48,10 @@ export function composeYaml(source: string, lines?: LineCounter): Composed {
   return { ok: true, documents: [first, later] };
 }
 
-/** A text with the values of `source` that the `yaml` library reads. If `source` is no such text, its comments are lost. */
+/**
+ * Returns standard YAML with the same values as `source`, for code that uses the `yaml` library directly. If `source`
+ * is already standard YAML it is returned unchanged; otherwise its comments are lost.
+ */
 export function standardYaml(source: string): string {
   const [standard, composed] = [composeStandard(source), composeYaml(source)];
   if (standard.ok && standard.documents.length === 1 && !hasErrors(standard)) return source;
@@ -54,8 +60,9 @@ export function standardYaml(source: string): string {
 }
 
 /**
- * A text that Go refuses may still be YAML 1.2. If it is not, the library must not blame a value that only Go can read, so
- * the `sound` values are replaced before the library looks for the mistake.
+ * Parses a text that Go's reader rejects, but that may still be valid YAML 1.2. If it is invalid, the library's error
+ * must point at the real mistake, and not at an earlier value that only Go can read. So the values that Go has accepted
+ * (`sound`) are blanked out before the library looks for the mistake.
  */
 function composeRefused(source: string, sound: readonly Span[], lines?: LineCounter): Composed {
   const whole = composeStandard(source, lines);
@@ -83,7 +90,9 @@ function hasErrors(composed: Composed): boolean {
   return !composed.ok || composed.documents.some(({ errors }) => errors.length > 0);
 }
 
-/** A last line `---` begins an empty document, which can be ignored. */
+/**
+ * Returns whether a document has a value or an error. A final line `---` begins an empty document, which is ignored.
+ */
 function hasContent({ contents, errors }: Document): boolean {
   const isEmpty = contents === null || (isScalar(contents) && contents.value === '');
   return !isEmpty || errors.length > 0;

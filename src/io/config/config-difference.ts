@@ -1,28 +1,27 @@
 /**
- * The differences of two configuration files, as edits that can be applied one by one.
+ * Computes the differences between two configuration files, as edits that can be applied one by one.
  *
- * Promise: pure. All edits together turn the first file into the second one, except for the order
- * of named items. Items of lists are the same by their `name`, routes by their position or, where one
- * was added, by their matchers.
+ * Applying all edits turns the first file into the second file, except for the order of named items. List items are
+ * paired by their `name`. Routes are paired by position, or by their matchers if the number of routes has changed.
  */
 
 import { asObject } from '../schema/fields.ts';
 import { isFields, Scalar, type Fields, type Value } from '../schema/tree.ts';
 
-/** An item of a list: the key that identifies it, and its position when it is new. */
+/** Identifies a list item by its key. `at` is the index at which the item is inserted if it is new. */
 interface Item {
   readonly key: string;
   readonly at: number;
 }
 
-/** A key of a map, the position of an item in a list, or an item by its key. */
+/** One segment of a path: a key of a map, an index of a list, or a list item that is identified by its key. */
 type Step = string | number | Item;
 
 export interface Difference {
-  /** `checks.HighCpu.for`: the path as shown to users. */
+  /** The path as users see it, such as `checks.HighCpu.for`. */
   readonly name: string;
   readonly path: readonly Step[];
-  /** Undefined when it does not exist. */
+  /** The value in the first file, and in the second file. Undefined if that file does not have it. */
   readonly before: Value | undefined;
   readonly after: Value | undefined;
 }
@@ -66,8 +65,8 @@ function isList(value: Value | undefined): value is readonly Value[] {
 }
 
 /**
- * Compares two lists item by item when their items can be matched; null when the list must be
- * treated as one value.
+ * Compares two lists item by item. Returns null if their items cannot be paired; the lists must then be treated as
+ * single values.
  */
 function ofLists(
   before: readonly Value[],
@@ -91,7 +90,7 @@ function ofLists(
   });
 }
 
-/** Null where two items have the same key. */
+/** Indexes items by their key. Returns null if two items have the same key. */
 function byKey(items: readonly Value[]): ReadonlyMap<string, Value> | null {
   const all = new Map(items.map((item) => [keyOf(item), item]));
   return all.size === items.length ? all : null;
@@ -99,7 +98,7 @@ function byKey(items: readonly Value[]): ReadonlyMap<string, Value> | null {
 
 const MATCHERS = ['match', 'match_re', 'matchers'] as const;
 
-/** The name of an item; routes have no name and are identified by their matchers. */
+/** Returns the key that identifies a list item: its name, or the matchers of a route, which has no name. */
 function keyOf(item: Value): string {
   const name = nameOf(item);
   if (name !== null || !isFields(item)) return name ?? textOf(item);
@@ -120,13 +119,13 @@ function nameOf(item: Value | undefined): string | null {
   return name instanceof Scalar ? name.text : null;
 }
 
-/** Equal values have equal texts. */
+/** Returns a string for comparing values: equal values give equal strings. */
 function textOf(value: Value | undefined): string {
   if (value === undefined) return '';
   return JSON.stringify(value);
 }
 
-/** The first file with some of the differences. */
+/** Returns `before` with the given differences applied. */
 export function withDifferences(before: Fields, differences: readonly Difference[]): Fields {
   return differences.reduce<Value>(
     (value, { after, path }) => replaced(value, path, after),

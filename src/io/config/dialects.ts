@@ -1,6 +1,6 @@
 /**
- * Keys of files that look like Alertmanager's and are not: of the operator of Prometheus, of Kubernetes, Mimir,
- * Cortex and Grafana. Pure.
+ * Gives hints for keys of files that resemble Alertmanager's configuration: those of the Prometheus operator,
+ * Kubernetes, Mimir, Cortex and Grafana.
  */
 
 const SECTIONS: Readonly<Record<string, string>> = {
@@ -19,8 +19,8 @@ const SECTIONS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Explains a key that Alertmanager does not have: where it belongs, and the replacement; empty when
- * the key is unknown.
+ * Returns a hint that says which tool a foreign key belongs to, and what to write instead. Returns the empty string if
+ * the key is not recognised.
  */
 export function hintOfDialect(key: string, known: readonly string[]): string {
   const hint = SECTIONS[key];

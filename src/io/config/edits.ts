@@ -1,9 +1,9 @@
 /**
- * Single values of a configuration, written as `checks.HighCpu.for=30s`: changes that a tool makes
- * to a configuration text before it reads it.
+ * Parses and applies edits of single values, such as `checks.HighCpu.for=30s`. Tools such as `replay --set` apply them
+ * to a parsed file before it is read.
  *
- * Promise: an edited file is checked like any other; inheritance follows from the edit. Items of lists are found by
- * their `name`, also one with dots, or by their position from 0.
+ * The edited file is validated like any other file, and child routes inherit an edited value. A path selects a list
+ * item by its `name`, which may contain dots, or by its index from 0.
  */
 
 import { asObject } from '../schema/fields.ts';
@@ -12,7 +12,7 @@ import { bad, good, type Parsed } from '../lib/parsed.ts';
 import { parseYaml } from './files/yaml.ts';
 
 export interface Edit {
-  /** As it was written. */
+  /** The edit as the user wrote it. */
   readonly text: string;
   readonly path: readonly string[];
   readonly value: Value;
@@ -34,7 +34,7 @@ export function parseEdit(text: string): Parsed<Edit> {
   return good({ text, path, value: root });
 }
 
-/** The sections with the edit applied; null when the path does not exist in them. */
+/** Returns the sections with the edit applied, or null if the path of the edit does not exist. */
 export function withEdit(sections: Fields, { path, value }: Edit): Fields | null {
   const edited = edit(sections, path, value);
   return isFields(edited) ? edited : null;
@@ -45,7 +45,8 @@ function edit(value: Value, path: readonly string[], to: Value): Value | undefin
   if (step === undefined) return to;
   if (isFields(value)) {
     const before = value[step];
-    // Only the last step may be a missing key: it has its default. So has each level of `recover`.
+    // Only the last key of a path may be missing from the file, because it has a default. `recover` may be missing too,
+    // because each of its levels has a default.
     if (before === undefined && rest.length > 0 && step !== 'recover') return undefined;
     const after = edit(before ?? asObject([]), rest, to);
     return after === undefined ? undefined : asObject([...Object.entries(value), [step, after]]);

@@ -1,16 +1,19 @@
 /**
- * Hides secrets wherever a text repeats them.
+ * Masks known secrets wherever they occur in a string. If secrets overlap, all of them are masked.
  *
- * Promise: the time depends on the length of the text, hardly on the number of secrets: a file with
- * thousands of receivers has a secret for each. Where secrets overlap, all of them are hidden. Pure.
+ * The time taken depends on the length of the string, and hardly on the number of secrets. That matters because a file
+ * with thousands of receivers has a secret for each.
  */
 
-/** A shorter secret is a common word or number; hiding each of them would hide the whole file. */
+/**
+ * The minimum length of a secret that is searched for in other strings. A shorter secret is often a common word or
+ * number, and masking it everywhere would make the file unreadable.
+ */
 export const TRACE_MIN = 6;
 
 export class HiddenTexts {
   readonly #secrets: ReadonlySet<string>;
-  /** The lengths of the secrets that begin alike, by their first {@link TRACE_MIN} characters. */
+  /** Maps the first {@link TRACE_MIN} characters of a secret to the lengths of all secrets that begin with them. */
   readonly #lengths = new Map<string, Set<number>>();
 
   constructor(secrets: Iterable<string>) {
@@ -23,7 +26,7 @@ export class HiddenTexts {
     }
   }
 
-  /** The text with `mask` in place of each secret. */
+  /** Returns `text` with each secret replaced by `mask`. */
   replace(text: string, mask: string): string {
     if (this.#secrets.size === 0) return text;
     const parts: string[] = [];
@@ -32,7 +35,7 @@ export class HiddenTexts {
     for (let at = 0; at + TRACE_MIN <= text.length; at++) {
       const end = this.#endOfSecret(text, at);
       if (end <= hiddenEnd) continue;
-      // One that begins inside of another one continues it.
+      // A secret that begins inside the previous secret extends its mask, and gets no second mask.
       if (at >= hiddenEnd) parts.push(text.slice(copied, at), mask);
       hiddenEnd = end;
       copied = end;
@@ -40,7 +43,7 @@ export class HiddenTexts {
     return parts.join('') + text.slice(copied);
   }
 
-  /** Where the longest secret that begins at `at` ends; 0 for none. */
+  /** Returns the end of the longest secret that begins at `at`, or 0 if no secret begins there. */
   #endOfSecret(text: string, at: number): number {
     let end = 0;
     for (const length of this.#lengths.get(text.slice(at, at + TRACE_MIN)) ?? []) {

@@ -1,8 +1,7 @@
 /**
- * Labels, annotations, label names and matchers as written in the file.
+ * The schemas for labels, annotations, label names and matchers in the file.
  *
- * Promise: names are checked by the mode of the daemon: any text, or with `classicNames`
- * only `[a-zA-Z_][a-zA-Z0-9_]*`.
+ * By default a label name can be any string. With `classicNames` it must match `[a-zA-Z_][a-zA-Z0-9_]*`.
  */
 
 import { z } from 'zod';
@@ -18,7 +17,7 @@ export type Pairs = readonly (readonly [string, string])[];
 
 const CLASSIC_NAME = /^[a-zA-Z_][a-zA-Z0-9_]*$/;
 
-/** The schemas that depend on how label names are read. */
+/** Returns the schemas that depend on which label names are valid. */
 export function labelFields(classicNames: boolean) {
   const checkName = (name: string): Parsed<string> => {
     if (name === '') return bad('a label name is empty');
@@ -40,11 +39,11 @@ export function labelFields(classicNames: boolean) {
     });
 
   return {
-    /** Labels of a group; `...` means all labels, and is not a label name. */
+    /** The label names of `group_by`. `...` is accepted too, and means all labels. */
     groupBy: list(leaf((value) => (value === '...' ? good(value) : checkName(value)))),
     /**
-     * Label names whose values two alerts must share; an item without a value is the empty name,
-     * which no alert has.
+     * The names of the labels in which two alerts must agree. An empty list item is ignored, because no alert has a
+     * label without a name.
      */
     equal: list(leaf(checkName), '').transform((names) => names.filter((name) => name !== '')),
     /** A map of labels, or of annotations. */
@@ -83,7 +82,10 @@ function matcherLine(classicNames: boolean): z.ZodType<readonly Matcher[]> {
     .pipe(line);
 }
 
-/** `- severity: critical`, a common mistake for `- severity="critical"`. */
+/**
+ * Returns the first key and value if `value` is a map, and otherwise null. It detects `- severity: critical`, a common
+ * mistake for `- severity="critical"`.
+ */
 function singlePair(value: unknown): readonly [string, string] | null {
   if (typeof value !== 'object' || value === null || value instanceof Scalar) return null;
   const [first] = Object.entries(value);

@@ -1,9 +1,9 @@
 /**
- * Matchers in text form: `severity=~"critical|page"`, `{team="web", env!=test}`.
+ * Parses matchers such as `severity=~"critical|page"` and `{team="web", env!=test}`.
  *
- * Promise: text has the same meaning as in Alertmanager's default mode: the parser for UTF-8 names
- * first, the classic parser when only that one accepts the text, and the classic parser when both
- * accept it with different results (upstream: matcher/compat, "fallback mode"). Pure.
+ * A matcher means the same as in Alertmanager's default mode ("fallback mode" in its package matcher/compat). There are
+ * two parsers. The parser for UTF-8 names is preferred. The classic parser wins if only it accepts the text, or if both
+ * accept the text with different results.
  */
 
 import type { Matcher } from '../../commands/matchers.ts';
@@ -12,7 +12,7 @@ import { matches } from '../../projections/match/matching.ts';
 import { compareStrings } from '../../projections/store/compare-strings.ts';
 import { bad, good, type Parsed } from '../lib/parsed.ts';
 
-/** Reads one or more matchers. `classicNames` leaves only the classic parser. */
+/** Parses a list of matchers. With `classicNames`, only the classic parser is used. */
 export function parseMatchers(text: string, classicNames: boolean): Parsed<readonly Matcher[]> {
   const parsed = eitherWay(text, classicNames);
   const fault = parsed.ok ? listFault(parsed.value) : null;
@@ -29,9 +29,8 @@ function eitherWay(text: string, classicNames: boolean): Parsed<readonly Matcher
 }
 
 /**
- * Reads exactly one matcher, as a `filter` of the API is one: commas and braces belong to its value
- * (upstream: `compat.Matcher`). Version 0.25 and the classic mode of later versions have only this
- * form.
+ * Parses exactly one matcher, such as a `filter` of the API, like Alertmanager's `compat.Matcher`. Commas and braces
+ * are part of the value. Alertmanager 0.25, and later versions in classic mode, accept only the classic form.
  */
 export function parseMatcher(text: string, classicNames: boolean): Parsed<Matcher> {
   const classic = classicMatcher(text);
@@ -41,10 +40,10 @@ export function parseMatcher(text: string, classicNames: boolean): Parsed<Matche
   return only !== undefined && second === undefined ? good(only) : classic;
 }
 
-/** Characters of an expression that a problem shows. */
+/** How many characters of a regular expression an error message shows. */
 const SHOWN = 200;
 
-/** A regular expression in RE2 syntax; it will have to match the whole value. */
+/** Validates a regular expression in RE2 syntax. When it is used, it must match the whole value. */
 export function checkExpression(value: string): Parsed<string> {
   const why = expressionFault(value);
   if (why === null) return good(value);
@@ -52,12 +51,12 @@ export function checkExpression(value: string): Parsed<string> {
   return bad(`"${shown}" is not a regular expression: ${why}`, expressionHint(why));
 }
 
-/** Whether the matcher is met by an absent label. */
+/** Returns whether the matcher matches an alert that does not have its label. */
 export function matchesAbsent(matcher: Matcher): boolean {
   return matches(matcher, '');
 }
 
-/** Upstream sorts matchers, so that equal routes have equal group keys. */
+/** Sorts matchers as Alertmanager does, so that equal routes have equal group keys. */
 export function sortedMatchers(matchers: readonly Matcher[]): readonly Matcher[] {
   const key = ({ name, value, op }: Matcher): string => `${name}\u0000${value}\u0000${op}`;
   return matchers.toSorted((a, b) => compareStrings(key(a), key(b)));
@@ -74,7 +73,10 @@ interface Token {
 
 const TOKEN = /\s*(?:([{},])|(=~|!=|!~|=)|("(?:[^"\\]|\\[^])*")|([^\s{}!=~,\\"'`]+))/uy;
 
-/** Upstream: matcher/parse. Names and values are bare words or text in double quotes. */
+/**
+ * The parser for UTF-8 names, like Alertmanager's matcher/parse. Names and values are bare words or double-quoted
+ * strings.
+ */
 function parseModern(text: string): Parsed<readonly Matcher[]> {
   const tokens = tokensOf(text);
   if (!tokens.ok) return tokens;
@@ -145,8 +147,8 @@ const ESCAPE =
   /\\(?:([abfnrtv\\"])|x([0-9a-fA-F]{2})|([0-3][0-7]{2})|u([0-9a-fA-F]{4})|U([0-9a-fA-F]{8}))|\\|\n/g;
 
 /**
- * The meaning of a string in double quotes by the rules of Go, or null. `\x` and octal escapes
- * give bytes, which together must be UTF-8, so the text is put together as bytes.
+ * Unquotes a double-quoted string by the rules of Go. Returns null if the string is invalid. `\x` and octal escapes
+ * stand for single bytes, so the result is assembled as bytes and must then be valid UTF-8.
  */
 function unquoted(quoted: string): string | null {
   const inner = quoted.slice(1, -1);
@@ -175,7 +177,8 @@ function unquoted(quoted: string): string | null {
 }
 
 /**
- * Upstream: pkg/labels. It accepts a single brace, a bare value with spaces, and unknown escapes.
+ * The classic parser, like Alertmanager's pkg/labels. It accepts an unpaired brace, an unquoted value with spaces, and
+ * unknown escapes.
  */
 function parseClassic(text: string): Parsed<readonly Matcher[]> {
   const matchers: Matcher[] = [];
@@ -209,7 +212,7 @@ function classicParts(text: string): string[] {
 
 const CLASSIC = /^([a-zA-Z_:][a-zA-Z0-9_:]*)[\t\n\f\r ]*(=~|=|!=|!~)([^]*)$/;
 
-/** Without the white space of Go's expressions at both ends: no BOM, no space of other scripts. */
+/** Trims the characters that `\s` matches in Go. Unlike `trim()`, it keeps a byte order mark and non-ASCII spaces. */
 function trimmed(text: string): string {
   let [start, end] = [0, text.length];
   while (start < end && GO_SPACE.includes(text.charAt(start))) start++;

@@ -1,21 +1,21 @@
 /**
- * The known name that a mistyped one most likely means, for hints such as `did you mean "url"?`.
- * Promise: it makes no suggestion unless the names are similar.
+ * Builds hints such as `did you mean "url"?` for a mistyped name. A name is only suggested if it is similar to the
+ * mistyped name.
  */
 
 import { nearestName } from '../lib/text/edit-distance.ts';
 
-/** The hint, or the empty text when no known name is near. */
+/** Returns the hint, or the empty string if no known name is similar. */
 export function didYouMean(wrong: string, known: readonly string[]): string {
-  // For the common end of two names the hint has both, because they can be opposites:
-  // mute_time_intervals and active_time_intervals.
+  // If two known names end in the wrong name, suggest both, because they can be opposites: `time_intervals` could mean
+  // `mute_time_intervals` or `active_time_intervals`.
   const endingSo = known.filter((name) => name.endsWith(`_${wrong}`));
   if (endingSo.length === 2) return `did you mean "${endingSo.join('" or "')}"?`;
   const name = nearestName(wrong, known);
   return name === null ? '' : `did you mean "${name}"?`;
 }
 
-/** `there is no receiver "x"`, with the nearest existing name. */
+/** Returns the message `there is no receiver "x"`, and a hint with the most similar name or with the known names. */
 export function missingName(kind: string, wanted: string, known: readonly string[]) {
   const near = nearestName(wanted, known);
   const hint =

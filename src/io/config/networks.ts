@@ -1,8 +1,8 @@
-/** IP networks in text form: `10.0.0.7`, `10.0.0.0/8`, `fd00::/8`. */
+/** Parses IP addresses and networks, such as `10.0.0.7`, `10.0.0.0/8` and `fd00::/8`. */
 
 import { isIP, isIPv4 } from 'node:net';
 
-/** Null when a text is neither an IP address nor a network in CIDR notation. */
+/** Returns null if `text` is neither an IP address nor a network in CIDR notation. */
 export function parseNetwork(
   text: string,
 ): { readonly address: string; readonly prefix: number } | null {

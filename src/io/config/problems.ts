@@ -1,28 +1,32 @@
 /**
- * Problems of a configuration file: a {@link Problem} has the position in the text,
- * the position in the tree, a message, and a hint how to fix it.
- *
- * Promise: the printed form is one line that an editor can jump to. Independent of YAML.
+ * Describes and formats the problems of a configuration file. A {@link Problem} has a line and a column, a path of
+ * keys, a message, and a hint how to fix it. It is printed as one line, in a form that lets an editor jump to the
+ * position.
  */
 
 import { printable } from '../lib/text/characters.ts';
 import type { Path } from '../schema/tree.ts';
 
 export interface Problem {
-  /** The file as the user wrote it. */
+  /** The path of the file as the user wrote it. */
   readonly file: string;
-  /** From 1. */
+  /** The line, counted from 1. */
   readonly line: number;
-  /** From 1, in UTF-16 units. */
+  /** The column, counted from 1 in UTF-16 units. */
   readonly column: number;
-  /** `receivers[0].webhook_configs[0].url`; empty when the problem concerns the whole file. */
+  /**
+   * The keys that lead to the value, such as `receivers[0].webhook_configs[0].url`. Empty if the problem concerns the
+   * whole file.
+   */
   readonly path: string;
   readonly message: string;
-  /** How to fix it; empty when the message is enough. */
+  /** How to fix the problem; empty if the message is enough. */
   readonly hint: string;
 }
 
-/** `tocsin.yml:12:17: route.receiver: there is no receiver "x" (hint: did you mean "y"?)` */
+/**
+ * Formats a problem, such as `tocsin.yml:12:17: route.receiver: there is no receiver "x" (hint: did you mean "y"?)`.
+ */
 export function problemText(problem: Problem): string {
   const path = problem.path === '' ? '' : `${problem.path}: `;
   const hint = problem.hint === '' ? '' : ` (hint: ${problem.hint})`;
@@ -38,7 +42,10 @@ export function pathText(path: Path): string {
   }, '');
 }
 
-/** In the order of the text. Problems at one position keep the order in which they were found. */
+/**
+ * Compares problems by their position in the text. A stable sort keeps problems at one position in the order in which
+ * they were found.
+ */
 export function byPlace(a: Problem, b: Problem): number {
   return a.line - b.line || a.column - b.column;
 }

@@ -1,4 +1,7 @@
-/** The keys of a check beyond one threshold on each reading: inputs, expressions, levels and policies. */
+/**
+ * Reads the keys that make a check an expression check: named inputs, expressions, levels, and the policies for
+ * flapping and absent data.
+ */
 
 import type { Check } from '../../../commands/config.ts';
 import {
@@ -15,7 +18,10 @@ import type { Reader } from '../reader.ts';
 import { warnOfConditions } from '../slips/conditions.ts';
 import type { GivenCheck } from './fields.ts';
 
-/** Undefined after its problems have been noted. `captures` are the names of the labels that its instances add. */
+/**
+ * Returns the expression check, or undefined after reporting its problems to `reader`. `captures` are the names of the
+ * labels that each instance adds to its alerts.
+ */
 export function readExpressionCheck(
   reader: Reader,
   given: GivenCheck,

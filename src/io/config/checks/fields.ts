@@ -1,4 +1,4 @@
-/** The keys of a check. */
+/** The schema of the keys of a check. */
 
 import type { z } from 'zod';
 import {
@@ -26,9 +26,12 @@ import { jsonSchemaOf, matching, writtenAs } from '../../schema/json-schema.ts';
 import type { LabelFields } from '../label-fields.ts';
 import { childRoutes } from '../sections/routes.ts';
 
-/** `pattern-syntax.ts` checks its syntax, because the hint for a mistake depends on the other keys of the check. */
+/**
+ * A series pattern. `pattern-syntax.ts` validates its syntax, because the hint for a mistake depends on the other keys
+ * of the check.
+ */
 const series = leaf((written) => {
-  // A pattern uses the same spelling as the names that it must match.
+  // Normalise the dots of the pattern in the same way as the dots of series names, so that they match.
   const value = withPlainDots(written);
   return value.length > LIMITS.seriesName
     ? bad(`has over ${LIMITS.seriesName} characters`)
@@ -45,7 +48,7 @@ const span = writtenAs(leaf(parseSpan), () => jsonSchemaOf(duration));
 
 const N_OF_M = /^(\d+) +of +(\d+)$/;
 
-/** A duration, or `N of M` readings. */
+/** The value of `for`: a duration, or `N of M` readings. */
 const lasting = leaf((value): Parsed<number | { count: number; readings: number }> => {
   const [, count, readings] = N_OF_M.exec(value)?.map(Number) ?? [];
   if (count === undefined || readings === undefined) return parseSpan(value);
@@ -73,7 +76,7 @@ const noData = leaf((value) => {
 });
 writtenAs(noData, () => ({ enum: POLICIES }));
 
-/** One threshold, or one for each level. */
+/** Returns a schema that accepts one threshold, or a map from level names to thresholds. */
 function levelled<T>(threshold: z.ZodType<T>) {
   return maybe(
     mapOr(

@@ -1,6 +1,6 @@
 /**
- * The syntax of each pattern of a check, as it is written. An invalid pattern is a problem. A valid pattern with a Graphite
- * function or an operator on a tag gets a warning, because it silently matches nothing.
+ * Validates the syntax of the series patterns of a check. An invalid pattern is an error. A valid pattern that contains
+ * a Graphite function or a tag operator gets a warning, because it would silently match nothing.
  */
 
 import { EXPRESSION_LENGTH_MAX, INPUTS_MAX } from '../../../commands/expression-checks.ts';
@@ -20,10 +20,10 @@ import type { Reader } from '../reader.ts';
 import { fieldsOf, itemsOf } from '../sharding/written.ts';
 import { foreignSyntaxIn, hintForExclusion, hintForInput } from './graphite/hints.ts';
 
-/** Gives the targets of all Graphite monitors. It is called only for a pattern that has a function. */
+/** Returns the targets of all Graphite monitors. It is only called for a pattern with unsupported syntax. */
 export type PolledTargets = () => readonly string[];
 
-/** The targets of the monitors in the text that `reader` reads. */
+/** Returns the {@link PolledTargets} of the file that `reader` reads. */
 export function targetsInFile(reader: Reader): PolledTargets {
   let targets: readonly string[] | undefined;
   return () =>
@@ -32,7 +32,10 @@ export function targetsInFile(reader: Reader): PolledTargets {
     ));
 }
 
-/** Returns whether all patterns are valid. Values of the wrong type are left to the schema of the check. */
+/**
+ * Reports the problems of a check's patterns, and returns whether all patterns are valid. A value of the wrong type is
+ * skipped, because the check's schema reports it.
+ */
 export function checkPatternSyntax(
   reader: Reader,
   item: Value,
@@ -57,7 +60,8 @@ export function checkPatternSyntax(
       reader.problem([...path, ...at], `"${pattern}" is not a series pattern: ${reason}`, hint);
     } else if (foreign !== null && !isNameOfTarget(pattern, polledTargets())) {
       if (at[0] === 'series' && hasInvalidFormula(check)) {
-        // The function is the likely cause, as in `e / t` with `e: sumSeries(*.errors)`, and a warning would stay hidden.
+        // The expression is invalid too, probably because of the function, as with `e / t` and `e:
+        // sumSeries(*.errors)`. Report an error, because warnings are not shown for an invalid file.
         areValid = false;
         reader.problem([...path, ...at], foreign, foreignHint());
       } else {
@@ -101,7 +105,10 @@ function syntaxHint(pattern: string): string {
     : "write for example 'servers.*.cpu.{user,system}' or 'cpu.user;host=web-*'";
 }
 
-/** Graphite names the result of a target without an alias by the text of its call, with or without its wildcards expanded. */
+/**
+ * Returns whether a pattern matches the result of a polled target. If a target has no alias, Graphite names its result
+ * after the text of the call, with or without its wildcards expanded.
+ */
 function isNameOfTarget(pattern: string, targets: readonly string[]): boolean {
   const matches = (glob: string, name: string): boolean => {
     const parsed = parseGlob(glob);

@@ -1,4 +1,4 @@
-/** The patterns of a check taken together: its `exclude`, and the budget that all its patterns share. */
+/** Reads `exclude` of a check, and enforces the size limit that all patterns of a check share. */
 
 import { EXCLUSIONS_MAX } from '../../../commands/expression-checks.ts';
 import { LIMITS } from '../../../commands/limits.ts';
@@ -12,10 +12,13 @@ import type { Path } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
 import type { GivenCheck } from './fields.ts';
 
-/** A capture that is a whole part or tag value. */
+/** Matches a capture such as `<host>` that is a whole part of a path, or a whole tag value. */
 const CAPTURE = /(?<=^|[.=])<[A-Za-z_]\w*>(?=$|[.;])/g;
 
-/** The field `exclude` of the model. It is sorted, and absent if empty, so that two lists that mean the same are equal. */
+/**
+ * Returns the field `exclude` for the model. The list is sorted, and is absent if it is empty, so that equivalent lists
+ * give equal models.
+ */
 export function readExclude(
   reader: Reader,
   given: GivenCheck,
@@ -41,7 +44,7 @@ function inputPatterns({ series }: GivenCheck): readonly string[] {
   return typeof series === 'string' ? [series] : series.map(([, pattern]) => pattern);
 }
 
-/** Beside named inputs, a capture in `exclude` matches every value. */
+/** In a check with named inputs, a capture in `exclude` matches every value, so it is replaced with `*`. */
 function withoutCaptures({ series }: GivenCheck, pattern: string): string {
   return typeof series === 'string' ? pattern : pattern.replace(CAPTURE, '*');
 }
@@ -66,7 +69,10 @@ function checkBudget(
   else if (ofAll !== null) reader.overBudget([...path, 'exclude'], ofAll, EXPANSION_HINT);
 }
 
-/** Why a pattern of `exclude` can match no series of the inputs, and what to write; null if it may match one. */
+/**
+ * If a pattern in `exclude` cannot match any series of the inputs, returns a warning and a hint. Otherwise returns
+ * null.
+ */
 function slipOfExclusion(
   exclusion: Glob,
   inputs: readonly Glob[],

@@ -1,7 +1,8 @@
 /**
- * The thresholds of a check: `above`, `below`, `outside` or `missing`, with `recover`, once or for each level.
+ * Reads the thresholds of a check: `above`, `below`, `outside` or `missing`, and `recover`. A check has one threshold,
+ * or one for each level.
  *
- * Promise: the reader refuses, with the reason, a threshold that could never fire or never recover.
+ * A threshold that could never fire or never recover is rejected, with the reason.
  */
 
 import type { Condition } from '../../../commands/config.ts';
@@ -17,7 +18,7 @@ type Bounds = number | readonly number[];
 const KINDS = ['above', 'below', 'outside', 'missing'] as const;
 const NO_BOUNDS = { low: 0, high: 0, recoverLow: 0, recoverHigh: 0, missingMs: 0 };
 
-/** The levels with the highest last, or undefined after their problems have been noted. */
+/** Returns the levels, with the most severe last. Returns undefined after reporting their problems to `reader`. */
 export function readLevels(reader: Reader, given: GivenCheck, path: Path): Levels | undefined {
   const refuse = (at: Path, message: string, hint: string): undefined => {
     reader.problem([...path, ...at], message, hint);

@@ -1,4 +1,7 @@
-/** Finds `<secret>` where a file should have the secret, as in a copy of an export. Releases have accepted such files. */
+/**
+ * Warns if a file has the mask `<secret>` in place of a real secret, as happens when somebody pastes exported
+ * definitions. It is only a warning, because earlier releases accepted such files.
+ */
 
 import type { DefinitionKind } from '../../../commands/definitions.ts';
 import { isFields, Scalar, type Path, type Value } from '../../schema/tree.ts';

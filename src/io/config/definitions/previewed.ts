@@ -1,4 +1,7 @@
-/** Reads the check of a preview as a PUT would, with the receivers and time intervals that the cluster lacks for it. */
+/**
+ * Parses the check of a preview in the same way as a PUT of the check. It also parses the receivers and time intervals
+ * of the request that the check uses and the cluster does not have yet.
+ */
 
 import {
   LISTS_OF,
@@ -19,7 +22,7 @@ import {
 } from './read.ts';
 import { faultOfJson } from './tree.ts';
 
-/** The name of a check that has none yet. */
+/** The name for a previewed check that has no name yet. */
 const UNNAMED = 'Preview';
 
 type Item = WrittenPreview['check'];
@@ -53,7 +56,7 @@ export function readPreviewed(
   return { ok: true, name, definition: read.definition, others, warnings };
 }
 
-/** Empty for none. */
+/** Returns the name of an item, or the empty string if it has no name. */
 function nameOf({ name = null }: Item): string {
   if (name === null || typeof name === 'string') return name ?? '';
   return JSON.stringify(name);

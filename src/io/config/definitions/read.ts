@@ -1,8 +1,8 @@
 /**
- * Reads one definition of the API with the section readers of the file.
+ * Parses one definition from the API, with the same code that reads the sections of the file.
  *
- * Promise: what it accepts is accepted in the applied file too, and gives the same model there. It reads no file and no
- * variable, and parses nothing but the definition.
+ * A definition that is accepted here would also be accepted in the applied file, and would give the same model there.
+ * This code reads no file and no environment variable, and does not parse the applied file again.
  */
 
 import type { ApplyConfig, Config, Receiver } from '../../../commands/config.ts';
@@ -42,18 +42,21 @@ import { readReceiverTexts, type ReceiverText } from '../sections/templates.ts';
 import { below, faultOfJson, formsOf, isObject, treeOf } from './tree.ts';
 
 export interface DefinitionContext {
-  /** `state.config.command`, or the command of a file. */
+  /** The applied configuration: `state.config.command`, or the command that a file was read into. */
   readonly applied: Pick<ApplyConfig, 'config' | 'limits' | 'origin'>;
   readonly classicNames: boolean;
-  /** What `location: Local` means; the zone of this machine unless given. */
+  /** The time zone that `location: Local` means. The default is the zone of this machine. */
   readonly localZone?: string;
-  /** `global` of the applied file. Only receivers need it. */
+  /** The `global` section of the applied file. Only receivers need it. */
   readonly global?: GlobalSettings;
-  /** Names that are defined in the same command. */
+  /** The names that the same command defines. The definition may refer to them although they do not exist yet. */
   readonly coming?: Partial<Record<DefinitionKind, readonly string[]>>;
 }
 
-/** `path` is relative to the item, and empty for the whole of it. */
+/**
+ * A problem of one definition. `path` is relative to the definition, and is empty if the problem concerns the whole
+ * definition.
+ */
 export type DefinitionProblem = Pick<Problem, 'path' | 'message' | 'hint'>;
 
 export type ReadDefinition =
@@ -61,7 +64,7 @@ export type ReadDefinition =
       readonly ok: true;
       readonly definition: Definition;
       readonly warnings: readonly DefinitionProblem[];
-      /** The texts of a receiver that are templates. */
+      /** If the definition is a receiver: its settings that are templates. */
       readonly texts: readonly ReceiverText[];
     }
   | RefusedDefinition;
@@ -69,13 +72,13 @@ export type ReadDefinition =
 interface RefusedDefinition {
   readonly ok: false;
   readonly problems: readonly DefinitionProblem[];
-  /** All problems in one sentence. */
+  /** The problems, joined into one message. */
   readonly message: string;
 }
 
 const PROBLEMS_NAMED = 20;
 
-/** `text` is the item in JSON; its `name` may be left out. */
+/** Parses the definition `name`. `text` is the definition as JSON, and may omit the key `name`. */
 export function readDefinition(
   kind: DefinitionKind,
   name: string,
@@ -140,7 +143,7 @@ export function refusedDefinition(
   };
 }
 
-/** `routes[0].receiver: there is no receiver "x" (hint: did you mean "y"?)` */
+/** Formats a problem, such as `routes[0].receiver: there is no receiver "x" (hint: did you mean "y"?)`. */
 export function sentenceOf(kind: DefinitionKind, problem: DefinitionProblem): string {
   const { hint, message, path } = withinItem(problem);
   const place = path === '' ? `the ${singular(kind)}` : path;
@@ -149,7 +152,8 @@ export function sentenceOf(kind: DefinitionKind, problem: DefinitionProblem): st
 
 function withinItem(problem: DefinitionProblem): DefinitionProblem {
   const { hint, message, path } = problem;
-  // Only a problem of the reader has a line, and a path that begins with its section.
+  // A problem that the `Reader` found has a line, and its path begins with a section such as `checks[0]`. Remove that
+  // prefix.
   return { path: 'line' in problem ? path.replace(/^\w+\[0\]\.?/, '') : path, message, hint };
 }
 
@@ -276,10 +280,13 @@ function namesOutside(kind: NameKind, { applied, coming = {} }: DefinitionContex
   }
 }
 
-/** A file has no such limit, because it is read in a thread. */
+/**
+ * The maximum number of instructions of all regular expressions in one definition. Compiling them blocks the event
+ * loop. A file needs no such limit, because a separate thread reads it.
+ */
 const EXPRESSIONS_MAX = 2 * LIMITS.expressionSize;
 
-/** About how many instructions the regular expressions of routes compile to; it compiles none. */
+/** Estimates how many instructions the regular expressions in `value` compile to, without compiling them. */
 function sizeOf(value: Value, isExpression = false): number {
   if (value === null) return 0;
   if (value instanceof Scalar) {
@@ -291,7 +298,10 @@ function sizeOf(value: Value, isExpression = false): number {
   );
 }
 
-/** Steps of the regular expressions of all routes of one definition, for one alert. Every member runs them in the fold. */
+/**
+ * The maximum number of instructions that the regular expressions in the routes of one definition may execute for one
+ * alert. Every member runs them during the fold.
+ */
 const MATCHING_STEPS_MAX = 4 * LIMITS.expressionSteps;
 
 function checkMatchingCost(
@@ -308,7 +318,7 @@ function checkMatchingCost(
   let steps = 0;
   for (const { name, op, value } of routes.flatMap(matchersOf)) {
     if (op === '=' || op === '!=') continue;
-    // A label that the definition does not set may come from the name of a series.
+    // If the definition does not set the label, its value may come from a series name. Assume the longest value.
     const length = labelValue(labels, name).length || LIMITS.matchedText;
     steps += (stepsOf(value) * length) / LIMITS.matchedText;
     if (steps <= MATCHING_STEPS_MAX) continue;
@@ -318,10 +328,16 @@ function checkMatchingCost(
   }
 }
 
-/** `profile` of `sigv4` selects a part of the AWS files, which may name a program to run. */
+/**
+ * Matches the keys that make Tocsin read a file. `profile` of `sigv4` is included, because it selects a part of the AWS
+ * files, which may name a program to run.
+ */
 const NAMES_FILE = /_file$|(^|_)files$|^profile$/;
 
-/** Only a key of a schema is a setting: a label or a header may have any name. */
+/**
+ * Reports a problem for each setting that names a file. Only keys that the schema knows count as settings, because a
+ * label or a header may have any name.
+ */
 function refuseFiles(reader: Reader, value: Value, path: Path, forms: readonly JsonSchema[]): void {
   if (value === null || value instanceof Scalar) return;
   if (!isFields(value)) {
@@ -346,7 +362,7 @@ function refuseFiles(reader: Reader, value: Value, path: Path, forms: readonly J
 
 const ANY_REQUEST = '00000000-0000-4000-8000-000000000000';
 
-/** The limits of the log decide, as for a file. */
+/** Returns why the definition exceeds a limit of the log, or null if it fits. A file is checked in the same way. */
 function whyUnfit(kind: DefinitionKind, name: string, definition: Definition): string | null {
   const changes = [{ kind, name, expected: null, definition }];
   try {

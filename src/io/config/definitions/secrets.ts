@@ -1,7 +1,9 @@
 /**
- * Puts the stored secrets in place of `<secret>` in a definition that was read back and is sent again.
+ * Restores the secrets in a definition that a client has read, edited and sent back. The client saw `<secret>` for each
+ * secret, and this code puts the stored values back in place of these masks.
  *
- * Promise: a secret stays at its key, in the list item that it came from, and never gets to a place where it is shown.
+ * A secret is only restored at its original key, and in the list item that it came from. It is never restored to a
+ * place where the API would show it.
  */
 
 import type { DefinitionKind } from '../../../commands/definitions.ts';
@@ -14,7 +16,7 @@ import { SECRET } from '../redact.ts';
 import type { DefinitionProblem } from './read.ts';
 import { isObject } from './tree.ts';
 
-/** A stored value, and how it reads back. */
+/** A stored value, and the same value as the API shows it, with its secrets masked. */
 interface Stored {
   readonly value: unknown;
   readonly shown: unknown;
@@ -22,7 +24,10 @@ interface Stored {
 
 const NOTHING: Stored = { value: undefined, shown: undefined };
 
-/** `storedText` is the JSON of the definition that `given` replaces. */
+/**
+ * Returns `given` with its masks replaced by the stored secrets. `storedText` is the JSON of the definition that
+ * `given` replaces, or undefined for a new definition.
+ */
 export function withStoredSecrets(
   kind: DefinitionKind,
   given: unknown,
@@ -79,13 +84,17 @@ function within({ shown, value }: Stored, step: string | number): Stored {
   return { value: at(value, step), shown: at(shown, step) };
 }
 
-/** Undefined if nothing that is hidden here fits. */
+/**
+ * Returns `text` with its masks replaced by the secrets of the stored value. Returns undefined if the stored value has
+ * no secrets that fit the masks.
+ */
 function keptValue(text: string, { shown, value }: Stored): unknown {
   if (typeof shown !== 'string' || shown === value) return undefined;
   if (text === shown || text === SECRET) return value;
   const [around, wanted] = [shown.split(SECRET), text.split(SECRET)];
   const secrets = typeof value === 'string' ? partsBetween(around, value) : [];
-  // Secrets of one text could be swapped, so each must follow the same name as before.
+  // One string can have several secrets, and the client may have reordered them. So match each secret by the name
+  // before it, such as `token=`.
   const nameOf = (before = ''): string => /[\w-]*=$|:$/.exec(before.slice(-256))?.[0] ?? '';
   const free = secrets.map((secret, i) => ({ name: nameOf(around[i]), secret }));
   let result = '';
@@ -97,7 +106,7 @@ function keptValue(text: string, { shown, value }: Stored): unknown {
   return result + (wanted.at(-1) ?? '');
 }
 
-/** What `text` has between the visible `parts`. */
+/** Returns the secrets of `text`, which are the substrings between its visible `parts`. */
 function partsBetween(parts: readonly string[], text: string): readonly string[] {
   let start = parts[0]?.length ?? 0;
   return parts.slice(1).map((part, i) => {
@@ -109,12 +118,13 @@ function partsBetween(parts: readonly string[], text: string): readonly string[]
   });
 }
 
-/** Comparisons of items in one list; a longer list is matched only by equality and position. */
+/** The maximum number of pairs of list items that are compared. In longer lists, items are paired by index only. */
 const PAIRS_MAX = 10_000;
 
 /**
- * The stored item that each given one continues: an equal one, else the most similar, else that of its position. Null if
- * an item was removed and it cannot be told which.
+ * Returns for each given list item the stored item from which its secrets come. That is the most similar stored item;
+ * among equally similar items, the nearest by index wins. The result is undefined if an item needs or has no origin. It
+ * is null if the client removed an item and the origin is ambiguous.
  */
 function originsOf(given: readonly unknown[], stored: Stored): (Stored | null | undefined)[] {
   const count = Array.isArray(stored.value) ? stored.value.length : 0;

@@ -1,7 +1,8 @@
 /**
- * A definition in JSON as the tree that the reader takes, and the schemas of the places in it.
+ * Converts between the JSON of a definition and the tree of values that the `Reader` takes. It also looks up the JSON
+ * Schemas ("forms") that apply at a path of the tree.
  *
- * Promise: a JSON string is what a quoted scalar is in YAML, so that no anchor, tag or merge key in it has a meaning.
+ * A JSON string becomes a quoted YAML scalar, so an anchor, a tag or a merge key in it has no special meaning.
  */
 
 import type { z } from 'zod';
@@ -18,7 +19,7 @@ export function isObject(value: unknown): value is JsonObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** `json` has no {@link faultOfJson}. */
+/** Converts JSON to a tree. The caller must have validated `json` with {@link faultOfJson}. */
 export function treeOf(json: unknown): Value {
   if (Array.isArray(json)) return json.map(treeOf);
   if (isObject(json)) return asObject(Object.entries(json).map(([k, v]) => [k, treeOf(v)]));
@@ -26,7 +27,10 @@ export function treeOf(json: unknown): Value {
   return json === null ? null : new Scalar(JSON.stringify(json), true);
 }
 
-/** A tree as JSON. A scalar is a number or a boolean where its key takes one, or where that prints as it was written. */
+/**
+ * Converts a tree to JSON. A scalar becomes a number or a boolean if its schema expects one. Otherwise it is converted
+ * only if it would print exactly as it was written.
+ */
 export function typedValue(value: Value, forms: readonly JsonSchema[]): unknown {
   if (value === null) return null;
   if (isFields(value)) {
@@ -42,17 +46,26 @@ export function typedValue(value: Value, forms: readonly JsonSchema[]): unknown 
   return plainOf(value);
 }
 
-/** A form with both `number` and `boolean` is text. */
+/**
+ * Returns the parser for a scalar whose schema allows `types`, or null for a string. A schema that allows both `number`
+ * and `boolean` is that of a string.
+ */
 function readerOf(types: readonly string[]): z.ZodType | null {
   if (types.includes('integer')) return integer;
   if (types.includes('number')) return types.includes('boolean') ? null : number;
   return types.includes('boolean') ? flag : null;
 }
 
-/** In a file, an item stands below its section and the list. */
+/**
+ * The maximum depth of a definition. It is below the limit of a file, because there the item is nested in a section and
+ * a list.
+ */
 const ITEM_DEPTH_MAX = DEPTH_MAX - 4;
 
-/** The first value that no file could hold. */
+/**
+ * Returns the path and the problem of the first value that a configuration file could not hold. Returns null if there
+ * is no such value.
+ */
 export function faultOfJson(
   json: unknown,
   path: Path = [],
@@ -74,7 +87,7 @@ export function faultOfJson(
 
 const formsBySection = new Map<string, readonly JsonSchema[]>();
 
-/** The forms that an item of a section may have. */
+/** Returns the alternative schemas that an item of `section` may match. */
 export function formsOf(section: string): readonly JsonSchema[] {
   const schemas: Readonly<Record<string, z.ZodType>> = SECTIONS;
   const schema = schemas[section];
@@ -85,7 +98,10 @@ export function formsOf(section: string): readonly JsonSchema[] {
   return forms;
 }
 
-/** The forms of the value of a key, or with null of an item. */
+/**
+ * Given the alternative schemas of a value, returns the schemas of its field `key`. If `key` is null, returns the
+ * schemas of its list items.
+ */
 export function below(forms: readonly JsonSchema[], key: string | null): readonly JsonSchema[] {
   return forms.flatMap(alternatives).flatMap(({ additionalProperties, items, properties = {} }) => {
     const ofKey =
@@ -98,7 +114,7 @@ export function below(forms: readonly JsonSchema[], key: string | null): readonl
 const ROUTE = jsonSchemaOf(SECTIONS.route);
 
 function alternatives(form: JsonSchema): readonly JsonSchema[] {
-  // Only child routes refer to another schema.
+  // The only `$ref` in the schemas is the one for child routes.
   if ('$ref' in form) return [ROUTE];
   return form.anyOf?.flatMap(alternatives) ?? [form];
 }

@@ -1,8 +1,9 @@
 /**
- * The items of the sections of a configuration that the API lists, each as it was written, in JSON.
+ * Returns the items of a configuration file as JSON, in the form in which they were written, for the API that lists
+ * definitions. Also masks the secrets in definitions of the API.
  *
- * Promise: secrets are hidden as in the text of the file. A scalar is a number or a boolean where its key takes one, or
- * where that prints as it was written, so that no label or token is changed.
+ * Secrets are masked as in the redacted text of the file. A scalar becomes a number or a boolean only if its key
+ * expects one, or if it would print exactly as it was written. So no label or token is altered.
  */
 
 import type { DefinitionKind } from '../../../commands/definitions.ts';
@@ -24,7 +25,7 @@ import { HiddenTexts } from '../hidden-texts.ts';
 import { SECRET, withoutUrlSecrets } from '../redact.ts';
 import { isSecret } from '../secret-keys.ts';
 
-/** `source` has been accepted by the reader. */
+/** Returns the items of each kind. `source` must be a valid configuration. */
 export function writtenDefinitions(source: string): WrittenDefinitions {
   const { root } = parseYaml(source, { ignoresLater: () => true });
   const sections: Fields = isFields(root) ? root : {};
@@ -49,20 +50,23 @@ export function writtenDefinitions(source: string): WrittenDefinitions {
   };
 }
 
-/** The JSON of a definition of the API without its secrets. */
+/** Returns the JSON of a definition of the API with its secrets masked. */
 export function shownDefinition(kind: DefinitionKind, text: string): string {
   return hasSecrets(kind) ? JSON.stringify(hiddenValue(kind, JSON.parse(text))) : text;
 }
 
-/** All texts of the other kinds appear in alerts, and one that is changed would not move into the file. */
+/**
+ * Returns whether a kind of definition can have secrets. Checks and time intervals are never masked: their strings
+ * appear in alerts anyway, and a masked item could not be copied into the file.
+ */
 function hasSecrets(kind: DefinitionKind): boolean {
   return kind !== 'checks' && kind !== 'time_intervals';
 }
 
-/** Keys whose texts other definitions or alerts repeat. */
+/** Keys whose values are never masked, because other definitions or alerts show them anyway. */
 const PUBLIC_KEYS: readonly unknown[] = ['name', 'fallback', 'routes', 'labels', 'severity'];
 
-/** A definition of the API with the same structure, and `<secret>` for each secret. */
+/** Returns a copy of a definition of the API in which each secret is replaced with `<secret>`. */
 export function hiddenValue(kind: DefinitionKind, json: unknown): unknown {
   if (!hasSecrets(kind)) return json;
   const hidden = new HiddenTexts(secretsIn(treeOf(json), [kind], false));
@@ -84,7 +88,10 @@ export function hiddenValue(kind: DefinitionKind, json: unknown): unknown {
   return shown(json, [kind], false);
 }
 
-/** Whether `<secret>` in a text at this path of an item stands for a secret, and is not just text. */
+/**
+ * Returns whether `text`, at `path` of an item, has `<secret>` in a place where a secret belongs. Elsewhere `<secret>`
+ * is ordinary text.
+ */
 export function isMasked(section: string, path: Path, text: string): boolean {
   if (!text.includes(SECRET) || section === 'checks') return false;
   const keys = [section, ...path.filter((step) => typeof step === 'string')];
@@ -104,10 +111,10 @@ function secretsIn(value: Value, keys: readonly string[], isHidden: boolean): re
 
 interface Place {
   readonly keys: readonly string[];
-  /** The forms that a value may have here. */
+  /** The alternative schemas that the value may match. */
   readonly forms: readonly JsonSchema[];
   readonly hidden: HiddenTexts;
-  /** Whether it is, or is part of, a secret. */
+  /** True if the value is a secret, or is nested in a secret. */
   readonly isHidden: boolean;
 }
 

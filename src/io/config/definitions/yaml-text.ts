@@ -1,29 +1,29 @@
 /**
- * A definition as an item of a list in YAML, and the parsed sections of a file as YAML.
+ * Writes a definition, or the parsed sections of a file, as YAML.
  *
- * Promise: the reader of the file gets the same tree from it as the API got from the JSON. The library takes a second
- * for thousands of items, and leaves words such as `on` without quotes.
+ * Reading the YAML gives the same tree that the API got from the JSON. The `yaml` library is not used, because it takes
+ * a second for thousands of items and leaves words such as `on` unquoted.
  */
 
 import { Scalar, type Fields } from '../../schema/tree.ts';
 import { isObject } from './tree.ts';
 
-/** The lines of an item below its section. */
+/** Returns the JSON of a definition as an indented YAML list item, ready to paste below its section. */
 export function yamlItem(json: string): string {
   return `${linesOf([JSON.parse(json)])
     .map((line) => `  ${line}`)
     .join('\n')}\n`;
 }
 
-/** A text from which the reader gets these sections again. */
+/** Returns YAML text that parses into `sections` again. */
 export function yamlText(sections: Fields): string {
   return `${linesOf(sections).join('\n')}\n`;
 }
 
-/** Every way to write a number or a flag. Only for these does it matter whether a scalar has quotes. */
+/** Matches at least every spelling of a number or a boolean. Only for these scalars do quotes change the meaning. */
 const NUMBER_OR_FLAG = /^[+-]?\.?\w[\w.+-]*$/;
 
-/** YAML needs `?` before a longer key. */
+/** A longer key must be written with `?` in YAML. */
 const KEY_LENGTH_MAX = 1_000;
 
 function linesOf(value: unknown): readonly string[] {
@@ -54,7 +54,7 @@ function inlineOf(value: unknown): string | null {
 
 const PLAIN = /^(?:[A-Za-z_][\w./*-]*|(?:\d+(?:ms|[smhdwy]))+)$/;
 const OTHER_TYPE = /^(?:null|true|false|yes|no|on|off|y|n)$/i;
-/** Control characters, and those that look like a space or like nothing. */
+/** Matches control characters, and characters that are invisible or look like a space. */
 const UNSEEN = /[^\S ]|[\p{Cc}\p{Cf}\ufffe\uffff]/gu;
 
 function scalarOf(text: string): string {

@@ -1,22 +1,22 @@
 /**
- * Patterns of file names as Go reads them: `*`, `?`, `[a-z]` and `\` in any part of a path, where `*`
- * also matches names that start with a dot.
+ * Expands file name patterns as Go does. `*`, `?`, `[a-z]` and `\` work in any part of a path, and `*` also matches
+ * names that start with a dot.
  *
- * Promise: visits a bounded number of folders; a folder that cannot be read has no files.
+ * The number of folders visited is limited. A folder that cannot be read is treated as empty.
  */
 
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** The most folders that one pattern may match: `*` in a part of the path can match several. */
+/** The maximum number of folders that are searched for each part of a pattern. Further folders are ignored. */
 const FOLDERS_MAX = 1_024;
 
-/** A pattern that Go refuses. */
+/** The error for a pattern that Go would reject. */
 export class BadPattern extends Error {}
 
 /**
- * The paths that match, each as the pattern has it, in the order of their names. Throws
- * {@link BadPattern}.
+ * Returns the sorted paths that match a pattern. A relative pattern starts at `folder`, and gives relative paths.
+ * Throws {@link BadPattern}.
  */
 export async function matchingPaths(pattern: string, folder: string): Promise<readonly string[]> {
   const parts = pattern.split('/').filter((part, i) => part !== '' || i === 0);
@@ -39,7 +39,7 @@ export async function matchingPaths(pattern: string, folder: string): Promise<re
   return paths.filter((_, i) => exist[i]);
 }
 
-/** A path of a configuration file: relative to its folder, unless it is absolute. */
+/** Resolves a path that a configuration file names. A relative path starts at `folder`, the folder of that file. */
 export function resolved(path: string, folder: string): string {
   return path.startsWith('/') ? path : join(folder, path);
 }
@@ -65,14 +65,20 @@ function unescaped(part: string): string {
   return part.replace(/\\(.)/gs, '$1');
 }
 
-/** `*`, `?`, `[^a-z]`, an escaped character, or a literal one. */
+/**
+ * `MEMBER` matches one character in a class. `TOKEN` matches `*`, `?`, a class such as `[^a-z]`, an escaped character
+ * or a literal character.
+ */
 const MEMBER = String.raw`(?:\\.|[^\\\]-])`;
 const TOKEN = new RegExp(
   String.raw`(\*+)|(\?)|\[(\^?)((?:${MEMBER}(?:-${MEMBER})?)+)\]|\\(.)|([^*?[\\])`,
   'gsu',
 );
 
-/** Null for a part that names one file. Throws {@link BadPattern}. */
+/**
+ * Converts one part of a path to a regular expression. Returns null if the part has no wildcard or escape. Throws
+ * {@link BadPattern}.
+ */
 function expressionOf(part: string): RegExp | null {
   if (!/[*?[\\]/.test(part)) return null;
   let read = 0;
@@ -90,8 +96,8 @@ function expressionOf(part: string): RegExp | null {
 }
 
 /**
- * Each character is written as a code point, so that none is special; a `-` between two characters
- * remains a range.
+ * Escapes each character as a code point, so that none is special in a regular expression. An unescaped `-` is left
+ * alone, so that it still forms a range.
  */
 function literal(text: string): string {
   return text.replace(/\\(.)|([^-])/gsu, (_, escaped?: string, plain?: string) => {

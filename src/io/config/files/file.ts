@@ -1,7 +1,7 @@
 /**
- * A configuration from the disk: reads the file and the files of its templates and rules.
+ * Reads a configuration from the disk, including its template files, key files and rule files.
  *
- * Promise: an unreadable file is a problem with a hint, like any other; the function never throws.
+ * An unreadable file does not throw. It is reported as a problem with a hint, like any other mistake.
  */
 
 import { open, type FileHandle } from 'node:fs/promises';
@@ -31,13 +31,15 @@ import { checkTemplateFiles } from '../sections/templates.ts';
 import { divide, readOwnPart, type Division } from '../sharding/own-part.ts';
 
 export interface ConfigFileOptions extends ReadConfigOptions {
-  /** The file of `--sharding-config`. With it, only this cluster's part of the configuration is read. */
+  /** The file that `--sharding-config` names. If it is set, only this shard's part of the configuration is read. */
   readonly shardingFile?: string | undefined;
 }
 
 const SHARDING_FLAG = '--sharding-config';
 
-/** `flag` is the command-line flag that names the file. */
+/**
+ * Reads and validates a configuration file. `flag` is the command-line flag that named the file, and is used in hints.
+ */
 export async function readConfigFile(
   options: ConfigFileOptions,
   flag = '--config',
@@ -51,8 +53,8 @@ export async function readConfigFile(
   const folder = dirname(file);
   const found = await readTemplates(file, read.templates);
   const checked = await checkTemplateFiles(found.files, read.texts, file);
-  // Template names are relative to the configuration; an editor opens paths relative to its own
-  // folder.
+  // The name of a template file is relative to the configuration. Report a path that an editor can open from the
+  // working directory.
   const names = new Set(found.files.map(({ name }) => name));
   const located = (each: Problem): Problem =>
     names.has(each.file) ? { ...each, file: resolved(each.file, folder) } : each;
@@ -86,7 +88,10 @@ async function readWholeOrPart(source: string, options: ConfigFileOptions): Prom
   return readOwnPart(source, { file, text: text.value }, options);
 }
 
-/** Where each check of a shared file is evaluated. It needs none of the files and secrets that the configuration names. */
+/**
+ * Reads a file that all shards share, and returns where each of its checks is evaluated. The files and secrets that the
+ * configuration names need not exist.
+ */
 export async function readDivision(file: string, shardingFile?: string): Promise<Division> {
   const shared = await readConfigText(file, 'the command line');
   if (!shared.ok) return { ok: false, problems: [shared.problem] };
@@ -98,10 +103,12 @@ export async function readDivision(file: string, shardingFile?: string): Promise
 
 export type ConfigText =
   | { readonly ok: true; readonly value: string }
-  /** `lossy` is the text with U+FFFD for bytes that are not UTF-8, if that is the only problem. */
+  /** If the only problem is invalid UTF-8, `lossy` has the text with U+FFFD in place of the invalid bytes. */
   | { readonly ok: false; readonly problem: Problem; readonly lossy?: string | undefined };
 
-/** The text of a file that `flag` names. */
+/**
+ * Reads a text file of at most `bytesMax` bytes. `flag` is the flag or key that named the file, and is used in hints.
+ */
 export async function readConfigText(
   file: string,
   flag: string,
@@ -161,7 +168,8 @@ interface FoundTemplates {
 }
 
 /**
- * The files that the patterns match, in the order in which their definitions override each other.
+ * Reads the template files that the patterns match. They are returned in the order of loading, in which later
+ * definitions override earlier definitions.
  */
 async function readTemplates(
   file: string,
@@ -182,7 +190,8 @@ async function readTemplates(
     for (const path of typeof paths === 'string' ? [] : paths) {
       if (texts.size > LIMITS.templateFiles) break;
       const read = await readConfigText(resolved(path, folder), 'templates', LIMITS.templateText);
-      // Alertmanager takes a template in any encoding, and one damaged word must not stop a start.
+      // Invalid UTF-8 is only a warning. Alertmanager accepts any encoding, and one damaged word must not prevent a
+      // start.
       const text = read.ok ? read.value : read.lossy;
       if (!read.ok && !texts.has(path))
         (text === undefined ? problems : warnings).push(read.problem);
@@ -196,7 +205,7 @@ async function readTemplates(
   return { files, problems, warnings };
 }
 
-/** The paths that a pattern matches, or the problem with the pattern. */
+/** Returns the paths that a pattern matches, or an error message if the pattern is invalid. */
 async function pathsOf(pattern: string, folder: string): Promise<readonly string[] | string> {
   try {
     return await matchingPaths(pattern, folder);

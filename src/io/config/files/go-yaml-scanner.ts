@@ -1,12 +1,15 @@
 /**
- * The tokens of YAML as Go's reader scans them: white space, comments, and the four styles of scalars.
+ * Scans YAML as Go's reader does: white space, comments, and the four styles of scalars.
  *
- * Promise: a scalar has the text that Prometheus and Alertmanager get for it. The work is linear in the size of the text.
+ * Each scalar gets the same value as in Prometheus and Alertmanager. The time taken is linear in the length of the
+ * text.
  */
 
 import { Scalar } from 'yaml';
 
-/** Thrown for text that this reader does not take. The `yaml` library then reads it, or explains the mistake. */
+/**
+ * Thrown for text that this reader does not accept. The `yaml` library then parses the text, or explains the mistake.
+ */
 export class NotGoYaml extends Error {}
 
 /** In YAML 1.1, NEL and Unicode's separators of lines and paragraphs also end a line. */
@@ -17,11 +20,15 @@ const NOT_BLANK = new RegExp(`[^ \\t${BREAKS}]`, 'g');
 const END_OF_WORD = new RegExp(BLANK, 'g');
 const END_OF_FLOW_WORD = new RegExp(`${BLANK}|[,[\\]{}]`, 'g');
 
-/** What ends a line of a plain scalar, by the position of the scalar. */
+/**
+ * The characters that end a line of an unquoted scalar: outside brackets (`block`), inside brackets (`flow`), and in a
+ * key inside braces (`flowKey`).
+ */
 const PLAIN_ENDS = {
   block: new RegExp(`:(?:${BLANK}|$)|[ \\t]#|[${BREAKS}]`, 'g'),
   flow: new RegExp(`:(?:${BLANK}|[[{]|$)|[ \\t]#|[${BREAKS},[\\]{}]`, 'g'),
-  // Go reads the key of `{a:, b: c}` as "a:". No file means that, so the specification decides here.
+  // Go reads the first key of `{a:, b: c}` as "a:". Nobody intends that, so this pattern follows the specification
+  // instead.
   flowKey: new RegExp(`:(?:${BLANK}|[,[\\]{}]|$)|[ \\t]#|[${BREAKS},[\\]{}]`, 'g'),
 };
 
@@ -66,7 +73,7 @@ export class Scanner {
     return this.text.charAt(this.at);
   }
 
-  /** From 0. */
+  /** The column of the next character, from 0. */
   get column(): number {
     return this.at - this.#lineStart;
   }
@@ -75,18 +82,18 @@ export class Scanner {
     return this.at === this.#firstToken;
   }
 
-  /** At the end of the text, or at a line `---` or `...`. */
+  /** True at the end of the text, and at a line that starts with `---` or `...`. */
   get isAtDocumentEnd(): boolean {
     return this.char === '' || (this.column === 0 && (this.sees('---') || this.sees('...')));
   }
 
-  /** Whether the text continues with this indicator and then white space. */
+  /** Returns whether the text continues with `indicator`, followed by white space or the end of the text. */
   sees(indicator: string): boolean {
     const after = this.text.charAt(this.at + indicator.length);
     return this.text.startsWith(indicator, this.at) && ` \t${BREAKS}`.includes(after);
   }
 
-  /** Moves over white space and comments. Unlike the specification, Go needs no space before `#`. */
+  /** Skips white space and comments. Unlike the specification, Go needs no space before `#`. */
   skipToToken(context: Context): void {
     const from = this.at;
     for (this.#skipBlanks(); this.char === '#'; this.#skipBlanks()) this.skipRestOfLine();
@@ -100,12 +107,12 @@ export class Scanner {
     return this.#takeUntil(LINE_BREAK);
   }
 
-  /** A tag, an anchor or an alias, with its indicator. */
+  /** Consumes a tag, an anchor or an alias, and returns it with its leading `!`, `&` or `*`. */
   word(context: Context): string {
     return this.#takeUntil(context === 'block' ? END_OF_WORD : END_OF_FLOW_WORD);
   }
 
-  /** Whether a key and its colon follow on this line. It does not move. */
+  /** Returns whether a key and its colon follow on this line, without consuming them. */
   seesBlockKey(): boolean {
     const [at, lineStart] = [this.at, this.#lineStart];
     while (this.char === '!' || this.char === '&') {
@@ -120,7 +127,10 @@ export class Scanner {
     return isKey;
   }
 
-  /** Outside of brackets, further lines belong to the scalar if they are indented more than `parentIndent`. */
+  /**
+   * Consumes an unquoted scalar. Outside brackets, following lines belong to it if they are indented more than
+   * `parentIndent`.
+   */
   plain(context: Context, parentIndent: number): Scalar<string> {
     if (/[,[\]{}#&*!|>%@`]/.test(this.char) || ['-', '?', ':'].some((each) => this.sees(each))) {
       throw new NotGoYaml();
@@ -145,7 +155,7 @@ export class Scanner {
     }
   }
 
-  /** Unlike the specification, Go takes the further lines with any indentation. */
+  /** Consumes a quoted scalar. Unlike the specification, Go accepts any indentation on its following lines. */
   quoted(): Scalar<string> {
     const start = this.at;
     const quote = this.text[this.at++];
@@ -163,7 +173,10 @@ export class Scanner {
     return scalarOf(value, type, start, this.at);
   }
 
-  /** A scalar after `|` or `>`. It ends with a line break only if the file has one there. */
+  /**
+   * Consumes a block scalar, which starts with `|` or `>`. At the end of the file, its value ends in a line break only
+   * if the file does.
+   */
   block(parentIndent: number): Scalar<string> {
     const start = this.at;
     BLOCK_HEADER.lastIndex = start;
@@ -191,7 +204,10 @@ export class Scanner {
     return scalarOf(value, isFolded ? Scalar.BLOCK_FOLDED : Scalar.BLOCK_LITERAL, start, this.at);
   }
 
-  /** Moves over empty lines, and over at most `indent` spaces of the next line. */
+  /**
+   * Skips empty lines, and at most `indent` spaces of the next line. Returns the line breaks, and the widest
+   * indentation that it skipped.
+   */
   #emptyLines(indent: number): { readonly breaks: string; readonly widest: number } {
     let [breaks, widest] = ['', 0];
     for (;;) {
@@ -215,7 +231,7 @@ export class Scanner {
     this.at++;
     if (this.#takeBreak() !== '') return breaksIn(this.#skipBlanks()).join('');
     const letter = this.text.charAt(this.at++);
-    // The specification has no \'.
+    // Go also accepts the escape \', which the specification does not have.
     if (/[ \t"'/\\]/.test(letter)) return letter;
     const known = ESCAPES[letter];
     if (known !== undefined) return known;
@@ -224,7 +240,7 @@ export class Scanner {
     return String.fromCodePoint(parseInt(digits, 16));
   }
 
-  /** The line break at the position, or nothing. */
+  /** Consumes and returns the next character if it is a line break. Otherwise returns the empty string. */
   #takeBreak(): string {
     if (this.char === '' || !BREAKS.includes(this.char)) return '';
     const taken = normalBreak(this.char);
@@ -236,7 +252,7 @@ export class Scanner {
     while (this.char === ' ' || this.char === '\t') this.at++;
   }
 
-  /** Moves over spaces, tabs and line breaks, and returns them. */
+  /** Consumes and returns spaces, tabs and line breaks. */
   #skipBlanks(): string {
     const gap = this.#takeUntil(NOT_BLANK);
     let indent = 0;
@@ -264,7 +280,7 @@ export function scalarOf(
   return scalar;
 }
 
-/** White space inside a scalar: one line break becomes a space, and each empty line a line break. */
+/** Folds white space inside a scalar: a single line break becomes a space, and each empty line becomes a line break. */
 function folded(gap: string): string {
   if (gap === ' ') return gap;
   const [first, ...rest] = breaksIn(gap);

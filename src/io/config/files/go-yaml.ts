@@ -1,22 +1,26 @@
 /**
- * The first document of a YAML text as Go reads it, in nodes of the `yaml` library.
+ * Parses the first document of a YAML text as Go does, and returns nodes of the `yaml` library.
  *
- * Go's reader is laxer than the specification, and files of Prometheus and Alertmanager rely on that. For example, it
- * ignores indentation inside quotes and brackets. The library follows the specification and has no option for this.
+ * Go's reader is more lenient than the specification, and real files for Prometheus and Alertmanager rely on that. For
+ * example, it ignores indentation inside quotes and brackets. The library follows the specification, and has no option
+ * for this.
  *
- * Promise: a document has the values that Go gets. This reader explains no mistake: it gives up, and the library takes over.
+ * A parsed document has the same values as in Go. This parser does not explain mistakes: it gives up, and the caller
+ * then uses the library.
  */
 
 import { Alias, isAlias, Pair, Scalar, YAMLMap, YAMLSeq, type Node } from 'yaml';
 import { NotGoYaml, scalarOf, Scanner, type Context } from './go-yaml-scanner.ts';
 
-/** From an offset, and up to another. */
+/** A range of offsets in the text. `end` is exclusive. */
 export type Span = readonly [start: number, end: number];
 
 type GoDocument =
-  /** `laterAt` is the offset of a second document that has content. */
+  /** `laterAt` is the offset of a second document, or null if no further document has content. */
   | { readonly ok: true; readonly contents: Node; readonly laterAt: number | null }
-  /** `sound` are the values in quotes or brackets that were read well before the reader gave up. */
+  /**
+   * `sound` has the ranges of the quoted or bracketed values that were parsed successfully before the parser gave up.
+   */
   | { readonly ok: false; readonly sound: readonly Span[] };
 
 export function readGoYaml(text: string, depthMax: number): GoDocument {
@@ -34,7 +38,10 @@ interface Properties {
   anchor?: string;
 }
 
-/** The indicator that a node follows. After `:`, a list may be indented like its key, and begins on a new line. */
+/**
+ * The indicator that precedes a node. After `:`, a list must begin on a new line, and may have the same indentation as
+ * its key.
+ */
 type Indicator = '-' | '?' | ':' | '---';
 
 const TAG = /^!(?:<(.+)>|[\w\-;/?:@&=+$,.!~*'()[\]%]*)$/;
@@ -43,7 +50,7 @@ class Parser {
   readonly sound: Span[] = [];
   readonly #scanner: Scanner;
   readonly #anchors = new Set<string>();
-  /** How many more collections may be nested at the position. */
+  /** How many further levels of maps and lists may be nested at the current position. */
   #depthLeft: number;
 
   constructor(text: string, depthMax: number) {
@@ -78,7 +85,7 @@ class Parser {
     return scanner.char === '' ? null : start;
   }
 
-  /** A node outside of brackets. `parentIndent` is the column of the collection that holds the node. */
+  /** Parses a node outside brackets. `parentIndent` is the column of the map or list that holds the node. */
   #blockNode(parentIndent: number, after: Indicator): Node {
     const scanner = this.#scanner;
     const properties: Properties = {};
@@ -86,7 +93,7 @@ class Parser {
       const emptyAt = scanner.at;
       scanner.skipToToken('block');
       if (!this.#continuesNode(parentIndent, after)) return described(empty(emptyAt), properties);
-      // In `- name: a`, the white space after the dash is indentation, which has no tabs.
+      // In `- name: a`, the white space after the dash counts as indentation, so it must not have tabs.
       if (
         scanner.isFirstInLine ||
         (isCompact && !scanner.text.slice(emptyAt, scanner.at).includes('\t'))
@@ -113,7 +120,7 @@ class Parser {
     if (scanner.isAtDocumentEnd) return false;
     if (!scanner.isFirstInLine || scanner.column > parentIndent) return true;
     if (scanner.column < parentIndent) return false;
-    // Unlike the specification, Go takes a `|` or `>` that is indented like its key.
+    // Unlike the specification, Go accepts a `|` or `>` with the same indentation as its key.
     return '|>'.includes(scanner.char) || (after === ':' && scanner.sees('-'));
   }
 
@@ -161,7 +168,7 @@ class Parser {
     return new Pair(key, this.#blockNode(indent, ':'));
   }
 
-  /** A key, or a node inside brackets, with its tag and its anchor. */
+  /** Parses a key, or a node inside brackets, together with its tag and its anchor. */
   #describedNode(context: Context): Node {
     const scanner = this.#scanner;
     const properties: Properties = {};
@@ -196,7 +203,7 @@ class Parser {
     const scanner = this.#scanner;
     const start = scanner.at;
     let name = scanner.word(context).slice(1);
-    // For Go, a colon is no part of the name: `*name: value` has an alias as its key.
+    // In Go a colon is not part of the name, so the key of `*name: value` is the alias `*name`.
     if (name.endsWith(':') && !this.#anchors.has(name)) {
       name = name.slice(0, -1);
       scanner.at--;
@@ -233,7 +240,10 @@ class Parser {
     });
   }
 
-  /** Unlike the specification, Go takes the entries with any indentation, also by tabs. */
+  /**
+   * Reads the entries up to the closing bracket. Unlike the specification, Go accepts any indentation here, including
+   * tabs.
+   */
   #flowEntries(closing: string, readEntry: () => void): void {
     const scanner = this.#scanner;
     do {
@@ -246,7 +256,7 @@ class Parser {
     scanner.at++;
   }
 
-  /** The value is null if no colon follows the key. */
+  /** Parses one entry inside brackets. Its value is null if no colon follows the key. */
   #flowPair(keyContext: Context): Pair<Node, Node> {
     const scanner = this.#scanner;
     if (scanner.sees('?')) scanner.at++;
@@ -268,7 +278,7 @@ class Parser {
     return node;
   }
 
-  /** Reads a tag or an anchor into `properties`; false if neither follows. */
+  /** Reads a tag or an anchor into `properties`. Returns false if neither follows. */
   #readProperty(properties: Properties, context: Context): boolean {
     const scanner = this.#scanner;
     if (scanner.char !== '!' && scanner.char !== '&') return false;

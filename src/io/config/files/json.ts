@@ -1,11 +1,9 @@
-/**
- * Settings as JSON with sorted keys, so that equal settings are equal text in the log.
- */
+/** Converts settings to JSON with sorted keys, so that equal settings are equal strings in the log. */
 
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import { isFields, Scalar, type Value } from '../../schema/tree.ts';
 
-/** JSON with the keys of every object in the order of their UTF-16 units. */
+/** Returns JSON in which the keys of every object are sorted by their UTF-16 units. */
 export function jsonOf(value: unknown): string {
   return JSON.stringify(value, (_, inner: unknown) => {
     if (typeof inner !== 'object' || inner === null || Array.isArray(inner)) return inner;
@@ -21,8 +19,8 @@ export function jsonOf(value: unknown): string {
 }
 
 /**
- * A tree of the file as plain values. A scalar becomes a number only if the number prints as it was
- * written: `-100123` is a number, `007` and `1e3` remain text, so that no key or token is changed.
+ * Converts a tree of the file to plain values. A scalar becomes a number only if that number prints exactly as it was
+ * written. So `-100123` becomes a number, while `007` and `1e3` remain strings, and no key or token is altered.
  */
 export function plainOf(value: Value): unknown {
   if (value === null) return null;

@@ -1,4 +1,7 @@
-/** `key_file` of heartbeats. It is read with the configuration, so that every member accepts the same keys. */
+/**
+ * Reads the `key_file` of heartbeats. These files are read together with the configuration, so that every member
+ * accepts the same keys.
+ */
 
 import { dirname } from 'node:path';
 import type { Config } from '../../../commands/config.ts';
@@ -11,7 +14,7 @@ import { resolved } from './file-glob.ts';
 import type { NamedFile } from './named-files.ts';
 
 export interface KeyFile extends NamedFile {
-  /** The position of its heartbeat. */
+  /** The index of the heartbeat that names the file. */
   readonly heartbeat: number;
 }
 
@@ -24,7 +27,10 @@ export function readKeyFiles(reader: Reader): readonly KeyFile[] {
   });
 }
 
-/** The configuration with the keys of the files; a heartbeat whose file has a problem has no key. */
+/**
+ * Returns the configuration with the hashes of the keys in `keyFiles`. If a file has a problem, its heartbeat gets no
+ * key.
+ */
 export async function withKeyFiles(
   config: Config,
   keyFiles: readonly KeyFile[],

@@ -1,6 +1,6 @@
 /**
- * The files of secrets and certificates that receivers and monitors name: they are read for each
- * notification or poll.
+ * Finds the files of secrets and certificates that receivers and monitors name, and warns if they are unreadable. Their
+ * contents are only read later, for each notification or poll.
  */
 
 import { access, constants } from 'node:fs/promises';
@@ -10,13 +10,13 @@ import { pathText, type Problem } from '../problems.ts';
 import type { Reader } from '../reader.ts';
 import type { TextPosition } from './yaml.ts';
 
-/** The name of a file, and its place in the configuration. */
+/** The name of a file, and the position in the configuration that names it. */
 export interface NamedFile extends TextPosition {
   readonly name: string;
   readonly path: string;
 }
 
-/** Settings end in `_file`; `http_headers` have lists of `files`. */
+/** Returns the files that are named by a key that ends in `_file`, or by a list `files` in `http_headers`. */
 export function readNamedFiles(reader: Reader): readonly NamedFile[] {
   const files: NamedFile[] = [];
   const walk = (value: Value, path: Path, isFile: boolean): void => {
@@ -41,8 +41,8 @@ export function readNamedFiles(reader: Reader): readonly NamedFile[] {
 }
 
 /**
- * A warning for each file that this process cannot read; it is not an error, because another member
- * may be able to read it, and the file may be created later.
+ * Returns a warning for each file that this process cannot read. It is not an error, because another member may be able
+ * to read the file, or the file may be created later.
  */
 export async function warnOfUnreadable(
   files: readonly NamedFile[],

@@ -1,15 +1,15 @@
 /**
- * Characters that come into YAML when it is copied from a web page or a word processor. The result
- * is often valid YAML with another meaning: `severity=“page”` matches no alert.
+ * Finds characters that get into YAML when it is copied from a web page or a word processor, such as typographic
+ * quotes. The result is often valid YAML with a different meaning: `severity=“page”` matches no alert.
  *
- * Promise: comments, blocks of text, and such characters in the middle of prose are not reported.
+ * Such characters are not reported in comments, in block scalars, or in the middle of prose.
  */
 
 import { Scalar, visit, type Document } from 'yaml';
 import { characterHint, characterName, codePointText } from '../../lib/text/characters.ts';
 
 interface StrayCharacter {
-  /** An offset into the text. */
+  /** The offset of the character in the text. */
   readonly at: number;
   readonly message: string;
   readonly hint: string;
@@ -29,16 +29,16 @@ const RULES: readonly Rule[] = [
   rule(`^${QUOTE}`, 'quotes nothing in YAML', true),
   rule(String.raw`^[\u2010-\u2015](?=\s)`, 'begins no item of a list', true),
   rule(`(?<=[=~] ?)${QUOTE}`, 'becomes part of the value', false),
-  // Emoji and many scripts need joiners and marks of direction; ASCII does not.
+  // Emoji and many scripts need invisible joiners and direction marks. So report these only between ASCII characters.
   rule(String.raw`(?<!\P{ASCII})\p{Cf}(?!\P{ASCII})`, 'becomes part of the text', false),
 ];
 
 function rule(source: string, effect: string, isOnlyPlain: boolean): Rule {
-  // The look-ahead keeps the look-behinds from running at each ASCII character.
+  // The look-ahead is for speed: it keeps the look-behinds from running at every ASCII character.
   return { pattern: new RegExp(`(?=\\P{ASCII})(?:${source})`, 'mu'), effect, isOnlyPlain };
 }
 
-/** At most one for each key and value. */
+/** Returns the stray characters of a document, at most one for each scalar. */
 export function strayCharacters(text: string, document: Document): StrayCharacter[] {
   const found: StrayCharacter[] = [];
   if (!/\P{ASCII}/u.test(text)) return found;

@@ -1,10 +1,11 @@
 /**
- * The text of a YAML file as a tree of plain values with their positions.
+ * Parses a YAML file into a tree of values with their positions. Aliases and merge keys (`<<`) are resolved.
  *
- * Promise: text that Go's YAML reader refuses is refused with its position (broken syntax, tabs,
- * duplicate keys, unknown anchors), and so are endless expansions (alias bombs, cycles). Scalars
- * remain text, because the meaning of `on`, `5` or `09:00` depends on their key: Go gives a string
- * field the text and a boolean field the YAML 1.1 boolean. Merge keys (`<<`) are resolved.
+ * Broken syntax, tabs, duplicate keys and unknown anchors are rejected with their position, as Go's reader rejects
+ * them. Alias bombs and cycles are rejected too.
+ *
+ * Scalars remain strings, because the meaning of `on`, `5` or `09:00` depends on the key. For example, Go reads `on` as
+ * a string in a string field, and as true in a boolean field.
  */
 
 import {
@@ -25,7 +26,7 @@ import { leadingSignProblem, QUOTES_HINT, yamlLosses } from '../../lib/text/yaml
 import { isFields, Scalar, type Fields, type Path, type Value } from '../../schema/tree.ts';
 import { strayCharacters } from './stray-characters.ts';
 
-/** A problem of the text itself. `at` is an offset into it. */
+/** A problem in the YAML text itself. `at` is an offset into the text. */
 export interface Fault {
   readonly at: number;
   readonly message: string;
@@ -38,39 +39,48 @@ export interface TextPosition {
 }
 
 export interface ParsedYaml {
-  /** Null for an empty file, or when there are faults. */
+  /** The parsed tree. It is null for an empty file, and if there are faults. */
   readonly root: Value;
   readonly faults: readonly Fault[];
-  /** Expressions, patterns and matchers of which YAML has taken a part away. `root` has the rest of each. */
+  /**
+   * Errors for expressions, patterns and matchers that YAML has partly consumed as its own syntax. `root` has only the
+   * remainder of each.
+   */
   readonly misreadings: readonly Fault[];
-  /** Warnings, such as of an unknown tag. */
+  /** Warnings, such as for an unknown tag. */
   readonly oddities: readonly Fault[];
-  /** Characters that are probably not meant: warnings, or the cause of other problems. */
+  /** Characters that are probably unintended. They are reported as warnings, or as the cause of other problems. */
   readonly strays: readonly Fault[];
   placeOf(offset: number): TextPosition;
   /**
-   * The position of the value at `path`; of its key if there is no value; otherwise of the nearest
+   * Returns the position of the value at `path`. It falls back to the key if there is no value, and else to the nearest
    * parent.
    */
   locate(path: Path): TextPosition;
-  /** The position in the text at `path` that follows its beginning `before`. */
+  /** Returns a position inside the scalar at `path`: just after `before`, which is the beginning of its value. */
   locateWithin(path: Path, before: string): TextPosition;
-  /** The position of the key at the end of `path`, or of the nearest parent. */
+  /** Returns the position of the last key of `path`, or of the nearest parent if that key is missing. */
   locateKey(path: Path): TextPosition;
 }
 
-/** Values that aliases may add: enough for shared blocks, and too few for an alias bomb. */
+/**
+ * The maximum number of values that aliases may add to the tree. It is enough for shared blocks, and stops an alias
+ * bomb.
+ */
 const ALIASED_VALUES_MAX = 100_000;
 
 interface YamlOptions {
-  /** Whether documents after the first, given as text, are ignored with an oddity. By default they are a fault. */
+  /**
+   * Gets the text of the documents after the first. If it returns true, they only cause a warning. By default they are
+   * a fault.
+   */
   readonly ignoresLater?: ((later: string) => boolean) | undefined;
-  /** The keys that lead to the text, if it is one value of a configuration. */
+  /** If the text is a single value of a configuration: the keys that lead to that value. */
   readonly keys?: readonly string[];
 }
 
 export function parseYaml(source: string, { ignoresLater, keys }: YamlOptions = {}): ParsedYaml {
-  // YAML 1.2, 5.4: a carriage return alone ends a line, too. The library does not know that.
+  // A lone carriage return also ends a line (YAML 1.2, section 5.4), but the library does not support that.
   const text = source.includes('\n') ? source : source.replaceAll('\r', '\n');
   const lines = new LineCounter();
   const composed = composeYaml(text, lines);
@@ -108,12 +118,13 @@ export function parseYaml(source: string, { ignoresLater, keys }: YamlOptions = 
   };
 }
 
-/** The opening quote of a scalar, or the header of a block. */
+/** Matches the opening quote of a scalar, or the header line of a block scalar. */
 const SCALAR_OPENING = /['"]|[|>][^\n]*\n/y;
 
 /**
- * Follows the visible characters of `before` through the scalar at `start`, since folding changes only white space. Where
- * the source differs, as with an escape or an alias, it gives the start.
+ * Returns the offset in `source` just after `before`, which is the beginning of the value of the scalar at `start`. It
+ * matches only visible characters, because folding changes white space. Returns `start` if the source differs from the
+ * value, as with an escape or an alias.
  */
 function offsetAfter(source: string, start: number, before: string): number {
   SCALAR_OPENING.lastIndex = start;
@@ -129,12 +140,12 @@ function offsetAfter(source: string, start: number, before: string): number {
   return offset;
 }
 
-/** The text of a scalar; `composeYaml` reads every scalar as text. */
+/** Returns the value of a scalar, which `composeYaml` always leaves as a string. */
 export function scalarText(node: YamlScalar): string {
   return typeof node.value === 'string' ? node.value : '';
 }
 
-/** Words of YAML 1.1 for null, as Go reads them without quotes. */
+/** The unquoted words that Go reads as null, following YAML 1.1. */
 const NULL_WORDS = new Set(['', '~', 'null', 'Null', 'NULL']);
 
 const ALERTMANAGER_SECTION = /^(?:global|route|receivers|inhibit_rules|(?:mute_)?time_intervals)$/;
@@ -147,12 +158,12 @@ const PLAIN_TAGS = /^tag:yaml\.org,2002:(?:bool|int|float|null)$/;
 class Builder {
   readonly faults: Fault[] = [];
   readonly oddities: Fault[] = [];
-  /** The key at the top whose value is being built. */
+  /** The top-level key whose value is being built. */
   #section = '';
   readonly #anchors = new Map<string, YamlNode>();
-  /** Offset of each value that has an identity. */
+  /** The offset in the text of each value, except null. */
   readonly #valueAt = new WeakMap<object, number>();
-  /** Offset of each key of a map. */
+  /** For each map, the offsets of its keys in the text. */
   readonly #keysAt = new WeakMap<object, Map<string, number>>();
   /** The outermost alias that is being expanded. */
   #outerAlias: YamlNode | null = null;
@@ -211,8 +222,8 @@ class Builder {
   }
 
   /**
-   * Whether an alias was nested too deep, which means a cycle, or added too many values, which
-   * means an alias bomb.
+   * Returns whether an alias must not be expanded further, and reports that once. Nesting too deep means a cycle, and
+   * adding too many values means an alias bomb.
    */
   #expandsTooFar(depth: number): boolean {
     if (depth <= DEPTH_MAX && ++this.#aliasedValues <= ALIASED_VALUES_MAX) return false;
@@ -260,7 +271,7 @@ class Builder {
       if (isMergeKey(pair.key)) {
         const maps = Array.isArray(value) ? (value as Value[]) : [value];
         this.#warnOfOverride(pair.key, maps, own);
-        // In Go the last `<<` of a map wins, and the first map of its list.
+        // As in Go, the last `<<` of a map wins. Within the list of one `<<`, the first map wins.
         merged.unshift(...maps);
       } else own[key] = value;
     }
@@ -269,7 +280,10 @@ class Builder {
     return this.#placed(node, own);
   }
 
-  /** Alertmanager, against the specification, lets a `<<` replace the keys that are written above it. */
+  /**
+   * Warns if a `<<` merges a key that is also set above it. Tocsin follows the specification and keeps that value, but
+   * Alertmanager replaces it.
+   */
   #warnOfOverride(mergeKey: unknown, maps: readonly Value[], above: Fields): void {
     if (this.#outerAlias !== null || !ALERTMANAGER_SECTION.test(this.#section)) return;
     const keys = maps.filter(isFields).flatMap((map) => Object.keys(map));
@@ -282,7 +296,7 @@ class Builder {
     });
   }
 
-  /** The text of a key, or null with a fault when it is not text or is a duplicate. */
+  /** Returns the name of a key. Reports a fault and returns null if the key is not a scalar, or is a duplicate. */
   #key(pair: Pair, keysAt: Map<string, number>): string | null {
     const key = isAlias(pair.key) ? this.#anchors.get(pair.key.source) : pair.key;
     if (!isScalar(key)) {
@@ -301,7 +315,7 @@ class Builder {
     return name;
   }
 
-  /** Copies the fields of a `<<` that the map does not have itself. */
+  /** Copies the fields of the merged map `other` into `own`, unless `own` already has them. */
   #merge(
     at: YamlNode,
     other: Value,
@@ -325,7 +339,7 @@ class Builder {
   }
 
   #fault(node: unknown, message: string, hint = ''): null {
-    // The value of an alias was checked at its anchor.
+    // Do not report a fault inside an alias, because it was already reported at the anchor.
     if (this.#outerAlias === null) this.faults.push({ at: offsetOfNode(node), message, hint });
     return null;
   }
@@ -341,8 +355,9 @@ function offsetOfNode(node: unknown): number {
 }
 
 /**
- * A key that is indented further than the value above it continues that value: the parser then finds one
- * key over several lines, and names its beginning. The mistake is in the last of these lines.
+ * Returns a clearer fault for a key that is indented too far, or undefined for any other error. Such a key continues
+ * the value above it, so the library sees one key that spans several lines and blames the first line. The mistake is in
+ * the last line.
  */
 function indentedTooFar(
   error: YAMLError,
@@ -361,7 +376,10 @@ function indentedTooFar(
   };
 }
 
-/** One fault for each line: further ones on the same line are nearly always consequences. */
+/**
+ * Returns the syntax errors, at most one for each line. Further errors on a line are nearly always caused by the first
+ * error.
+ */
 function syntaxFaults(text: string, documents: readonly Document[], lines: LineCounter): Fault[] {
   const [first, second] = documents;
   const seen = new Set<number>();
@@ -386,7 +404,10 @@ function syntaxFaults(text: string, documents: readonly Document[], lines: LineC
   ];
 }
 
-/** Go refuses a file with control characters; most come from a terminal or from another encoding. */
+/**
+ * Returns a fault for the first control character, as Go rejects these too. Most come from a terminal or from another
+ * encoding.
+ */
 function controlCharacter(text: string): Fault[] {
   // eslint-disable-next-line no-control-regex -- these are the characters that are looked for.
   const found = /[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f-\u0084\u0086-\u009f\ufffe\uffff]/;

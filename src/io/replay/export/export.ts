@@ -1,8 +1,9 @@
 /**
- * One incident as a small data directory: the state before a range, and the log of it.
+ * Exports a range of the log as a small data directory, which holds the state before the range and the entries of the
+ * range.
  *
- * Promise: every entry of the range is there, or nothing is written; without redaction its hash chain and its
- * roots are those of the cluster, so `tocsin verify` finds one record in both.
+ * The export has every entry of the range, or it fails. Without redaction it has the same hash chain and the same state
+ * roots as the cluster, so `tocsin verify` accepts both as copies of one log.
  */
 
 import type { LogEntry, LogPoint } from '../../../log/entry.ts';
@@ -24,21 +25,21 @@ import { StoreWriter, type Beginning } from './store-writer.ts';
 export interface Exported {
   readonly firstIndex: number;
   readonly lastIndex: number;
-  /** Snapshots whose state the export could not reproduce: their indexes. */
+  /** The indexes of the cluster's snapshots whose state the export could not reproduce by folding the log. */
   readonly differing: readonly number[];
 }
 
 export interface ExportOptions {
   readonly range: Range;
-  /** An empty folder. */
+  /** The folder to write to. It must be empty. */
   readonly folder: string;
   readonly build: string;
-  /** Replaces names and texts; null copies every entry unchanged. */
+  /** Replaces private names and strings. If it is null, every entry is copied unchanged. */
   readonly redaction: Redaction | null;
   readonly onProgress: (index: number) => void;
 }
 
-/** Throws {@link NotExported}, or what the file system throws. */
+/** Writes the export. Throws {@link NotExported}, or an error of the file system. */
 export async function exportRange(
   recording: Recording,
   { build, folder, onProgress, range, redaction }: ExportOptions,
@@ -76,7 +77,10 @@ interface Learning {
   readonly redaction: Redaction;
 }
 
-/** Patterns are replaced by what they match, so every name of the range comes first. */
+/**
+ * The first pass of a redacted export, which collects every name in the range. A pattern is redacted as the list of the
+ * names that it matches, so all names must be known before anything is written.
+ */
 async function learn(
   recording: Recording,
   { beginning: { previous, state }, bounds, redaction }: Learning,
@@ -90,7 +94,10 @@ async function learn(
   }
 }
 
-/** The chain before the range is that of other content, so it begins anew. */
+/**
+ * Returns the redacted start of the export. The hash chain starts afresh, because the original chain hashes unredacted
+ * entries.
+ */
 function redactedBeginning({ at, previous, state }: Beginning, redaction: Redaction): Beginning {
   const redacted = redaction.begin(state ?? INITIAL_STATE, previous.index);
   const point = { ...previous, chain: GENESIS.chain };
@@ -119,7 +126,10 @@ class RedactedCopy {
   }
 }
 
-/** Copies entries, and folds them to save states where the cluster did, and at the end. */
+/**
+ * Copies entries unchanged. It also folds them, to write a snapshot wherever the cluster took one, and another at the
+ * end.
+ */
 class Copy {
   readonly #fold = new Fold();
   readonly #hashes = new PageHashes();
@@ -139,7 +149,8 @@ class Copy {
     try {
       this.#fold.entry(entry);
     } catch {
-      // An entry of a newer build is copied all the same; states behind it are not known here.
+      // An entry that this build cannot fold, such as one from a newer build, is still copied. No snapshot can be
+      // written after it.
       return;
     }
     const recorded = this.#recorded.get(entry.index);
@@ -184,7 +195,7 @@ function missing(from: number, to: number): NotExported {
   );
 }
 
-/** The first and the last entry of a range. */
+/** Returns the indexes of the first and the last entry of a range. */
 async function boundsOf(
   recording: Recording,
   { from, to }: Range,
@@ -197,7 +208,7 @@ async function boundsOf(
   return { first, last: end.index };
 }
 
-/** The last entry before a time; null where there is none. */
+/** Returns the index of the last entry before a point, or null if there is no such entry. */
 async function entryBefore(recording: Recording, from: Point): Promise<number | null> {
   if (from.kind === 'index') return from.index - 1;
   return (await entryUpTo(recording, { kind: 'time', at: from.at - 1 }))?.index ?? null;

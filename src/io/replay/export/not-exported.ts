@@ -1,2 +1,2 @@
-/** Why nothing was exported, as a sentence. */
+/** The error of an export that was refused. Its message tells the user why. */
 export class NotExported extends Error {}

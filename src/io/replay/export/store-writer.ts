@@ -1,9 +1,9 @@
 /**
- * Writes a small data directory: the state before a range as a snapshot, the log of the range, and further
- * snapshots by which a replay proves itself.
+ * Writes the data directory of an export. It has a snapshot of the state before the range, the log of the range, and
+ * further snapshots against which a replay can verify itself.
  *
- * Promise: every tool reads it as the directory of a node; no node starts on it, because its log belongs to a
- * node that does not exist.
+ * Every tool can read it like the directory of a node. No node can start on it, because its log has the id of a node
+ * that does not exist.
  */
 
 import { writeFile } from 'node:fs/promises';
@@ -22,17 +22,17 @@ import { openSnapshotStore } from '../../snapshots/open.ts';
 import type { SnapshotStore } from '../../ports/snapshots.ts';
 import { EXPORT_FILE, type ExportNote } from '../recording/export-note.ts';
 
-/** Bytes of entries in one append. */
+/** Entries are buffered, and appended to the log once they have this many bytes. */
 const APPEND_BYTES = 1_000_000;
 const NODE_ID = 'export';
 
-/** Where a store begins. */
+/** The point in the log at which an export starts. */
 export interface Beginning {
-  /** The entry before the first. */
+  /** The entry that precedes the first exported entry. */
   readonly previous: LogPoint;
-  /** The state after it; null at the beginning of a log. */
+  /** The state after `previous`; null if the export starts at the beginning of the log. */
   readonly state: State | null;
-  /** The time of that entry. */
+  /** The time of `previous`. */
   readonly at: number;
 }
 
@@ -55,7 +55,7 @@ export class StoreWriter {
     this.#snapshots = snapshots;
   }
 
-  /** Begins a store in an empty folder. Throws what the file system throws. */
+  /** Creates the store in an empty folder. Errors of the file system are passed on. */
   static async open(
     target: { readonly clusterId: string; readonly folder: string },
     { at, previous, state }: Beginning,
@@ -96,20 +96,23 @@ export class StoreWriter {
   }
 
   async append(entry: LogEntry): Promise<void> {
-    // `data` is a view of a buffer that the reader may use again.
+    // Copy `data`, because it is a view of a buffer that the reader may reuse.
     this.#waiting.push({ ...entry, data: entry.data.slice() });
     this.#bytes += entry.data.length;
     if (this.#bytes >= APPEND_BYTES) await this.#flush();
   }
 
-  /** Saves the state after the last entry that was appended, as a fold of this version did. */
+  /**
+   * Writes a snapshot of `state`, which must be the state after the last appended entry. The manifest names `version`
+   * as its reducer version.
+   */
   async snapshot(state: State, at: number, version = reducerVersionOf(state)): Promise<void> {
     await this.#flush();
     const { lastChain: chain, lastIndex: index, lastTerm: term } = this.#log;
     await this.#save(state, { index, term, chain }, { at, version });
   }
 
-  /** Ends the store: from here on it is whole. */
+  /** Finishes the store, and writes the note that marks the export as complete. */
   async close(note: ExportNote): Promise<void> {
     await this.#flush();
     await this.#log.compressClosed();
@@ -119,7 +122,7 @@ export class StoreWriter {
     await writeFile(path.join(this.#folder, EXPORT_FILE), text, { flag: 'wx' });
   }
 
-  /** Lets go of the files after something went wrong. */
+  /** Closes the files after a failure, and ignores further errors. */
   async abandon(): Promise<void> {
     await Promise.allSettled([this.#log.close(), this.#snapshots.close()]);
   }

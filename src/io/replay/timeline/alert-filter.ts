@@ -1,6 +1,6 @@
 /**
- * The alert that `--alert` names, and which events concern it. The definition of each event
- * decides that, from the alerts that are selected so far.
+ * Parses `--alert`, and filters a timeline for the events that concern the alerts it names. The filter collects the
+ * matching alerts as they appear, and the definition of each event decides whether the event concerns one of them.
  */
 
 import { fingerprint, labelValue, type Labels } from '../../../commands/labels.ts';
@@ -15,14 +15,14 @@ import { labelsInKey } from '../recording/recorded-lookup.ts';
 import type { SelectedAlerts } from './event-definition.ts';
 import { definitionOf, type TimelineEvent } from './timeline-event.ts';
 
-/** A fingerprint, or matchers on labels. */
+/** The value of `--alert`: a fingerprint, or matchers on labels. */
 export type AlertQuery =
   | { readonly kind: 'fingerprint'; readonly fingerprint: string }
   | { readonly kind: 'matchers'; readonly matchers: readonly Matcher[] };
 
 const FINGERPRINT = /^[0-9a-f]{16}$/i;
 
-/** A bare word is the name of an alert, as amtool has it. */
+/** A bare word means the name of an alert, as in amtool. */
 const NAME = /^[\w.:-]+$/;
 
 const HINT =
@@ -37,8 +37,9 @@ export function parseAlertQuery(text: string): Parsed<AlertQuery> {
 }
 
 /**
- * Reads matchers one by one, so that what is wrong has a position. A configuration forgives half a brace
- * and takes nothing for a matcher of everything; here both would show events of other alerts.
+ * Parses a list of matchers one by one, so that an error can give a position. It is stricter than the parser for
+ * configuration files, which accepts an unclosed brace and treats an empty list as matching everything. Here both
+ * mistakes would silently show the events of other alerts.
  */
 export function parseStrictly(text: string): Parsed<readonly Matcher[]> {
   const opens = text.search(/\S/);
@@ -66,7 +67,7 @@ export function parseStrictly(text: string): Parsed<readonly Matcher[]> {
 }
 
 /**
- * Characters that Alertmanager's older parser accepts in a bare value, but that are usually a
+ * Returns whether an unquoted part has characters that Alertmanager's classic parser accepts, but that are usually a
  * mistake.
  */
 function isAmbiguous(text: string, { value }: Matcher): boolean {
@@ -84,7 +85,7 @@ interface Part {
   readonly end: number;
 }
 
-/** Splits at the commas outside of quotes. */
+/** Splits at the commas that are outside double quotes. */
 function* partsOf(text: string, from: number, to: number): Generator<Part> {
   let start = from;
   let isQuoted = false;
@@ -102,21 +103,27 @@ function* partsOf(text: string, from: number, to: number): Generator<Part> {
 
 type Verdict = 'yes' | 'no' | 'maybe';
 
-/** Chooses the events of one alert out of a timeline that is given to it from its beginning. */
+/**
+ * Selects the events of the alerts that match a query. It must see the timeline from its beginning, to learn which
+ * alerts match.
+ */
 export class AlertFilter implements SelectedAlerts {
   readonly #query: AlertQuery;
   /** The alerts that matched so far, by fingerprint. */
   readonly #alerts = new Map<string, Labels>();
-  /** Those that only the record of a part without a state names, or the snapshot that ends it. */
+  /**
+   * Matching alerts that are known only from a part of the log without a state, or from the snapshot at the end of that
+   * part.
+   */
   readonly #foreseen = new Map<string, Labels>();
-  /** Whether such a part has a decision or an attempt about one of them. */
+  /** True if a part of the log without a state has a decision or an attempt about a matching alert. */
   hasRecorded = false;
 
   constructor(query: AlertQuery) {
     this.#query = query;
   }
 
-  /** The alerts that were found, by fingerprint. */
+  /** The matching alerts that were found so far, by fingerprint. */
   get alerts(): ReadonlyMap<string, Labels> {
     return this.#alerts;
   }
@@ -126,19 +133,24 @@ export class AlertFilter implements SelectedAlerts {
     return this.#alerts.size;
   }
 
-  /** Records the alerts of a state from a snapshot. */
+  /** Selects the matching alerts of a state that comes from a snapshot. */
   begin(state: State): void {
     for (const [key, { labels }] of entries(state.alerts)) this.select(labels, key);
   }
 
-  /** Records the alerts of the snapshot that ends a part without a state, for the silences of that part. */
+  /**
+   * Notes the matching alerts of the snapshot at the end of a part without a state. So the silences in that part can be
+   * matched against them.
+   */
   foresee(state: State): void {
     for (const [key, { labels }] of entries(state.alerts)) {
       if (this.#matches(key, labels)) this.#foreseen.set(key, labels);
     }
   }
 
-  /** Records the alerts that an entry fires, for callers without a timeline. */
+  /**
+   * Selects the matching alerts that an entry fires. It is for callers that have transitions but no timeline events.
+   */
   take(transitions: readonly Transition[]): void {
     for (const each of transitions) {
       if (each.kind === 'firing') this.select(each.labels, each.fingerprint);
@@ -150,8 +162,9 @@ export class AlertFilter implements SelectedAlerts {
   }
 
   /**
-   * Whether an event that was recorded where the state is not known, and that {@link includes} left out, concerns the
-   * alert. Where the labels of an alert are gone, those of its group may answer.
+   * Decides whether an event from a part without a state concerns a matching alert. Call it for events that {@link
+   * includes} has rejected. If the labels of an alert are unknown, the labels of its group are used, and the answer can
+   * be `maybe`.
    */
   judgeRecorded(event: TimelineEvent, labelsOf: (key: string) => Labels | undefined): Verdict {
     if (!('firing' in event)) return 'no';

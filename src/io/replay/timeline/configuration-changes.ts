@@ -1,6 +1,6 @@
 /**
- * The differences between two configurations as sentences, which name receivers, routes and checks,
- * and not lines of the file.
+ * Describes the differences between two configurations in sentences. The sentences name receivers, routes and checks
+ * instead of lines of the file.
  */
 
 import type { Condition, Config, Monitor, Route, StateLimits } from '../../../commands/config.ts';
@@ -31,10 +31,13 @@ import {
 /** A configuration as the state holds it. */
 export type Applied = AppliedConfig['command'];
 
-/** Each field of a configuration has an entry, so that a new field does not compile until it is compared. */
+/** The changes for each field of a configuration. A new field does not compile until it is compared. */
 type ByField = Record<Exclude<keyof Applied, 'config'> | keyof Config, readonly string[]>;
 
-/** One sentence for each thing of the file that is new, gone or different. No secrets: settings are only named. */
+/**
+ * Returns one sentence for each item or setting of the file that was added, removed or changed. The sentences never
+ * show a secret: a setting that may hold one is named without its value.
+ */
 export function changesBetween(before: Applied, after: Applied): readonly string[] {
   const [a, b] = [fileConfigOf(before.config), fileConfigOf(after.config)];
   const changes: ByField = {
@@ -69,16 +72,16 @@ export function changesBetween(before: Applied, after: Applied): readonly string
       shardText(a.shard) === shardText(b.shard)
         ? []
         : [`shard: ${shardText(a.shard)} → ${shardText(b.shard)}`],
-    // A URL may hold a password.
+    // The URLs are not shown, because a URL may contain a password.
     externalUrl: before.externalUrl === after.externalUrl ? [] : ['other external URL'],
-    // The path and the text of the file take effect only through the other fields.
+    // A change of the file's path or text matters only if it changes one of the other fields.
     origin: [],
     source: [],
   };
   return Object.values(changes).flat();
 }
 
-/** The same for two versions of one definition of the API. */
+/** Like {@link changesBetween}, but for two versions of one definition of the API. */
 export function definitionChanges(
   { kind, name }: Pick<DefinitionChange, 'kind' | 'name'>,
   before: Definition,
@@ -102,7 +105,7 @@ function fieldsOf({ model }: Definition): object {
   return keys ?? monitors ?? timeIntervals ?? {};
 }
 
-/** Equal for two configurations if they differ at most in the path of their file. */
+/** Returns a string that is equal for two configurations exactly if they differ at most in the path of their file. */
 export function contentOf(applied: Applied): string {
   const { config, externalUrl, routeLabels = [], source, templates = [] } = applied;
   const content: Required<Omit<Applied, 'origin'>> = {
@@ -116,7 +119,7 @@ export function contentOf(applied: Applied): string {
   return textOf(content) ?? '';
 }
 
-/** With the keys of the file. */
+/** Returns the heartbeats with their fields named after the keys of the file. */
 function heartbeatsIn({ heartbeats = [] }: Pick<Config, 'heartbeats'>): readonly Named[] {
   return heartbeats.map(({ cron, intervalMs, keyHash, ...rest }) => ({
     ...rest,
@@ -193,7 +196,7 @@ function ruleChanges(before: Config, after: Config): readonly string[] {
   ];
 }
 
-/** The second item with a name is `NAME (2)`. */
+/** Makes names unique: the second item with the same name becomes `NAME (2)`. */
 function numbered(items: readonly Named[]): readonly Named[] {
   const counts = new Map<string, number>();
   return items.map((item) => {
@@ -211,7 +214,10 @@ function limitsOf({ limits }: Applied): StateLimits {
   return limits ?? DEFAULT_STATE_LIMITS;
 }
 
-/** Checks that share a name are told apart as the fold does it: by their labels. */
+/**
+ * Compares two lists of checks. Checks that share a name are distinguished by their labels, as the fold distinguishes
+ * them.
+ */
 function checkChanges(before: readonly AnyCheck[], after: readonly AnyCheck[]): readonly string[] {
   const shared = new Set([...repeatedNames(before), ...repeatedNames(after)]);
   const distinct = (check: AnyCheck): Named => {
@@ -222,7 +228,10 @@ function checkChanges(before: readonly AnyCheck[], after: readonly AnyCheck[]): 
   return namedChanges('check', before.map(distinct), after.map(distinct));
 }
 
-/** The same keys for both kinds of check, named as in the file. */
+/**
+ * Returns the same fields for a plain check and an expression check, named after the keys of the file, so that both
+ * kinds can be compared.
+ */
 function keysOf(check: AnyCheck): object {
   const { annotations, forMs, labels } = check;
   const own = isPlain(check) ? undefined : check;
@@ -276,7 +285,10 @@ function namedChanges(
   return changes.length > 0 ? changes : listChanges(what, before, after);
 }
 
-/** For lists of the same items. Their order can matter: a later template file replaces the templates of an earlier one. */
+/**
+ * Describes the difference between two lists that have the same items. The order can matter: a later template file
+ * overrides the templates of an earlier file.
+ */
 function listChanges(
   what: string,
   before: readonly unknown[],
@@ -288,7 +300,7 @@ function listChanges(
   ];
 }
 
-/** Fields whose values may hold secrets, or too much for a line. */
+/** Fields whose values are never shown, because they may hold secrets or be too long for a line. */
 const ONLY_NAMED = new Set([
   'integrations',
   'settings',
@@ -321,7 +333,10 @@ function labelChanges(what: string, before: Labels, after: Labels): readonly str
   });
 }
 
-/** As the configuration file calls it. A condition says itself what it is. */
+/**
+ * Returns the key of the file for a field, followed by a space. A condition needs no key, because its text already
+ * begins with one, as in `above 90`.
+ */
 function keyOf(field: string): string {
   if (field === 'condition') return '';
   const key = field.replace(/Ms$/, '').replace(/Intervals$/, 'TimeIntervals');
@@ -359,7 +374,9 @@ function wholeText(condition: Condition): string {
 
 type AnyRoute = Route | WrittenRoute;
 
-/** Routes have no names: the position in the tree and the matchers say which is meant. */
+/**
+ * Compares two routes and their children. A route has no name, so `route` identifies it by its position in the tree.
+ */
 function routeChanges(route: string, before: AnyRoute, after: AnyRoute): readonly string[] {
   const readable = ({ matchers, ...route }: AnyRoute): object => ({
     ...route,
@@ -405,7 +422,10 @@ function countedChanges(
   ];
 }
 
-/** JSON with sorted keys: a configuration out of a snapshot has its keys in another order than one out of the log. */
+/**
+ * Returns JSON with sorted keys, because a configuration from a snapshot has its keys in a different order than one
+ * from the log.
+ */
 function textOf(value: unknown): string | undefined {
   return JSON.stringify(value, (_, each: unknown) => {
     if (typeof each !== 'object' || each === null || Array.isArray(each)) return each;

@@ -1,9 +1,9 @@
 /**
- * What the definition of a timeline event is made of. The definitions are in `events/`, and
- * `timeline-event.ts` lists them.
+ * The types and helpers for defining a timeline event. The definitions are in `events/`, and `timeline-event.ts` lists
+ * them.
  *
- * Promise: no field is a secret of the configuration. Times are epoch milliseconds, in fields called
- * `at` or `…At`; 0 means "not set".
+ * No field of an event may hold a secret of the configuration. A time is in epoch milliseconds, where 0 means "not
+ * set", and its field is called `at` or ends in `At`.
  */
 
 import { z } from 'zod';
@@ -15,17 +15,20 @@ import type { Transition } from '../../../projections/transitions.ts';
 import type { LineContent } from '../story/story-lines.ts';
 import { timeField } from './event-fields.ts';
 
-/** The order of the events of one entry: causes come before effects. */
+/** The events of one entry are sorted by these stages, so that causes come before their effects. */
 export const STAGES = ['recording', 'input', 'alert', 'decision', 'delivery', 'discard'] as const;
 
 export interface Position {
   readonly index: number;
   readonly at: number;
-  /** Set where the state is not known: the command was recorded, and may have had no effect. */
+  /** Set if the state is unknown at this entry. The command is in the log, but may have had no effect. */
   readonly effectUnknown?: true;
 }
 
-/** The entry that emitted a transition. Its states are null where the caller does not have them. */
+/**
+ * The entry that caused a transition, with the states before and after it. The states are null if the caller does not
+ * have them.
+ */
 export interface EntryContext {
   readonly term: number;
   readonly before: State | null;
@@ -35,10 +38,16 @@ export interface EntryContext {
 /** The alerts that `--alert` has selected so far. */
 export interface SelectedAlerts {
   readonly size: number;
-  /** Selects an alert if it matches the query. Pass its fingerprint where that is at hand. */
+  /**
+   * Selects an alert if it matches the query, and returns whether it did. Pass the fingerprint if it is known, to save
+   * computing it.
+   */
   select(labels: Labels, fingerprint?: string): boolean;
   hasAny(fingerprints: readonly string[]): boolean;
-  /** Whether a selected alert has this `alertname`, or the query asks for it. */
+  /**
+   * Returns whether the query matches this `alertname`. If the query has no matcher on that label, returns whether a
+   * selected alert has the name.
+   */
   hasName(name: string): boolean;
   isMatchedBy(matchers: readonly Matcher[]): boolean;
 }
@@ -46,37 +55,46 @@ export interface SelectedAlerts {
 /** The alert whose history `tocsin explain` shows. */
 export interface StoryAlert {
   readonly labels: Labels;
-  /** Null for a pushed alert. */
+  /** The name of the alert's check; null for a pushed alert. */
   readonly check: string | null;
 }
 
-/** Names a recorded cause of muting, such as `silence:ID`. */
+/** Turns a recorded cause of muting, such as `silence:ID`, into the text to show. */
 export type CauseText = (recorded: string) => string;
 
-/** A function for some of the kinds of a union. */
+/** A table of handlers for some kinds of the union `Source`. Each handler returns a list of results. */
 export type ByKind<Source extends { readonly kind: string }, Rest extends unknown[], Result> = {
   readonly [Each in Source as Each['kind']]?: (source: Each, ...rest: Rest) => readonly Result[];
 };
 
 export interface EventBehavior<Event> {
   readonly stage: (typeof STAGES)[number];
-  /** The column WHO/ALERT; empty if left out. */
+  /** Returns the text of the column WHO/ALERT. Without this method, the column is empty. */
   subject?(event: Event): string;
-  /** The column DETAIL. */
+  /** Returns the text of the column DETAIL. */
   text(event: Event, causeText: CauseText): string;
-  /** Whether `--alert` shows the event. */
+  /** Returns whether `--alert` shows the event. */
   concerns(event: Event, alerts: SelectedAlerts): boolean;
-  /** Its line in the history of each alert that is in breach or firing; null for none. */
+  /**
+   * Returns the event's line in the history of `alert`, or null for no line. It is called for each alert that is in
+   * breach or firing.
+   */
   storyLine?(event: Event, alert: StoryAlert): LineContent | null;
-  /** Makes it from the transitions of a reducer. */
+  /** Creates the event from a transition that a reducer has reported. */
   readonly fromTransition?: ByKind<Transition, [Position, EntryContext], Event>;
-  /** Makes it from a command whose effect depends on the state, where the state is not known. */
+  /**
+   * Creates the event directly from a command, in a part of the log whose state is unknown. It is for commands whose
+   * effect depends on the state.
+   */
   readonly fromCommand?: ByKind<Command, [Position, readonly Command[]], Event>;
-  /** The transitions that a command emits in every state; they show where the state is not known. */
+  /**
+   * Returns the transitions that a command causes in every state. Their events can be shown even if the state is
+   * unknown.
+   */
   readonly alwaysEmittedBy?: ByKind<Command, [at: number], Transition>;
 }
 
-/** The fields that an event has in memory: those that only its JSON has are left out. */
+/** The fields of an event in memory. Fields of the type `never` exist only in the JSON, and are left out. */
 type Stored<Fields> = {
   readonly [Name in keyof Fields as [Fields[Name]] extends [never] ? never : Name]: Fields[Name];
 };
@@ -87,11 +105,11 @@ type EventWith<What, Shape extends z.ZodRawShape> = Position & { readonly what: 
 
 export interface EventDefinition<Event> extends EventBehavior<Event> {
   readonly kinds: readonly string[];
-  /** The schema of its JSON, one for each kind. */
+  /** The schemas of the event's JSON, one for each item of `kinds`. */
   readonly schemas: readonly z.ZodObject<{ what: z.ZodLiteral<string> }>[];
 }
 
-/** The type of the events of a definition. */
+/** The type of the events that a definition creates. */
 export type EventIn<Definition> = Definition extends EventDefinition<infer Event> ? Event : never;
 
 const POSITION = {
@@ -116,7 +134,7 @@ export function defineEvent<const What extends string, Shape extends z.ZodRawSha
   return { ...behavior, kinds, schemas };
 }
 
-/** For `concerns`: the event affects all notifications, from the first event of an alert on. */
+/** A `concerns` for events that affect all notifications. Such an event is shown once any alert has been selected. */
 export function anySelected(_: unknown, alerts: SelectedAlerts): boolean {
   return alerts.size > 0;
 }

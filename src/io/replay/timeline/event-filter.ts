@@ -1,8 +1,7 @@
 /**
- * Which events of a timeline are shown: those about one receiver, of some kinds, with a cause or a word, or only what
- * failed.
+ * Filters a timeline by receiver, kind of event, cause, search word or failure.
  *
- * Promise: unknown parts are always shown, so that a filter never hides a gap.
+ * Events that mark an unknown part of the log are always shown, so that a filter never hides a gap.
  */
 
 import { labelPairs } from '../../../commands/labels.ts';
@@ -20,18 +19,19 @@ import {
 import { receiverOf } from '../../queries/wording/names.ts';
 
 export interface EventFilter {
-  /** The name of a receiver, or the key of one of its integrations. */
+  /** Shows only events about this receiver. The key of one integration is accepted too. */
   readonly receiver: string | null;
   readonly what: ReadonlySet<EventKind> | null;
-  /** `silence`, `silence:ID`, `inhibited`, `interval:NAME`, or the cause of an end such as `expired`. */
-  readonly by: string | null;
-  /** A word in a label, a name or a detail; upper and lower case are alike. */
-  readonly text: string | null;
-  /** Attempts that did not deliver, and notifications and ends of alerts that were given up. */
-  readonly isFailed: boolean;
   /**
-   * Attempts after which it is unknown whether the receiver was notified, and possible duplicates.
+   * Shows only events with this cause. It is a cause of muting, such as `silence`, `silence:ID`, `inhibited` or
+   * `interval:NAME`, or the reason why something ended, such as `expired`.
    */
+  readonly by: string | null;
+  /** Shows only events that have this string in their text or in a label value of their alerts. Case is ignored. */
+  readonly text: string | null;
+  /** Shows only attempts that did not deliver, and notifications and resolutions that were given up. */
+  readonly isFailed: boolean;
+  /** Shows only attempts with an unknown outcome, and attempts that may be duplicates. */
   readonly isUncertain: boolean;
 }
 
@@ -43,7 +43,7 @@ export function parseEventKinds(text: string): Parsed<ReadonlySet<EventKind>> {
   return bad(`"${wrong}" is no kind of event`, `write some of ${EVENT_KINDS.join(', ')}`);
 }
 
-/** Causes that may name their subject after a colon. */
+/** The causes of muting. Each may be followed by a colon and its subject, as in `silence:ID`. */
 const MUTES = ['silence', 'inhibited', 'interval'];
 
 type Cause = EventOf<'resolved' | 'replaced' | 'gap' | 'unack' | 'stopped'>['cause'];
@@ -81,13 +81,16 @@ export function parseCause(text: string): Parsed<string> {
   return bad(`"${text}" is no cause`, `write one of ${[...MUTES, ...CAUSES].join(', ')}`);
 }
 
-/** Shown with every filter. */
+/** Returns whether an event is shown regardless of any filter. */
 export function isNeverHidden(event: TimelineEvent): boolean {
   if (definitionOf(event).stage === 'recording') return true;
   return event.what === 'gap' && event.cause !== 'nobody listened';
 }
 
-/** `run` has the labels of the alerts that the event only names. */
+/**
+ * Returns whether an event passes the filter. `run` supplies the labels of alerts that the event names only by
+ * fingerprint.
+ */
 export function isShown(event: TimelineEvent, filter: EventFilter, run: Replay): boolean {
   if (isNeverHidden(event)) return true;
   const { by, isFailed, isUncertain, receiver, text, what } = filter;
@@ -115,7 +118,10 @@ function causesOf(event: TimelineEvent): readonly string[] {
   return 'cause' in event ? [event.cause] : [];
 }
 
-/** A kind of cause, or a cause as it is recorded; the beginning of an id is enough. */
+/**
+ * Returns whether a recorded cause matches `by`. `by` is a kind of cause, or the beginning of a whole cause, so a
+ * prefix of an id is enough.
+ */
 function isCause(recorded: string, by: string): boolean {
   return by.includes(':') ? recorded.startsWith(by) : recorded.split(':', 1)[0] === by;
 }

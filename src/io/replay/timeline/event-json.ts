@@ -1,4 +1,4 @@
-/** An event of the timeline as JSON, the same from every tool and over HTTP. */
+/** Converts a timeline event to JSON. All tools and the HTTP API use this form. */
 
 import { fingerprint } from '../../../commands/labels.ts';
 import { labelsObject } from '../../../projections/views.ts';
@@ -7,8 +7,8 @@ import { timeText } from '../../lib/time/time-text.ts';
 import type { TimelineEvent } from './timeline-event.ts';
 
 /**
- * Times are RFC 3339, null where one is not set; labels are an object and have their fingerprint;
- * annotations are the rendered texts.
+ * Returns the JSON of an event. Times become RFC 3339 strings, or null if they are not set. Labels become an object,
+ * and their fingerprint is added. The templates in annotations are rendered.
  */
 export function eventJson(event: TimelineEvent): object {
   const json = Object.create(null) as Record<string, unknown>;

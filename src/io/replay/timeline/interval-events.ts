@@ -1,9 +1,8 @@
 /**
- * The beginnings and ends of time intervals among the events of a replay: the log has no entries
- * for them.
+ * Inserts events for the beginnings and ends of time intervals into a replay. The log has no entries for these moments.
  *
- * Promise: each lies at its minute, before the first event behind it. For one alert there are only those of intervals
- * that have muted it.
+ * Each such event has the time of its minute, and precedes the first later event. With `--alert`, only the intervals
+ * that have muted the alert are shown.
  */
 
 import type { Config } from '../../../commands/config.ts';
@@ -30,20 +29,26 @@ export async function* withIntervals(
 }
 
 const MINUTE_MS = 60_000;
-/** Minutes without an event that are looked at: six weeks. */
+/**
+ * The maximum number of minutes between two events that are examined, which is about six weeks. Earlier minutes are
+ * skipped.
+ */
 const MINUTES_MAX = 60_000;
 const CAUSE = /^interval:(?:outside )?(.*)$/;
 
 class Intervals {
   readonly #localTimeIn: LocalTimeIn;
   readonly #isAll: boolean;
-  /** When the range begins, until a configuration is known; 0 for a range that begins with an entry. */
+  /**
+   * The start time of the range. It is 0 if the range starts at an index, and is reset to 0 once a configuration is
+   * known.
+   */
   #beginsAt: number;
-  /** Those that have muted what the replay is about. */
+  /** The names of the intervals that have muted one of the selected alerts. */
   readonly #wanted = new Set<string>();
   #config: Config | null = null;
   #holding = new Map<string, boolean>();
-  /** The last minute that was looked at, since 1970. */
+  /** The last minute that was examined, in minutes since 1970. */
   #minute = 0;
 
   constructor(localTimeIn: LocalTimeIn, isAll: boolean, beginsAt: number) {
@@ -65,7 +70,8 @@ class Intervals {
   ): Generator<TimelineEvent> {
     const last = Math.floor(at / MINUTE_MS);
     const applied = state?.config ?? null;
-    // A configuration that was in force before the range holds from its beginning, whenever the first event comes.
+    // If the configuration was applied before the range, examine its intervals from the start of the range, and not
+    // only from the first event.
     if (applied !== null && applied.at <= this.#beginsAt)
       this.#take(applied.command.config, this.#beginsAt);
     if (applied !== null) this.#beginsAt = 0;
@@ -73,7 +79,7 @@ class Intervals {
     const first = Math.max(this.#minute + 1, last - MINUTES_MAX);
     if (config !== null) for (let now = first; now <= last; now++) yield* this.#at(now, index);
     this.#minute = Math.max(this.#minute, last);
-    // What another configuration says is in its own event.
+    // After a reload, start afresh without events. The `config` event already shows what has changed.
     const next = applied?.command.config ?? null;
     if (next !== config) this.#take(next, at);
   }

@@ -1,24 +1,26 @@
 /**
- * Combines repeated events of a timeline: the same decision at each tick, the same answer at each
- * attempt.
+ * Collapses repeated timeline events, such as the same decision at each tick, or the same response to each attempt.
  *
- * Promise: the first two are shown where they happened; the others are one row, at the position of the last of them. What
- * is kept is bounded by {@link RUNS_MAX}.
+ * The first two events of a run are shown where they happened. The rest become one row, which shows the last of them.
+ * At most {@link RUNS_MAX} runs are tracked at once.
  */
 
 import type { Muted } from '../../../commands/decisions.ts';
 import type { TimelineEvent } from './timeline-event.ts';
 
-/** Consecutive events with the same subject and text. */
+/**
+ * A series of events that have the same subject and say the same thing. Events about other subjects may lie between
+ * them.
+ */
 interface Run {
   times: number;
-  /** How many are not shown. */
+  /** How many events of the run have been held back. */
   hidden: number;
   since: number;
   last: TimelineEvent;
 }
 
-/** An event, and the number of combined ones; `since` is the time of the first. */
+/** One row of output. It stands for `times` events, of which `event` is the last and the first happened at `since`. */
 export interface Repeated {
   readonly event: TimelineEvent;
   readonly times: number;
@@ -31,14 +33,15 @@ const RUNS_MAX = 10_000;
 export class Repeats {
   readonly #runs = new Map<string, Run>();
 
-  /** What is to be shown now. */
+  /** Takes the next event, and yields the rows to show now. It yields nothing if the event is held back. */
   *take(event: TimelineEvent): Generator<Repeated> {
     const key = runKeyOf(event);
     if (key === null) {
       yield { event, times: 1, since: event.at };
       return;
     }
-    // What follows a delivery is about another message, even where it says the same.
+    // A delivery ends the runs of its integration and group. Later events are about a new notification, even if their
+    // text is the same.
     if (event.what === 'accepted' || (event.what === 'outcome' && event.result === 'delivered')) {
       for (const what of ['outcome', 'attempt', 'decided']) {
         yield* this.#endRun(`${what} ${event.integration} ${event.group}`);
@@ -64,7 +67,7 @@ export class Repeats {
     if (run !== undefined) yield* hiddenOf(run);
   }
 
-  /** What was held back. */
+  /** Ends all runs, and yields a row for each run that has held back events. */
   *end(): Generator<Repeated> {
     const runs = [...this.#runs.values()].sort((a, b) => a.last.index - b.last.index);
     for (const run of runs) yield* hiddenOf(run);
@@ -76,7 +79,7 @@ function* hiddenOf({ hidden, last, since }: Run): Generator<Repeated> {
   if (hidden > 0) yield { event: last, times: hidden, since };
 }
 
-/** The subject of an event, if its kind can repeat. */
+/** Returns the key of the run to which an event belongs, or null if events of its kind are never collapsed. */
 function runKeyOf(event: TimelineEvent): string | null {
   switch (event.what) {
     case 'notify':
@@ -124,7 +127,7 @@ function mutedText({ by, fingerprint }: Muted): string {
   return `${fingerprint} ${by.join()}`;
 }
 
-/** A group may have hundreds of thousands of alerts, at each of its ticks: nothing is copied. */
+/** Compares without copying, because a group may list hundreds of thousands of alerts at each tick. */
 function isSameList(a: readonly string[], b: readonly string[]): boolean {
   return a.length === b.length && a.every((each, i) => each === b[i]);
 }

@@ -1,7 +1,8 @@
 /**
- * The registry of timeline events: their type and schema, how they are made, and their texts.
+ * The registry of all timeline events. It provides their union type, their schemas, their texts, and the functions that
+ * create them.
  *
- * A new event is one definition in `events/` and one line in {@link DEFINITIONS}.
+ * To add an event, define it in `events/` and list it in {@link DEFINITIONS}.
  */
 
 import type { Batch, Command, CommandKind } from '../../../commands/command.ts';
@@ -29,7 +30,9 @@ import * as recording from './events/recording.ts';
 import * as rules from './events/rules.ts';
 import * as silences from './events/silences.ts';
 
-/** The published schema has this order, and so have the events of one transition. */
+/**
+ * The order of this list is the order in the published schema, and the order of the events that one transition causes.
+ */
 const DEFINITIONS = [
   cluster.leader,
   cluster.gap,
@@ -117,7 +120,7 @@ const EVENTS_BY_COMMAND: Readonly<Record<CommandKind, readonly (typeof DEFINITIO
   room: [],
 };
 
-/** One line of the timeline. The table shows some of its fields, JSON all. */
+/** One line of the timeline. The table shows only some of its fields, and the JSON has all fields. */
 export type TimelineEvent = EventIn<(typeof DEFINITIONS)[number]>;
 
 export type EventKind = TimelineEvent['what'];
@@ -139,28 +142,31 @@ export function definitionOf({ what }: Pick<TimelineEvent, 'what'>): Definition 
 /** The schema of the JSON of each kind of event. */
 export const EVENT_SCHEMAS = ALL.flatMap(({ schemas }) => schemas);
 
-/** Sorts the events of one entry: causes come before effects. */
+/** Compares events by stage, to sort the causes in one entry before their effects. */
 export function byStage(a: Pick<TimelineEvent, 'what'>, b: Pick<TimelineEvent, 'what'>): number {
   return STAGES.indexOf(definitionOf(a).stage) - STAGES.indexOf(definitionOf(b).stage);
 }
 
-/** Every kind of event, in the order of cause and effect. */
+/** All kinds of event, sorted by stage. */
 export const EVENT_KINDS = (Object.keys(BY_KIND) as readonly EventKind[]).toSorted((a, b) =>
   byStage({ what: a }, { what: b }),
 );
 
-/** The subject of an event. */
+/** Returns the text of the column WHO/ALERT. */
 export function whoText(event: TimelineEvent): string {
   return definitionOf(event).subject?.(event) ?? '';
 }
 
-/** Without `causeText`, the causes of muting are shown as they are recorded. */
+/** Returns the text of the column DETAIL. Without `causeText`, causes of muting are shown as they were recorded. */
 export function detailText(event: TimelineEvent, causeText: CauseText = (cause) => cause): string {
   const text = definitionOf(event).text(event, causeText);
   return event.effectUnknown === true ? `${text}; whether it took effect is not known` : text;
 }
 
-/** Joins the tables of all definitions into one function, which calls those for the kind of its source. */
+/**
+ * Merges several tables of handlers into one function. The function calls every handler for the kind of its argument,
+ * and joins their results.
+ */
 function joined<Source extends { readonly kind: string }, Rest extends unknown[], Result>(
   tables: readonly (ByKind<Source, Rest, Result> | undefined)[],
 ): (source: Source, ...rest: Rest) => readonly Result[] {
@@ -176,7 +182,7 @@ function joined<Source extends { readonly kind: string }, Rest extends unknown[]
   };
 }
 
-/** The events of one transition. */
+/** Returns the timeline events for one transition. */
 export const eventsOf = joined<Transition, [Position, EntryContext], TimelineEvent>(
   ALL.map(({ fromTransition }) => fromTransition),
 );
@@ -192,8 +198,8 @@ const certainTransitionsOf = joined<Command, [number], Transition>(
 );
 
 /**
- * The events of an entry where the state is not known. Nothing is guessed: an event that depends on
- * the state says that its effect is not known.
+ * Returns the events of an entry whose state is unknown, from its commands alone. Nothing is guessed: if the effect of
+ * a command depends on the state, its event has `effectUnknown`.
  */
 export function recordedEvents(
   index: number,

@@ -1,10 +1,10 @@
 /**
- * The timeline: turns what an entry did into events, in the order of cause and effect: requests,
- * crossed conditions, alerts that start or stop firing, decisions, attempts and outcomes.
+ * Turns folded entries into timeline events. The events of an entry are ordered by cause and effect: requests,
+ * breaches, alerts that fire or resolve, decisions, attempts and outcomes.
  *
- * Promise: it shows what the fold reports and derives nothing from states. An entry without a
- * visible change gives no event and takes very little time. Where the state is not known, it shows
- * what was recorded.
+ * The events come from the transitions that the fold reports, and never from comparing states. So an entry without a
+ * visible change has no event and costs very little time. If the state is unknown, the events show the recorded
+ * commands.
  */
 
 import { logTimeOf } from '../../../projections/time/client-time.ts';
@@ -17,12 +17,12 @@ import { byStage, eventsOf, recordedEvents, type TimelineEvent } from './timelin
 export class Timeline {
   readonly #silenceEnds = new SilenceEnds();
 
-  /** Begins with a state that is taken as a whole. */
+  /** Starts the timeline from a complete state, such as a snapshot. */
   begin(state: State, at: number): void {
     this.#silenceEnds.begin(state, at);
   }
 
-  /** The state is unknown from here on, and with it the active silences. */
+  /** Notes that the state is unknown from here on, and forgets the active silences. */
   invalidate(): void {
     this.#silenceEnds.forget();
   }
@@ -34,7 +34,7 @@ export class Timeline {
     if (after.silences !== before.silences) this.#silenceEnds.begin(after, batch.at);
   }
 
-  /** What happened in one entry. */
+  /** Returns the events of one entry. */
   events(folded: Folded): readonly TimelineEvent[] {
     const { after, batch, before, index, term, transitions } = folded;
     if (before === null || after === null) return recordedEvents(index, term, batch);
@@ -51,10 +51,10 @@ export class Timeline {
 
 const NONE: readonly TimelineEvent[] = [];
 
-/** Silences end without a command, so this class finds their ends for the timeline. */
+/** Creates the events for silences that reach their scheduled end, which no command or transition reports. */
 class SilenceEnds {
   #ends = new Map<string, Silence>();
-  /** When the next one ends; Infinity when none does. */
+  /** When the next silence ends; Infinity if no silence is pending or active. */
   next = Infinity;
 
   begin(state: State, at: number): void {
@@ -70,7 +70,7 @@ class SilenceEnds {
     this.#findNext();
   }
 
-  /** The silences whose time was over by `at`, and not before. */
+  /** Yields an event for each silence that has ended by `at` and was not reported yet. */
   *until(at: number, index: number): Generator<TimelineEvent> {
     if (at < this.next) return;
     for (const [id, silence] of this.#ends) {

@@ -1,4 +1,7 @@
-/** The expression that stands for a Graphite target. docs/from-graphite.md has the same translations as a table. */
+/**
+ * Translates a Graphite target into the expression of a check. docs/from-graphite.md lists the same translations in a
+ * table.
+ */
 
 import type { Target } from './target.ts';
 import {
@@ -8,13 +11,13 @@ import {
   type Selection,
 } from './tag-conditions.ts';
 
-/** Collects what the expression of a target needs beside its text. */
+/** Collects the inputs and notes that arise while a target is translated. */
 export interface Translating {
   /** Adds an input, and returns its name. */
   input(selection: Selection): string;
-  /** Tells the author how the expression differs from the target. */
+  /** Adds a note that tells the user how the expression differs from the target. */
   note(text: string): void;
-  /** Is called for a function over series, which needs named inputs. */
+  /** Records that the target aggregates several series, which a check can only do with named inputs. */
   combinesSeries(): void;
 }
 
@@ -49,12 +52,15 @@ const OPERATORS: Readonly<Record<string, string>> = {
   multiplySeries: '*',
 };
 
-/** Functions that only name, order or draw their series. */
+/** Graphite functions that only rename, sort or style their series. The translation ignores them. */
 const COSMETIC = /^(?:alias(?:ByNode|ByMetric|ByTags|Sub)?|color|lineWidth|secondYAxis|sortBy\w+)$/;
 
 const STEP_NOTE = 'the numbers assume a point each minute: scale them to the step of the series';
 
-/** Null if only a poll gives the result of the target. The expression may still be refused by the compiler. */
+/**
+ * Returns the expression for a target, or null if the target cannot be translated and must be polled from Graphite. The
+ * caller must still check that the expression compiles.
+ */
 export function expressionOf(target: Target | undefined, into: Translating): string | null {
   if (target?.kind === 'path') {
     const { text } = target;
@@ -134,7 +140,7 @@ function overSeries(name: string, inner: string, into: Translating): string | nu
   return `${OVER_SERIES[name]}(${inner})`;
 }
 
-/** `groupByNode(web.*.*.errors, 1, 'sum')`: the node becomes a capture. */
+/** Translates `groupByNode(web.*.*.errors, 1, 'sum')`. The node by which it groups becomes a capture. */
 function expressionOfGroups(
   [path, node, callback]: readonly Target[],
   into: Translating,
@@ -147,7 +153,10 @@ function expressionOfGroups(
   return callback.kind === 'text' ? overSeries(callback.text, input, into) : null;
 }
 
-/** A window of Graphite is a number of points, or a text such as `5min`. */
+/**
+ * Translates a Graphite window into a duration. The window is a number of points, or a string such as `5min`. Returns
+ * null for anything else.
+ */
 function durationOf(window: Target, into: Translating): string | null {
   if (window.kind === 'number') {
     into.note(STEP_NOTE);

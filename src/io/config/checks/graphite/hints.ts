@@ -1,7 +1,9 @@
 /**
- * What to write in place of a Graphite function or a tag operator in the patterns of a check.
+ * Builds the hints for a series pattern that uses a Graphite function or a tag operator, which checks do not support. A
+ * hint says what to write instead.
  *
- * Promise: a hint that names keys gives a valid check that computes what the target computes, apart from the notes of the hint.
+ * If a hint suggests keys, they make a valid check that computes the same as the Graphite target, except as the notes
+ * in the hint say.
  */
 
 import { INPUTS_MAX } from '../../../../commands/expression-checks.ts';
@@ -14,7 +16,7 @@ import { asOperand, expressionOf, type Translating } from './functions.ts';
 import { hasTagOperator, selectionOfPattern, type Selection } from './tag-conditions.ts';
 import { calledFunction, parseTarget } from './target.ts';
 
-/** The characters of a pattern or an expression that a hint translates. A longer text gets the general hint. */
+/** The maximum length of a pattern or an expression that is translated. A longer string gets a general hint. */
 const TRANSLATED_LENGTH_MAX = 1_024;
 
 const POLL_HINT =
@@ -24,7 +26,10 @@ const TAGS_HINT =
 const SHARED_EXCLUDE_HINT =
   "list the wanted values, as in 'requests;code={500,503}': exclude would also take these series from the other inputs";
 
-/** Why a text is no pattern although Graphite or Prometheus would take it; null for all other texts. */
+/**
+ * If a pattern uses syntax of Graphite or Prometheus that checks do not support, returns a message that says so.
+ * Otherwise returns null.
+ */
 export function foreignSyntaxIn(pattern: string): string | null {
   const name = calledFunction(pattern);
   if (name !== undefined) return `a pattern cannot call the Graphite function ${name}`;
@@ -35,7 +40,7 @@ export function foreignSyntaxIn(pattern: string): string | null {
     : `a pattern has no operator ${operator}`;
 }
 
-/** The hint for a pattern of `exclude` with {@link foreignSyntaxIn}. */
+/** Returns the hint for a pattern in `exclude` for which {@link foreignSyntaxIn} has found unsupported syntax. */
 export function hintForExclusion(pattern: string): string {
   const translation = new Translation();
   const expression =
@@ -50,7 +55,10 @@ export function hintForExclusion(pattern: string): string {
     : "write the series to leave out as patterns, as in 'cpu;dc={eu,us}-*'";
 }
 
-/** The hint for a pattern of `series` with {@link foreignSyntaxIn}. It replaces all such patterns of the check at once. */
+/**
+ * Returns the hint for a pattern in `series` for which {@link foreignSyntaxIn} has found unsupported syntax. The hint
+ * translates all patterns of the check at once.
+ */
 export function hintForInput(check: Fields, pattern: string): string {
   const isCall = calledFunction(pattern) !== undefined;
   const tagsHint = pattern.includes('seriesByTag') ? `${TAGS_HINT}; or ${POLL_HINT}` : POLL_HINT;
@@ -78,13 +86,16 @@ function textsOf(check: Fields): readonly string[] {
   return [...patternsOf(check), scalarText(check['value']), scalarText(check['when'])];
 }
 
-/** The inputs and notes of the translated patterns of one check. */
+/** Collects the inputs and notes that result from translating the patterns of one check. */
 class Translation {
   readonly inputs = new Map<string, Selection>();
   readonly notes = new Set<string>();
   combinesSeries = false;
 
-  /** Returns the expression that stands for the input with this name and text; null if there is none. */
+  /**
+   * Translates the input `name`, whose pattern is `text`. Returns the expression that replaces it, or null if it cannot
+   * be translated.
+   */
   add(name: string, text: string): string | null {
     let count = 0;
     const into: Translating = {
@@ -105,7 +116,10 @@ class Translation {
     return selection && into.input(selection);
   }
 
-  /** `exclude` applies to all inputs, and a condition such as `code!=200` was meant for one. */
+  /**
+   * Returns whether the exclusion of one input would also remove series from another input. That can happen because
+   * `exclude` applies to all inputs, while a condition such as `code!=200` was meant for one input.
+   */
   excludesFromOtherInput(): boolean {
     const all = [...this.inputs.values()];
     return all
@@ -121,7 +135,7 @@ class Translation {
   }
 }
 
-/** The keys of the translated check that differ, in YAML; null if they do not make a valid check. */
+/** Returns the keys that the user must change, as YAML. Returns null if the translated check would be invalid. */
 function keysOf(
   check: Fields,
   translation: Translation,
@@ -129,7 +143,7 @@ function keysOf(
 ): string | null {
   const wasNamed = isFields(check['series']);
   const isNamed = wasNamed || translation.combinesSeries || translation.inputs.size > 1;
-  // The inputs of a check that had a single pattern are called a, b, c.
+  // If the check had a single pattern and now needs named inputs, they are called a, b, c and so on.
   const names = [...translation.inputs.keys()];
   const renamed = (text: string): string =>
     isNamed && !wasNamed
@@ -162,7 +176,7 @@ function keysOf(
   ].join(' and ');
 }
 
-/** An expression of the check in which each input is replaced by its translation. */
+/** Returns `expression` with the name of each input replaced by that input's translation. */
 function substituted(expression: string, expressions: ReadonlyMap<string, string>): string {
   return expression.replaceAll(/(?<![\w.])[A-Za-z_]\w*\b(?!\s*\()/g, (word) =>
     asOperand(expressions.get(word) ?? word),

@@ -1,8 +1,9 @@
 /**
- * Translates conditions on tags into a pattern with exclusions: the arguments of `seriesByTag`, tags such as `;dc!=eu`,
- * and a selector such as `cpu{dc=~"eu.*"}`.
+ * Translates conditions on tags into a series pattern with exclusions. The conditions can be the arguments of
+ * `seriesByTag`, tags such as `;dc!=eu`, or a Prometheus selector such as `cpu{dc=~"eu.*"}`.
  *
- * Promise: the result selects the same series as the conditions do in Graphite, apart from what its `note` says. Otherwise it is null.
+ * The result selects the same series as the conditions would in Graphite, except as its `note` says. If no such
+ * translation exists, the result is null.
  */
 
 import { parseGlob, partMatches } from '../../../../projections/match/glob.ts';
@@ -10,27 +11,33 @@ import { parseGlob, partMatches } from '../../../../projections/match/glob.ts';
 export interface Selection {
   readonly pattern: string;
   readonly exclude: readonly string[];
-  /** How the pattern differs from the conditions. */
+  /** Tells the user how the pattern differs from the conditions. */
   readonly note?: string;
 }
 
 interface TagCondition {
   readonly tag: string;
   readonly isNegated: boolean;
-  /** A glob for the value: `?*` for every value, and `*` if a missing tag matches as well. Null for a regular expression that no glob equals. */
+  /**
+   * A glob for the tag's value. `?*` matches every value, and `*` also matches if the tag is missing. Null if the
+   * condition is a regular expression that no glob can express.
+   */
   readonly glob: string | null;
 }
 
 const CONDITION = /^\s*([^\s;!=~]+)\s*(!=~|=~|!~|!=|=)(.*)$/s;
 const SELECTOR = /^([^;{]+)\{(\s*\w+\s*[!=][=~]?\s*".*)\}$/s;
 
-/** Whether a pattern has an operator or a selector, which a pattern reads as text. */
+/**
+ * Returns whether a pattern has a tag operator such as `!=`, or a Prometheus selector. A check would match these
+ * characters literally.
+ */
 export function hasTagOperator(pattern: string): boolean {
-  // In a class, as in `[!=]`, they are characters.
+  // Ignore character classes such as `[!=]`, in which these characters are not operators.
   return /!=|[=!]~/.test(pattern.replaceAll(/\[[^[\]]*\]/g, '')) || SELECTOR.test(pattern);
 }
 
-/** For a pattern with {@link hasTagOperator}. */
+/** Translates a pattern for which {@link hasTagOperator} is true. Returns null if there is no translation. */
 export function selectionOfPattern(pattern: string): Selection | null {
   const [, name, matchers] = SELECTOR.exec(pattern) ?? [];
   if (name === undefined || matchers === undefined) {
@@ -50,12 +57,12 @@ export function selectionOfPattern(pattern: string): Selection | null {
   );
 }
 
-/** For the arguments of `seriesByTag`. */
+/** Translates the arguments of `seriesByTag`. Returns null if there is no translation. */
 export function selectionOfTags(written: readonly string[]): Selection | null {
   const conditions = written.map((each) => conditionOf(each));
   const [name, second] = conditions.filter((each) => each?.tag === 'name');
   if (name?.isNegated !== false || name.glob === null || second !== undefined) return null;
-  // A regular expression also matches dots, and a wildcard of a path does not.
+  // A wildcard in the name cannot be translated: a regular expression also matches dots, but a glob in a path does not.
   if (written[conditions.indexOf(name)]?.includes('=~') && /[*?]/.test(name.glob)) return null;
   return selectionOf(
     name.glob,
@@ -63,7 +70,9 @@ export function selectionOfTags(written: readonly string[]): Selection | null {
   );
 }
 
-/** Graphite anchors a regular expression only at its start. */
+/**
+ * Parses one condition, or returns null. By default a regular expression is anchored only at its start, as in Graphite.
+ */
 function conditionOf(written: string, isAnchoredAtEnd = false): TagCondition | null {
   const [, tag, operator, quoted] = CONDITION.exec(written) ?? [];
   if (tag === undefined || operator === undefined || quoted === undefined) return null;
@@ -71,7 +80,7 @@ function conditionOf(written: string, isAnchoredAtEnd = false): TagCondition | n
   const isNegated = operator.startsWith('!');
   if (operator.endsWith('~')) return { tag, isNegated, glob: globOfRegex(value, isAnchoredAtEnd) };
   if (value === '*') return { tag, isNegated, glob: '?*' };
-  // The empty value stands for a series without the tag.
+  // In Graphite, `tag=` with an empty value selects the series that do not have the tag.
   return value === ''
     ? { tag, isNegated: !isNegated, glob: '?*' }
     : { tag, isNegated, glob: value };
@@ -97,11 +106,14 @@ function selectionOf(path: string, conditions: readonly (TagCondition | null)[])
   return { pattern: `${path};${tag}=*`, exclude, note };
 }
 
-/** A group without nested groups, a class, an escape or a character; then its quantifier. */
+/**
+ * Matches one item of a regular expression and its quantifier. An item is a group without nested groups, a class, an
+ * escape or a character.
+ */
 const REGEX_ITEM = /(\((?:\?:)?[^()]*\)|\[[^\]\\]+\]|\\.|[^()[\]{}\\*+?|^$])([*+?]?)/gsy;
 const ALTERNATIVE = /(?:\([^()]*\)|\[[^\]]*\]|\\.|[^|])+/gs;
 
-/** The glob that matches the same tag values; null if there is none. */
+/** Returns a glob that matches the same tag values as a regular expression, or null if there is no such glob. */
 function globOfRegex(regex: string, isAnchoredAtEnd: boolean): string | null {
   const glob = globOfAlternatives(regex, isAnchoredAtEnd)?.replaceAll(/\*+/g, '*') ?? null;
   if (glob === null || glob === '*') return glob;
@@ -121,7 +133,10 @@ function globOfAlternatives(regex: string, isAnchoredAtEnd: boolean): string | n
   return globs.length === 1 ? (globs[0] ?? null) : `{${globs.join(',')}}`;
 }
 
-/** With `isPrefix`, any text may follow the match. */
+/**
+ * Translates a regular expression without alternatives, or returns null. With `isPrefix`, the glob allows any
+ * characters after the match.
+ */
 function globOfSequence(regex: string, isPrefix: boolean): string | null {
   const items = [...regex.matchAll(REGEX_ITEM)];
   if (items.map(([item]) => item).join('') !== regex) return null;
@@ -130,7 +145,7 @@ function globOfSequence(regex: string, isPrefix: boolean): string | null {
     if (glob === null || quantifier === '') return glob;
     if (quantifier === '?') return `{${glob},}`;
     if (atom === '.') return quantifier === '*' ? '*' : '?*';
-    // At the end of a prefix, further repeats are part of the text that follows.
+    // `x+` at the end of a prefix can become `x`, because the final `*` covers the repetitions.
     return isPrefix && quantifier === '+' && i === items.length - 1 ? glob : null;
   });
   return globs.includes(null) ? null : globs.join('') + (isPrefix ? '*' : '');

@@ -6,7 +6,7 @@ export type Target =
   | { readonly kind: 'number'; readonly value: number }
   | { readonly kind: 'call'; readonly name: string; readonly args: readonly Target[] };
 
-/** Calls in one target; people write a handful. */
+/** The maximum number of function calls in one target. Real targets have a handful. */
 const CALLS_MAX = 32;
 
 const CALL_START = /\s*([A-Za-z]\w*)\(/y;
@@ -15,14 +15,17 @@ const QUOTED = /\s*(?:'([^']*)'|"([^"]*)")/y;
 const PATH = /\s*((?:\{[^{}]*\}|[^\s,()|{'"])+)/y;
 const NUMBER = /^-?\d+(?:\.\d+)?(?:e[-+]?\d+)?$/i;
 
-/** The name of the outermost function if the text has the form of a call, also of a call that cannot be parsed. */
+/**
+ * Returns the name of the outermost function if `text` looks like a call, even if the call cannot be parsed. Otherwise
+ * returns undefined.
+ */
 export function calledFunction(text: string): string | undefined {
   if (!text.trimEnd().endsWith(')')) return undefined;
   const target = parseTarget(text);
   return target?.kind === 'call' ? target.name : /^\s*([A-Za-z]\w*)\(/.exec(text)?.[1];
 }
 
-/** Null for a text that is no target. */
+/** Parses a target. Returns null if `text` is not a valid target. */
 export function parseTarget(text: string): Target | null {
   let position = 0;
   let calls = 0;
@@ -32,7 +35,7 @@ export function parseTarget(text: string): Target | null {
     if (found !== null) position = token.lastIndex;
     return found;
   };
-  /** `piped` is the argument before a `|`. */
+  /** Parses the arguments of a call. `piped` holds the target before a `|`, which becomes the first argument. */
   const call = (name: string, piped: readonly Target[]): Target | null => {
     if (++calls > CALLS_MAX) return null;
     const args = [...piped];

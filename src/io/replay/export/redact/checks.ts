@@ -1,4 +1,7 @@
-/** Checks with pseudonyms, as items of a file. The names of captures stay, because they are names of labels. */
+/**
+ * Writes checks as redacted items of a configuration file. The names of captures are kept, because they are label
+ * names.
+ */
 
 import type { Condition } from '../../../../commands/config.ts';
 import type { ExpressionCheck } from '../../../../commands/expression-checks.ts';
@@ -41,7 +44,7 @@ function expressionKeysOf(check: ExpressionCheck, context: Context): object {
   const { among, inputs, isNamed } = check;
   const inputName = (name: string): string => names.of('input', name).replaceAll('-', '_');
   const expression = (text: string | null): string | undefined =>
-    // A word that is no number, duration or function is an input.
+    // Every word that is not a number, a duration or a function is the name of an input.
     text?.replace(/(?<![\w.])[A-Za-z_]\w*\b(?!\s*\()/g, (word) =>
       isNamed ? inputName(word) : word,
     );

@@ -1,8 +1,8 @@
 /**
- * A configuration as a file again, with pseudonyms: everything that decides what is notified, and of each integration
- * only the least that its type needs.
+ * Writes a configuration as a redacted file. The file has every setting that decides what is notified, with pseudonyms
+ * for names. Each integration has only the keys that its type requires.
  *
- * Promise: nothing of the settings of integrations and monitors, of templates and annotations is copied.
+ * The settings of integrations and monitors, templates and annotations are never copied.
  */
 
 import { stringify } from 'yaml';
@@ -32,8 +32,8 @@ import type { Context } from './context.ts';
 const URL = 'http://redacted.invalid/';
 
 /**
- * The keys without which the type is refused. `to` is the pseudonym of the destination, such as `destination-7`: a reload
- * pairs integrations by their destinations.
+ * The required keys of each integration type, with dummy values. `to` is the pseudonym of the real destination, such as
+ * `destination-7`. Destinations must stay distinct, because a reload pairs old and new integrations by destination.
  */
 const LEAST: Readonly<Record<string, (to: string) => object>> = {
   discord: (to) => ({ webhook_url: URL + to }),
@@ -78,7 +78,7 @@ export function configFileOf(config: Config, context: Context): string {
   const people = config.receivers.filter(({ isPerson }) => isPerson === true);
   const head =
     '# Redacted by tocsin export: names are replaced, integrations have no settings of their own.\n';
-  // A new field of the configuration does not compile until it is written, or left out, here.
+  // A new field of the configuration does not compile until it is listed here, even if it is left out of the file.
   const sections: Record<keyof Config, object> = {
     resolveTimeoutMs: { global: { resolve_timeout: durationText(config.resolveTimeoutMs) } },
     checks: { checks: allChecks(config).map((check) => checkOf(check, context)) },
@@ -100,9 +100,9 @@ export function configFileOf(config: Config, context: Context): string {
     },
     schedules: { schedules: config.schedules?.map((schedule) => scheduleOf(schedule, names)) },
     escalations: { escalations: config.escalations?.map((policy) => policyOf(policy, names)) },
-    // The fold does not read it.
+    // Left out, because the fold does not read these settings.
     hostedGraphite: {},
-    // Pseudonyms have other owners.
+    // Left out, because the pseudonym of a series hashes to a different shard than its real name.
     shard: {},
     ackTimeoutMs: { ack_timeout: config.ackTimeoutMs && durationText(config.ackTimeoutMs) },
   };
@@ -110,7 +110,10 @@ export function configFileOf(config: Config, context: Context): string {
   return head + stringify(file, { lineWidth: 0, aliasDuplicateObjects: false });
 }
 
-/** The file has the routes of checks and heartbeats as children of the root, so that all routes keep their positions. */
+/**
+ * Marks the routes in `read` that belonged to checks and heartbeats in `original`. The redacted file writes these
+ * routes as ordinary children of the root, so that every route keeps its position.
+ */
 export function withOwnRoutesOf(read: Config, original: Config): Config {
   const isOwn = original.route.routes.map(({ isOfDefinition }) => isOfDefinition === true);
   if (!isOwn.includes(true)) return read;
@@ -120,12 +123,16 @@ export function withOwnRoutesOf(read: Config, original: Config): Config {
   return { ...read, route: { ...read.route, routes } };
 }
 
-/** Only these monitors matter to the fold. Without any the key is left out. */
+/**
+ * Writes the monitors that have Prometheus rules, because no other monitor affects the fold. Returns undefined if there
+ * are none.
+ */
 function ruleMonitorsOf({ monitors }: Config, names: Pseudonyms): readonly object[] | undefined {
   const written = monitors
     .filter(({ ruleGroups }) => ruleGroups !== undefined)
     .map(({ intervalMs, name, settings }) => {
-      // The fold takes a change of these two for an edit of the rules.
+      // Both get pseudonyms, because the fold treats a change of the URLs or the external labels as an edit of the
+      // rules.
       const { externalLabels, urls } = dataSourceOf({ settings });
       const prometheus = {
         url: URL + names.of('url', urls.join(' ')),
@@ -153,7 +160,10 @@ const RULE_GROUP: Redactors<RuleGroup> = {
   },
 };
 
-/** What was read from {@link configFileOf}, with the rule groups of `original`, which are in no text. */
+/**
+ * Adds the redacted rule groups of `original` to `read`, the parsed result of {@link configFileOf}. Rule groups come
+ * from separate files, so the text of the configuration does not have them.
+ */
 export function withRedactedRules(read: Config, original: Config, context: Context): Config {
   const all = original.monitors.flatMap(({ ruleGroups }) =>
     ruleGroups === undefined ? [] : [ruleGroups],

@@ -1,8 +1,8 @@
 /**
- * The definitions of the API with pseudonyms, in commands and in the state.
+ * Redacts the definitions that the API owns, both in commands and in the state.
  *
- * Promise: each is written anew, as an item of a redacted file is. Nothing of its text or attachment is copied. Monitors
- * are left out, as those of the file are.
+ * Each definition is written anew from its model, like an item of a redacted file. Its original text and attachment are
+ * never copied. Monitors are left out.
  */
 
 import { stringify } from 'yaml';
@@ -46,7 +46,10 @@ export function redactChanges(
     }));
 }
 
-/** The table of a state, and its configuration, of which `file` is the file's part with pseudonyms. */
+/**
+ * Returns the redacted table `definitions` of a state, and the configuration that merges these definitions into `file`.
+ * `file` is the already redacted configuration of the file.
+ */
 export function redactDefinitions(
   state: State,
   file: Config,
@@ -103,7 +106,7 @@ function itemOf(model: Model, context: Context): object {
   return model.timeIntervals === undefined ? {} : intervalOf(model.timeIntervals, context);
 }
 
-/** Reads an item in the least file that can have it. */
+/** Parses a redacted item into its model, by wrapping the item in a minimal configuration file. */
 function modelOf(kind: DefinitionKind, item: object, old: Model, context: Context): Model {
   const fallback = old.receivers?.fallback;
   const other = fallback === undefined ? 'none' : context.names.of('receiver', fallback.receiver);
@@ -138,7 +141,7 @@ function redactRoute<Route extends WrittenRoute>(route: Route, context: Context)
   return redact<WrittenRoute, Context>(route, ROUTE, context) as Route;
 }
 
-/** As a user writes it, so that a what-if over the export can edit the definition. */
+/** Returns a route as a user writes it, so that a what-if on the export can edit the definition. */
 function routeKeys(route: WrittenRoute): object {
   const span = (ms: number | undefined): string | undefined =>
     ms === undefined ? undefined : durationText(ms);

@@ -1,8 +1,8 @@
 /**
- * Matchers and globs for pseudonyms: a pattern becomes the list of the values that it matched,
- * because its own text reveals names, and does not match the new ones.
+ * Redacts matchers and globs. A pattern cannot be kept, because its text reveals names and would not match their
+ * pseudonyms. So it is replaced with a list of the pseudonyms of all values that it matched.
  *
- * Promise: on everything that the range holds, the new pattern gives the answers of the old one.
+ * For every label and series in the exported range, the new pattern matches exactly if the old pattern did.
  */
 
 import type { Labels } from '../../../../commands/labels.ts';
@@ -16,18 +16,21 @@ import { matches } from '../../../../projections/match/matching.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
 import { NotExported } from '../not-exported.ts';
 
-/** Patterns without a word of their own stay. */
+/** A pattern that has only wildcards and operators reveals nothing, and is kept. */
 const PLAIN_EXPRESSION = /^[.*+?|()]*$/;
 const PLAIN_GLOB = /^[*?]+$/;
 const CAPTURE = /^<\w+>$/;
 const WILDCARD = /[*?[\]{}]/;
 
-/** The part of the name of a series that a part of a pattern is compared with. */
+/**
+ * Returns the part of a series name with which one part of a pattern is compared, or undefined if the name has no such
+ * part.
+ */
 type PartIn = (series: string) => string | undefined;
 
 export class Patterns {
   readonly #names: Pseudonyms;
-  /** Every value of each label in the range. */
+  /** All values that each label has in the range, by label name. */
   readonly #values = new Map<string, Set<string>>();
   readonly #series = new Set<string>();
 
@@ -47,7 +50,7 @@ export class Patterns {
     this.#series.add(name);
   }
 
-  /** Takes the pattern of a named input, after all series. */
+  /** Learns the values that the captures of a named input's pattern take. Call it after all series have been learnt. */
   learnCaptures(pattern: string): void {
     const input = namedPattern(pattern);
     if (input.captures.length === 0) return;
@@ -77,7 +80,9 @@ export class Patterns {
     return { name, op, value: pattern };
   }
 
-  /** The pattern of a check, part by part. Only that of a named input has captures. */
+  /**
+   * Redacts a series pattern part by part. `of` is `input` for the pattern of a named input, which can have captures.
+   */
   glob(pattern: string, of: 'check' | 'input' = 'check'): string {
     if (pattern.startsWith(FAILURES_SERIES)) return pattern;
     const [path = '', ...tags] = pattern.split(';');
@@ -85,7 +90,8 @@ export class Patterns {
       if (of === 'check') return this.#part(part, kind, partIn);
       if (CAPTURE.test(part)) return part;
       const text = this.#part(part, kind, partIn);
-      // Functions over series run over the input that has a wildcard.
+      // Keep a wildcard even if only one value matched, because functions such as `sum` aggregate the input that has a
+      // wildcard.
       return WILDCARD.test(part) && !WILDCARD.test(text) ? `{${text}}` : text;
     };
     const parts = partsOf(path).map((part, position) =>
@@ -121,7 +127,7 @@ export class Patterns {
   }
 }
 
-/** Splits at the dots that stand in no braces. */
+/** Splits a path at the dots that are outside braces and brackets. */
 function partsOf(path: string): readonly string[] {
   return path.match(/(?:\{[^}]*\}|\[[^\]]*\]|[^.])+/g) ?? [path];
 }

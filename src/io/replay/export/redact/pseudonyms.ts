@@ -1,9 +1,9 @@
 /**
- * Pseudonyms for names and texts: the same text has the same one everywhere, whether it is the
- * value of a label, a part of a series name or the name of a receiver.
+ * Assigns pseudonyms to strings. A string has the same pseudonym everywhere, whether it is a label value, a part of a
+ * series name or the name of a receiver.
  *
- * Promise: a pseudonym shows where its text was found first, but reveals nothing of the text. Given
- * in the order of the log.
+ * A pseudonym such as `receiver-3` says what the string was first seen as, and reveals nothing else about it.
+ * Pseudonyms are numbered in the order in which their strings are seen.
  */
 
 import { createHash } from 'node:crypto';
@@ -14,21 +14,21 @@ import { FAILURES_SERIES } from '../../../../projections/tables/failures.ts';
 
 const FAILURES = `${FAILURES_SERIES};integration=`;
 
-/** Unchanged texts: words of our own formats, which reveal nothing. */
+/** Strings that Tocsin itself generates. They reveal nothing, and are kept. */
 const KEPT = new Set(['', 'carbon', 'push', 'unknown', SHARD_DOWN]);
 
 export class Pseudonyms {
   readonly #names = new Map<string, string>();
   readonly #counts = new Map<string, number>();
   readonly #fingerprints = new Map<string, string>();
-  /** Labels whose values stay. */
+  /** The names of the labels whose values are kept (`--keep`). */
   readonly #keptLabels: ReadonlySet<string>;
 
   constructor(keptLabels: ReadonlySet<string>) {
     this.#keptLabels = keptLabels;
   }
 
-  /** The pseudonym of a text that was found as a thing of this kind. */
+  /** Returns the pseudonym of a string. If the string is new, `kind` becomes the prefix of its pseudonym. */
   of(kind: string, text: string): string {
     if (KEPT.has(text)) return text;
     const known = this.#names.get(text);
@@ -45,24 +45,33 @@ export class Pseudonyms {
     return name;
   }
 
-  /** The value of a label. The label `series` has the name of one. */
+  /** Redacts the value of a label. The value of the label `series` is redacted as a series name. */
   value(label: string, text: string): string {
     if (this.#keptLabels.has(label)) return text;
     return label === 'series' ? this.series(text) : this.of(label, text);
   }
 
-  /** Makes a part of a series name that becomes the value of a label the same in both. Precedes all pseudonyms. */
+  /**
+   * A capture turns `text`, a part of the name `series`, into the value of `label`. This method makes sure that `text`
+   * is redacted alike in both places. Call it before any pseudonym is assigned.
+   */
   learnCapture(label: string, text: string, series: string): void {
     if (this.#keptLabels.has(label)) this.#names.set(text, text);
     else if (series === FAILURES + text) this.#names.set(text, this.integration(text));
   }
 
-  /** The fold itself gives the alert of a dead sender its severity. Precedes all pseudonyms. */
+  /**
+   * Keeps the severity of the alert for a sender that is down, because the fold itself generates that label. Call it
+   * before any pseudonym is assigned.
+   */
   learnSenders(): void {
     this.#names.set(SHARD_DOWN_SEVERITY, SHARD_DOWN_SEVERITY);
   }
 
-  /** Of a generator URL only the sender, the wait and the higher levels stay, by which an alert is held and inhibited. */
+  /**
+   * Redacts a generator URL. Only the marks `sender`, `wait` and `below` remain, because the fold uses them to hold and
+   * to inhibit forwarded alerts.
+   */
   generatorUrl(url: string): string {
     const sender = senderOf(url);
     if (sender === null) return '';
@@ -75,15 +84,17 @@ export class Pseudonyms {
     return withSender(kept, this.value('shard', sender));
   }
 
-  /** Names of labels stay. */
+  /** Redacts the values of a label set. Label names are kept. */
   labels(labels: Labels): Labels {
     const pairs = [...labelPairs(labels)];
     return labelsFrom(pairs.map(([name, value]) => [name, this.value(name, value)]));
   }
 
-  /** Part by part, so that patterns still match: `servers.web-07.cpu;dc=fra`. */
+  /**
+   * Redacts a series name such as `servers.web-07.cpu;dc=fra` part by part, so that redacted patterns still match it.
+   */
   series(name: string): string {
-    // The fold itself reads these, so it has to find the integration.
+    // The fold generates this series name from an integration key, so it must contain the redacted key.
     if (name.startsWith(FAILURES)) return FAILURES + this.integration(name.slice(FAILURES.length));
     const [path = '', ...tags] = name.split(';');
     const parts = path.split('.').map((part) => this.of('part', part));
@@ -96,16 +107,19 @@ export class Pseudonyms {
     return [parts.join('.'), ...values].join(';');
   }
 
-  /** Notes which alert an old fingerprint names. */
+  /**
+   * Records the labels behind an original fingerprint, so that it is redacted as the fingerprint of the redacted
+   * labels.
+   */
   learn(old: string, labels: Labels): void {
     if (!this.#fingerprints.has(old)) this.#fingerprints.set(old, fingerprint(this.labels(labels)));
   }
 
-  /** A fingerprint is a hash of labels, from which they could be guessed. */
+  /** Redacts a fingerprint. It cannot be kept, because it is a hash from which the labels could be guessed. */
   fingerprint(old: string): string {
     const known = this.#fingerprints.get(old);
     if (known !== undefined) return known;
-    // An alert that is long gone: nothing names it but a list.
+    // The labels are unknown, because the alert is gone and only a list still names it. Invent a fingerprint.
     const made = createHash('sha256')
       .update(`gone ${this.of('gone', old)}`)
       .digest('hex')
@@ -114,12 +128,15 @@ export class Pseudonyms {
     return made;
   }
 
-  /** A hash and not a counter, because a log can have millions of runs. A run id is a UUID, so nobody can guess it from the hash. */
+  /**
+   * Redacts the run id of a ping. It uses a hash and no counter, because a log can have millions of runs. A run id is a
+   * UUID, so nobody can guess it from the hash.
+   */
   runId(old: string): string {
     return createHash('sha256').update(old).digest('hex').slice(0, 16);
   }
 
-  /** An integration `web/webhook[0]`: the type and the position stay. */
+  /** Redacts the receiver in an integration key such as `web/webhook[0]`. The type and the position are kept. */
   integration(key: string): string {
     const at = key.lastIndexOf('/');
     return at < 0
@@ -127,7 +144,10 @@ export class Pseudonyms {
       : `${this.of('receiver', key.slice(0, at))}${key.slice(at)}`;
   }
 
-  /** A cause that a decision names: `silence:ID`, `inhibited:FINGERPRINT`, `interval:NAME`. */
+  /**
+   * Redacts a recorded cause of muting: `silence:ID`, `inhibited:FINGERPRINT` or `interval:NAME`. The id of a silence
+   * is kept.
+   */
   cause(recorded: string): string {
     const at = recorded.indexOf(':') + 1;
     const [kind, subject] = [recorded.slice(0, at), recorded.slice(at)];

@@ -1,9 +1,9 @@
 /**
- * Replaces names and texts in a range of the log, so that it can be shared, in two passes: one
- * collects all names, and one writes.
+ * Redacts a range of the log, so that it can be shared. The first pass collects all names, and the second pass replaces
+ * them.
  *
- * Promise: the same things happen as before, entry by entry, or the export is refused. Whatever is not known to be
- * harmless is replaced or left out.
+ * Each redacted entry must cause the same kinds of transitions as the original entry; otherwise the export is refused.
+ * Every string that is not known to be harmless is replaced or left out.
  */
 
 import type { Batch } from '../../../../commands/command.ts';
@@ -34,11 +34,14 @@ import type { ConfigCommand, Context, ReadFile } from './context.ts';
 export class Redaction {
   readonly #context: Context;
   readonly #configs = new Map<string, ConfigCommand>();
-  /** By fingerprint. Their pseudonyms are given when it is known which texts stay. */
+  /**
+   * The labels of all alerts, by fingerprint. They get their pseudonyms only after the first pass, when it is known
+   * which strings are kept.
+   */
   readonly #alerts = new Map<string, Labels>();
   /** The patterns of named inputs. */
   readonly #inputs = new Set<string>();
-  /** What happened, and what happens with the new names. */
+  /** `#before` folds the original entries, and `#after` folds the redacted entries. */
   readonly #before = new Fold();
   readonly #after = new Fold();
 
@@ -47,7 +50,7 @@ export class Redaction {
     this.#context = { names, patterns: new Patterns(names), readFile };
   }
 
-  /** The first pass: the state before the range, then each of its entries. */
+  /** Starts the first pass with the state before the range. Then pass each entry of the range to `learn`. */
   learnState(state: State): void {
     const { patterns } = this.#context;
     if (state.senders.size > 0) this.#context.names.learnSenders();
@@ -78,7 +81,7 @@ export class Redaction {
         for (const { name } of command.series) patterns.learnSeries(name);
       }
       if (command.kind === 'evaluation') {
-        // Later evaluations name a label set by its fingerprint, also one that never fires.
+        // Later evaluations name a label set only by its fingerprint, even if it never fires.
         for (const { labels } of command.results.flatMap(({ appeared }) => appeared)) {
           patterns.learnLabels(labels);
           this.#alerts.set(fingerprintOf(labels), labels);
@@ -101,7 +104,7 @@ export class Redaction {
     }
   }
 
-  /** The second pass begins with the state, and gives it back with pseudonyms. */
+  /** Starts the second pass. Returns the redacted form of `state`, which is the state after entry `index`. */
   begin(state: State, index: number): State {
     const { names, patterns } = this.#context;
     for (const input of this.#inputs) patterns.learnCaptures(input);
@@ -112,12 +115,15 @@ export class Redaction {
     return redacted;
   }
 
-  /** The entry with pseudonyms; what it does is compared with what it did. */
+  /**
+   * Returns the redacted form of the next entry. Throws {@link NotExported} if it has a different effect than the
+   * original.
+   */
   entry(entry: LogEntry): LogEntry {
     if (entry.type !== COMMANDS) {
       this.#before.entry(entry);
       this.#after.entry(entry);
-      // Changes of membership name nodes by random ids.
+      // An entry of Raft needs no redaction, because it names nodes only by their random ids.
       return entry;
     }
     const { at, commands } = decodeBatch(entry.data);
@@ -145,7 +151,11 @@ export class Redaction {
     );
   }
 
-  /** A reload numbers the groups that only wait for ends in an order that depends on names, so they are looked up. */
+  /**
+   * Returns the redacted key of a group that a reload has removed, and that only waits to notify resolutions. Returns
+   * undefined for any other group. The key must be looked up in the redacted state, because the reload numbers such
+   * groups in an order that depends on their names.
+   */
   #formerKey(group: Group | undefined): string | undefined {
     const { state } = this.#after;
     if (group?.formerIntervalMs === undefined || state === null) return undefined;
@@ -163,7 +173,7 @@ export class Redaction {
     return [...entries(state.groups)].find(isSame)?.[0];
   }
 
-  /** The state after the last entry, with pseudonyms. */
+  /** The redacted state after the last entry. */
   get state(): State | null {
     return this.#after.state;
   }
@@ -176,7 +186,8 @@ export class Redaction {
       checkShape(command.config, read.config);
       this.#configs.set(file, read);
     }
-    // The file has neither limits nor rule groups, so commands with the same file may differ in them.
+    // The redacted file has neither limits nor rule groups. So they are added for each command, and are not cached with
+    // the file.
     const config = withRedactedRules(
       withOwnRoutesOf(withoutForeignNames(read.config, command.config), command.config),
       command.config,
@@ -194,7 +205,10 @@ function hasFreedByReload(commands: Batch['commands'], before: State, after: Sta
   );
 }
 
-/** The kinds of the transitions of an entry, without names. Monitors are left out, with the results of their polls. */
+/**
+ * Returns the sorted kinds of an entry's transitions as one string. Transitions about monitors and their polls are
+ * ignored, because the export leaves these out.
+ */
 function transitionKinds(folded: Folded | null): string {
   const kinds = (folded?.transitions ?? [])
     .filter(
@@ -204,7 +218,10 @@ function transitionKinds(folded: Folded | null): string {
   return kinds.sort().join(' ') || 'nothing';
 }
 
-/** A configuration out of a snapshot has its keys in another order. */
+/**
+ * Sorts fields by name, because a configuration from a snapshot has its keys in a different order than one from the
+ * log.
+ */
 function byName([a]: readonly [string, unknown], [b]: readonly [string, unknown]): number {
   return a < b ? -1 : 1;
 }

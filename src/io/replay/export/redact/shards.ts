@@ -1,15 +1,21 @@
-/** The redacted configuration of a shard has no `shard`, because pseudonyms have other owners. */
+/**
+ * Adapts the checks of a shard. A redacted configuration has no `shard` section, because pseudonyms hash to different
+ * shards than the real names.
+ */
 
 import type { Config } from '../../../../commands/config.ts';
 import { isElsewhere } from '../../../../projections/conditions/check-placement.ts';
 
-/** Adds a star to the patterns of other shards: without it, a check would miss their series. */
+/**
+ * Appends `*` to each pattern that names a series of another shard. Without the `shard` section, a check would report a
+ * fully named series as missing, because this shard never receives it.
+ */
 export function withoutForeignNames(read: Config, original: Config): Config {
   const { checks, expressionChecks = [], shard } = original;
   if (shard === undefined) return read;
   const starred = (pattern: string, was = ''): string =>
     isElsewhere(shard, was) && !pattern.endsWith('*') ? `${pattern}*` : pattern;
-  // The redacted file keeps the order of each kind of check.
+  // The index finds the original check, because the redacted file keeps the order within each kind of check.
   const others = read.expressionChecks?.map((check, i) => {
     const was = expressionChecks[i]?.inputs[0]?.pattern;
     const inputs = check.inputs.map((each) => ({ ...each, pattern: starred(each.pattern, was) }));

@@ -266,22 +266,26 @@ function redactFlushTimerKey(key: string, context: StateContext): string {
   return groupOfTimer(key) === key ? group : offTickTimer(group);
 }
 
-/** What a group is called with the new names, by its old key. */
+/** Returns the redacted key and text of a group, given its original key. */
 export type GroupNames = (key: string) => Pick<GroupIdentity, 'key' | 'text'>;
 
-/** `config` is the new form of the configuration by which the groups were made. */
+/**
+ * Returns the {@link GroupNames} for the groups of `state`. `config` is the redacted form of the configuration of
+ * `state`.
+ */
 export function groupNames(state: State, config: Config | null, { names }: Context): GroupNames {
   return (key) => {
     const row = get(state.groups, key);
     if (row?.formerIntervalMs !== undefined) {
-      // Its route is gone, and its key begins with a position beyond the tree.
+      // A reload has removed the group's route. Keep the number at the start of the key, which is a position beyond the
+      // route tree.
       const text = names.of('group', row.text);
       return { key: `${Number.parseInt(key, 10)} ${text}`, text };
     }
     const node =
       config === null || row === undefined ? undefined : routeAt(routingOf(config), row.route);
     if (row !== undefined && node !== undefined) return groupOf(node, names.labels(row.labels));
-    // A group that is gone: only what was sent about it names it.
+    // The group no longer exists, and only its past notifications refer to it.
     const name = names.of('group', key);
     return { key: name, text: name };
   };

@@ -1,4 +1,4 @@
-/** Events of alerts: one fires, resolves, or is dropped from its group. */
+/** The timeline events for an alert that fires, resolves, or is dropped from its group. */
 
 import { z } from 'zod';
 import { labelValue, type Labels } from '../../../../commands/labels.ts';
@@ -28,18 +28,21 @@ export const firing = defineEvent(
   'firing',
   {
     ...ALERT_FIELDS,
-    /** The name of its check; null for a pushed alert. */
+    /** The name of the alert's check; null for a pushed alert. */
     check: z.string().nullable(),
-    /** The reading that began the breach; null for a pushed alert and for a missing reading. */
+    /** The reading that began the breach. Null for a pushed alert, and for an alert about missing readings. */
     value: z.number().nullable(),
-    /** Null for the alert of a check. */
+    /** The client that pushed the alert; null for the alert of a check. */
     pushedBy: z.string().nullable(),
-    /** Its start, according to its sender. */
+    /** When the alert started, according to its source. */
     startsAt: timeField,
-    /** Templates if the event has a `value`. */
+    /** If the event has a `value`, the annotations are templates that are not rendered yet. */
     annotations: labelsField,
     generatorUrl: z.string(),
-    /** The fingerprints of the alerts whose problem it continues after an edit; absent for a new problem. */
+    /**
+     * The fingerprints of the alerts that this alert succeeds after an edit of the configuration. Absent if it reports
+     * a new problem.
+     */
     replaces: z.array(z.string()).readonly().optional(),
   },
   {
@@ -49,7 +52,7 @@ export const firing = defineEvent(
       if (replaces !== undefined)
         return `in place of ${replacedText(replaces)}, after an edit [${fingerprint}]`;
       if (value !== null) return `value ${value} [${fingerprint}]`;
-      // Of the alerts that are not pushed, only the alerts of rules have a generator URL.
+      // An alert that was not pushed has a generator URL only if it comes from a Prometheus rule.
       if (check !== null)
         return `${generatorUrl === '' ? 'no reading' : 'a result of its rule'} [${fingerprint}]`;
       return `${pushedBy === null ? 'pushed' : `pushed by ${pushedBy}`} [${fingerprint}]`;
@@ -60,7 +63,8 @@ export const firing = defineEvent(
         const replaces = row?.replaces;
         const event = { ...position, what: kind, ...alert, ...(replaces && { replaces }) };
         if (alert.value !== null || alert.check === null || after === null) return [event];
-        // Readers render with `value`, so without one they need the final texts.
+        // Readers render the annotations with `value`. This event has no value, so render them here, while the state is
+        // at hand.
         const value = row === undefined ? null : valueOf(after, row);
         const texts = alertTexts({ ...alert, value });
         return [{ ...event, annotations: Object.entries(texts).flat() }];
@@ -88,13 +92,15 @@ export const resolved = defineEvent(
   {
     ...ALERT_FIELDS,
     cause: openEnum<ResolvedCause>(),
-    /** Who pushed its end; null for every other cause. */
+    /** The client that pushed the resolution; null for every other cause. */
     pushedBy: z.string().nullable(),
-    /** Its last `$value`; only for a check with an expression or a policy. */
+    /** The alert's last `$value`. Only present for an expression check. */
     value: z.number().optional(),
-    /** Its last annotations, rendered; only for an alert of Hosted Graphite's API. */
+    /**
+     * The alert's last annotations, rendered. Only present if its check was defined through the API of Hosted Graphite.
+     */
     annotations: labelsField.optional(),
-    /** The fingerprints of its successors; only for the cause `replaced`. */
+    /** The fingerprints of the alert's successors. Only present if the cause is `replaced`. */
     replacedBy: z.array(z.string()).readonly().optional(),
   },
   {
@@ -115,7 +121,7 @@ export const resolved = defineEvent(
   },
 );
 
-/** A resolved alert left a group although an integration has not accepted its end. */
+/** A resolved alert was removed from a group although one of the integrations never accepted the resolution. */
 export const dropped = defineEvent(
   'dropped',
   { ...ALERT_FIELDS, group: z.string(), receiver: z.string() },

@@ -1,4 +1,6 @@
-/** The creation and the revocation of a secret link to a calendar. No event has the token of the link. */
+/**
+ * The timeline events for creating and revoking a secret link to a calendar. No event contains the token of the link.
+ */
 
 import { z } from 'zod';
 import type { CalendarLink } from '../../../../projections/tables/calendar-links.ts';
@@ -9,7 +11,7 @@ export const calendarLink = defineEvent(
   ['link', 'revoke'],
   {
     id: z.string(),
-    /** The schedule and the author are empty in a revocation where the state is not known. */
+    /** If the state is unknown, a revocation has an empty `schedule` and `author`. */
     schedule: z.string(),
     author: z.string(),
     /** Null if the calendar has the shifts of all people. */

@@ -1,4 +1,4 @@
-/** Events of checks: a breach begins, ends before its alert fires, or is deferred. */
+/** The timeline events for a breach that begins, that ends before its alert fires, or whose alert is deferred. */
 
 import { z } from 'zod';
 import type { Check } from '../../../../commands/config.ts';
@@ -16,11 +16,11 @@ import { labelsField, storedAs, timeField } from '../event-fields.ts';
 
 const BREACH_FIELDS = {
   check: z.string(),
-  /** Empty for an alert without the label `series`. */
+  /** The name of the series; empty if the alert has no label `series`. */
   series: z.string(),
-  /** The labels of the alert that the breach may become. */
+  /** The labels that the alert will have if it fires. */
   labels: labelsField,
-  /** Only JSON has it: most breaches are never shown, and a fingerprint costs microseconds. */
+  /** Only the JSON has this field. Computing a fingerprint takes microseconds, and most breaches are never shown. */
   fingerprint: storedAs<never>(z.string()),
 };
 
@@ -43,14 +43,14 @@ export const breach = defineEvent(
   'breach',
   {
     ...BREACH_FIELDS,
-    /** The reading in breach; null when the breach is a missing reading. */
+    /** The reading that is in breach; null if the breach is that readings are missing. */
     value: z.number().nullable(),
-    /** The condition as text: `above 90`. */
+    /** The condition as text, such as `above 90`. */
     condition: z.string(),
-    /** When the alert fires if the breach lasts; not set if that depends on further readings. */
+    /** When the alert will fire if the breach lasts. 0 if that depends on further readings. */
     firesAt: timeField,
     waitsFor: waitsForSchema.optional(),
-    /** Present if it began on another shard. */
+    /** Present if the breach began on another shard, which has handed it over. */
     isTakenOver: z.literal(true).optional(),
   },
   {
@@ -99,7 +99,7 @@ export const recovered = defineEvent(
   'recovered',
   {
     ...BREACH_FIELDS,
-    /** Set if a reload has ended it. */
+    /** Present if a reload ended the breach. */
     isByReload: z.literal(true).optional(),
   },
   {
@@ -118,7 +118,7 @@ export const recovered = defineEvent(
   },
 );
 
-/** A breach has lasted, and its alert waits for capacity. */
+/** A breach has lasted for `for`, but its alert cannot fire until the state has capacity for it. */
 export const deferred = defineEvent(
   'deferred',
   { ...BREACH_FIELDS, limit: z.enum(['max_alerts', 'memory']) },

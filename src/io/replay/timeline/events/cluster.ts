@@ -1,4 +1,4 @@
-/** Events of the cluster: leaders, gaps, lost readings, administration and ignored commands. */
+/** The timeline events of the cluster itself: new leaders, gaps, lost readings, administration and ignored commands. */
 
 import { z } from 'zod';
 import { actorText } from '../../../../commands/actor.ts';
@@ -11,13 +11,13 @@ import type { LineContent } from '../../story/story-lines.ts';
 import { anySelected, defineEvent, type EventIn } from '../event-definition.ts';
 import { actorField, openEnum, timeField } from '../event-fields.ts';
 
-/** A node began to lead. */
+/** A node became the leader. */
 export const leader = defineEvent(
   'leader',
   {
     node: z.string(),
     term: z.number(),
-    /** The last sign of a leader before it; 0 in an empty log. */
+    /** The last time at which a previous leader is known to have run; 0 in an empty log. */
     previousAt: timeField,
     leaderlessMs: z.number(),
   },
@@ -46,18 +46,21 @@ export const leader = defineEvent(
 
 const NOTHING_MISSING = { missingFrom: 0, missingTo: 0, knownFrom: null, knownAt: 0 } as const;
 
-/** No node listened, or the state is not known. */
+/** A period in which no node listened, or for which the state is unknown. */
 export const gap = defineEvent(
   'gap',
   {
     cause: openEnum<'nobody listened' | UnknownCause>(),
     quietMs: z.number(),
-    /** The missing entries; both 0 when none are, `missingTo` null where that is not known. */
+    /**
+     * The indexes of the first and the last missing entry. Both are 0 if no entry is missing. `missingTo` is null if
+     * the end is unknown.
+     */
     missingFrom: z.number(),
     missingTo: z.number().nullable(),
-    /** The first entry whose effects are known again; null when none are, or nothing was lost. */
+    /** The first entry whose effects are known again. Null if the state stays unknown, or if it was never lost. */
     knownFrom: z.number().nullable(),
-    /** The time of the snapshot that gives the state again; 0 when there is none. */
+    /** The time of the snapshot from which the state is known again; 0 if there is no such snapshot. */
     knownAt: timeField,
   },
   {
@@ -88,12 +91,12 @@ export const gap = defineEvent(
   },
 );
 
-/** Readings that a member received are not in the log, so checks did not use them. */
+/** A member received readings that did not reach the log, so no check has evaluated them. */
 export const lost = defineEvent(
   'lost',
   {
     node: z.string(),
-    /** The period that ends at the entry. */
+    /** The readings were lost within this many milliseconds before the event. */
     withinMs: z.number(),
     count: z.number(),
     losses: z.array(z.object({ reason: z.string(), count: z.number() })).readonly(),
@@ -133,7 +136,7 @@ const ACTIONS: Readonly<Record<AdminAction, string>> = {
   mergeCluster: 'merged into this cluster from another',
 };
 
-/** A request of an administrator that takes effect outside of the log. */
+/** An administrator's request that takes effect outside of the log, such as a backup. */
 export const admin = defineEvent(
   'admin',
   { action: openEnum<AdminAction>(), subject: z.string(), detail: z.string(), actor: actorField },
@@ -159,7 +162,7 @@ export const ignored = defineEvent(
   'ignored',
   {
     command: z.string(),
-    /** The id of a group, a notification, a silence or a node, or the source of readings. */
+    /** What the command was about: the id of a group, notification, silence or node, or the source of readings. */
     subject: z.string(),
     why: z.string(),
   },

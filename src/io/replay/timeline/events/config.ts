@@ -1,4 +1,7 @@
-/** Events of the configuration: it is applied, the API changes a definition, and its time intervals begin and end. */
+/**
+ * The timeline events of the configuration: a file is applied, the API changes a definition, or a time interval begins
+ * or ends.
+ */
 
 import { z } from 'zod';
 import { withoutPeople, type Config, type Route } from '../../../../commands/config.ts';
@@ -20,7 +23,7 @@ export const config = defineEvent(
     inhibitRules: z.number(),
     timeIntervals: z.number(),
     monitors: z.number(),
-    /** The differences from the previous one, as sentences; null where that one is not known. */
+    /** The differences from the previous configuration, as sentences. Null if the previous configuration is unknown. */
     changes: z.array(z.string()).readonly().nullable(),
     actor: actorField,
   },
@@ -77,7 +80,7 @@ function changesIn({ after, before }: EntryContext): readonly string[] | null {
   return previous === undefined || next === undefined ? null : changesBetween(previous, next);
 }
 
-/** Changes that are named in a line; JSON has all. */
+/** How many changes the text of an event lists. The JSON has all changes. */
 const CHANGES_SHOWN = 3;
 
 function changesText(changes: readonly string[]): string {
@@ -97,7 +100,7 @@ export const definition = defineEvent(
       .describe(
         'taken over: by the file. saved: created or changed, where the state is not known.',
       ),
-    /** The differences from its previous version, as sentences; null unless it is `changed`. */
+    /** The differences from the previous version of the definition, as sentences. Null unless `change` is `changed`. */
     changes: z.array(z.string()).readonly().nullable(),
     replaced: z
       .literal(true)
@@ -144,7 +147,7 @@ export const definition = defineEvent(
   },
 );
 
-/** A time interval begins or ends. The log has no entry for that; see `interval-events.ts`. */
+/** A time interval begins or ends. The log has no entry for that, so `interval-events.ts` computes these events. */
 export const interval = defineEvent(
   'interval',
   { name: z.string(), state: z.enum(['begins', 'ends']) },

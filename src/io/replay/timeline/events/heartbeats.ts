@@ -1,4 +1,4 @@
-/** Events of heartbeats: a job pings, or does not ping in time. */
+/** The timeline events of heartbeats: a job pings, or does not ping in time. */
 
 import { z } from 'zod';
 import { lastCharacters, PING_SIGNALS } from '../../../../commands/heartbeats.ts';
@@ -9,12 +9,12 @@ import { alertName } from '../../../queries/wording/names.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { labelsField, storedAs, timeField } from '../event-fields.ts';
 
-/** Characters from the end of a job's output in a line; JSON has all. */
+/** How many characters from the end of a job's output the text of an event shows. The JSON has all stored output. */
 const OUTPUT_SHOWN = 200;
 
 const HEARTBEAT_FIELDS = {
   heartbeat: z.string(),
-  /** The labels of its alert; only the name where the state is not known. */
+  /** The labels of the heartbeat's alert. If the state is unknown, only `alertname` is set. */
   labels: labelsField,
   fingerprint: storedAs<never>(z.string()),
 };
@@ -31,12 +31,12 @@ export const ping = defineEvent(
     ...HEARTBEAT_FIELDS,
     signal: z.enum(PING_SIGNALS),
     exitStatus: z.number().nullable(),
-    /** The beginning of a failure's body. */
+    /** The beginning of the ping's body, if the job failed. */
     output: z.string(),
     /** The end of the body; absent if `output` is the whole body. */
     outputEnd: z.string().optional(),
     runId: z.string().optional(),
-    /** For an end after a start: how long the job ran. */
+    /** How long the job ran, if this ping ends a run whose start is known. Otherwise null. */
     durationMs: z.number().nullable(),
   },
   {
@@ -72,7 +72,7 @@ export const overdue = defineEvent(
   {
     ...HEARTBEAT_FIELDS,
     reason: z.enum(['late', 'overrun']),
-    /** When the grace began: when the ping was due, or the job started. */
+    /** When the grace period began. That is when the ping was due (`late`), or when the job started (`overrun`). */
     dueAt: timeField,
     graceMs: z.number(),
     lastPingAt: timeField,

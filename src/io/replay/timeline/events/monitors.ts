@@ -1,9 +1,9 @@
-/** Events of monitors: who can poll, and which of them fail. */
+/** The timeline events of monitors: which members can poll, and which monitors fail. */
 
 import { z } from 'zod';
 import { defineEvent } from '../event-definition.ts';
 
-/** The members that share the monitors with `poll_from` have changed. */
+/** The set of members that run the monitors with `poll_from` has changed. */
 export const pollers = defineEvent(
   'pollers',
   { voters: z.array(z.string()).readonly(), learners: z.array(z.string()).readonly() },
@@ -28,10 +28,10 @@ export const poll = defineEvent(
   'poll',
   {
     monitor: z.string(),
-    /** The name of its rule group, or empty. */
+    /** The name of the rule group that was polled; empty if the monitor has no rule groups. */
     ruleGroup: z.string(),
     node: z.string(),
-    /** Null when it has recovered. */
+    /** Why the poll failed; null if the monitor has recovered. */
     problem: z.string().nullable(),
   },
   {

@@ -1,4 +1,4 @@
-/** Events of notifications: the decision, each attempt and its outcome, and giving up. */
+/** The timeline events of notifications: the decision, each attempt and its outcome, and giving up. */
 
 import { z } from 'zod';
 import type { Flush, Reason, Verdict } from '../../../../commands/decisions.ts';
@@ -14,15 +14,18 @@ import { openEnum, timeField } from '../event-fields.ts';
 
 const fingerprints = z.array(z.string()).readonly();
 
-/** The decision about one integration of one group. */
+/** The decision to notify one integration about one group, or to withhold the notification. */
 export const decision = defineEvent(
   ['notify', 'withhold'],
   {
     integration: z.string(),
     reason: openEnum<Reason | 'the receiver has no integrations'>(),
-    /** The notification that is owed from here on; null when it is withheld, or its id is not known. */
+    /**
+     * The id of the notification that the decision creates. Null if the notification is withheld, or if its id is
+     * unknown.
+     */
     notification: z.string().nullable(),
-    /** The key of the group, which begins with the position of its route; empty for a digest. */
+    /** The key of the group, which begins with the position of the group's route. Empty for a digest. */
     group: z.string(),
     tickAt: timeField,
     firing: fingerprints,
@@ -30,11 +33,11 @@ export const decision = defineEvent(
     muted: z
       .array(z.object({ fingerprint: z.string(), by: z.array(z.string()).readonly() }))
       .readonly(),
-    /** The step that named the integration; absent for any other. */
+    /** The escalation step that reached the integration; absent if no escalation did. */
     via: z
       .object({ round: z.number(), step: z.number(), schedule: z.string().nullable() })
       .optional(),
-    /** The integration that has missed its deadline; absent unless this one stands in for it. */
+    /** If this integration is notified as a fallback: the integration that missed its delivery deadline. */
     fallbackFor: z.string().optional(),
   },
   {
@@ -49,13 +52,14 @@ export const decision = defineEvent(
         ...(resolved.length === 0 ? [] : [`${resolved.length} resolved`]),
         ...(muted.length === 0 ? [] : [`${muted.length} muted by ${causes}`]),
       ];
-      // The position of the route only keeps equal keys apart.
+      // Hide the route's position at the start of the group key. It only serves to make the key unique.
       return [reason, ...counts, ...(group === '' ? [] : [group.replace(/^\d+ /, '')])].join('; ');
     },
     concerns: ({ firing, muted, resolved }, alerts) =>
       alerts.hasAny([...firing, ...resolved, ...muted.map(({ fingerprint }) => fingerprint)]),
     fromTransition: {
-      // A digest belongs to no group, so its notification stands for its decision.
+      // A digest belongs to no group and has no `decision` transition. So its new notification is shown as the
+      // decision.
       notification(
         { id, row: { firing, integration, reason, resolved, status, tries } },
         position,
@@ -103,8 +107,8 @@ export const decision = defineEvent(
           const reason = 'the receiver has no integrations';
           return [{ ...about, what: 'withhold', integration: '', reason, notification: null }];
         }
-        // The fold numbers notifications over all decisions of an entry that took effect, so the
-        // ids are known only where there is one decision.
+        // The fold numbers notifications across all decisions of an entry that took effect. Without the state, the ids
+        // are therefore known only if the entry has a single decision.
         const isOnly = !commands.some((other) => other.kind === 'flush' && other !== flush);
         let count = 0;
         return flush.verdicts.map((verdict) => {
@@ -122,7 +126,11 @@ function flushFields({ firing, group, muted, resolved, tick }: Flush) {
   return { group, tickAt: tick, firing, resolved, muted };
 }
 
-/** A person or a fallback gets only some alerts of a decision. A notification may also have the end of an alert that is muted, or has left the group. */
+/**
+ * Returns the alerts of the notification `id`, which can differ from the alerts of its decision. A person or a fallback
+ * gets only some of them. A notification can also resolve an alert that is muted or has left the group. Returns no
+ * fields if the notification is unknown.
+ */
 function ownAlerts({ muted }: Flush, id: string | null, at: number, state: State | null) {
   if (state === null || id === null) return {};
   const row = get(state.notifications, id);
@@ -136,7 +144,7 @@ function verdictFields({ fallbackFor, via }: Partial<Verdict> = {}) {
   return { ...(via && { via }), ...(fallbackFor !== undefined && { fallbackFor }) };
 }
 
-/** All but the id are empty where the state is not known. */
+/** If the state is unknown, all fields except `notification` are empty. */
 const NOTIFICATION_FIELDS = {
   notification: z.string(),
   integration: z.string(),
@@ -166,9 +174,12 @@ export const attempt = defineEvent(
     ...NOTIFICATION_FIELDS,
     try: z.number(),
     node: z.string(),
-    /** Whether the receiver may have it already: an earlier attempt ended without an answer. */
+    /** True if the receiver may already have the notification, because an earlier attempt ended without a response. */
     possibleDuplicate: z.boolean(),
-    /** The source of its idempotency key: the notification, or the one that it repeats. */
+    /**
+     * The id from which the idempotency key is derived: that of this notification, or of the earlier notification that
+     * it repeats.
+     */
     key: z.string(),
   },
   {
@@ -192,7 +203,10 @@ export const attempt = defineEvent(
   },
 );
 
-/** A service has queued a notification. Its `outcome` follows when the service reports whether it reached somebody. */
+/**
+ * A service has queued a notification. An `outcome` event follows when the service reports whether the notification
+ * reached somebody.
+ */
 export const accepted = defineEvent(
   'accepted',
   { ...NOTIFICATION_FIELDS, try: z.number(), detail: z.string(), tookMs: z.number() },
@@ -228,7 +242,7 @@ export const outcome = defineEvent(
     status: z.number(),
     detail: z.string(),
     tookMs: z.number(),
-    /** 0 when no further attempt is due. */
+    /** When the next attempt is due; 0 if there will be none. */
     nextTryAt: timeField,
   },
   {
@@ -281,7 +295,10 @@ export const replaced = defineEvent(
   {
     ...NOTIFICATION_FIELDS,
     cause: openEnum<GivenUpCause>(),
-    /** The notification of the newer decision; null if that withholds, and for every other cause. */
+    /**
+     * The id of the notification that a newer decision has created in its place. Null if that decision withholds, and
+     * for every other cause.
+     */
     replacedBy: z.string().nullable(),
   },
   {

@@ -1,4 +1,4 @@
-/** Events of people: an acknowledgement and its end, the steps, pauses and end of an escalation, and overrides. */
+/** The timeline events of on-call: acknowledgements, the course of an escalation, and overrides of schedules. */
 
 import { z } from 'zod';
 import { get } from '../../../../projections/store/table.ts';
@@ -14,7 +14,7 @@ import { alertName, receiverOf, stepName } from '../../../queries/wording/names.
 import { anySelected, defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { actorField, actorSuffix, labelsField, openEnum, timeField } from '../event-fields.ts';
 
-/** The labels are empty where the state is not known. */
+/** If the state is unknown, `labels` is empty. */
 const ACK_FIELDS = {
   fingerprint: z.string(),
   labels: labelsField,
@@ -40,9 +40,12 @@ export const ack = defineEvent(
   {
     ...ACK_FIELDS,
     comment: z.string(),
-    /** 0 if it lasts until the alert resolves. */
+    /** When the acknowledgement expires; 0 if it lasts until the alert resolves. */
     expiresAt: timeField,
-    /** Present if nobody has acted: the alert has returned from a dip that its acknowledgement outlasts. */
+    /**
+     * Present if nobody acted now: the alert resolved briefly and fired again, and its earlier acknowledgement applies
+     * again.
+     */
     isRestored: z.literal(true).optional(),
   },
   {
@@ -128,11 +131,11 @@ export function unackText({
 
 const ESCALATION_FIELDS = {
   group: z.string(),
-  /** The name of the policy. */
+  /** The name of the escalation policy. */
   escalation: z.string(),
   round: z.number(),
   step: z.number(),
-  /** The fingerprints of the alerts that it has notified. */
+  /** The fingerprints of the alerts about which the escalation has notified. */
   alerts: z.array(z.string()).readonly(),
 };
 
@@ -143,7 +146,7 @@ const ABOUT_ESCALATION = {
     alerts.hasAny(event.alerts),
 } as const;
 
-/** The position of the route only keeps equal keys apart. */
+/** Removes the route's position from the start of a group key. The position only serves to make the key unique. */
 const groupText = (key: string): string => key.replace(/^\d+ /, '');
 
 interface Reached {
@@ -155,7 +158,10 @@ export const step = defineEvent(
   'step',
   {
     ...ESCALATION_FIELDS,
-    /** The people and receivers that the step tries, each with its schedule. Only an `outcome` shows who was reached. */
+    /**
+     * The people and receivers that the step tries to notify, each with the schedule in which they are on call. Only an
+     * `outcome` event shows whether they were really reached.
+     */
     reached: z.array(z.object({ name: z.string(), schedule: z.string().nullable() })).readonly(),
     nextAt: timeField,
   },
@@ -196,13 +202,13 @@ export function stepText(event: {
   return `${stepName(event)} tries ${names.join(', ') || 'nobody'}`;
 }
 
-/** The clock of an escalation has stopped; `step` is the last step that it took. */
+/** An escalation has paused. `step` is the last step that it took. */
 export const paused = defineEvent(
   'paused',
   {
     ...ESCALATION_FIELDS,
     cause: openEnum<Pause['cause']>(),
-    /** The escalation ends unless it has resumed by this time. */
+    /** The escalation ends at this time, unless it has resumed by then. */
     endsAt: timeField,
   },
   {
@@ -251,7 +257,7 @@ export function resumedText(event: { readonly round: number; readonly step: numb
   return `resumed after ${stepName(event)}`;
 }
 
-/** A reload, a definition or an edit has put `alerts` into the group `group`, and their escalation goes on there. */
+/** A change of the configuration has moved `alerts` into the group `group`, and their escalation continues there. */
 export const moved = defineEvent(
   'moved',
   { ...ESCALATION_FIELDS, formerGroup: z.string() },
@@ -260,7 +266,7 @@ export const moved = defineEvent(
     text: (event) => `${movedText(event)}; its former group was ${groupText(event.formerGroup)}`,
     fromTransition: {
       escalationMoved({ escalation: { alerts, name, round, step }, from, group }, position) {
-        // A route that only has another position keeps its groups.
+        // If only the position of the route has changed, users see the same group as before, so there is no event.
         if (groupText(from) === groupText(group)) return [];
         const fields = { group, escalation: name, round, step, alerts, formerGroup: from };
         return [{ ...position, what: 'moved', ...fields }];
@@ -290,7 +296,7 @@ export const stopped = defineEvent(
   {
     ...ESCALATION_FIELDS,
     cause: openEnum<EscalationEndCause>(),
-    /** Present if the cause is `resolved`, and an edit has replaced some of its alerts. */
+    /** Present if the cause is `resolved`, but some of the alerts were replaced by an edit and did not recover. */
     hasReplaced: z.literal(true).optional(),
   },
   {
@@ -329,7 +335,7 @@ export const override = defineEvent(
   {
     schedule: z.string(),
     id: z.string(),
-    /** This and the fields up to `comment` are empty in a cancellation where the state is not known. */
+    /** If the state is unknown, a cancellation has empty values in the fields from `person` to `comment`. */
     person: z.string(),
     startsAt: timeField,
     endsAt: timeField,

@@ -1,4 +1,7 @@
-/** Events about the recording itself, which a replay makes while it reads. They concern every alert. */
+/**
+ * The timeline events about the recording itself, such as damage. A replay creates them while it reads. `--alert` never
+ * hides them.
+ */
 
 import { z } from 'zod';
 import { defineEvent } from '../event-definition.ts';
@@ -15,14 +18,14 @@ export const damage = defineEvent(
   },
 );
 
-/** This build cannot read or fold an intact entry. */
+/** An entry is intact, but this build cannot decode or fold it. */
 export const unreadable = defineEvent(
   'unreadable',
   { problem: z.string() },
   { stage: 'recording', text: ({ problem }) => problem, concerns: () => true },
 );
 
-/** The state was taken from a snapshot, because entries before it are missing. */
+/** The replay took its state from a snapshot, because entries before the snapshot are missing. */
 export const snapshot = defineEvent(
   'snapshot',
   { root: z.string() },

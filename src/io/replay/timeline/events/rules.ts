@@ -1,4 +1,4 @@
-/** The event of Prometheus rules: one begins to fail, or has a result again. */
+/** The timeline event for a Prometheus rule that begins to fail, or that returns a result again. */
 
 import { z } from 'zod';
 import { defineEvent } from '../event-definition.ts';
@@ -12,7 +12,7 @@ export const rule = defineEvent(
     monitor: z.string(),
     ruleGroup: z.string(),
     rule: z.string(),
-    /** Null when it has recovered. */
+    /** Why the rule fails; null if it has recovered. */
     error: z.string().nullable(),
   },
   {

@@ -1,4 +1,4 @@
-/** Events of the clusters that forward alerts to this one. */
+/** The timeline events of senders, which here are the clusters that forward alerts to this cluster. */
 
 import { z } from 'zod';
 import { sameLabels } from '../../../../commands/labels.ts';
@@ -48,7 +48,7 @@ export const held = defineEvent(
     labels: labelsField,
     fingerprint: storedAs<never>(z.string()),
     sender: z.string(),
-    /** Present if the sender was not silent, and the alert waited for another shard to raise it. */
+    /** Present if the alert is held because it may be moving to another shard, and not because its sender is silent. */
     isMoving: z.literal(true).optional(),
   },
   {

@@ -1,4 +1,4 @@
-/** Events of silences: one is created or edited, or it ends. */
+/** The timeline events for a silence that is created, is edited or ends. */
 
 import { z } from 'zod';
 import { matcherText } from '../../../../commands/matchers.ts';
@@ -16,12 +16,12 @@ export const silence = defineEvent(
   'silence',
   {
     id: z.string(),
-    /** The silence that it edits or replaces; null for a new one. */
+    /** The id of the silence that this silence edits or replaces; null for a new silence. */
     edits: z.string().nullable(),
     matchers: matchersField,
     startsAt: timeField,
     endsAt: timeField,
-    /** The name that the client gives; `actor` is the authenticated one. */
+    /** The name that the client gave, which is not verified. The authenticated name is in `actor`. */
     createdBy: z.string(),
     comment: z.string(),
     actor: actorField,
@@ -62,16 +62,19 @@ export const silence = defineEvent(
   },
 );
 
-/** A silence ended. Its scheduled end has no transition; `timeline.ts` finds those. */
+/**
+ * A silence ended. The fold reports no transition if a silence reaches its scheduled end, so `timeline.ts` creates
+ * those events.
+ */
 export const expired = defineEvent(
   'expired',
   {
     id: z.string(),
     cause: openEnum<'its time was over' | 'by hand' | 'replaced'>(),
     matchers: matchersField,
-    /** Who created the silence; `actor` ended it. */
+    /** Who created the silence. Who ended it is in `actor`. */
     createdBy: z.string(),
-    /** Absent at the scheduled end. */
+    /** Absent if the silence reached its scheduled end. */
     actor: actorField.optional(),
   },
   {
@@ -79,7 +82,7 @@ export const expired = defineEvent(
     subject: ({ createdBy }) => createdBy,
     text: ({ actor, cause, id }) => `silence ${id}: ${cause}${actorSuffix(actor)}`,
     concerns: ({ matchers }, alerts) => alerts.isMatchedBy(matchers),
-    // A silence that was replaced continues under another id.
+    // A replaced silence gets no line, because it continues under another id.
     storyLine: ({ cause, createdBy, id, matchers }, { labels }) =>
       cause !== 'replaced' && matchesAll(matchers, labels)
         ? { what: 'silence', text: `${silenceName(id, createdBy)} ended: ${cause}` }
