@@ -13,8 +13,13 @@ import type { ReceivedNotification } from '../../src/io/cli/chaos/inbox.ts';
 import type { Push } from '../../src/io/cli/chaos/load.ts';
 import { alertsOf } from '../../src/io/cli/chaos/member-status.ts';
 import { verdictLines } from '../../src/io/cli/chaos/print.ts';
-import type { Replayed } from '../../src/io/cli/chaos/replays.ts';
-import { exitOf, spreadOf, chaosReportOn, type Seen } from '../../src/io/cli/chaos/report.ts';
+import type { ReplayResult } from '../../src/io/cli/chaos/replays.ts';
+import {
+  exitOf,
+  percentilesOf,
+  chaosReportOn,
+  type Observations,
+} from '../../src/io/cli/chaos/report.ts';
 import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
 
 const END = 10_000_000;
@@ -30,13 +35,13 @@ function notification(
   return { alert, key: `cluster/${alert}`, isMarked: false, atMs: 1_150, ...fields };
 }
 
-function replayed(name: string, fields: Partial<Replayed> = {}): Replayed {
+function replayed(name: string, fields: Partial<ReplayResult> = {}): ReplayResult {
   const counts = { entries: 9, compared: 1, matched: 1 };
   return { name, index: 9, root: 'aa', chain: 'bb', ...counts, problems: [], ...fields };
 }
 
 /** A run in which `a` and `b` were acknowledged, listed and notified, with what a test changes. */
-function seen(fields: Partial<Seen> = {}): Seen {
+function seen(fields: Partial<Observations> = {}): Observations {
   return {
     pushes: [push('a'), push('b')],
     notifications: [notification('a'), notification('b')],
@@ -58,7 +63,7 @@ function seen(fields: Partial<Seen> = {}): Seen {
   };
 }
 
-function judged(fields: Partial<Seen>) {
+function judged(fields: Partial<Observations>) {
   const verdict = chaosReportOn(seen(fields));
   return { verdict, exit: exitOf(verdict), problems: verdict.problems };
 }
@@ -223,8 +228,8 @@ test('the longest silence counts from the beginning of the load, and to its end'
 test('each percentile is a value that was measured', () => {
   const values = Array.from({ length: 200 }, (_, i) => 200 - i);
 
-  expect(spreadOf(values)).toEqual({ p50: 100, p99: 198, max: 200 });
-  expect(spreadOf([])).toEqual({ p50: 0, p99: 0, max: 0 });
+  expect(percentilesOf(values)).toEqual({ p50: 100, p99: 198, max: 200 });
+  expect(percentilesOf([])).toEqual({ p50: 0, p99: 0, max: 0 });
 });
 
 test('a member that refuses reads during an election is asked for its alerts again', async () => {

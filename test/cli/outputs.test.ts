@@ -5,7 +5,7 @@ import path from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { replaySchema } from '../../src/io/cli/history/replay-documents.ts';
 import { replayCommand } from '../../src/io/cli/history/replay.ts';
-import { csvLine, fitted, markdownLine, wrapped } from '../../src/io/cli/shared/render-cells.ts';
+import { csvLine, fitLine, markdownLine, wrapLine } from '../../src/io/cli/shared/render-cells.ts';
 import { tableLines, terminalLines } from '../../src/io/cli/shared/render-table.ts';
 import { EVENT_KINDS } from '../../src/io/replay/timeline/timeline-event.ts';
 import { openAttempts } from '../../src/projections/views.ts';
@@ -228,18 +228,18 @@ test.each([
 
 test('a sentence is broken between words, and a long word stays whole', () => {
   const line = '  12:00  #7  web notified: first notification, 2 s after it began';
-  const lines = [...wrapped(line, 40)];
+  const lines = [...wrapLine(line, 40)];
   expect(lines).toEqual([
     '  12:00  #7  web notified: first',
     '      notification, 2 s after it began',
   ]);
-  expect([...wrapped('x'.repeat(50), 40)]).toEqual(['x'.repeat(50)]);
-  expect([...wrapped(line, undefined)]).toEqual([line]);
+  expect([...wrapLine('x'.repeat(50), 40)]).toEqual(['x'.repeat(50)]);
+  expect([...wrapLine(line, undefined)]).toEqual([line]);
 });
 
 test('a cell of Markdown stays in its column, a line on its screen', () => {
   expect(markdownLine(['a|b', 'c\nd'])).toBe('| a\\|b | c d |');
-  expect(fitted('x'.repeat(50), 40)).toBe(`${'x'.repeat(39)}…`);
+  expect(fitLine('x'.repeat(50), 40)).toBe(`${'x'.repeat(39)}…`);
 });
 
 test('a table on a narrow terminal hides no column', () => {

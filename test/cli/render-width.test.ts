@@ -3,9 +3,9 @@
 import fc from 'fast-check';
 import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
-import { fitted, wrapped } from '../../src/io/cli/shared/render-cells.ts';
+import { fitLine, wrapLine } from '../../src/io/cli/shared/render-cells.ts';
 import { tableLines } from '../../src/io/cli/shared/render-table.ts';
-import { abridged, widthOf } from '../../src/io/cli/shared/render-width.ts';
+import { truncateToWidth, widthOf } from '../../src/io/cli/shared/render-width.ts';
 
 const CLUSTERS = [
   'a',
@@ -31,8 +31,8 @@ test('a text is as wide as string-width says, and a cut divides no cluster', () 
       const text = parts.join('');
       expect(widthOf(text)).toBe(stringWidth(text));
       const beginnings = parts.map((_, i) => `${parts.slice(0, i).join('')}…`);
-      expect([text, ...beginnings]).toContain(abridged(text, 20));
-      expect(stringWidth(fitted(text, 21))).toBeLessThanOrEqual(21);
+      expect([text, ...beginnings]).toContain(truncateToWidth(text, 20));
+      expect(stringWidth(fitLine(text, 21))).toBeLessThanOrEqual(21);
     }),
     { seed: 1, numRuns: 200 },
   );
@@ -48,11 +48,11 @@ test('the columns of a table begin at the same place in each row', () => {
 });
 
 test('wide text is wrapped by its width, also where it has no spaces', () => {
-  expect([...wrapped('磁盘 已满 磁盘 已满 磁盘 已满', 20)]).toEqual([
+  expect([...wrapLine('磁盘 已满 磁盘 已满 磁盘 已满', 20)]).toEqual([
     '磁盘 已满 磁盘 已满',
     '      磁盘 已满',
   ]);
-  expect([...wrapped('満'.repeat(20), 20)]).toEqual([
+  expect([...wrapLine('満'.repeat(20), 20)]).toEqual([
     '満'.repeat(10),
     `      ${'満'.repeat(7)}`,
     `      ${'満'.repeat(3)}`,

@@ -660,7 +660,7 @@ describe('output', () => {
 
     await out.lines(linesOf(endless(), () => ({}), { format: 'table', isColored: false }));
 
-    expect(out.isGone).toBe(true);
+    expect(out.isClosed).toBe(true);
   });
 
   test('a bar and colours are for terminals only', async () => {

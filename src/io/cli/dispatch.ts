@@ -10,7 +10,7 @@ import { forgetEmptyVariables } from './shared/environment.ts';
 import { withAges } from './shared/ages.ts';
 import { commandList, COMMANDS } from './command-list.ts';
 import { NODE_TOOLS } from './node-tools.ts';
-import { isGone, OutputFailed } from './shared/render-output.ts';
+import { isClosed, OutputFailed } from './shared/render-output.ts';
 import { nameUnknownFlagsFirst, withSubcommands } from './shared/subcommands.ts';
 
 // The files that a node and its tools write contain secrets. A umask also covers the files that LevelDB creates.
@@ -31,7 +31,7 @@ To read the history of a running node from any machine, give --url URL instead o
 credentials or TLS settings, add --web-client-config FILE.`;
 
 /** The subcommands that take points as arguments. There, an age such as `-2h` would be mistaken for a flag. */
-const TAKE_POINTS: ReadonlySet<string> = new Set(['config', 'snapshot']);
+const COMMANDS_WITH_POINTS: ReadonlySet<string> = new Set(['config', 'snapshot']);
 
 const program = new Command('tocsin')
   .description('An event-sourced, fault-tolerant alerter.')
@@ -68,7 +68,7 @@ for (const [signal, code] of [
 // as after `| head`, is ignored. So is any error on stderr, because a node keeps running when its log cannot be
 // written.
 process.stdout.on('error', (error) => {
-  if (!isGone(error)) endUnwritten(error);
+  if (!isClosed(error)) exitOnWriteError(error);
 });
 process.stderr.on('error', () => undefined);
 
@@ -77,9 +77,12 @@ try {
     // Imported only here, because loading the HTTP client takes a third of the start-up time.
     const { askTool } = await import('./history/ask-tool.ts');
     finish(await askTool(process.argv.slice(2), io));
-  } else await program.parseAsync(TAKE_POINTS.has(called) ? withAges(process.argv) : process.argv);
+  } else
+    await program.parseAsync(
+      COMMANDS_WITH_POINTS.has(called) ? withAges(process.argv) : process.argv,
+    );
 } catch (error) {
-  if (error instanceof OutputFailed) endUnwritten(error);
+  if (error instanceof OutputFailed) exitOnWriteError(error);
   if (!(error instanceof CommanderError)) throw error;
   process.exitCode = error.exitCode === 0 ? 0 : EXIT.usage;
 }
@@ -99,7 +102,7 @@ function asksNode(args: readonly string[]): boolean {
 /**
  * Reports that the output could not be written, and exits with an error. Incomplete output must not look like success.
  */
-function endUnwritten({ message }: Error): never {
+function exitOnWriteError({ message }: Error): never {
   try {
     writeSync(
       2,

@@ -11,10 +11,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent } from 'undici';
 import type { Random } from '../../ports/system.ts';
 import { CHAOS_GUARD } from '../programs.ts';
-import { Member, type MemberLocation, type OwnEnd } from './member.ts';
-import { alertsOf, owesPages, statusOf, type MemberStatus } from './member-status.ts';
+import { Member, type MemberLocation, type UnexpectedExit } from './member.ts';
+import { alertsOf, hasPendingNotifications, statusOf, type MemberStatus } from './member-status.ts';
 import { canListen, freePorts } from './ports.ts';
-import { PROXY_HOST, Wires } from './wires.ts';
+import { PROXY_HOST, PeerProxies } from './peer-proxies.ts';
 
 export interface ClusterOptions {
   readonly nodes: number;
@@ -37,9 +37,9 @@ export class Cluster {
    * The proxies that create partitions. Null if the machine has no second loopback address, or if there is only one
    * member.
    */
-  readonly wires: Wires | null;
+  readonly proxies: PeerProxies | null;
   /** The member processes that exited although no fault was injected into them. */
-  readonly ownEnds: OwnEnd[] = [];
+  readonly ownEnds: UnexpectedExit[] = [];
   /** The name of the leader for each term in which a leader was seen. */
   readonly leaders = new Map<number, string>();
   readonly #agent = new Agent({ connections: 4 });
@@ -50,12 +50,12 @@ export class Cluster {
   #isOver = false;
 
   private constructor(
-    places: readonly MemberLocation[],
-    wires: Wires | null,
+    locations: readonly MemberLocation[],
+    proxies: PeerProxies | null,
     directory: string,
     configFile: string,
   ) {
-    this.wires = wires;
+    this.proxies = proxies;
     this.#guard = spawn(process.execPath, [CHAOS_GUARD], {
       stdio: ['pipe', 'ignore', 'ignore'],
       detached: true,
@@ -66,28 +66,28 @@ export class Cluster {
       config: configFile,
       watch: (name: string, pid?: number) =>
         void this.#guard.stdin?.write(pid === undefined ? `${name}\n` : `${name} ${pid}\n`),
-      onOwnEnd: (end: OwnEnd) => {
+      onUnexpectedExit: (end: UnexpectedExit) => {
         this.ownEnds.push(end);
         setTimeout(() => this.#revive(end.name), REVIVE_MS).unref();
       },
     };
-    this.members = places.map((place) => new Member(place, modules));
+    this.members = locations.map((location) => new Member(location, modules));
     process.on('exit', this.#killAll);
   }
 
   /** Starts all members. The first member creates the cluster, and the others join it. */
   static async start(options: ClusterOptions): Promise<Cluster> {
     const { nodes, directory, config, random } = options;
-    const hasDoors = nodes > 1 && (await canListen(PROXY_HOST, 0));
-    const doorHost = hasDoors ? [PROXY_HOST] : [];
-    const ports = await freePorts(3 * nodes, ['127.0.0.1', ...doorHost], random);
-    const places = placesOf(ports, hasDoors);
+    const hasProxies = nodes > 1 && (await canListen(PROXY_HOST, 0));
+    const proxyHosts = hasProxies ? [PROXY_HOST] : [];
+    const ports = await freePorts(3 * nodes, ['127.0.0.1', ...proxyHosts], random);
+    const locations = locationsOf(ports, hasProxies);
     const configFile = path.join(directory, 'tocsin.yml');
     await mkdir(directory, { recursive: true });
     await writeFile(configFile, config);
-    const wires = hasDoors ? new Wires(places.map(({ name }) => name)) : null;
-    for (const { name, peer } of places) await wires?.open(name, Number(peer.split(':')[1]));
-    const cluster = new Cluster(places, wires, directory, configFile);
+    const proxies = hasProxies ? new PeerProxies(locations.map(({ name }) => name)) : null;
+    for (const { name, peer } of locations) await proxies?.open(name, Number(peer.split(':')[1]));
+    const cluster = new Cluster(locations, proxies, directory, configFile);
     for (const member of cluster.members) member.start();
     void cluster.#watchElections();
     return cluster;
@@ -97,14 +97,14 @@ export class Cluster {
    * Returns the status of a member, or null if it does not answer. Every status request goes through here and records
    * the leader, so an election is always recorded before a caller acts on its result.
    */
-  async statusOf({ place }: Member): Promise<MemberStatus | null> {
-    const status = await statusOf(place.http, this.#agent);
+  async statusOf({ location }: Member): Promise<MemberStatus | null> {
+    const status = await statusOf(location.http, this.#agent);
     if (status !== null && status.leader !== null) this.leaders.set(status.term, status.leader);
     return status;
   }
 
-  alertsOf({ place }: Member, label: string): Promise<ReadonlySet<string> | null> {
-    return alertsOf(place.http, label, this.#agent);
+  alertsOf({ location }: Member, label: string): Promise<ReadonlySet<string> | null> {
+    return alertsOf(location.http, label, this.#agent);
   }
 
   /** Returns the leader of the newest term that any member reports, or null if that term has no reachable leader. */
@@ -134,7 +134,8 @@ export class Cluster {
     await until(
       async () => {
         const index = await this.#commonIndex();
-        if (index !== null && index === before && !(await this.#owesPages())) settledAt = index;
+        if (index !== null && index === before && !(await this.#hasPendingNotifications()))
+          settledAt = index;
         before = index ?? -1;
         return settledAt !== null;
       },
@@ -146,7 +147,7 @@ export class Cluster {
 
   /** Ends all faults: reconnects members, continues stopped ones, and restarts dead ones. */
   heal(): void {
-    this.wires?.heal();
+    this.proxies?.heal();
     for (const member of this.members) {
       member.thaw();
       member.start();
@@ -165,7 +166,7 @@ export class Cluster {
     this.#isOver = true;
     this.#killAll();
     process.off('exit', this.#killAll);
-    this.wires?.close();
+    this.proxies?.close();
     this.#guard.stdin?.end();
     await this.#agent.destroy();
   }
@@ -192,17 +193,17 @@ export class Cluster {
     return isSettled ? index : null;
   }
 
-  async #owesPages(): Promise<boolean> {
+  async #hasPendingNotifications(): Promise<boolean> {
     const [first] = this.members;
-    return first !== undefined && owesPages(first.place.http, this.#agent);
+    return first !== undefined && hasPendingNotifications(first.location.http, this.#agent);
   }
 }
 
 /** Returns the addresses of each member. A member uses three consecutive entries of `ports`: HTTP, peer and carbon. */
-function placesOf(ports: readonly number[], hasDoors: boolean): readonly MemberLocation[] {
+function locationsOf(ports: readonly number[], hasProxies: boolean): readonly MemberLocation[] {
   const [, founderPeer] = ports;
   // The advertised host also applies to HTTP. HTTP has no proxy, so members listen on that host directly.
-  const host = hasDoors ? PROXY_HOST : '127.0.0.1';
+  const host = hasProxies ? PROXY_HOST : '127.0.0.1';
   return Array.from({ length: ports.length / 3 }, (_, i) => {
     const [http, peer, carbon] = ports.slice(3 * i);
     return {
@@ -210,7 +211,7 @@ function placesOf(ports: readonly number[], hasDoors: boolean): readonly MemberL
       http: `${host}:${http}`,
       peer: `127.0.0.1:${peer}`,
       carbon: `127.0.0.1:${carbon}`,
-      advertise: hasDoors ? PROXY_HOST : null,
+      advertise: hasProxies ? PROXY_HOST : null,
       join: i === 0 ? null : `${host}:${founderPeer}`,
     };
   });

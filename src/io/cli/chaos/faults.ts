@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '../../ports/system.ts';
 import type { Cluster } from './cluster.ts';
 import type { Member } from './member.ts';
-import type { Broken } from './wires.ts';
+import type { LinkFault } from './peer-proxies.ts';
 
 export const FAULT_KINDS = [
   'kill',
@@ -41,7 +41,7 @@ export interface Fault {
   /** How long a member is dead, stopped or partitioned. */
   readonly lengthMs: number;
   readonly partition: PartitionKind;
-  readonly broken: Broken;
+  readonly broken: LinkFault;
 }
 
 /**
@@ -61,7 +61,7 @@ const APART_MS = { min: 1_000, max: 8_000 };
 const READY_LIMIT_MS = 15_000;
 
 export function nextFault(random: Random, kinds: readonly FaultKind[], nodes: number): Fault {
-  const kind = chosen(random, kinds);
+  const kind = chooseKind(random, kinds);
   const victim = Math.floor(random.next() * nodes);
   const { min, max } = kind === 'freeze' || kind === 'partition' ? APART_MS : DEAD_MS;
   const lengthMs = Math.round(min + random.next() * (max - min));
@@ -136,14 +136,14 @@ export class FaultMaker {
   }
 
   async #separate(victim: Member, { partition, broken, lengthMs }: Fault): Promise<void> {
-    const { members, wires } = this.#cluster;
+    const { members, proxies } = this.#cluster;
     for (const other of members) {
       if (other === victim) continue;
-      if (partition !== 'no input') wires?.break(victim.name, other.name, broken);
-      if (partition !== 'no output') wires?.break(other.name, victim.name, broken);
+      if (partition !== 'no input') proxies?.break(victim.name, other.name, broken);
+      if (partition !== 'no output') proxies?.break(other.name, victim.name, broken);
     }
     await this.#pause(lengthMs);
-    wires?.heal();
+    proxies?.heal();
   }
 
   async #pause(lengthMs: number): Promise<void> {
@@ -161,7 +161,7 @@ function nameOf(member: Member, leader: Member | null): string {
   return member === leader ? `${member.name} (leader)` : member.name;
 }
 
-function chosen(random: Random, kinds: readonly FaultKind[]): FaultKind {
+function chooseKind(random: Random, kinds: readonly FaultKind[]): FaultKind {
   let left = random.next() * kinds.reduce((sum, kind) => sum + WEIGHTS[kind], 0);
   for (const kind of kinds) {
     left -= WEIGHTS[kind];

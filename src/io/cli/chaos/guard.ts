@@ -12,9 +12,9 @@ import { createInterface } from 'node:readline';
 const running = new Map<string, number>();
 
 for await (const line of createInterface({ input: process.stdin })) {
-  const [place = '', pid] = line.split(' ');
-  if (pid === undefined) running.delete(place);
-  else running.set(place, Number(pid));
+  const [name = '', pid] = line.split(' ');
+  if (pid === undefined) running.delete(name);
+  else running.set(name, Number(pid));
 }
 for (const pid of running.values()) {
   try {

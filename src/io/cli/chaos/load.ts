@@ -54,9 +54,9 @@ export class Load {
   leftOut = 0;
   readonly #options: LoadOptions;
   readonly #agent = new Agent({ connections: 32 });
-  readonly #underWay = new Set<Promise<void>>();
+  readonly #inFlight = new Set<Promise<void>>();
   readonly #loops: readonly Promise<void>[];
-  #isMaking = true;
+  #isGenerating = true;
   #isOver = false;
 
   constructor(options: LoadOptions) {
@@ -74,11 +74,11 @@ export class Load {
 
   /** Stops making load, and waits for requests in progress, but not longer than `limitMs`. */
   async stop(limitMs: number): Promise<void> {
-    this.#isMaking = false;
+    this.#isGenerating = false;
     await Promise.all(this.#loops);
-    await Promise.race([Promise.all(this.#underWay), sleep(limitMs, undefined, { ref: false })]);
+    await Promise.race([Promise.all(this.#inFlight), sleep(limitMs, undefined, { ref: false })]);
     this.#isOver = true;
-    await Promise.all(this.#underWay);
+    await Promise.all(this.#inFlight);
     await this.#agent.destroy();
   }
 
@@ -89,7 +89,7 @@ export class Load {
   async #everyTick(perSecond: number, make: (count: number) => void): Promise<void> {
     const beganMs = performance.now();
     let made = 0;
-    while (this.#isMaking) {
+    while (this.#isGenerating) {
       const due = Math.floor(((performance.now() - beganMs) / 1_000) * perSecond);
       if (due > made) make(due - made);
       made = due;
@@ -99,15 +99,15 @@ export class Load {
 
   #storms(): Promise<void> {
     return makeStorms({
-      post: (path, body) => this.#postUntilTaken(path, body),
-      pushTogether: (count) => this.#begin(count),
-      isMaking: () => this.#isMaking,
+      post: (path, body) => this.#postUntilAccepted(path, body),
+      pushBatch: (count) => this.#begin(count),
+      isGenerating: () => this.#isGenerating,
     });
   }
 
   #pushNew(count: number): void {
     for (let i = 0; i < count; i++) {
-      if (this.#underWay.size >= WAITING_MAX) this.leftOut++;
+      if (this.#inFlight.size >= WAITING_MAX) this.leftOut++;
       else this.#begin(1);
     }
   }
@@ -121,8 +121,8 @@ export class Load {
       return { alert, firstAtMs, ackedAtMs: null, endsAt, tries: 0 };
     });
     this.pushes.push(...pushes);
-    const done = this.#push(pushes).finally(() => this.#underWay.delete(done));
-    this.#underWay.add(done);
+    const done = this.#push(pushes).finally(() => this.#inFlight.delete(done));
+    this.#inFlight.add(done);
   }
 
   async #push(pushes: readonly Push[]): Promise<void> {
@@ -131,15 +131,19 @@ export class Load {
       annotations: { summary: 'Pushed by tocsin chaos' },
       endsAt: new Date(endsAt).toISOString(),
     })) satisfies readonly PostedAlert[];
-    const isTaken = await this.#postUntilTaken('/api/v2/alerts', JSON.stringify(alerts), () => {
-      for (const push of pushes) push.tries++;
-    });
+    const isAccepted = await this.#postUntilAccepted(
+      '/api/v2/alerts',
+      JSON.stringify(alerts),
+      () => {
+        for (const push of pushes) push.tries++;
+      },
+    );
     const ackedAtMs = performance.now();
-    if (isTaken) for (const push of pushes) push.ackedAtMs = ackedAtMs;
+    if (isAccepted) for (const push of pushes) push.ackedAtMs = ackedAtMs;
   }
 
   /** Repeats the request until a member answers 200. Returns false if the run ended first. */
-  async #postUntilTaken(
+  async #postUntilAccepted(
     path: string,
     body: string,
     onTry: () => void = () => undefined,
@@ -176,11 +180,11 @@ export class Load {
   async #stream(): Promise<void> {
     const { readingsPerSecond } = this.#options;
     if (readingsPerSecond === 0) return;
-    let line = new CarbonLine('');
+    let line = new CarbonConnection('');
     await this.#everyTick(readingsPerSecond, (count) => {
       if (line.isOver) {
         line.close();
-        line = new CarbonLine(this.#target().carbon);
+        line = new CarbonConnection(this.#target().carbon);
       }
       if (line.send(this.#readings(count))) this.readingsSent += count;
     });
@@ -205,7 +209,7 @@ export class Load {
 }
 
 /** A connection to the carbon port of one member. It is used for at most `CARBON_STAY_MS`. */
-class CarbonLine {
+class CarbonConnection {
   readonly #socket: Socket | null;
   readonly #untilMs = performance.now() + CARBON_STAY_MS;
 

@@ -41,7 +41,7 @@ export async function statusOf(http: string, agent: Dispatcher): Promise<MemberS
  * Returns whether the member reports a notification that is waiting or being sent. Also returns true if it does not
  * answer.
  */
-export async function owesPages(http: string, agent: Dispatcher): Promise<boolean> {
+export async function hasPendingNotifications(http: string, agent: Dispatcher): Promise<boolean> {
   const query = 'status=owed,trying&limit=1';
   const json = await getJson(
     `http://${http}/tocsin/v1/notifications?${query}`,

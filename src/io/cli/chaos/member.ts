@@ -24,7 +24,7 @@ export interface MemberLocation {
 }
 
 /** A member process that exited although the command did not stop or kill it. */
-export interface OwnEnd {
+export interface UnexpectedExit {
   readonly name: string;
   /** The exit code, or the signal. */
   readonly how: string;
@@ -35,29 +35,29 @@ export interface MemberModules {
   readonly config: string;
   /** Called with the process id when the member starts, and without one when it has exited. */
   readonly watch: (name: string, pid?: number) => void;
-  readonly onOwnEnd: (end: OwnEnd) => void;
+  readonly onUnexpectedExit: (end: UnexpectedExit) => void;
 }
 
 /** The time limit for a stop by SIGTERM. */
 const STOP_LIMIT_MS = 20_000;
 
 export class Member {
-  readonly place: MemberLocation;
+  readonly location: MemberLocation;
   readonly dataDirectory: string;
   readonly logFile: string;
   readonly #modules: MemberModules;
   #child: ChildProcess | null = null;
   #isEnding = false;
 
-  constructor(place: MemberLocation, modules: MemberModules) {
-    this.place = place;
+  constructor(location: MemberLocation, modules: MemberModules) {
+    this.location = location;
     this.#modules = modules;
-    this.dataDirectory = path.join(modules.directory, place.name);
-    this.logFile = path.join(modules.directory, `${place.name}.log`);
+    this.dataDirectory = path.join(modules.directory, location.name);
+    this.logFile = path.join(modules.directory, `${location.name}.log`);
   }
 
   get name(): string {
-    return this.place.name;
+    return this.location.name;
   }
 
   get isAlive(): boolean {
@@ -83,7 +83,7 @@ export class Member {
       this.#child = null;
       this.#modules.watch(this.name);
       if (this.#isEnding) return;
-      this.#modules.onOwnEnd({ name: this.name, how: signal ?? `exit code ${code}` });
+      this.#modules.onUnexpectedExit({ name: this.name, how: signal ?? `exit code ${code}` });
     });
   }
 
@@ -133,7 +133,7 @@ export class Member {
   }
 
   #arguments(): readonly string[] {
-    const { name, http, peer, carbon, advertise, join } = this.place;
+    const { name, http, peer, carbon, advertise, join } = this.location;
     const args = ['start', '--config', this.#modules.config, '--data-dir', this.dataDirectory];
     args.push('--name', name, '--http', http, '--peer', peer, '--carbon', carbon);
     if (advertise !== null) args.push('--advertise', advertise);

@@ -1,7 +1,7 @@
 /** Formats the report of `tocsin chaos` as a table or as JSON. */
 
 import { tableLines, type Column } from '../shared/render-table.ts';
-import type { Spread, ChaosReport } from './report.ts';
+import type { Percentiles, ChaosReport } from './report.ts';
 
 export interface Run {
   readonly nodes: number;
@@ -52,55 +52,55 @@ function rowsOf(verdict: ChaosReport, run: Run): readonly Row[] {
   const roots = new Set(replays.map(({ root, chain }) => `${root} ${chain}`));
   const areEqual = roots.size === 1 && replays.every(({ problems }) => problems.length === 0);
   return [
-    promise('alerts', alerts.lost.length === 0, [
-      `${whole(alerts.acknowledged)} acknowledged`,
-      `${whole(alerts.lost.length)} lost`,
-      `${whole(alerts.pushed - alerts.acknowledged)} never answered 200`,
-      ...(alerts.leftOut === 0 ? [] : [`${whole(alerts.leftOut)} left out`]),
+    guaranteeRow('alerts', alerts.lost.length === 0, [
+      `${countText(alerts.acknowledged)} acknowledged`,
+      `${countText(alerts.lost.length)} lost`,
+      `${countText(alerts.pushed - alerts.acknowledged)} never answered 200`,
+      ...(alerts.leftOut === 0 ? [] : [`${countText(alerts.leftOut)} left out`]),
     ]),
-    promise('notifications', pages.lost.length === 0, [
-      `${whole(pages.expected)} expected`,
-      `${whole(pages.received)} received`,
-      `${whole(pages.lost.length)} lost`,
+    guaranteeRow('notifications', pages.lost.length === 0, [
+      `${countText(pages.expected)} expected`,
+      `${countText(pages.received)} received`,
+      `${countText(pages.lost.length)} lost`,
     ]),
-    promise('notified twice', twice.unmarked.length === 0, [
-      `${whole(twice.alerts)} alerts`,
-      `${whole(twice.marked)} of ${whole(twice.messages)} messages marked`,
-      `${whole(twice.underNewKey)} under another key`,
+    guaranteeRow('notified twice', twice.unmarked.length === 0, [
+      `${countText(twice.alerts)} alerts`,
+      `${countText(twice.marked)} of ${countText(twice.messages)} messages marked`,
+      `${countText(twice.underNewKey)} under another key`,
     ]),
-    promise('replay', areEqual, [
-      `${replays.length} logs ${areEqual ? 'equal' : 'not equal'} at index ${whole(run.index)}`,
+    guaranteeRow('replay', areEqual, [
+      `${replays.length} logs ${areEqual ? 'equal' : 'not equal'} at index ${countText(run.index)}`,
       `root ${replays[0]?.root?.slice(0, 12) ?? 'unknown'}`,
       `${sum(replays.map(({ matched }) => matched))} of ${sum(replays.map(({ compared }) => compared))} snapshots match`,
     ]),
-    promise('processes', ownEnds.length === 0, [
+    guaranteeRow('processes', ownEnds.length === 0, [
       ownEnds.length === 0 ? 'no unexpected exit' : ownEnds.join(', '),
     ]),
-    figure('faults', [
+    figureRow('faults', [
       ...Object.entries(faults).map(([kind, count]) => `${count} ${kind}`),
       ...(Object.keys(faults).length === 0 ? ['none'] : []),
     ]),
-    figure('elections', [
-      whole(elections.seen),
+    figureRow('elections', [
+      countText(elections.seen),
       `terms ${elections.firstTerm} to ${elections.lastTerm}`,
     ]),
-    figure('notification after its 200', spreadTexts(verdict.delayMs)),
-    figure('notification after its push', spreadTexts(verdict.delayFromPushMs)),
-    figure('no push acknowledged', [`for ${secondsText(verdict.silenceMsMax)} at most`]),
-    figure('readings sent', [whole(verdict.readingsSent)]),
-    figure('run', [`${run.nodes} nodes`, `seed ${run.seed}`, `took ${clockText(run.tookMs)}`]),
+    figureRow('notification after its 200', percentileTexts(verdict.delayMs)),
+    figureRow('notification after its push', percentileTexts(verdict.delayFromPushMs)),
+    figureRow('no push acknowledged', [`for ${secondsText(verdict.silenceMsMax)} at most`]),
+    figureRow('readings sent', [countText(verdict.readingsSent)]),
+    figureRow('run', [`${run.nodes} nodes`, `seed ${run.seed}`, `took ${clockText(run.tookMs)}`]),
   ];
 }
 
-function promise(what: string, isGood: boolean, figures: readonly string[]): Row {
+function guaranteeRow(what: string, isGood: boolean, figures: readonly string[]): Row {
   return { what, isGood, figures: figures.join(', ') };
 }
 
-function figure(what: string, figures: readonly string[]): Row {
+function figureRow(what: string, figures: readonly string[]): Row {
   return { what, isGood: null, figures: figures.join(', ') };
 }
 
-function spreadTexts({ p50, p99, max }: Spread): readonly string[] {
+function percentileTexts({ p50, p99, max }: Percentiles): readonly string[] {
   return [`p50 ${secondsText(p50)}`, `p99 ${secondsText(p99)}`, `max ${secondsText(max)}`];
 }
 
@@ -108,7 +108,7 @@ function secondsText(ms: number): string {
   return ms < 1_000 ? `${ms} ms` : `${(ms / 1_000).toFixed(2)} s`;
 }
 
-function whole(count: number): string {
+function countText(count: number): string {
   return count.toLocaleString('en-US');
 }
 

@@ -6,7 +6,7 @@ import { openRecording } from '../../replay/recording/recording.ts';
 import { Replay } from '../../replay/recording/run.ts';
 import type { Member } from './member.ts';
 
-export interface Replayed {
+export interface ReplayResult {
   readonly name: string;
   /** The last index that was folded. */
   readonly index: number;
@@ -27,7 +27,7 @@ export interface Replayed {
 export async function replayTo(
   index: number,
   { name, dataDirectory }: Pick<Member, 'name' | 'dataDirectory'>,
-): Promise<Replayed> {
+): Promise<ReplayResult> {
   const nothing = { name, index: 0, root: null, chain: null, entries: 0, compared: 0, matched: 0 };
   const opened = await openRecording(dataDirectory);
   if (!opened.ok) return { ...nothing, problems: [opened.message] };

@@ -8,11 +8,11 @@ import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import type { FaultKind } from './faults.ts';
 import type { ReceivedNotification } from './inbox.ts';
 import type { Push } from './load.ts';
-import type { OwnEnd } from './member.ts';
-import type { Replayed } from './replays.ts';
+import type { UnexpectedExit } from './member.ts';
+import type { ReplayResult } from './replays.ts';
 
 /** Everything that was observed during one run. */
-export interface Seen {
+export interface Observations {
   readonly pushes: readonly Push[];
   readonly notifications: readonly ReceivedNotification[];
   /**
@@ -27,15 +27,15 @@ export interface Seen {
   /** The number of leaders elected since the first push. */
   readonly electionsUnderLoad: number;
   readonly faults: ReadonlyMap<FaultKind, number>;
-  readonly ownEnds: readonly OwnEnd[];
-  readonly replayed: readonly Replayed[];
+  readonly ownEnds: readonly UnexpectedExit[];
+  readonly replayed: readonly ReplayResult[];
   /** When the load started and ended, from `performance.now()`. */
   readonly loadMs: { readonly from: number; readonly to: number };
   readonly readingsSent: number;
   readonly leftOut: number;
 }
 
-export interface Spread {
+export interface Percentiles {
   readonly p50: number;
   readonly p99: number;
   readonly max: number;
@@ -80,14 +80,14 @@ export interface ChaosReport {
   };
   readonly faults: Readonly<Record<string, number>>;
   /** The time from the 200 response to the notification. It counts as 0 if the notification arrived first. */
-  readonly delayMs: Spread;
+  readonly delayMs: Percentiles;
   /** The time from the first attempt to push an alert to its notification. */
-  readonly delayFromPushMs: Spread;
+  readonly delayFromPushMs: Percentiles;
   /** The longest time in which no push was acknowledged. */
   readonly silenceMsMax: number;
   /** The members that exited unexpectedly, each with its exit code or signal. */
   readonly ownEnds: readonly string[];
-  readonly replays: readonly Replayed[];
+  readonly replays: readonly ReplayResult[];
 }
 
 /**
@@ -97,12 +97,12 @@ const END_MARGIN_MS = 60_000;
 
 const NAMED_MAX = 5;
 
-export function chaosReportOn(seen: Seen): ChaosReport {
+export function chaosReportOn(seen: Observations): ChaosReport {
   const acknowledged = seen.pushes.filter(({ ackedAtMs }) => ackedAtMs !== null);
   const byAlert = notificationsByAlert(seen.notifications);
-  const lostPages = acknowledged.filter(({ alert }) => !byAlert.has(alert));
+  const neverNotified = acknowledged.filter(({ alert }) => !byAlert.has(alert));
   const lostAlerts = acknowledged.filter((push) => isLost(push, byAlert.has(push.alert), seen));
-  const twice = twiceOf(byAlert);
+  const twice = countRepeats(byAlert);
   const found = {
     alerts: {
       pushed: seen.pushes.length,
@@ -113,16 +113,16 @@ export function chaosReportOn(seen: Seen): ChaosReport {
     readingsSent: seen.readingsSent,
     pages: {
       expected: acknowledged.length,
-      received: acknowledged.length - lostPages.length,
-      lost: lostPages.map(({ alert }) => alert),
-      unacknowledged: byAlert.size - (acknowledged.length - lostPages.length),
+      received: acknowledged.length - neverNotified.length,
+      lost: neverNotified.map(({ alert }) => alert),
+      unacknowledged: byAlert.size - (acknowledged.length - neverNotified.length),
     },
     twice,
     elections: electionsOf(seen.terms),
     faults: Object.fromEntries(seen.faults),
-    delayMs: spreadOf(delaysOf(acknowledged, byAlert, ({ ackedAtMs }) => ackedAtMs)),
-    delayFromPushMs: spreadOf(delaysOf(acknowledged, byAlert, ({ firstAtMs }) => firstAtMs)),
-    silenceMsMax: silenceOf(acknowledged, seen.loadMs),
+    delayMs: percentilesOf(delaysOf(acknowledged, byAlert, ({ ackedAtMs }) => ackedAtMs)),
+    delayFromPushMs: percentilesOf(delaysOf(acknowledged, byAlert, ({ firstAtMs }) => firstAtMs)),
+    silenceMsMax: longestUnacknowledgedMs(acknowledged, seen.loadMs),
     ownEnds: seen.ownEnds.map(({ name, how }) => `${name}: ${how}`),
     replays: seen.replayed,
   };
@@ -143,7 +143,7 @@ export function exitOf({ alerts, pages, twice, ownEnds, replays, isClean }: Chao
 
 function problemsOf(
   found: Omit<ChaosReport, 'isClean' | 'problems'>,
-  seen: Seen,
+  seen: Observations,
 ): readonly string[] {
   const { alerts, pages, twice, ownEnds, replays } = found;
   return [
@@ -173,7 +173,7 @@ function listing(alerts: readonly string[], what: string): readonly string[] {
  * Returns a sentence for each problem of a replay, such as a snapshot that does not match, and for each log that
  * differs from the first.
  */
-function disagreements(replayed: readonly Replayed[]): readonly string[] {
+function disagreements(replayed: readonly ReplayResult[]): readonly string[] {
   const own = replayed.flatMap(({ name, problems }) =>
     problems.map((problem) => `replay of ${name}: ${problem}`),
   );
@@ -193,9 +193,9 @@ function disagreements(replayed: readonly Replayed[]): readonly string[] {
  * Returns whether an acknowledged alert was lost. While the alert fires, every member that answered must list it. If it
  * has expired, or no member answered, it counts as lost unless it was notified.
  */
-function isLost(push: Push, wasPaged: boolean, { listed, listedAt }: Seen): boolean {
+function isLost(push: Push, wasNotified: boolean, { listed, listedAt }: Observations): boolean {
   const lists = [...listed.values()].filter((alerts) => alerts !== null);
-  if (push.endsAt < listedAt + END_MARGIN_MS || lists.length === 0) return !wasPaged;
+  if (push.endsAt < listedAt + END_MARGIN_MS || lists.length === 0) return !wasNotified;
   return lists.some((alerts) => !alerts.has(push.alert));
 }
 
@@ -215,7 +215,7 @@ function notificationsByAlert(
  * Counts repeated notifications. At most one notification about an alert may lack the mark of a possible duplicate. The
  * unmarked one need not arrive first: a frozen process can deliver the original after its repeat.
  */
-function twiceOf(
+function countRepeats(
   byAlert: ReadonlyMap<string, readonly ReceivedNotification[]>,
 ): ChaosReport['twice'] {
   const twice = [...byAlert].filter(([, messages]) => messages.length > 1);
@@ -254,14 +254,17 @@ function delaysOf(
 }
 
 /** Returns percentiles by the nearest-rank method, rounded to whole milliseconds. */
-export function spreadOf(values: readonly number[]): Spread {
+export function percentilesOf(values: readonly number[]): Percentiles {
   const sorted = values.toSorted((a, b) => a - b);
   const at = (share: number): number =>
     Math.round(sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)] ?? 0);
   return { p50: at(0.5), p99: at(0.99), max: at(1) };
 }
 
-function silenceOf(acknowledged: readonly Push[], { from, to }: Seen['loadMs']): number {
+function longestUnacknowledgedMs(
+  acknowledged: readonly Push[],
+  { from, to }: Observations['loadMs'],
+): number {
   const acks = acknowledged.map(({ ackedAtMs }) => ackedAtMs ?? to).toSorted((a, b) => a - b);
   let before = from;
   let longest = 0;

@@ -14,7 +14,7 @@ import { FaultMaker, nextFault, nextPauseMs, type FaultKind } from './faults.ts'
 import { Inbox } from './inbox.ts';
 import { Load } from './load.ts';
 import { clockText, type Run } from './print.ts';
-import { replayTo, type Replayed } from './replays.ts';
+import { replayTo, type ReplayResult } from './replays.ts';
 import { chaosReportOn, type ChaosReport } from './report.ts';
 
 export interface ChaosOptions {
@@ -35,7 +35,7 @@ export interface ChaosModules {
   readonly print: (line: string) => void;
 }
 
-export type Ran =
+export type RunResult =
   | { readonly ok: true; readonly verdict: ChaosReport; readonly run: Omit<Run, 'directory'> }
   | { readonly ok: false; readonly message: string };
 
@@ -47,7 +47,7 @@ const SETTLE_LIMIT_MS = 90_000;
 const LOAD_SEED = 1;
 const PORT_SEED = 2;
 
-export async function runChaos(options: ChaosOptions, modules: ChaosModules): Promise<Ran> {
+export async function runChaos(options: ChaosOptions, modules: ChaosModules): Promise<RunResult> {
   const inbox = await Inbox.listen();
   const cluster = await Cluster.start({
     nodes: options.nodes,
@@ -85,7 +85,7 @@ class ChaosRun {
     this.#say = (line) => print(`${clockText(performance.now() - this.#beganMs)}  ${line}`);
   }
 
-  async run(): Promise<Ran> {
+  async run(): Promise<RunResult> {
     const { nodes, seed } = this.#options;
     this.#say(`${nodes} nodes, seed ${seed}, in ${this.#options.directory}`);
     const notReady = await this.#bringUp();
@@ -132,8 +132,8 @@ class ChaosRun {
 
   /** Returns the names of members that are not ready in time. */
   async #bringUp(): Promise<readonly string[]> {
-    const { members, wires } = this.#cluster;
-    if (wires === null && members.length > 1) {
+    const { members, proxies } = this.#cluster;
+    if (proxies === null && members.length > 1) {
       this.#say('no partitions: 127.0.0.2 is not an address of this machine');
     }
     const ready = await Promise.all(
@@ -148,7 +148,7 @@ class ChaosRun {
       alertsPerSecond,
       readingsPerSecond,
       storm,
-      targets: this.#cluster.members.map(({ place }) => place),
+      targets: this.#cluster.members.map(({ location }) => location),
       random: new SeededRandom(seed ^ LOAD_SEED),
     });
   }
@@ -179,7 +179,7 @@ class ChaosRun {
   }
 
   #isPossible(kind: FaultKind): boolean {
-    return kind !== 'partition' || this.#cluster.wires !== null;
+    return kind !== 'partition' || this.#cluster.proxies !== null;
   }
 
   async #listed(): Promise<ReadonlyMap<string, ReadonlySet<string> | null>> {
@@ -200,8 +200,8 @@ class ChaosRun {
   }
 
   /** Replays the logs one at a time, because each replay holds the whole state in memory. */
-  async #replays(index: number): Promise<readonly Replayed[]> {
-    const replayed: Replayed[] = [];
+  async #replays(index: number): Promise<readonly ReplayResult[]> {
+    const replayed: ReplayResult[] = [];
     for (const member of this.#cluster.members) {
       this.#say(`replaying the log of ${member.name}`);
       replayed.push(await replayTo(index, member));

@@ -10,8 +10,8 @@ export interface StormLoad {
   /** Posts JSON to `path` of random members until one accepts it. Resolves to false if the run ends first. */
   readonly post: (path: string, body: string) => Promise<boolean>;
   /** Pushes `count` alerts in one request, and retries until it is accepted or the run ends. */
-  readonly pushTogether: (count: number) => void;
-  readonly isMaking: () => boolean;
+  readonly pushBatch: (count: number) => void;
+  readonly isGenerating: () => boolean;
 }
 
 /** The pause between two storms. */
@@ -29,17 +29,17 @@ export async function makeStorms(load: StormLoad): Promise<void> {
   let silences = 0;
   for (let waitMs = FIRST_AFTER_MS; ; waitMs = EVERY_MS) {
     const untilMs = performance.now() + waitMs;
-    while (load.isMaking() && performance.now() < untilMs) await sleep(LOOK_MS);
-    if (!load.isMaking()) return;
+    while (load.isGenerating() && performance.now() < untilMs) await sleep(LOOK_MS);
+    if (!load.isGenerating()) return;
     const last = silences + SILENCES;
     const poster = async (): Promise<void> => {
-      while (silences < last && load.isMaking()) {
+      while (silences < last && load.isGenerating()) {
         await load.post('/api/v2/silences', silenceText(silences++));
       }
     };
     await Promise.all(Array.from({ length: POSTS_AT_ONCE }, poster));
     for (let left = ALERTS; left > 0; left -= ALERTS_PER_PUSH) {
-      load.pushTogether(Math.min(left, ALERTS_PER_PUSH));
+      load.pushBatch(Math.min(left, ALERTS_PER_PUSH));
     }
   }
 }

@@ -61,15 +61,22 @@ function sumOf(results: readonly TestResult[]): string {
   return failed === 0 ? `${passed} passed` : `${failed} failed, ${passed} passed`;
 }
 
-function tapLines({ file, test, judgement }: TestResult, place: number): readonly string[] {
+function tapLines({ file, test, judgement }: TestResult, position: number): readonly string[] {
   const name = cellText(`${file}: ${test.name}`).replace(/[\\#]/g, '\\$&');
-  if (judgement.passed) return [`ok ${place + 1} - ${name}`];
+  if (judgement.passed) return [`ok ${position + 1} - ${name}`];
   // Each difference is written as JSON, which is valid YAML whatever characters it contains.
   const differences = judgement.comparisons
     .filter(({ problem }) => problem !== '')
     .map((each) => `    - ${JSON.stringify(each)}`);
   const at = `  at: ${JSON.stringify({ file, line: test.line })}`;
-  return [`not ok ${place + 1} - ${name}`, '  ---', at, '  differences:', ...differences, '  ...'];
+  return [
+    `not ok ${position + 1} - ${name}`,
+    '  ---',
+    at,
+    '  differences:',
+    ...differences,
+    '  ...',
+  ];
 }
 
 function junitLines(results: readonly TestResult[]): readonly string[] {

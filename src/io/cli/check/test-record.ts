@@ -34,7 +34,7 @@ import type { Terminals } from '../shared/command-io.ts';
 import { sentenceOf } from '../history/range-options.ts';
 import { inRange } from '../history/recorded-range.ts';
 import { Output } from '../shared/render-output.ts';
-import { withoutRemains } from '../shared/unfinished.ts';
+import { withCleanup } from '../shared/unfinished.ts';
 
 export interface RecordArgs {
   readonly directory: string;
@@ -121,7 +121,7 @@ async function writeTest(
     return good([...remarks.map((remark) => `note: ${remark}`), `wrote ${written.join(', ')}`]);
   };
   try {
-    return await withoutRemains(unfinished, writeAll);
+    return await withCleanup(unfinished, writeAll);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === 'EEXIST') return bad(`${message.replace(/^EEXIST: /, '')}`, 'name another file');

@@ -15,7 +15,7 @@ import { TOCSIN_API } from '../../api/operation.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { durationText } from '../../lib/time/durations.ts';
-import { askNode, refusal, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
+import { askNode, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { collectMatchers } from '../shared/label-arguments.ts';
 import { Output } from '../shared/render-output.ts';
@@ -79,7 +79,7 @@ async function acknowledge(
     ...(duration === undefined ? {} : { duration: durationText(duration) }),
   };
   const asked = await askNode({ method: 'POST', path: PATH, body }, z.array(ackSchema), flags);
-  if (!asked.ok) return refusal(asked, io);
+  if (!asked.ok) return printFailure(asked, io);
   const earlier = new Map<string, number>();
   for (const ack of asked.value) {
     if (ack.author !== author) earlier.set(ack.author, (earlier.get(ack.author) ?? 0) + 1);
@@ -99,20 +99,20 @@ async function unacknowledge(
   io: Terminals,
 ): Promise<ExitCode> {
   const asked = await askAcks(flags);
-  if (!asked.ok) return refusal(asked, io);
+  if (!asked.ok) return printFailure(asked, io);
   const found = asked.value.filter(({ labels }) =>
     matchesAll(matchers, labelsFrom(Object.entries(labels))),
   );
   if (found.length === 0) {
     const message = `no acknowledged alert matches ${filterText(matchers)}`;
-    return refusal({ exit: EXIT.refused, message }, io);
+    return printFailure({ exit: EXIT.refused, message }, io);
   }
   let exit: ExitCode = EXIT.ok;
   for (const { fingerprint } of found) {
     const path = `${PATH}/${fingerprint}`;
     const ended = await askNode({ method: 'DELETE', path }, z.unknown(), flags);
     if (ended.ok) await new Output(io.stdout).lines([fingerprint]);
-    else exit = await refusal(ended, io);
+    else exit = await printFailure(ended, io);
     // Stop if the node is unavailable, because each further request would also wait for its timeout.
     if (exit === EXIT.unavailable) break;
   }

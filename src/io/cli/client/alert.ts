@@ -10,7 +10,7 @@ import type { Matcher } from '../../../commands/matchers.ts';
 import type { AckAnswer } from '../../api/acks.ts';
 import { alertSchema, type AlertAnswer, type PostedAlert } from '../../api/alertmanager.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { askNode, refusal, type NodeFlags } from '../shared/ask-node.ts';
+import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import { nodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import {
@@ -147,7 +147,7 @@ async function listAlerts(
     z.array(alertSchema),
     flags,
   );
-  if (!asked.ok) return refusal(asked, io);
+  if (!asked.ok) return printFailure(asked, io);
   if (acked) return listAcked(asked.value, flags, io);
   const showsStale = asked.value.length > 0 && (output === 'table' || output === 'wide');
   const columns = columnsOf(showsStale ? await askStaleness(flags) : () => false);
@@ -161,7 +161,7 @@ async function listAcked(
   io: Terminals,
 ): Promise<ExitCode> {
   const asked = await askAcks(flags);
-  if (!asked.ok) return refusal(asked, io);
+  if (!asked.ok) return printFailure(asked, io);
   const acks = new Map(asked.value.map((ack) => [ack.fingerprint, ack]));
   const rows = alerts.flatMap((alert): readonly AckedAlert[] => {
     const ack = acks.get(alert.fingerprint);
@@ -182,7 +182,7 @@ async function addAlert(labels: LabelPairs, flags: AddFlags, io: Terminals): Pro
   };
   const request = { method: 'POST', path: '/api/v2/alerts', body: [alert] } as const;
   const asked = await askNode(request, z.unknown(), flags);
-  return asked.ok ? EXIT.ok : refusal(asked, io);
+  return asked.ok ? EXIT.ok : printFailure(asked, io);
 }
 
 function labelText(labels: Readonly<Record<string, string>>): string {

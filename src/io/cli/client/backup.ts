@@ -22,7 +22,7 @@ import { BackupDamaged, readBackup, type BackupHead } from '../../disk/backup-fo
 import { nodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminal, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
-import { withoutRemains } from '../shared/unfinished.ts';
+import { withCleanup } from '../shared/unfinished.ts';
 import { connectOptions, type WebClient } from '../shared/web-client.ts';
 
 interface Flags {
@@ -59,7 +59,7 @@ Examples:
   kubectl exec tocsin-0 -- tocsin backup - > tocsin-monday`;
 
 /** An error that ends a backup, with its exit code. */
-class Failed extends Error {
+class BackupFailed extends Error {
   readonly exit: ExitCode;
 
   constructor(message: string, exit: ExitCode) {
@@ -88,7 +88,7 @@ async function backup(
     ]);
     return EXIT.ok;
   } catch (error) {
-    if (!(error instanceof Failed)) throw error;
+    if (!(error instanceof BackupFailed)) throw error;
     await output.lines([`error: ${error.message}`]);
     return error.exit;
   }
@@ -96,10 +96,10 @@ async function backup(
 
 function toFile(file: string, flags: Flags): Promise<Written> {
   const unfinished = `${file}.unfinished-${process.pid}`;
-  return withoutRemains([unfinished], async () => {
+  return withCleanup([unfinished], async () => {
     await refuseExisting(file);
     const bytes = await fetchBackup(flags, (chunks) => write(unfinished, chunks));
-    const head = await checked(createReadStream(unfinished));
+    const head = await validateBackup(createReadStream(unfinished));
     await publish(unfinished, file);
     return { ...head, bytes };
   });
@@ -112,17 +112,17 @@ function toFile(file: string, flags: Flags): Promise<Written> {
 async function toStdout(stdout: Terminal, flags: Flags): Promise<Written> {
   if (stdout.isTTY === true) {
     const hint = 'redirect it to a file, and run kubectl exec or docker exec without -t';
-    throw new Failed(`a backup is binary, and stdout is a terminal: ${hint}`, EXIT.usage);
+    throw new BackupFailed(`a backup is binary, and stdout is a terminal: ${hint}`, EXIT.usage);
   }
   let bytes = 0;
-  async function* passedOn(chunks: Chunks): Chunks {
+  async function* copyToStdout(chunks: Chunks): Chunks {
     for await (const chunk of chunks) {
       await writeChunk(stdout, chunk).catch(cannotWrite('stdout'));
       bytes += chunk.length;
       yield chunk;
     }
   }
-  const head = await fetchBackup(flags, (chunks) => checked(passedOn(chunks)));
+  const head = await fetchBackup(flags, (chunks) => validateBackup(copyToStdout(chunks)));
   return { ...head, bytes };
 }
 
@@ -138,7 +138,7 @@ async function refuseExisting(file: string): Promise<void> {
     () => true,
   );
   if (!isFree)
-    throw new Failed(`${file} exists: give another name, or remove it first`, EXIT.refused);
+    throw new BackupFailed(`${file} exists: give another name, or remove it first`, EXIT.refused);
 }
 
 type Chunks = AsyncIterable<Uint8Array>;
@@ -148,7 +148,7 @@ async function fetchBackup<Result>(
   { timeout, url, webClientConfig: web }: Flags,
   take: (chunks: Chunks) => Promise<Result>,
 ): Promise<Result> {
-  const place = `${url}/tocsin/v1/backup`;
+  const endpoint = `${url}/tocsin/v1/backup`;
   const dispatcher = new Agent({
     headersTimeout: timeout,
     bodyTimeout: timeout,
@@ -157,28 +157,28 @@ async function fetchBackup<Result>(
   const authorization = web?.authorization ?? null;
   const headers = authorization === null ? {} : { authorization };
   const ask = (key: Readonly<Record<string, string>>) =>
-    request(place, { dispatcher, headers: { ...headers, ...key } }).catch((error: Error) => {
-      throw new Failed(`${place} did not respond: ${error.message}`, EXIT.unavailable);
+    request(endpoint, { dispatcher, headers: { ...headers, ...key } }).catch((error: Error) => {
+      throw new BackupFailed(`${endpoint} did not respond: ${error.message}`, EXIT.unavailable);
     });
   try {
     let answer = await ask({});
     const keyFile = answer.headers[BACKUP_KEY_FILE_HEADER.toLowerCase()];
     if (answer.statusCode === 403 && typeof keyFile === 'string') {
       await answer.body.dump();
-      answer = await ask({ [BACKUP_KEY_HEADER]: await keyIn(keyFile, place) });
+      answer = await ask({ [BACKUP_KEY_HEADER]: await readBackupKey(keyFile, endpoint) });
     }
     if (answer.statusCode !== 200) {
       const text = (await answer.body.text()).slice(0, 1_000);
       const code = answer.statusCode < 500 ? EXIT.refused : EXIT.unavailable;
-      throw new Failed(`${place} answered ${answer.statusCode}: ${text}`, code);
+      throw new BackupFailed(`${endpoint} answered ${answer.statusCode}: ${text}`, code);
     }
-    return await take(chunksOf(answer.body, place));
+    return await take(chunksOf(answer.body, endpoint));
   } finally {
     await dispatcher.destroy();
   }
 }
 
-async function* chunksOf(body: Readable, place: string): Chunks {
+async function* chunksOf(body: Readable, endpoint: string): Chunks {
   let bytes = 0;
   try {
     for await (const chunk of body as Chunks) {
@@ -187,8 +187,8 @@ async function* chunksOf(body: Readable, place: string): Chunks {
     }
   } catch (error) {
     const { message } = error as Error;
-    throw new Failed(
-      `${place} closed the connection after ${bytes} bytes: ${message}`,
+    throw new BackupFailed(
+      `${endpoint} closed the connection after ${bytes} bytes: ${message}`,
       EXIT.unavailable,
     );
   }
@@ -214,17 +214,20 @@ async function write(file: string, chunks: Chunks): Promise<number> {
  * for any file. Therefore the key is sent only to a loopback address, and only if the file has the name and the format
  * of a backup key.
  */
-async function keyIn(file: string, place: string): Promise<string> {
-  const asks = `${place} requires the key in ${file}`;
-  if (!isLoopback(new URL(place).hostname) || path.basename(file) !== BACKUP_KEY_FILE) {
-    throw new Failed(`${asks}: run this on the machine of the node`, EXIT.refused);
+async function readBackupKey(file: string, endpoint: string): Promise<string> {
+  const asks = `${endpoint} requires the key in ${file}`;
+  if (!isLoopback(new URL(endpoint).hostname) || path.basename(file) !== BACKUP_KEY_FILE) {
+    throw new BackupFailed(`${asks}: run this on the machine of the node`, EXIT.refused);
   }
   const key = await readFile(file, 'utf8').catch((error: Error) => {
     const hint = 'run this as the user of the node, on its machine or in its container';
-    throw new Failed(`${asks}, which cannot be read: ${error.message}. ${hint}`, EXIT.refused);
+    throw new BackupFailed(
+      `${asks}, which cannot be read: ${error.message}. ${hint}`,
+      EXIT.refused,
+    );
   });
   if (!/^[0-9a-f]{64}\n$/.test(key))
-    throw new Failed(`${asks}, which contains no key`, EXIT.refused);
+    throw new BackupFailed(`${asks}, which contains no key`, EXIT.refused);
   return key.trim();
 }
 
@@ -236,7 +239,7 @@ function isLoopback(host: string): boolean {
  * Validates the backup and returns its header. Reads it to the end, because at the HTTP level a truncated response can
  * look like a complete one.
  */
-async function checked(chunks: Chunks): Promise<BackupHead> {
+async function validateBackup(chunks: Chunks): Promise<BackupHead> {
   try {
     let found: BackupHead | null = null;
     for await (const part of readBackup(chunks)) {
@@ -246,7 +249,7 @@ async function checked(chunks: Chunks): Promise<BackupHead> {
     throw new BackupDamaged('it is empty');
   } catch (error) {
     if (!(error instanceof BackupDamaged)) throw error;
-    throw new Failed(
+    throw new BackupFailed(
       `the received file is not a complete backup: ${error.message}`,
       EXIT.unavailable,
     );
@@ -262,7 +265,8 @@ async function publish(from: string, to: string): Promise<void> {
     await link(from, to);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    if (code === 'EEXIST') throw new Failed(`${to} was created in the meantime`, EXIT.refused);
+    if (code === 'EEXIST')
+      throw new BackupFailed(`${to} was created in the meantime`, EXIT.refused);
     await refuseExisting(to);
     await rename(from, to).catch(cannotWrite(to));
   }
@@ -276,6 +280,6 @@ async function publish(from: string, to: string): Promise<void> {
 
 function cannotWrite(file: string): (error: Error) => never {
   return (error) => {
-    throw new Failed(`${file} cannot be written: ${error.message}`, EXIT.disk);
+    throw new BackupFailed(`${file} cannot be written: ${error.message}`, EXIT.disk);
   };
 }

@@ -6,7 +6,7 @@
 import { Command, Option } from 'commander';
 import { receiverTestedSchema, type ReceiverTestAnswer } from '../../api/receivers.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { askNode, refusal, type NodeFlags } from '../shared/ask-node.ts';
+import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import { nodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { collectPairs, type LabelPairs } from '../shared/label-arguments.ts';
@@ -74,10 +74,10 @@ async function checkReceiver(
   const path = `/tocsin/v1/receivers/${encodeURIComponent(name)}/test`;
   const request = { method: 'POST', path, body: { labels: Object.fromEntries(label) } } as const;
   const asked = await askNode(request, receiverTestedSchema, { ...flags, timeout: ANSWER_MS });
-  if (!asked.ok) return refusal(asked, io);
+  if (!asked.ok) return printFailure(asked, io);
   const { sent } = asked.value;
   if (sent.length === 0) {
-    return refusal(
+    return printFailure(
       { exit: EXIT.refused, message: `${name} has no integrations: it sends no notifications` },
       io,
     );

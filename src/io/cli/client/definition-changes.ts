@@ -14,7 +14,7 @@ import { jsonOf } from '../../config/files/json.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { printable } from '../../lib/text/characters.ts';
 import { counted } from '../../lib/text/counted.ts';
-import { askNode, refusal, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
+import { askNode, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { readDefinitionFile, type FileItem } from './definition-file.ts';
@@ -54,7 +54,7 @@ export async function applyDefinitions(
   if (problems.length > 0) return refuseFile(problems, io);
   await new Output(io.stderr).lines(read.warnings);
   const stored = await askStored(read.items, flags);
-  if (!stored.ok) return refusal(stored, io);
+  if (!stored.ok) return printFailure(stored, io);
   const ofFile = read.items
     .filter((item) => stored.value.get(keyOf(item))?.owner === 'file')
     .map((item) => {
@@ -73,10 +73,10 @@ export async function removeDefinition(
   io: Terminals,
 ): Promise<ExitCode> {
   if (!isAddressable(name)) {
-    return refusal({ exit: EXIT.refused, message: printable(unaddressable(name)) }, io);
+    return printFailure({ exit: EXIT.refused, message: printable(unaddressable(name)) }, io);
   }
   const asked = await askNode({ method: 'DELETE', path: pathOf(kind, name) }, z.unknown(), flags);
-  if (!asked.ok) return refusal({ ...asked, message: printable(asked.message) }, io);
+  if (!asked.ok) return printFailure({ ...asked, message: printable(asked.message) }, io);
   await new Output(io.stdout).lines([printable(`${definitionKey(kind, name)} deleted`)]);
   return EXIT.ok;
 }

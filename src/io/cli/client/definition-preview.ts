@@ -9,7 +9,7 @@ import { PREVIEW_PATH, previewSchema, type Preview } from '../../api/preview.ts'
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { printable } from '../../lib/text/characters.ts';
 import { counted } from '../../lib/text/counted.ts';
-import { askNode, refusal, type NodeFlags } from '../shared/ask-node.ts';
+import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import {
@@ -49,7 +49,7 @@ export async function previewDefinitions(
   const itemsOf = (wanted: string) => read.items.filter(({ kind }) => kind === wanted);
   if (itemsOf('checks').length === 0) {
     const message = `${file} has no checks: only those can be previewed`;
-    return refusal({ exit: EXIT.refused, message }, io);
+    return printFailure({ exit: EXIT.refused, message }, io);
   }
   const [receivers, intervals] = ['receivers', 'time_intervals'].map((kind) =>
     itemsOf(kind).map(({ definition }) => definition),
@@ -61,7 +61,7 @@ export async function previewDefinitions(
     const request = { method: 'POST', path: TOCSIN_API + PREVIEW_PATH, body } as const;
     const asked = await askNode(request, previewSchema, flags);
     if (!asked.ok) {
-      if (asked.reason?.startsWith('check: ') !== true) return refusal(asked, io);
+      if (asked.reason?.startsWith('check: ') !== true) return printFailure(asked, io);
       await stderr.lines([located(asked.reason.slice('check: '.length))]);
       return EXIT.refused;
     }

@@ -17,7 +17,7 @@ import { TOCSIN_API } from '../../api/operation.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { unknownInstancesText, unmatchedText } from '../../lib/text/evaluation-text.ts';
-import { askNode, refusal, type NodeFlags } from '../shared/ask-node.ts';
+import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import { nodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
@@ -106,7 +106,7 @@ Examples:
 async function exportDefinitions(flags: NodeFlags, io: Terminals): Promise<ExitCode> {
   const request = { method: 'GET', path: `${TOCSIN_API}/definitions`, textType: /yaml/ } as const;
   const asked = await askNode(request, z.string(), flags);
-  if (!asked.ok) return refusal(asked, io);
+  if (!asked.ok) return printFailure(asked, io);
   await new Output(io.stdout).text(asked.value);
   return EXIT.ok;
 }
@@ -120,7 +120,7 @@ async function listDefinitions(
   let rows: readonly Row[] = [];
   for (const kind of kinds) {
     const asked = await askNode({ method: 'GET', path: `${TOCSIN_API}/${kind}` }, schema, flags);
-    if (!asked.ok) return refusal(asked, io);
+    if (!asked.ok) return printFailure(asked, io);
     rows = [...rows, ...asked.value.map((item) => ({ kind, ...item }))];
   }
   await new Output(io.stdout).lines(listLines('definitions', COLUMNS, rows, flags.output));

@@ -7,7 +7,7 @@ import {
   type ImportRequest,
 } from '../../api/import.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { askNode, refusal, type NodeFlags } from '../shared/ask-node.ts';
+import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
 
 /** The maximum number of items and of bytes in one request. Both are below the limits of a node. */
@@ -36,12 +36,15 @@ export async function importParts(
   for (const body of parts) {
     const request = { method: 'POST', path: '/tocsin/v1/import', body } as const;
     const asked = await askNode<ImportAnswer>(request, importedSchema, flags);
-    if (!asked.ok) return refusal(asked, io);
+    if (!asked.ok) return printFailure(asked, io);
     for (const kind of ['silences', 'known', 'ended', 'groups'] as const) {
       total[kind] += asked.value[kind];
     }
     for (const { id, reason } of asked.value.refused) {
-      exit = await refusal({ exit: EXIT.refused, message: `silence ${nameOf(id)}: ${reason}` }, io);
+      exit = await printFailure(
+        { exit: EXIT.refused, message: `silence ${nameOf(id)}: ${reason}` },
+        io,
+      );
     }
   }
   const { ended, groups, known, silences } = total;
@@ -57,7 +60,7 @@ export async function importParts(
  * replace what an earlier one recorded for the group.
  */
 export function* partsOf({ notifications, silences }: ImportRequest): Generator<ImportRequest> {
-  for (const part of packed(silences)) yield { silences: part, notifications: [] };
+  for (const part of packItems(silences)) yield { silences: part, notifications: [] };
   const byGroup = new Map<string, ImportedNotification[]>();
   for (const notification of notifications) {
     const key = JSON.stringify([notification.receiver, notification.group]);
@@ -65,11 +68,12 @@ export function* partsOf({ notifications, silences }: ImportRequest): Generator<
     if (before === undefined) byGroup.set(key, [notification]);
     else before.push(notification);
   }
-  for (const part of packed(byGroup.values())) yield { silences: [], notifications: part.flat() };
+  for (const part of packItems(byGroup.values()))
+    yield { silences: [], notifications: part.flat() };
 }
 
 /** Packs items into lists that fit into one request. An item that exceeds `BYTES_PER_REQUEST` gets a list to itself. */
-function* packed<Item>(items: Iterable<Item>): Generator<Item[]> {
+function* packItems<Item>(items: Iterable<Item>): Generator<Item[]> {
   let part: Item[] = [];
   let bytes = 0;
   for (const item of items) {

@@ -7,7 +7,7 @@
 import { Command } from 'commander';
 import { readStorage } from '../../daemon/data/alertmanager-files.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { refusal, type NodeFlags } from '../shared/ask-node.ts';
+import { printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import { nodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { importParts, partsOf } from './import-parts.ts';
@@ -49,7 +49,7 @@ async function importAlertmanager(
   const read = await readStorage(folder).catch((error: Error) => error);
   if (read instanceof Error || read === null) {
     const nothing = `${folder} has neither silences nor nflog: name Alertmanager's --storage.path`;
-    return refusal({ exit: EXIT.refused, message: read?.message ?? nothing }, io);
+    return printFailure({ exit: EXIT.refused, message: read?.message ?? nothing }, io);
   }
   const imported = await importParts(partsOf(read), flags, io);
   if (typeof imported === 'number') return imported;

@@ -123,7 +123,7 @@ async function listMembers(
   io: Terminals,
 ): Promise<ExitCode> {
   const asked = await fetchMembers(url, timeout, web);
-  if (typeof asked === 'string') return failed(asked, io);
+  if (typeof asked === 'string') return printError(asked, io);
   // Ask the leader too, because only the leader knows how far each member lags.
   const leader = asked.find(({ role }) => role === 'leader');
   const itself =
@@ -160,15 +160,15 @@ async function change(
   print: (json: unknown) => Promise<ExitCode> = () => printDone(io),
 ): Promise<ExitCode> {
   const answer = await call({ ...what, url: `${url}${path}`, timeoutMs: timeout, web });
-  if (!answer.ok) return failed(answer.message, io);
+  if (!answer.ok) return printError(answer.message, io);
   const { json, status } = answer;
   if (status === 200) return print(json);
   if (status === 404 && path === FINALIZE_PATH) {
     const why = `${url} runs an earlier release, or is not a Tocsin node: upgrade every member first`;
-    return failed(why, io, EXIT.refused);
+    return printError(why, io, EXIT.refused);
   }
   const message = typeof json === 'string' ? json : `${url} answered ${status}`;
-  return failed(message, io, status < 500 ? EXIT.refused : EXIT.unavailable);
+  return printError(message, io, status < 500 ? EXIT.refused : EXIT.unavailable);
 }
 
 async function printDone({ stderr }: Terminals): Promise<ExitCode> {
@@ -182,7 +182,7 @@ async function printFinalized(
   io: Terminals,
 ): Promise<ExitCode> {
   const { data } = finalizedSchema.safeParse(json);
-  if (data === undefined) return failed(`${url} is not a Tocsin node: unexpected response`, io);
+  if (data === undefined) return printError(`${url} is not a Tocsin node: unexpected response`, io);
   const result = data.changed ? 'upgrade finalized' : 'nothing to finalize';
   await new Output(io.stdout).lines([
     output === 'json'
@@ -192,7 +192,7 @@ async function printFinalized(
   return EXIT.ok;
 }
 
-async function failed(
+async function printError(
   message: string,
   { stderr }: Terminals,
   code: ExitCode = EXIT.unavailable,

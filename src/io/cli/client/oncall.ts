@@ -22,7 +22,7 @@ import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
 import { localTimeIn } from '../../lib/time/zone.ts';
 import { onCallNow, shiftJson, shiftsBetween, unknownName } from '../../queries/schedules.ts';
-import { askNode, refusal, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
+import { askNode, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { nodeOptions } from '../shared/client.ts';
 import type { CommandIo } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
@@ -129,7 +129,7 @@ export function oncallCommand(io: CommandIo): Command {
   async function print(asked: Promise<Lines>): Promise<void> {
     const lines = await asked;
     if (lines.ok) await new Output(io.stdout).lines(lines.value);
-    io.finish(lines.ok ? EXIT.ok : await refusal(lines, io));
+    io.finish(lines.ok ? EXIT.ok : await printFailure(lines, io));
   }
 }
 

@@ -12,7 +12,7 @@ import { matcherText, type Matcher } from '../../../commands/matchers.ts';
 import { silenceIdSchema, silenceSchema, type SilenceAnswer } from '../../api/alertmanager.ts';
 import { importSchema } from '../../api/import.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { askNode, refusal, type NodeResponse, type NodeFlags } from '../shared/ask-node.ts';
+import { askNode, printFailure, type NodeResponse, type NodeFlags } from '../shared/ask-node.ts';
 import { nodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { durationOf, userName } from './change-flags.ts';
@@ -67,7 +67,7 @@ export function silenceCommand(io: CommandIo): Command {
     .action(async (matchers: readonly Matcher[], flags: ListFlags) =>
       io.finish(await listSilences(matchers, flags, io)),
     );
-  timed(sub('add', 'add a silence that mutes all matching alerts, and print its id'))
+  addTimeFlags(sub('add', 'add a silence that mutes all matching alerts, and print its id'))
     .argument(
       '<matchers...>',
       'label matchers that select alerts, such as alertname=Down host=~"web.*"',
@@ -82,15 +82,15 @@ export function silenceCommand(io: CommandIo): Command {
     .action(async (matchers: readonly Matcher[], flags: AddFlags) =>
       io.finish(await addSilence(matchers, flags, io)),
     );
-  timed(sub('update', 'change the start, end or comment of silences, and print their ids'))
+  addTimeFlags(sub('update', 'change the start, end or comment of silences, and print their ids'))
     .argument('<ids...>', 'silence ids')
     .action(async (ids: readonly string[], flags: TimeFlags) =>
-      io.finish(await each(ids, io, (id) => updateSilence(id, flags, io))),
+      io.finish(await forEachId(ids, io, (id) => updateSilence(id, flags, io))),
     );
   sub('expire', 'expire silences now')
     .argument('<ids...>', 'silence ids')
     .action(async (ids: readonly string[], flags: NodeFlags) =>
-      io.finish(await each(ids, io, (id) => expireSilence(id, flags))),
+      io.finish(await forEachId(ids, io, (id) => expireSilence(id, flags))),
     );
   sub('export', 'print all active and pending silences as JSON').action(async (flags: NodeFlags) =>
     io.finish(await exportSilences(flags, io)),
@@ -126,7 +126,7 @@ Examples:
   tocsin silence expire $(tocsin silence ls -q --created-by alice)
   tocsin silence export | amtool silence import --force`;
 
-function timed(command: Command): Command {
+function addTimeFlags(command: Command): Command {
   return command
     .option(
       '-d, --duration <duration>',
@@ -154,7 +154,7 @@ async function listSilences(
 ): Promise<ExitCode> {
   const { createdBy, expired: wantsExpired = false, output, quiet = false, within } = flags;
   const asked = await askSilences(matchers, flags);
-  if (!asked.ok) return refusal(asked, io);
+  if (!asked.ok) return printFailure(asked, io);
   const found = asked.value.filter(
     (silence) =>
       (silence.status.state === 'expired') === wantsExpired &&
@@ -169,7 +169,7 @@ async function listSilences(
 /** Prints the silences as a plain JSON array, which is the format that amtool prints and imports. */
 async function exportSilences(flags: NodeFlags, io: Terminals): Promise<ExitCode> {
   const asked = await askSilences([], flags);
-  if (!asked.ok) return refusal(asked, io);
+  if (!asked.ok) return printFailure(asked, io);
   const open = asked.value.filter(({ status }) => status.state !== 'expired');
   await new Output(io.stdout).lines([JSON.stringify(open, null, 2)]);
   return EXIT.ok;
@@ -203,7 +203,7 @@ async function addSilence(
     comment,
     annotations: Object.fromEntries(annotation),
   };
-  return each([''], io, () => post(body, flags, io));
+  return forEachId([''], io, () => post(body, flags, io));
 }
 
 async function updateSilence(
@@ -237,18 +237,18 @@ async function expireSilence(id: string, flags: NodeFlags): Promise<NodeResponse
 }
 
 /**
- * Runs `step` for each id, and prints the id that it returns. A failure is printed and does not stop the remaining ids.
+ * Runs `change` for each id, and prints the id that it returns. A failure is printed and does not stop the remaining ids.
  */
-async function each(
+async function forEachId(
   ids: readonly string[],
   io: Terminals,
-  step: (id: string) => Promise<NodeResponse<string>>,
+  change: (id: string) => Promise<NodeResponse<string>>,
 ): Promise<ExitCode> {
   let exit: ExitCode = EXIT.ok;
   for (const id of ids) {
-    const asked = await step(id);
+    const asked = await change(id);
     if (asked.ok) await new Output(io.stdout).lines([asked.value]);
-    else exit = await refusal(asked, io);
+    else exit = await printFailure(asked, io);
   }
   return exit;
 }
@@ -267,7 +267,8 @@ async function importSilences(
   });
   const schema = withId.pipe(importSchema.shape.silences.unwrap().unwrap().element);
   const silences = await readJsonList(file, 'silence', schema);
-  if (typeof silences === 'string') return refusal({ exit: EXIT.refused, message: silences }, io);
+  if (typeof silences === 'string')
+    return printFailure({ exit: EXIT.refused, message: silences }, io);
   const nameOf = (id: string): string =>
     newIds.has(id) ? String(silences.findIndex((silence) => silence.id === id) + 1) : id;
   const imported = await importParts(partsOf({ silences, notifications: [] }), flags, io, nameOf);

@@ -96,7 +96,7 @@ export async function askTool(
       if ('err' in line) await diagnostics.text(line.err);
       else if (file === undefined) await out.text(line.out);
       else report += line.out;
-      if (out.isGone) return EXIT.ok;
+      if (out.isClosed) return EXIT.ok;
     }
     await diagnostics.lines([`error: the response of ${url} was interrupted`]);
     return EXIT.unavailable;

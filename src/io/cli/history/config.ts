@@ -199,12 +199,14 @@ async function log(
 }
 
 function changesText({ changes, sameAs }: LogRow): string {
-  return sameAs === null ? shortened(changes) : `as config:${sameAs}; ${shortened(changes)}`;
+  return sameAs === null
+    ? summarizeChanges(changes)
+    : `as config:${sameAs}; ${summarizeChanges(changes)}`;
 }
 
 const CHANGES_SHOWN = 3;
 
-function shortened(changes: readonly string[]): string {
+function summarizeChanges(changes: readonly string[]): string {
   if (changes.length === 0) return 'none';
   const more = changes.length - CHANGES_SHOWN;
   const shown = changes.slice(0, CHANGES_SHOWN).join('; ');

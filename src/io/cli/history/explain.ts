@@ -24,7 +24,7 @@ import { POINT_HELP, rangeOf, rangeOptions, sentenceOf, type RangeFlags } from '
 import { receiverProblem } from './receiver-names.ts';
 import { inRange } from './recorded-range.ts';
 import { Output } from '../shared/render-output.ts';
-import { wrapped } from '../shared/render-cells.ts';
+import { wrapLine } from '../shared/render-cells.ts';
 import { terminalLines, terminalWidth } from '../shared/render-table.ts';
 import { Progress } from './replay-progress.ts';
 import { closingLines, exitOf } from './replay-summary.ts';
@@ -141,19 +141,19 @@ function isNamedIn({ stories }: Stories, name: string): boolean {
 }
 
 /** If more alerts than this match, the output is a table with one row for each alert instead of their full stories. */
-const STORIES_TOLD = 3;
+const FULL_STORIES_MAX = 3;
 
 function linesOf(stories: Stories, flags: Flags): readonly string[] {
   const options = { zone: flags.tz ?? null, isFull: flags.full === true };
-  const all = stories.stories.map((story) => about(story, flags.receiver));
+  const all = stories.stories.map((story) => filterByReceiver(story, flags.receiver));
   if (flags.output === 'json') return [JSON.stringify({ ...stories, stories: all }, null, 2)];
   if (flags.output === 'md') return all.flatMap((story) => [...storyMarkdown(story, options), '']);
-  if (all.length <= STORIES_TOLD || options.isFull) {
+  if (all.length <= FULL_STORIES_MAX || options.isFull) {
     const lines = all.flatMap((story, i) => [
       ...(i === 0 ? [] : ['']),
       ...storyText(story, options),
     ]);
-    return lines.flatMap((line) => [...wrapped(line, terminalWidth())]);
+    return lines.flatMap((line) => [...wrapLine(line, terminalWidth())]);
   }
   const column = (title: string, name: string) => ({
     title,
@@ -172,7 +172,7 @@ function linesOf(stories: Stories, flags: Flags): readonly string[] {
 }
 
 /** Returns the story without the lines about other receivers. Lines about the alert itself are kept. */
-function about(story: Story, receiver: string | undefined): Story {
+function filterByReceiver(story: Story, receiver: string | undefined): Story {
   if (receiver === undefined) return story;
   const isOwn = (name: string): boolean =>
     name === '' || name === receiver || name.startsWith(`${receiver}/`);

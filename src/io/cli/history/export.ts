@@ -25,7 +25,7 @@ import { POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from './range-opti
 import { inRange } from './recorded-range.ts';
 import { Output } from '../shared/render-output.ts';
 import { Progress } from './replay-progress.ts';
-import { withoutRemains } from '../shared/unfinished.ts';
+import { withCleanup } from '../shared/unfinished.ts';
 
 interface Flags extends RangeFlags {
   readonly out: string;
@@ -123,7 +123,7 @@ async function write(
     const onProgress = (index: number): void => progress.at(index);
     const redaction = keptLabels === null ? null : new Redaction(new Set(keptLabels), readRedacted);
     const how = { range, folder, build: VERSION, redaction, onProgress };
-    const done = await withoutRemains([folder], async () => {
+    const done = await withCleanup([folder], async () => {
       await mkdir(folder, { recursive: true, mode: 0o700 });
       const exported = await exportRange(recording, how);
       progress.clear();

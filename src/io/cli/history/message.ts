@@ -71,13 +71,13 @@ Examples:
 const ID = /^#?([1-9]\d{0,14})(\.\d{1,6})?$/;
 
 function parseId(text: string): Asked {
-  const [, index, place] = ID.exec(text) ?? [];
+  const [, index, position] = ID.exec(text) ?? [];
   if (index === undefined) {
     throw new InvalidArgumentError(
       'write the id of a notification, 45.0, or the index of an entry.',
     );
   }
-  return { index: Number(index), id: place === undefined ? null : index + place };
+  return { index: Number(index), id: position === undefined ? null : index + position };
 }
 
 interface Asked {
@@ -130,7 +130,7 @@ async function printMessage(
   const point = { kind: 'index', index } as const;
   const damages: string[] = [];
   const found: Found | null =
-    (await stateAt(recording, point, { damages })) ?? (await stateThatOwes(recording, id));
+    (await stateAt(recording, point, { damages })) ?? (await snapshotWithPending(recording, id));
   // A log begins with Raft's own entries, which have no state. An index among those has no notification, and is not an
   // unknown part.
   const isBefore = recording.segments[0] === 1 && (await entryUpTo(recording, point)) === null;
@@ -196,7 +196,7 @@ function onCallText(row: Notification | undefined): string {
  * serves if the notification is still pending in it and its configuration has not changed; otherwise returns null. The
  * returned time is the time of the decision.
  */
-async function stateThatOwes(recording: Recording, id: string): Promise<Found | null> {
+async function snapshotWithPending(recording: Recording, id: string): Promise<Found | null> {
   const decidedIndex = Number.parseInt(id, 10);
   const next = recording.manifests.find(({ index }) => index >= decidedIndex);
   const state = next === undefined ? null : await recordedState(recording, next, new PageHashes());

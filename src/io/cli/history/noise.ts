@@ -118,14 +118,14 @@ function columnsFor(by: readonly string[], hasPeople: boolean): readonly Column<
     title: name.toUpperCase(),
     text: (row) => row.by[name] ?? '',
   }));
-  if (!hasPeople) return [...names, ...OF_ALERTS, ...OF_DELIVERIES];
+  if (!hasPeople) return [...names, ...ALERT_COLUMNS, ...DELIVERY_COLUMNS];
   // Firings belong to alerts and not to people, so a table by person omits those columns.
   return by.includes('person')
-    ? [...names, ...OF_PEOPLE, ...OF_DELIVERIES]
-    : [...names, ...OF_ALERTS, ...OF_DELIVERIES, ...OF_PEOPLE];
+    ? [...names, ...PERSON_COLUMNS, ...DELIVERY_COLUMNS]
+    : [...names, ...ALERT_COLUMNS, ...DELIVERY_COLUMNS, ...PERSON_COLUMNS];
 }
 
-const OF_PEOPLE: readonly Column<NoiseRow>[] = [
+const PERSON_COLUMNS: readonly Column<NoiseRow>[] = [
   { title: 'PAGES', text: ({ pages = 0 }) => String(pages) },
   { title: 'NIGHT-PAGES', text: ({ nightPages = 0 }) => String(nightPages) },
   { title: 'ACKS', text: ({ acks = 0 }) => String(acks) },
@@ -135,7 +135,7 @@ const OF_PEOPLE: readonly Column<NoiseRow>[] = [
   },
 ];
 
-const OF_ALERTS: readonly Column<NoiseRow>[] = [
+const ALERT_COLUMNS: readonly Column<NoiseRow>[] = [
   { title: 'FIRINGS', text: ({ firings }) => String(firings) },
   { title: 'MEDIAN', text: ({ medianMs }) => (medianMs === null ? '' : spanText(medianMs)) },
   { title: 'FLAPS', text: ({ flaps }) => String(flaps) },
@@ -145,7 +145,7 @@ const OF_ALERTS: readonly Column<NoiseRow>[] = [
   },
 ];
 
-const OF_DELIVERIES: readonly Column<NoiseRow>[] = [
+const DELIVERY_COLUMNS: readonly Column<NoiseRow>[] = [
   { title: 'NOTIFIED', text: ({ notified }) => String(notified) },
   { title: 'FAILED', text: ({ failed }) => String(failed) },
   { title: 'UNCERTAIN', text: ({ uncertain }) => String(uncertain) },

@@ -14,7 +14,7 @@ import { durationText } from '../../lib/time/durations.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
-import { fitted } from '../shared/render-cells.ts';
+import { fitLine } from '../shared/render-cells.ts';
 import {
   cellLines,
   tableLines,
@@ -296,7 +296,7 @@ function* linesOf(
   if (format === 'table' || format === 'wide') {
     const width = format === 'table' ? terminalWidth() : undefined;
     const lines = differences.length === 0 ? [] : tableLines(columnsFor(labels), differences);
-    yield* lines.map((line) => fitted(line, width));
+    yield* lines.map((line) => fitLine(line, width));
     return;
   }
   if (format === 'csv' || format === 'md') {

@@ -13,9 +13,9 @@ import {
   type EventKind,
   type TimelineEvent,
 } from '../../replay/timeline/timeline-event.ts';
-import { csvHead, csvLine, fitted, markdownHead, markdownLine } from '../shared/render-cells.ts';
+import { csvHead, csvLine, fitLine, markdownHead, markdownLine } from '../shared/render-cells.ts';
 import { cellText, type Format } from '../shared/render-table.ts';
-import { padded, widthOf } from '../shared/render-width.ts';
+import { padToWidth, widthOf } from '../shared/render-width.ts';
 
 /** The summary at the end of `-o json` and `-o jsonl`. */
 export type Summary = Readonly<Record<string, unknown>>;
@@ -41,7 +41,7 @@ export async function* linesOf(
 ): AsyncGenerator<string> {
   switch (options.format) {
     case 'table':
-      yield* tableLines(repeatsIn(events), options);
+      yield* tableLines(collapseRepeats(events), options);
       return;
     case 'wide':
       yield* tableLines(each(events), { ...options, width: undefined });
@@ -52,7 +52,7 @@ export async function* linesOf(
       return;
     case 'md':
       yield* markdownHead([...TITLES, DETAIL]);
-      for await (const row of repeatsIn(events)) yield markdownLine(cellsOf(row, options));
+      for await (const row of collapseRepeats(events)) yield markdownLine(cellsOf(row, options));
       return;
     case 'jsonl':
       for await (const event of events) yield JSON.stringify(eventJson(event));
@@ -74,7 +74,7 @@ const SCHEMA = 'tocsin.replay/1';
 const TITLES = ['INDEX', 'TIME', 'WHAT', 'WHO/ALERT'] as const;
 const DETAIL = 'DETAIL';
 
-async function* repeatsIn(events: AsyncIterable<TimelineEvent>): AsyncGenerator<Repeated> {
+async function* collapseRepeats(events: AsyncIterable<TimelineEvent>): AsyncGenerator<Repeated> {
   const repeats = new Repeats();
   for await (const event of events) yield* repeats.take(event);
   yield* repeats.end();
@@ -122,7 +122,7 @@ function* firstLines(
 ): Generator<string> {
   const titles = TITLES.map((title, i) => title.padEnd(widths[i] ?? 0)).join('  ');
   yield isNarrow(widths, options.width)
-    ? fitted(titles.trimEnd(), options.width)
+    ? fitLine(titles.trimEnd(), options.width)
     : `${titles}  ${DETAIL}`;
   for (const row of rows) yield rowLine(row, widths, options);
 }
@@ -131,8 +131,8 @@ function cellsOf({ event, since, times }: Repeated, options: PrintOptions): read
   const { causeText, zone = null } = options;
   const detail = detailText(event, causeText);
   const often = times === 1 ? '' : `×${times} since ${timeTextIn(since, zone)}: `;
-  const place = [String(event.index), timeTextIn(event.at, zone)];
-  return [...place, event.what, whoText(event), often + detail];
+  const position = [String(event.index), timeTextIn(event.at, zone)];
+  return [...position, event.what, whoText(event), often + detail];
 }
 
 function rowLine(
@@ -140,14 +140,14 @@ function rowLine(
   widths: readonly number[],
   { isColored, width }: PrintOptions,
 ): string {
-  const filled = cells.map((cell, i) => padded(cell, widths[i] ?? 0));
+  const filled = cells.map((cell, i) => padToWidth(cell, widths[i] ?? 0));
   const detail = filled.at(-1) ?? '';
   const line = isNarrow(widths, width)
     ? [
-        fitted(filled.slice(0, -1).join('  ').trimEnd(), width),
-        fitted(' '.repeat((widths[0] ?? 0) + 2) + detail, width),
+        fitLine(filled.slice(0, -1).join('  ').trimEnd(), width),
+        fitLine(' '.repeat((widths[0] ?? 0) + 2) + detail, width),
       ].join('\n')
-    : fitted(filled.join('  '), width);
+    : fitLine(filled.join('  '), width);
   const color = isColored ? COLORS[what] : undefined;
   return color === undefined ? line : `\u001b[${color}m${line}\u001b[0m`;
 }

@@ -6,7 +6,7 @@
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { withCommas } from '../../lib/text/counted.ts';
 import { cellText } from '../shared/render-table.ts';
-import { abridged } from '../shared/render-width.ts';
+import { truncateToWidth } from '../shared/render-width.ts';
 import { timeOrNull, timeText } from '../../lib/time/time-text.ts';
 import type { Difference, Origin, RowDifference } from '../../replay/recording/proof.ts';
 import type { Summary } from './replay-print.ts';
@@ -178,5 +178,5 @@ const VALUE_CHARACTERS = 200;
 function valueText(value: unknown): string {
   if (value === null) return 'nothing';
   const text = cellText(JSON.stringify(value));
-  return abridged(text, VALUE_CHARACTERS);
+  return truncateToWidth(text, VALUE_CHARACTERS);
 }

@@ -124,7 +124,7 @@ export function replayCommand(io: CommandIo): Command {
     await new Output(io.stderr).lines(remarks);
     if (against !== undefined) {
       const [first, last] = timesOf(range);
-      if (first === 'place' || last === 'place') command.error(PLACES_DIFFER);
+      if (first === 'position' || last === 'position') command.error(TIMES_REQUIRED);
       const toleranceMs = flags.tolerance ?? TOLERANCE_MS;
       const sides = { a: directory, b: against, from: first, to: last };
       const allowed = { isOtherCluster: flags.otherCluster === true };
@@ -177,13 +177,13 @@ const NOT_IN_WHAT_IF = ['what', 'by', 'failed', 'uncertain'] as const;
 
 const TOLERANCE_MS = 30_000;
 
-const PLACES_DIFFER =
+const TIMES_REQUIRED =
   'error: with --against, a range takes times: an index, config:N and silence:ID mean nothing in another log';
 
-type TimeOrPosition = number | null | 'place';
+type TimeOrPosition = number | null | 'position';
 
 /**
- * Returns both ends of the range in epoch milliseconds. An end is null if it is open. It is `'place'` if it is not a
+ * Returns both ends of the range in epoch milliseconds. An end is null if it is open. It is `'position'` if it is not a
  * time but a position in one particular log, such as an index.
  */
 function timesOf({
@@ -193,7 +193,7 @@ function timesOf({
 }: WrittenRange): readonly [from: TimeOrPosition, to: TimeOrPosition] {
   const timeOf = (point: WrittenPoint | null): TimeOrPosition => {
     if (point === null) return null;
-    return point.kind === 'time' ? point.at : 'place';
+    return point.kind === 'time' ? point.at : 'position';
   };
   if (around === undefined) return [timeOf(from), timeOf(to)];
   const middle = timeOf(around.point);
@@ -269,14 +269,14 @@ async function replayRecording(
   const tookMs = (): number => performance.now() - began;
   const found = { count: 0 };
   const all = withIntervals(run, { localTimeIn, range });
-  const events = filter === null ? all : filtered(all, run, filter, found);
+  const events = filter === null ? all : filterEvents(all, run, filter, found);
   const causeText = (recorded: string): string => causeName(recorded, run.state);
   const options = { format, isColored, width: stdout.columns, zone, causeText };
   const summary = (): Summary => summaryOf(run, tookMs());
   await out.lines(linesOf(events, summary, options));
   progress.clear();
   // The reader closed the output early, as `head` does, so the rest of the log need not be verified.
-  if (out.isGone) return EXIT.ok;
+  if (out.isClosed) return EXIT.ok;
   const receiver = filter?.receiver ?? null;
   const isNothing = filter !== null && found.count === 0;
   const problem = !isNothing || receiver === null ? null : receiverProblem(receiver, [run.state]);
@@ -293,7 +293,7 @@ async function replayRecording(
  * Yields the events that pass `filter`, and counts them in `found`. Events that no filter hides are yielded but not
  * counted.
  */
-async function* filtered(
+async function* filterEvents(
   events: AsyncIterable<TimelineEvent>,
   run: Replay,
   filter: EventFilter,

@@ -5,7 +5,7 @@ import { access, realpath, rename, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import type { Output } from '../shared/render-output.ts';
-import { withoutRemains } from '../shared/unfinished.ts';
+import { withCleanup } from '../shared/unfinished.ts';
 
 export const REPORT_FORMATS = ['html', 'md', 'json'] as const;
 
@@ -72,7 +72,7 @@ export async function writeReport(
 
 function replace(file: string, text: string): Promise<void> {
   const unfinished = `${file}.unfinished-${process.pid}`;
-  return withoutRemains([unfinished], async () => {
+  return withCleanup([unfinished], async () => {
     await writeFile(unfinished, text, { flag: 'wx' });
     await rename(unfinished, file);
   });

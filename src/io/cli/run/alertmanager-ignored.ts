@@ -3,7 +3,7 @@
 import { type Command, Option } from 'commander';
 
 /** The ignored flags that take a value, each with the reason why Tocsin does not need it. */
-const WITHOUT_MEANING: Readonly<Record<string, string>> = {
+const IGNORED_FLAGS: Readonly<Record<string, string>> = {
   'data.maintenance-interval': 'every change is on disk before it is acknowledged',
   'alerts.gc-interval': 'resolved alerts are forgotten when their groups are notified',
   'alerts.per-alertname-limit': 'the limits of the configuration count all alerts',
@@ -29,24 +29,24 @@ const WITHOUT_MEANING: Readonly<Record<string, string>> = {
 };
 
 /** The ignored flags that take no value, each with the reason why Tocsin does not need it. */
-const SWITCHES_WITHOUT_MEANING: Readonly<Record<string, string>> = {
+const IGNORED_SWITCHES: Readonly<Record<string, string>> = {
   'log.silences': 'tocsin replay and /tocsin/v1/audit show who changed a silence',
   'cluster.allow-insecure-public-advertise-address-discovery':
     '--cluster.advertise-address names the address',
 };
 
 export function addIgnoredFlags(command: Command): void {
-  for (const name of Object.keys(WITHOUT_MEANING)) {
+  for (const name of Object.keys(IGNORED_FLAGS)) {
     command.addOption(new Option(`--${name} <value>`).hideHelp());
   }
-  for (const name of Object.keys(SWITCHES_WITHOUT_MEANING)) {
+  for (const name of Object.keys(IGNORED_SWITCHES)) {
     command.addOption(new Option(`--${name}`).hideHelp());
     command.addOption(new Option(`--no-${name}`).hideHelp());
   }
 }
 
 /** Returns a note that the flag is ignored, or no note if the flag has an effect. `name` has no leading hyphens. */
-export function withoutMeaning(name: string): readonly string[] {
-  const reason = WITHOUT_MEANING[name] ?? SWITCHES_WITHOUT_MEANING[name];
+export function ignoredFlagNotes(name: string): readonly string[] {
+  const reason = IGNORED_FLAGS[name] ?? IGNORED_SWITCHES[name];
   return reason === undefined ? [] : [`--${name} has no effect: ${reason}`];
 }

@@ -23,7 +23,7 @@ import {
   orEmpty,
   parseWebAddress,
 } from './alertmanager-flags.ts';
-import { withoutMeaning } from './alertmanager-ignored.ts';
+import { ignoredFlagNotes } from './alertmanager-ignored.ts';
 import { readClusterTls } from './alertmanager-tls.ts';
 import { addCommonFlags, type CommonFlags, commonOptions } from './common-flags.ts';
 import { runNode } from './run-node.ts';
@@ -66,7 +66,7 @@ export function alertmanagerCommand(finish: (code: ExitCode) => void): Command {
     for (const file of files) await readFlagFile(command, file);
     const ignored = command.options
       .filter((option) => command.getOptionValueSource(option.attributeName()) === 'cli')
-      .flatMap(({ long }) => withoutMeaning(long?.slice(2) ?? ''));
+      .flatMap(({ long }) => ignoredFlagNotes(long?.slice(2) ?? ''));
     finish(await start(command.opts<Flags>(), [...new Set(ignored)]));
   });
 }

@@ -66,7 +66,7 @@ export async function askNode<Answer>(
 }
 
 /** Prints the error message of a failed request, and returns its exit code. */
-export async function refusal(
+export async function printFailure(
   { exit, message }: { readonly exit: ExitCode; readonly message: string },
   { stderr }: Terminals,
 ): Promise<ExitCode> {

@@ -29,13 +29,13 @@ export function csvHead(titles: readonly string[]): string {
 }
 
 /** Cuts a line to the width of the terminal. A line that was cut ends in `…`. */
-export function fitted(line: string, width: number | undefined): string {
+export function fitLine(line: string, width: number | undefined): string {
   if (width === undefined || width < WIDTH_MIN || widthOf(line) <= width) return line;
   return `${prefixOf(line, width - 1).trimEnd()}…`;
 }
 
 /** Wraps a line at spaces to fit the terminal. Continuation lines are indented. */
-export function* wrapped(line: string, width: number | undefined): Generator<string> {
+export function* wrapLine(line: string, width: number | undefined): Generator<string> {
   let rest = line;
   if (width !== undefined && width >= WIDTH_MIN) {
     for (let fits = prefixOf(rest, width); fits !== rest; fits = prefixOf(rest, width)) {
@@ -47,7 +47,7 @@ export function* wrapped(line: string, width: number | undefined): Generator<str
         end = fits.length;
       }
       yield rest.slice(0, end).trimEnd();
-      rest = SET_IN + rest.slice(end).trimStart();
+      rest = INDENT + rest.slice(end).trimStart();
     }
   }
   yield rest;
@@ -56,7 +56,7 @@ export function* wrapped(line: string, width: number | undefined): Generator<str
 const IDEOGRAPHIC = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}]/u;
 
 /** The indentation of a continuation line. */
-export const SET_IN = ' '.repeat(6);
+export const INDENT = ' '.repeat(6);
 
 /** A width below this is taken to mean that the terminal did not report its size. Lines are then left as they are. */
 export const WIDTH_MIN = 20;

@@ -1,7 +1,7 @@
 /**
  * Writes to an output stream that its reader may close early, as in `tocsin … | head`.
  *
- * Once the reader has closed the stream, further writes are silently ignored. The caller can check `isGone` and stop
+ * Once the reader has closed the stream, further writes are silently ignored. The caller can check `isClosed` and stop
  * early. Any other error of the stream is thrown as {@link OutputFailed}.
  */
 
@@ -38,8 +38,8 @@ export class Output {
   }
 
   /** True when the reader has closed the stream. */
-  get isGone(): boolean {
-    return this.#error !== null && isGone(this.#error);
+  get isClosed(): boolean {
+    return this.#error !== null && isClosed(this.#error);
   }
 
   /** Writes lines, and waits for a slow reader. */
@@ -49,7 +49,7 @@ export class Output {
       block += `${line}\n`;
       if (block.length < BLOCK_CHARACTERS) continue;
       await this.#write(block);
-      if (this.isGone) return;
+      if (this.isClosed) return;
       block = '';
     }
     await this.#write(block);
@@ -61,7 +61,7 @@ export class Output {
   }
 
   async #write(text: string): Promise<void> {
-    if (text === '' || this.isGone) return;
+    if (text === '' || this.isClosed) return;
     this.#beforeWrite();
     await new Promise<void>((resolve) => {
       this.#stream.write(text, (error) => {
@@ -69,11 +69,11 @@ export class Output {
         resolve();
       });
     });
-    if (this.#error !== null && !this.isGone) throw new OutputFailed(this.#error.message);
+    if (this.#error !== null && !this.isClosed) throw new OutputFailed(this.#error.message);
   }
 }
 
 /** Whether an error of a stream means that its reader has closed it. */
-export function isGone({ code }: NodeJS.ErrnoException): boolean {
+export function isClosed({ code }: NodeJS.ErrnoException): boolean {
   return code === 'EPIPE' || code === 'ERR_STREAM_DESTROYED';
 }

@@ -10,11 +10,11 @@ import {
   csvLine,
   markdownHead,
   markdownLine,
-  SET_IN,
+  INDENT,
   WIDTH_MIN,
-  wrapped,
+  wrapLine,
 } from './render-cells.ts';
-import { padded, widthOf } from './render-width.ts';
+import { padToWidth, widthOf } from './render-width.ts';
 
 /**
  * The output formats of a list. `table` fits the terminal, and `wide` prints each row in full on one line. `json` is
@@ -44,8 +44,8 @@ export function tableLines<Row>(
   columns: readonly Column<Row>[],
   rows: readonly Row[],
 ): readonly string[] {
-  const { lines, widths } = measured(columns, rows);
-  return lines.map((line) => joined(line, widths));
+  const { lines, widths } = measure(columns, rows);
+  return lines.map((line) => joinCells(line, widths));
 }
 
 /**
@@ -57,15 +57,15 @@ export function terminalLines<Row>(
   rows: readonly Row[],
   width: number | undefined,
 ): readonly string[] {
-  const { lines, widths } = measured(columns, rows);
-  const decks = decksOf(widths, width);
+  const { lines, widths } = measure(columns, rows);
+  const columnRuns = columnRunsOf(widths, width);
   return lines.flatMap((line, row) =>
-    decks.flatMap(({ from, to }) => {
+    columnRuns.flatMap(({ from, to }) => {
       const cells = line.slice(from, to);
-      if (from === 0) return [joined(cells, widths)];
+      if (from === 0) return [joinCells(cells, widths)];
       if (row > 0 && cells.every((cell) => cell === '-')) return [];
-      const text = SET_IN + joined(cells, widths.slice(from, to));
-      return to - from > 1 ? [text] : shortened([...wrapped(text, width)]);
+      const text = INDENT + joinCells(cells, widths.slice(from, to));
+      return to - from > 1 ? [text] : limitLines([...wrapLine(text, width)]);
     }),
   );
 }
@@ -73,30 +73,30 @@ export function terminalLines<Row>(
 /** The maximum number of lines for one wrapped cell. `-o wide` shows the whole cell. */
 const CELL_LINES_MAX = 4;
 
-function shortened(lines: readonly string[]): readonly string[] {
+function limitLines(lines: readonly string[]): readonly string[] {
   if (lines.length <= CELL_LINES_MAX) return lines;
   const shown = lines.slice(0, CELL_LINES_MAX);
   return [...shown.slice(0, -1), `${shown.at(-1) ?? ''} …`];
 }
 
-interface Deck {
+interface ColumnRun {
   readonly from: number;
   readonly to: number;
 }
 
 /** Splits the columns into runs that each fit on one line of the terminal. */
-function decksOf(widths: readonly number[], width: number | undefined): readonly Deck[] {
-  const decks: Deck[] = [];
+function columnRunsOf(widths: readonly number[], width: number | undefined): readonly ColumnRun[] {
+  const columnRuns: ColumnRun[] = [];
   let from = 0;
   let used = 0;
   for (const [i, own] of widths.entries()) {
     if (i > from && width !== undefined && width >= WIDTH_MIN && used + own > width) {
-      decks.push({ from, to: i });
-      [from, used] = [i, SET_IN.length];
+      columnRuns.push({ from, to: i });
+      [from, used] = [i, INDENT.length];
     }
     used += own + 2;
   }
-  return [...decks, { from, to: widths.length }];
+  return [...columnRuns, { from, to: widths.length }];
 }
 
 interface Measured {
@@ -105,16 +105,16 @@ interface Measured {
   readonly widths: readonly number[];
 }
 
-function measured<Row>(columns: readonly Column<Row>[], rows: readonly Row[]): Measured {
+function measure<Row>(columns: readonly Column<Row>[], rows: readonly Row[]): Measured {
   const cells = rows.map((row) => columns.map(({ text }) => cellText(text(row))));
   const lines = [columns.map(({ title }) => title), ...cells];
   const widths = columns.map((_, i) => lines.reduce((max, line) => widest(max, line[i]), 0));
   return { lines, widths };
 }
 
-function joined(cells: readonly string[], widths: readonly number[]): string {
+function joinCells(cells: readonly string[], widths: readonly number[]): string {
   return cells
-    .map((cell, i) => (i === cells.length - 1 ? cell : padded(cell, widths[i] ?? 0)))
+    .map((cell, i) => (i === cells.length - 1 ? cell : padToWidth(cell, widths[i] ?? 0)))
     .join('  ')
     .trimEnd();
 }

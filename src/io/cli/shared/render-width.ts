@@ -19,7 +19,7 @@ export function widthOf(text: string): number {
 }
 
 /** Appends spaces until the string is `width` columns wide. */
-export function padded(text: string, width: number): string {
+export function padToWidth(text: string, width: number): string {
   return width <= 0 ? text : text + ' '.repeat(Math.max(0, width - widthOf(text)));
 }
 
@@ -36,7 +36,7 @@ export function prefixOf(text: string, width: number): string {
 }
 
 /** Cuts the string to `width` columns, and appends `…` if anything was cut. */
-export function abridged(text: string, width: number): string {
+export function truncateToWidth(text: string, width: number): string {
   const prefix = prefixOf(text, width);
   return prefix.length === text.length ? text : `${prefix}…`;
 }

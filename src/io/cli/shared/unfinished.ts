@@ -6,7 +6,7 @@ import { rmSync } from 'node:fs';
  * Calls `run`, and then removes the files and directories in `paths`. To keep a file, `run` must rename it or delete it
  * from `paths`.
  */
-export async function withoutRemains<Result>(
+export async function withCleanup<Result>(
   paths: Iterable<string>,
   run: () => Promise<Result>,
 ): Promise<Result> {

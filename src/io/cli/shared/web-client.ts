@@ -25,7 +25,7 @@ type ReadWebClient =
   | { readonly ok: true; readonly value: WebClient }
   | { readonly ok: false; readonly message: string };
 
-const HONOURED = new Set([
+const SUPPORTED_KEYS = new Set([
   'basic_auth',
   'authorization',
   'bearer_token',
@@ -47,7 +47,7 @@ export function readWebClient(file: string): ReadWebClient {
     const read =
       reader.problems.length > 0 ? undefined : reader.read(httpConfig, reader.sections, []);
     for (const key of read === undefined ? [] : Object.keys(reader.sections)) {
-      if (!HONOURED.has(key) && reader.sections[key] !== null) {
+      if (!SUPPORTED_KEYS.has(key) && reader.sections[key] !== null) {
         reader.problem([key], 'is not supported by this command', 'remove it');
       }
     }

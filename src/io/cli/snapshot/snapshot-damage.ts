@@ -27,7 +27,7 @@ const EXAMPLES_MAX = 5;
 export function damageOf(lost: readonly LostPage[]): readonly Damage[] {
   const groups = new Map<string, LostPage[]>();
   for (const page of lost) {
-    const key = withoutPlace(page.fault);
+    const key = withoutOffset(page.fault);
     const group = groups.get(key);
     if (group === undefined) groups.set(key, [page]);
     else group.push(page);
@@ -40,7 +40,7 @@ export function damageOf(lost: readonly LostPage[]): readonly Damage[] {
 }
 
 /** Removes the byte offset from a fault. Faults that have the same cause differ only in that offset. */
-function withoutPlace(fault: string): string {
+function withoutOffset(fault: string): string {
   return fault.replace(/, at byte \d+/, '');
 }
 
@@ -95,7 +95,7 @@ export class DamageReport {
     readonly thing: string;
     readonly snapshot: number;
   }): void {
-    const key = `${one.noun} ${withoutPlace(one.fault)}`;
+    const key = `${one.noun} ${withoutOffset(one.fault)}`;
     let cause = this.#causes.get(key);
     if (cause === undefined) {
       const { first, noun } = one;

@@ -33,7 +33,7 @@ export function changeLines(
   format: Format,
   seriesName: (id: number) => string | undefined = () => undefined,
 ): { readonly lines: readonly string[]; readonly leftOut: number } {
-  const shown = format === 'table' ? changes.filter((change) => !isUpkeep(change)) : changes;
+  const shown = format === 'table' ? changes.filter((change) => !isRoutineChange(change)) : changes;
   const lines = listLines('changes', columnsWith(seriesName), shown, format);
   return { lines, leftOut: changes.length - shown.length };
 }
@@ -56,20 +56,20 @@ function columnsWith(seriesName: (id: number) => string | undefined): readonly C
 }
 
 /** The fields of an alert that change each time its sender pushes it again. */
-const CONFIRMED: ReadonlySet<string> = new Set(['endsAt', 'updatedAt', 'wakeAt']);
+const REFRESHED_FIELDS: ReadonlySet<string> = new Set(['endsAt', 'updatedAt', 'wakeAt']);
 
-function isUpkeep({ after, before, change, table }: Change): boolean {
+function isRoutineChange({ after, before, change, table }: Change): boolean {
   if (table.endsWith('Timers')) return true;
-  if (OF_EXPRESSIONS.has(table) && change !== 'unreadable')
+  if (EXPRESSION_TABLES.has(table) && change !== 'unreadable')
     return phasesIn(before) === phasesIn(after);
   if (table !== 'alerts' || change !== 'changed' || !isRecord(before) || !isRecord(after)) {
     return false;
   }
-  return changedFields(before, after).every((field) => CONFIRMED.has(field));
+  return changedFields(before, after).every((field) => REFRESHED_FIELDS.has(field));
 }
 
 /** The tables of expression checks. Their rows change with every reading. */
-const OF_EXPRESSIONS: ReadonlySet<string> = new Set(['tracks', 'instances']);
+const EXPRESSION_TABLES: ReadonlySet<string> = new Set(['tracks', 'instances']);
 
 /** Describes which levels are pending or firing in a row of `tracks` or `instances`. */
 function phasesIn(row: unknown): string {
@@ -87,7 +87,7 @@ type Fields = Readonly<Record<string, unknown>>;
 
 function detailOf({ change, before, after, pages, table }: Change): string {
   if (change === 'unreadable') return `${pages} pages cannot be compared`;
-  if (OF_EXPRESSIONS.has(table)) return `${phasesIn(before)} → ${phasesIn(after)}`;
+  if (EXPRESSION_TABLES.has(table)) return `${phasesIn(before)} → ${phasesIn(after)}`;
   if (change !== 'changed') return rowText(before ?? after);
   if (!isRecord(before) || !isRecord(after)) return `${valueText(before)} → ${valueText(after)}`;
   const changes = changedFields(before, after).map(
@@ -104,14 +104,16 @@ function changedFields(before: Fields, after: Fields): readonly string[] {
 /** Describes a row that was added or removed, by its name and its scalar fields. */
 function rowText(row: unknown): string {
   if (!isRecord(row)) return valueText(row);
-  const fields = Object.keys(row).filter((field) => field !== 'labels' && isTelling(row[field]));
+  const fields = Object.keys(row).filter(
+    (field) => field !== 'labels' && isWorthPrinting(row[field]),
+  );
   return [...nameOf(row), ...fields.map((field) => `${field}: ${fieldText(field, row)}`)].join(
     ', ',
   );
 }
 
 /** Returns whether a field is worth printing, which means that it is a scalar and not null, false, '' or 0. */
-function isTelling(value: unknown): boolean {
+function isWorthPrinting(value: unknown): boolean {
   const isSet = value !== null && value !== false && value !== '' && value !== 0;
   return isSet && typeof value !== 'object';
 }

@@ -57,7 +57,7 @@ export function diffCommand(args: DiffArgs, io: SnapshotIo): Promise<ExitCode> {
       for (const each of [from, to]) filter.select(await stateFor(filter, session, each));
     }
     const { changes, unreadable } = await changesOf(session, from, to, filter);
-    const rows = changes.map((change) => redacted(change, io.redact));
+    const rows = changes.map((change) => redactChange(change, io.redact));
     const shown = [...rows, ...unreadableRows(unreadable)];
     const which = `from ${from.index} to ${to.index}`;
     await session.printNotice(
@@ -208,7 +208,7 @@ function changesBetween(before: Rows, after: Rows): readonly Change[] {
   return changes;
 }
 
-function redacted(change: Change, redact: Redact): Change {
+function redactChange(change: Change, redact: Redact): Change {
   const { before, after, table } = change;
   if (table !== 'config' && table !== 'definitions' && table !== 'secrets') return change;
   const hidden = (row: unknown): object => {

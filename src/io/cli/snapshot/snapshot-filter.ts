@@ -52,7 +52,7 @@ type TableAboutAlerts = (typeof ABOUT_ALERTS)[number];
 const READ_FOR_ALERTS: readonly TableName[] = [...ABOUT_ALERTS, 'config', 'facts', 'series'];
 /** The tables that must be read to name the series and the check of a breach. */
 const READ_FOR_BREACHES: readonly TableName[] = ['facts', 'series'];
-const OF_CHECKS: readonly TableName[] = ['breaches', 'tracks', 'instances'];
+const CHECK_TABLES: readonly TableName[] = ['breaches', 'tracks', 'instances'];
 
 export interface FilterFlags {
   readonly table?: readonly TableName[] | undefined;
@@ -120,7 +120,8 @@ export class RowFilter {
     if (this.tables === null) this.#read = null;
     else {
       const more = where === undefined ? READ_FOR_BREACHES : READ_FOR_ALERTS;
-      const needsMore = where !== undefined || this.tables.some((name) => OF_CHECKS.includes(name));
+      const needsMore =
+        where !== undefined || this.tables.some((name) => CHECK_TABLES.includes(name));
       this.#read = new Set([...this.tables, ...(needsMore ? more : [])]);
     }
   }
@@ -216,7 +217,7 @@ export class RowFilter {
   }
 
   /** Returns the state with only the selected rows. Tables that do not concern alerts are left unchanged. */
-  narrowed(state: State): State {
+  narrow(state: State): State {
     if (this.#where === null) return state;
     return stateFrom([...pagesOf(state)].flatMap((each) => this.#keptOf(each)));
   }

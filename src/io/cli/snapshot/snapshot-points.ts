@@ -20,7 +20,7 @@ interface Where {
   readonly clock: Clock;
 }
 
-const WORDS: readonly string[] = ['latest', 'previous'];
+const SNAPSHOT_NAMES: readonly string[] = ['latest', 'previous'];
 
 /** Returns whether `name` refers to a snapshot, in which case nothing needs to be folded. */
 export function isSnapshot(listed: readonly ListedSnapshot[], name: string): boolean {
@@ -32,7 +32,7 @@ export function isSnapshot(listed: readonly ListedSnapshot[], name: string): boo
 export function indexOf(listed: readonly ListedSnapshot[], name: string): string {
   // Without a readable snapshot, `latest` means the end of the log.
   if (name === 'latest' && !isSnapshot(listed, name)) return 'now';
-  const named = listed.filter(({ ok }) => ok)[WORDS.indexOf(name)];
+  const named = listed.filter(({ ok }) => ok)[SNAPSHOT_NAMES.indexOf(name)];
   return named === undefined ? name : String(named.index);
 }
 
@@ -58,13 +58,13 @@ export async function atPoints(
   try {
     const points: FoldedPoint[] = [];
     for (const name of names) {
-      const point = await foldedAt(session, recording, name, clock);
+      const point = await foldTo(session, recording, name, clock);
       if (typeof point === 'number') return point;
       points.push(point);
     }
     const exit = await run(points);
     const proofs: ExitCode[] = [];
-    for (const point of points) proofs.push(await proved(session, recording, point));
+    for (const point of points) proofs.push(await printProof(session, recording, point));
     return exit === EXIT.ok ? worstOf(proofs) : exit;
   } finally {
     await recording.close();
@@ -75,7 +75,7 @@ export async function atPoints(
  * Checks a folded state against the next snapshot, and prints the result. This runs after the answer has been printed,
  * so that the answer does not wait for it.
  */
-async function proved(
+async function printProof(
   session: Session,
   recording: Recording,
   { index, replay, state }: FoldedPoint,
@@ -98,7 +98,7 @@ async function proved(
   return EXIT.ok;
 }
 
-async function foldedAt(
+async function foldTo(
   session: Session,
   recording: Recording,
   name: string,

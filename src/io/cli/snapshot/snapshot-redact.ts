@@ -20,7 +20,7 @@ export function redactedConfig(applied: AppliedConfig, redact: Redact): AppliedC
     ...receiver,
     integrations: receiver.integrations.map((integration) => ({
       ...integration,
-      settings: redactedIn(
+      settings: redactSettings(
         ['receivers', `${integration.type}_configs`],
         integration.settings,
         redact,
@@ -29,7 +29,7 @@ export function redactedConfig(applied: AppliedConfig, redact: Redact): AppliedC
   }));
   const monitors = config.monitors.map((monitor) => ({
     ...monitor,
-    settings: redactedIn(['monitors', monitor.type], monitor.settings, redact),
+    settings: redactSettings(['monitors', monitor.type], monitor.settings, redact),
   }));
   // Hide the hash too, because a weak key could be guessed from it.
   const heartbeats = config.heartbeats?.map((each) =>
@@ -66,7 +66,7 @@ export function redactedDefinition(row: DefinitionRow, redact: Redact): Definiti
   // Show only the length of an attachment. It uses the keys of another API, so its secrets cannot be identified.
   return {
     ...row,
-    text: redactedIn([kind], text, redact),
+    text: redactSettings([kind], text, redact),
     attachment: attachment && lengthOf(attachment),
   };
 }
@@ -80,7 +80,7 @@ function lengthOf(text: string): string {
  * depends on the keys above it. The settings are therefore wrapped in their parent `keys`, redacted, and unwrapped
  * again.
  */
-function redactedIn(keys: readonly string[], settings: string, redact: Redact): string {
+function redactSettings(keys: readonly string[], settings: string, redact: Redact): string {
   const before = keys.map((key) => `{${JSON.stringify(key)}: [`).join('');
   const after = ']}'.repeat(keys.length);
   const text = redact(before + settings + after);

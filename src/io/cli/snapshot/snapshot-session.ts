@@ -163,16 +163,17 @@ export class Session {
    */
   async choose(listed: readonly ListedSnapshot[], name: string): Promise<Manifest | ExitCode> {
     const readable = listed.flatMap((each) => (each.ok ? [each.manifest] : []));
-    const place = ['latest', 'previous'].indexOf(name);
-    if (place < 0 && !/^\d{1,16}$/.test(name)) {
+    const position = ['latest', 'previous'].indexOf(name);
+    if (position < 0 && !/^\d{1,16}$/.test(name)) {
       await this.printNotice(
         `error: ${cellText(name)} is neither an index nor latest nor previous`,
       );
       return EXIT.usage;
     }
     const manifest =
-      place < 0 ? readable.find(({ index }) => index === Number(name)) : readable[place];
-    const passed = place < 0 ? undefined : listed.slice(0, place + 1).find((each) => !each.ok);
+      position < 0 ? readable.find(({ index }) => index === Number(name)) : readable[position];
+    const passed =
+      position < 0 ? undefined : listed.slice(0, position + 1).find((each) => !each.ok);
     if (manifest === undefined) {
       await this.printNotice(`error: ${this.#whyNone(listed, name)}`);
       return this.damage.isEmpty ? EXIT.refused : EXIT.corrupt;

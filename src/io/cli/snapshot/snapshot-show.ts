@@ -105,15 +105,15 @@ function linesOf(
   format: Format,
 ): Iterable<string> {
   filter.select(state);
-  const narrowed = filter.narrowed(state);
+  const selected = filter.narrow(state);
   const about = filter.about === null ? head : { ...head, shown: filter.about };
   switch (format) {
     case 'json':
-      return documentLines(about, narrowed, filter);
+      return documentLines(about, selected, filter);
     case 'jsonl':
-      return objectLines(about, narrowed, filter);
+      return objectLines(about, selected, filter);
     default:
-      return concatenated(lines, stateLines(narrowed, filter.about));
+      return concatenated(lines, stateLines(selected, filter.about));
   }
 }
 

@@ -9,7 +9,7 @@ import type { Manifest } from '../../ports/snapshots.ts';
 import type { Damage } from './snapshot-damage.ts';
 import type { ShownRows } from './snapshot-filter.ts';
 import { bytesText, cellText, tableLines, type Column } from '../shared/render-table.ts';
-import { padded, widthOf } from '../shared/render-width.ts';
+import { padToWidth, widthOf } from '../shared/render-width.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 
 /** The maximum number of rows printed for one table. `-o jsonl` prints all rows. */
@@ -160,5 +160,5 @@ function columnsOf(titles: readonly string[]): readonly Column<readonly string[]
 
 function pairLines(pairs: readonly (readonly string[])[]): readonly string[] {
   const width = pairs.reduce((max, [name = '']) => Math.max(max, widthOf(name)), 0);
-  return pairs.map(([name = '', value = '']) => `${padded(name, width)}  ${cellText(value)}`);
+  return pairs.map(([name = '', value = '']) => `${padToWidth(name, width)}  ${cellText(value)}`);
 }

@@ -37,12 +37,12 @@ import {
 } from '../history/range-options.ts';
 import { inRecording } from '../history/recorded-range.ts';
 import { Output } from '../shared/render-output.ts';
-import { abridged } from '../shared/render-width.ts';
+import { truncateToWidth } from '../shared/render-width.ts';
 import { Progress } from '../history/replay-progress.ts';
 import { worstOf } from '../history/replay-summary.ts';
 import {
-  knowledgeOf,
-  NOT_WHOLE,
+  coverageExitOf,
+  PARTLY_UNKNOWN,
   spanOf,
   STILL_WAITS,
   whatIfOver,
@@ -141,7 +141,7 @@ function bisect(args: BisectArgs, terminals: Terminals): Promise<ExitCode> {
         terminals,
       );
       await new Output(terminals.stdout).lines(lines);
-      if (worstOf(known) !== EXIT.ok) await stderr.lines([NOT_WHOLE]);
+      if (worstOf(known) !== EXIT.ok) await stderr.lines([PARTLY_UNKNOWN]);
       if (isOpen) await stderr.lines([`unknown: with one file, ${STILL_WAITS}`]);
       return worstOf([...known, isOpen ? EXIT.unknown : EXIT.ok]);
     } catch (error) {
@@ -256,7 +256,7 @@ async function runWith(
   if (run.fault !== null) {
     throw new Refused(EXIT.fault, `the proof failed, so there is no answer: ${run.fault}`);
   }
-  known.push(knowledgeOf(run, { start, end }));
+  known.push(coverageExitOf(run, { start, end }));
   return run;
 }
 
@@ -278,5 +278,5 @@ function valueText(value: unknown): string {
       ? each.text
       : each;
   });
-  return abridged(text, VALUE_CHARACTERS);
+  return truncateToWidth(text, VALUE_CHARACTERS);
 }

@@ -27,7 +27,7 @@ import { Output } from '../shared/render-output.ts';
 import type { Format } from '../shared/render-table.ts';
 import { Progress } from '../history/replay-progress.ts';
 import {
-  filtered,
+  filterByText,
   inZone,
   proofLines,
   reportLines,
@@ -35,7 +35,7 @@ import {
   unknownOf,
 } from './what-if-print.ts';
 import { queryOf, type WhatIfQuery, type WhatIfFlags } from './what-if-options.ts';
-import { knowledgeOf, spanOf, whatIfOver, type Span } from './what-if-run.ts';
+import { coverageExitOf, spanOf, whatIfOver, type Span } from './what-if-run.ts';
 
 export interface WhatIfArgs extends WrittenRange {
   readonly directory: string;
@@ -53,11 +53,15 @@ export function replayWhatIf(args: WhatIfArgs, terminals: Terminals): Promise<Ex
   return inRecording(args.directory, terminals, async (recording) => {
     try {
       const query = await queryOf(recording, args.flags, args.clock);
-      if (!query.ok) return await refused(stderr, query);
+      if (!query.ok) return await printUsageError(stderr, query);
       const range = await spanOf(recording, args, stderr);
-      if (!range.ok) return await refused(stderr, range);
+      if (!range.ok) return await printUsageError(stderr, range);
       await stderr.lines(recording.remarks);
-      return await compared(recording, { ...args, query: query.value, ...range.value }, terminals);
+      return await runAndPrint(
+        recording,
+        { ...args, query: query.value, ...range.value },
+        terminals,
+      );
     } catch (error) {
       if (!(error instanceof ChangeRefused) && !(error instanceof TooManyMessages)) throw error;
       await stderr.lines([`error: ${error.message}`]);
@@ -66,7 +70,7 @@ export function replayWhatIf(args: WhatIfArgs, terminals: Terminals): Promise<Ex
   });
 }
 
-async function refused(
+async function printUsageError(
   stderr: Output,
   problem: { readonly hint: string; readonly message: string },
 ): Promise<ExitCode> {
@@ -74,7 +78,7 @@ async function refused(
   return EXIT.usage;
 }
 
-async function compared(
+async function runAndPrint(
   recording: Recording,
   args: WhatIfArgs & Span & { readonly query: WhatIfQuery },
   terminals: Terminals,
@@ -90,7 +94,7 @@ async function compared(
     end,
     warmUpMs: flags.warmUp,
     toleranceMs,
-    isEverySender: flags.senders === 'all',
+    includesAllTypes: flags.senders === 'all',
     receiver: flags.receiver,
     alertFilter,
     onProgress: (index) => progress.at(index),
@@ -103,7 +107,7 @@ async function compared(
     ]);
     return EXIT.fault;
   }
-  const isKnown = knowledgeOf(run, args) === EXIT.ok;
+  const isKnown = coverageExitOf(run, args) === EXIT.ok;
   const unused = query.edits.filter(({ hasApplied }) => !hasApplied());
   // An edit that was never applied is an error, unless the range lies before the log and so has no configuration at
   // all.
@@ -119,7 +123,7 @@ async function compared(
   const isLate = query.wanted.some((each) => each.kind === 'config' && (each.from ?? 0) > last);
   if (isLate && isKnown) {
     const message = `--what-if begins after the end of the ${end < endedAt ? 'range' : 'log'}`;
-    return refused(stderr, { message, hint: `name a point up to ${timeText(last)}` });
+    return printUsageError(stderr, { message, hint: `name a point up to ${timeText(last)}` });
   }
   const whole = documentOf(run, differences, {
     build: VERSION,
@@ -139,17 +143,21 @@ async function compared(
   for (const { receiver } of query.outages) {
     const isNotified = [...run.messages.a, ...run.messages.b].some((each) => isTo(each, receiver));
     const problem = receiverProblem(receiver, [run.replay.state, run.stateOfB]);
-    if (!isNotified && problem !== null) return refused(stderr, { message: problem, hint: '' });
+    if (!isNotified && problem !== null)
+      return printUsageError(stderr, { message: problem, hint: '' });
   }
-  const document = filtered(whole, flags.text);
+  const document = filterByText(whole, flags.text);
   const { receiver } = flags;
   if (receiver !== undefined && document.receivers.length === 0) {
     const problem = receiverProblem(receiver, [run.replay.state, run.stateOfB]);
-    if (problem !== null) return refused(stderr, { message: problem, hint: '' });
+    if (problem !== null) return printUsageError(stderr, { message: problem, hint: '' });
   }
   if (alertFilter?.size === 0 && isKnown) {
     const message = 'no alert that --alert names fired in A or in B';
-    return refused(stderr, { message, hint: 'tocsin replay --what firing lists those of A' });
+    return printUsageError(stderr, {
+      message,
+      hint: 'tocsin replay --what firing lists those of A',
+    });
   }
   const overdue = differences.overdue.length;
   const { zone } = args.clock;
@@ -177,7 +185,7 @@ function exitOf(
   { lost, pages }: WhatIfDocument,
   { isStrict, ...span }: Span & { readonly isStrict: boolean },
 ): ExitCode {
-  const known = knowledgeOf(run, span);
+  const known = coverageExitOf(run, span);
   if (known !== EXIT.ok) return known;
   return (isStrict ? pages.length : lost.length) === 0 ? EXIT.ok : EXIT.refused;
 }

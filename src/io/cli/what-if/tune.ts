@@ -34,10 +34,10 @@ import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
 import { Progress } from '../history/replay-progress.ts';
 import { rulesNamed } from '../../replay/what-if/rule-edits.ts';
-import { settingsOf } from './what-if-edits.ts';
+import { parseSettings } from './what-if-edits.ts';
 import {
-  knowledgeOf,
-  NOT_WHOLE,
+  coverageExitOf,
+  PARTLY_UNKNOWN,
   spanOf,
   STILL_WAITS,
   whatIfOver,
@@ -230,8 +230,8 @@ function tune(args: TuneArgs, terminals: Terminals): Promise<ExitCode> {
         await stderr.lines([`error: the proof failed, so there is no answer: ${lastRun.fault}`]);
         return EXIT.fault;
       }
-      const known = knowledgeOf(lastRun, span.value);
-      if (known !== EXIT.ok) await stderr.lines([NOT_WHOLE]);
+      const known = coverageExitOf(lastRun, span.value);
+      if (known !== EXIT.ok) await stderr.lines([PARTLY_UNKNOWN]);
       if (rows.length === 0) return known;
       await new Output(terminals.stdout).lines(
         listLines('values', columnsOf(args.knob), rows, args.format),
@@ -250,7 +250,7 @@ function tune(args: TuneArgs, terminals: Terminals): Promise<ExitCode> {
 function callbacksOf(recording: Recording, span: Span, { stderr }: Terminals): TuneCallbacks {
   return {
     runWhatIf: async (setting, hooks) => {
-      const edits = settingsOf(setting === null ? [] : [setting]);
+      const edits = parseSettings(setting === null ? [] : [setting]);
       if (!edits.ok) throw new ChangeRefused(sentenceOf(edits));
       const progress = new Progress(stderr, recording.segments);
       const result = await whatIfOver(recording, {

@@ -24,12 +24,12 @@ export interface WantedEdit {
  * Edits of the file's text are applied first and all at once, before edits of Prometheus rules. One edit may refer to
  * something that another adds, and parsing the text again would undo earlier edits.
  */
-export function settingsOf(texts: readonly string[]): Parsed<readonly WantedEdit[]> {
+export function parseSettings(texts: readonly string[]): Parsed<readonly WantedEdit[]> {
   const [edits, ofRules]: [Edit[], WantedEdit[]] = [[], []];
   for (const text of texts) {
     const edit = text.startsWith('rules.') ? ruleSettingOf(text) : parseEdit(text);
     if (!edit.ok) return edit;
-    if (typeof edit.value === 'function') ofRules.push(editingModel(text, edit.value));
+    if (typeof edit.value === 'function') ofRules.push(modelEditOf(text, edit.value));
     else edits.push(edit.value);
   }
   const applied = new Set<Edit>();
@@ -79,7 +79,7 @@ function withEdits(command: ApplyConfig, edits: readonly Edit[], applied: Set<Ed
 }
 
 /** Parses a value of `--without`, such as `inhibition:2`, `interval:nights`, `receiver:team` or `check:HighCpu`. */
-export function leavingOut(text: string): Parsed<WantedEdit> {
+export function parseWithout(text: string): Parsed<WantedEdit> {
   const [, kind = '', name = ''] = /^(\w+):(.+)$/.exec(text) ?? [];
   const without = Object.hasOwn(WITHOUT, kind) ? WITHOUT[kind] : undefined;
   if (without === undefined) {
@@ -87,7 +87,7 @@ export function leavingOut(text: string): Parsed<WantedEdit> {
     return bad(`"${text}" names nothing to leave out`, `write one of ${kinds.join(', ')}`);
   }
   return good(
-    editingModel(`no ${text}`, (config) => without(config, name), withoutInDefinitions(kind, name)),
+    modelEditOf(`no ${text}`, (config) => without(config, name), withoutInDefinitions(kind, name)),
   );
 }
 
@@ -95,7 +95,7 @@ export function leavingOut(text: string): Parsed<WantedEdit> {
  * Returns a change that applies `edit` to each parsed configuration. If `edit` returns null, that configuration stays
  * unchanged.
  */
-function editingModel(
+function modelEditOf(
   text: string,
   edit: (config: Config) => Config | null,
   ofDefinition: DefinitionEdit | null = null,

@@ -40,7 +40,7 @@ export interface WhatIfFlags {
   readonly alert?: AlertQuery;
 }
 
-const several = (text: string, before: readonly string[] = []): readonly string[] => [
+const collectRepeated = (text: string, before: readonly string[] = []): readonly string[] => [
   ...before,
   text,
 ];
@@ -54,15 +54,15 @@ export function whatIfOptions(): readonly Option[] {
     new Option(
       '--set <path=value>',
       'simulate one changed setting, such as checks.HighCpu.for=30s; may be repeated',
-    ).argParser(several),
+    ).argParser(collectRepeated),
     new Option(
       '--without <thing>',
       'simulate the history without something, such as silence:ID, config:N, inhibition:N or interval:NAME; may be repeated',
-    ).argParser(several),
+    ).argParser(collectRepeated),
     new Option(
       '--with-silence <matchers@from..to>',
       'simulate an additional silence, such as team=db@12:00..12:30; may be repeated',
-    ).argParser(several),
+    ).argParser(collectRepeated),
     new Option(
       '--outcomes <model>',
       'simulate how receivers respond: recorded (as they did), ideal (every attempt succeeds), or down:RECEIVER@FROM..TO (one receiver fails in that period)',
@@ -115,9 +115,9 @@ export async function queryOf(
 ): Promise<Parsed<WhatIfQuery>> {
   // Import the configuration reader only now. Every `tocsin replay` loads this file for its flags, and most run no
   // what-if.
-  const { leavingOut, settingsOf } = await import('./what-if-edits.ts');
+  const { parseSettings, parseWithout } = await import('./what-if-edits.ts');
   const wanted: RequestedChange[] = [];
-  const settings = settingsOf(flags.set ?? []);
+  const settings = parseSettings(flags.set ?? []);
   if (!settings.ok) return settings;
   const edits = [...settings.value];
   if (flags.whatIf !== undefined) {
@@ -127,7 +127,7 @@ export async function queryOf(
   }
   for (const text of flags.without ?? []) {
     const isEdit = !/^(config|silence):/.test(text);
-    const left = isEdit ? leavingOut(text) : await recordedThing(recording, text, clock);
+    const left = isEdit ? parseWithout(text) : await resolveWithout(recording, text, clock);
     if (!left.ok) return left;
     if ('wanted' in left.value) edits.push(left.value);
     else wanted.push(left.value);
@@ -168,7 +168,7 @@ async function fileOf(
 }
 
 /** Resolves `--without config:N` or `--without silence:ID` against the recording. */
-async function recordedThing(
+async function resolveWithout(
   recording: Recording,
   text: string,
   clock: Clock,
@@ -178,7 +178,7 @@ async function recordedThing(
   if (!written.ok) return written;
   const found = await pointIn(recording, written.value);
   const id = text.slice('silence:'.length);
-  const isKnown = found.ok || (await isOneBeforeLog(recording, id));
+  const isKnown = found.ok || (await isSilenceBeforeLog(recording, id));
   return isKnown ? good({ kind: 'without silence', id }) : found;
 }
 
@@ -186,7 +186,7 @@ async function recordedThing(
  * Returns whether `id` identifies a silence that was created before the retained log begins. Exactly one silence of the
  * first known state must have an id that starts with `id`.
  */
-async function isOneBeforeLog(recording: Recording, id: string): Promise<boolean> {
+async function isSilenceBeforeLog(recording: Recording, id: string): Promise<boolean> {
   const logFrom = recording.segments[0] ?? 1;
   const first = recording.manifests.find(({ index }) => index >= logFrom - 1);
   if (logFrom === 1 || first === undefined) return false;

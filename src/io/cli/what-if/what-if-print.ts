@@ -92,7 +92,7 @@ export function reportLines(document: WhatIfDocument, shown: Shown): readonly st
 }
 
 /** Returns the document with only those differing notifications that contain `text` in any field, ignoring case. */
-export function filtered(document: WhatIfDocument, text = ''): WhatIfDocument {
+export function filterByText(document: WhatIfDocument, text = ''): WhatIfDocument {
   const word = text.toLowerCase();
   const pages = document.pages.filter((row) => JSON.stringify(row).toLowerCase().includes(word));
   return { ...document, pages };

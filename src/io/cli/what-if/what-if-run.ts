@@ -32,7 +32,7 @@ export interface WhatIfRun extends Span, Pick<WhatIfModules, 'onBegin' | 'onTran
    */
   readonly warmUpMs?: number | undefined;
   readonly toleranceMs: number;
-  readonly isEverySender?: boolean;
+  readonly includesAllTypes?: boolean;
   /** Only notifications to this receiver, and about these alerts, are compared. */
   readonly receiver?: string | undefined;
   readonly alertFilter?: AlertFilter | undefined;
@@ -57,7 +57,7 @@ export async function whatIfOver(recording: Recording, options: WhatIfRun): Prom
       to: end,
       warmUpMs: options.warmUpMs ?? (await warmUpOf(recording, start, wanted)),
       toleranceMs,
-      senders: options.isEverySender === true ? new AllSenders() : INTEGRATION_TYPES,
+      senders: options.includesAllTypes === true ? new AllIntegrationTypes() : INTEGRATION_TYPES,
       receiver: options.receiver,
       alertFilter: options.alertFilter,
       onProgress,
@@ -67,14 +67,14 @@ export async function whatIfOver(recording: Recording, options: WhatIfRun): Prom
   return { run, differences: await run.run(), receivers };
 }
 
-export const NOT_WHOLE =
+export const PARTLY_UNKNOWN =
   'unknown: part of the range is not known, and nothing is counted there: tocsin replay says which';
 
 export const STILL_WAITS =
   'a notification still waits (for, group_wait) at the end: it comes later, or never';
 
 /** Returns `ok` if the whole range could be read and is known. Otherwise returns the exit code for the problem. */
-export function knowledgeOf({ replay }: WhatIf, { end, start }: Span): ExitCode {
+export function coverageExitOf({ replay }: WhatIf, { end, start }: Span): ExitCode {
   if (replay.damages.length > 0) return EXIT.corrupt;
   if (replay.unreadable.length > 0 || replay.proof.differences.length > 0) return EXIT.refused;
   // Check the bounds here. The replay also reads outside the range, so it may have found entries although the range has
@@ -88,7 +88,7 @@ export function knowledgeOf({ replay }: WhatIf, { end, start }: Span): ExitCode 
 }
 
 /** A set that contains every integration type, for `--senders all`. */
-class AllSenders extends Set<string> {
+class AllIntegrationTypes extends Set<string> {
   override has(): boolean {
     return true;
   }

@@ -15,7 +15,7 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 export const PROXY_HOST = '127.0.0.2';
 
 /** How a link is broken. `held` delays all data until the link is healed. `cut` closes existing and new connections. */
-export type Broken = 'held' | 'cut';
+export type LinkFault = 'held' | 'cut';
 
 interface Connection {
   readonly to: string;
@@ -29,12 +29,12 @@ interface Connection {
 
 const NOTHING = (): void => undefined;
 
-export class Wires {
+export class PeerProxies {
   readonly #names: readonly string[];
   readonly #servers: Server[] = [];
   readonly #connections = new Set<Connection>();
   /** The broken links. The key is `FROM>TO`, with the names of two members. */
-  readonly #broken = new Map<string, Broken>();
+  readonly #broken = new Map<string, LinkFault>();
 
   constructor(names: readonly string[]) {
     this.#names = names;
@@ -42,13 +42,13 @@ export class Wires {
 
   /** Opens the proxy of a member whose peer port is `port` of 127.0.0.1. */
   async open(name: string, port: number): Promise<void> {
-    const server = createServer({ noDelay: true }, (socket) => this.#knocked(socket, name, port));
+    const server = createServer({ noDelay: true }, (socket) => this.#accept(socket, name, port));
     this.#servers.push(server);
     server.listen(port, PROXY_HOST);
     await once(server, 'listening');
   }
 
-  break(from: string, to: string, how: Broken): void {
+  break(from: string, to: string, how: LinkFault): void {
     this.#broken.set(`${from}>${to}`, how);
     for (const connection of this.#connections) this.#enforce(connection);
   }
@@ -66,7 +66,7 @@ export class Wires {
     for (const connection of this.#connections) end(connection);
   }
 
-  #knocked(socket: Socket, to: string, port: number): void {
+  #accept(socket: Socket, to: string, port: number): void {
     const connection: Connection = { to, from: '', ends: [socket], dial: NOTHING };
     this.#connections.add(connection);
     const over = (): void => {
@@ -85,17 +85,17 @@ export class Wires {
         member.write(first);
         socket.pipe(member).pipe(socket);
       };
-      if (this.#howBroken(connection) === undefined) connection.dial();
+      if (this.#faultOf(connection) === undefined) connection.dial();
       else this.#enforce(connection);
     });
   }
 
-  #howBroken({ from, to }: Connection): Broken | undefined {
+  #faultOf({ from, to }: Connection): LinkFault | undefined {
     return this.#broken.get(`${from}>${to}`);
   }
 
   #enforce(connection: Connection): void {
-    const broken = this.#howBroken(connection);
+    const broken = this.#faultOf(connection);
     if (broken === 'cut') end(connection);
     if (broken === 'held') for (const socket of connection.ends) socket.pause();
   }
