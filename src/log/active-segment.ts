@@ -1,9 +1,8 @@
 /**
- * The active segment: its file, the offset of each of its entries, and writes of one group at a
- * time.
+ * Manages the active segment: its file, the offset of each entry, and appending one write group at a time.
  *
- * Promise: what it counts as its own is on disk; readers never see bytes whose sync is still to
- * come. Its caller decides when it is full, and what comes after it.
+ * It counts only synced bytes as its own, so readers never see bytes that are not yet durable. The caller decides when
+ * the segment is full, and starts the next segment.
  */
 
 import type { Digest, DiskFile } from './disk.ts';
@@ -21,7 +20,7 @@ import { applyMask } from './mask.ts';
 import { HEADER_BYTES, type SegmentHeader } from './segment-header.ts';
 import { viewOf } from './segment.ts';
 
-/** Bytes that a reader takes from the disk at once, unless one entry is larger. */
+/** The most bytes that one read takes from the disk, unless a single entry is larger. */
 const READ_BYTES = 1024 * 1024;
 
 export class ActiveSegment {
@@ -43,12 +42,12 @@ export class ActiveSegment {
     this.#digest = digest;
   }
 
-  /** Bytes of the file that are durable. */
+  /** The number of durable bytes in the file. */
   get end(): number {
     return this.#end;
   }
 
-  /** The end of what is durable, as the durable mark names it. */
+  /** The end of the durable bytes, in the form that the durable mark stores. */
   get durablePosition(): DurablePosition {
     const { previous, sequence } = this.header;
     return { sequence, offset: this.#end, index: previous.index + this.#frames.length };
@@ -58,7 +57,7 @@ export class ActiveSegment {
     return this.#end === HEADER_BYTES;
   }
 
-  /** Writes a group, syncs it, and gives the tail after it. */
+  /** Writes and syncs a group. Returns the new tail. */
   async append(content: GroupContent, tail: Tail): Promise<Tail> {
     const position = { sequence: this.header.sequence, offset: this.#end, tail };
     const group = encodeGroup(content, position, this.#digest);
@@ -70,7 +69,7 @@ export class ActiveSegment {
     return group.tail;
   }
 
-  /** Entries from `from` on, up to `to` or as many as one read takes. */
+  /** Returns the entries from `from` up to `to`, or as many as fit into one read. */
   async read(from: number, to: number): Promise<readonly LogEntry[]> {
     const start = this.#offsetOf(from);
     let next = from + 1;
@@ -85,14 +84,14 @@ export class ActiveSegment {
     return entries;
   }
 
-  /** The chain at one of its entries. */
+  /** Returns the chain hash at an entry of this segment. */
   async chainAt(index: number): Promise<Uint8Array> {
     const bytes = await this.#readBytes(this.#offsetOf(index), this.#offsetOf(index + 1));
     expectEntry(decodeFrame(bytes, viewOf(bytes), 0, bytes.length, this.#digest), index);
     return chainOfFrame(bytes, 0).slice();
   }
 
-  /** Waits for reads that are under way. */
+  /** Closes the file after the running reads have finished. */
   async close(): Promise<void> {
     await this.#file.close();
   }

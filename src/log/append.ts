@@ -1,8 +1,8 @@
 /**
- * A request to append, and the rules that it must meet before anything is written.
+ * Declares a request to append, and checks it before anything is written.
  *
- * Promise: what passes here extends the log without a gap, never back in terms, and never cuts off
- * what was committed. A request that does not pass is a bug of the caller and changes nothing.
+ * A request that passes extends the log without a gap, never lowers the term, and never truncates committed entries. A
+ * request that fails is a bug in the caller, and changes nothing.
  */
 
 import {
@@ -15,43 +15,43 @@ import {
 import { entryFrameBytes } from './group.ts';
 import { encodeId, storedVote } from './segment-header.ts';
 
-/** What is to be made durable in one atomic step, in this order. */
+/** The changes to make durable atomically. They are applied in the order of the fields. */
 export interface Append {
-  /** A snapshot replaces the log: it restarts after this point. */
+  /** Set if a snapshot replaces the log, which then restarts after this point. */
   readonly restartAfter?: LogPoint;
-  /** A conflict: every entry from this index on is dropped. */
+  /** Set after a conflict with the leader: every entry from this index on is dropped. */
   readonly truncateFrom?: number;
   /**
-   * A new term or vote may be on disk before the rest of the append, and never after it. A vote that
-   * was given is not taken back within its term.
+   * A new term or vote may reach the disk before the rest of the append, but never after it. A vote cannot be changed
+   * within its term.
    */
   readonly hardState?: HardState;
-  /** Without gaps, from the entry after the last one on. */
+  /** The entries to add. They must follow the log's last entry without a gap. */
   readonly entries: readonly LogEntry[];
-  /** False: nothing but `hardState.commit` moved, and losing that is safe. It rides along later. */
+  /** False if only `hardState.commit` changed, which is safe to lose. It is then written with a later append. */
   readonly sync?: boolean;
 }
 
-/** What the log will be when everything accepted so far is written. */
+/** The end of the log and its hard state, once all accepted appends are written. */
 export interface Expected {
   readonly index: number;
   readonly term: number;
   readonly hardState: HardState;
 }
 
-/** True when a new segment must begin elsewhere than where the log ends. */
+/** Whether an append truncates or restarts the log, which needs a new segment. */
 export function cutsLog({ restartAfter, truncateFrom }: Append): boolean {
   return restartAfter !== undefined || truncateFrom !== undefined;
 }
 
-/** Bytes that the entries will take in a segment. */
+/** Returns the bytes that the entries will take in a segment. */
 export function appendBytes({ entries }: Append): number {
   let bytes = 0;
   for (const entry of entries) bytes += entryFrameBytes(entry.data.length);
   return bytes;
 }
 
-/** What is expected after this append. Throws a RangeError when it makes no sense. */
+/** Returns what the log will be after `append`. Throws a RangeError if the append is invalid. */
 export function checkAppend(append: Append, before: Expected): Expected {
   let { index, term } = before;
   const { restartAfter, truncateFrom, entries } = append;
@@ -60,7 +60,7 @@ export function checkAppend(append: Append, before: Expected): Expected {
   if (truncateFrom !== undefined) {
     checkTruncation(truncateFrom, index, before.hardState.commit);
     index = truncateFrom - 1;
-    // The entry there may still wait to be written; its term is compared when it is.
+    // The entry at that index may not be written yet, so its term is compared later, when this append is written.
     term = 0;
   }
   for (const entry of entries) {

@@ -1,10 +1,10 @@
 /**
- * Which entries each segment answers for, and reading a closed one with every check.
+ * Determines which entries each segment is authoritative for, and loads and verifies closed segments.
  *
- * A conflict begins a new segment below the end of the log, so an older segment may hold entries
- * that no longer count. Only the list of segments shows up to which entry each one counts.
+ * A conflict starts a new segment below the end of the log, so an older segment may hold entries that were replaced.
+ * Only the list of all segments shows up to which entry each segment is valid.
  *
- * Promise: a loaded segment holds every entry it answers for, and joins its successor hash by hash.
+ * A loaded segment holds every entry that it is authoritative for, and its hash chain connects to the next segment.
  */
 
 import type { LogDamage } from './damage.ts';
@@ -15,11 +15,11 @@ import type { SegmentHeader } from './segment-header.ts';
 import { loadImage, nameOf } from './segment-file.ts';
 import { samePoint, scanSegment, viewOf, type SegmentScan } from './segment.ts';
 
-/** A segment on disk, by its header. */
+/** A segment on disk, described by its header. */
 export interface SegmentRef {
   readonly header: SegmentHeader;
   readonly packed: boolean;
-  /** Size of its file. */
+  /** The size of the segment's file. */
   readonly bytes: number;
 }
 
@@ -30,7 +30,7 @@ export interface LoadedSegment {
   readonly scan: SegmentScan;
 }
 
-/** For each segment in the order of writing, the last entry that no later segment replaces. */
+/** Returns, for each segment in the order of writing, the index of its last entry that no later segment replaces. */
 export function lastIndexes(firstIndexes: readonly number[], lastIndex: number): number[] {
   let last = lastIndex;
   return firstIndexes
@@ -43,21 +43,21 @@ export function lastIndexes(firstIndexes: readonly number[], lastIndex: number):
     .toReversed();
 }
 
-/** The item for the segment at `position`. Throws when there is none: the lists are of one length. */
+/** Returns the item at `position` of a list that has one item per segment. Throws if there is none, which is a bug. */
 export function itemAt<T>(items: readonly T[], position: number): T {
   const item = items[position];
   if (item === undefined) throw new Error(`there is no segment at position ${position}`);
   return item;
 }
 
-/** The position in the list of the segment that answers for an entry, or -1. */
+/** Returns the position in `segments` of the segment that is authoritative for the entry at `index`, or -1. */
 export function findSegment(segments: readonly SegmentRef[], index: number): number {
   return segments.findLastIndex(({ header }) => header.previous.index < index);
 }
 
 /**
- * Loads and checks a closed segment that is followed by `later` ones and answers for entries up to
- * `upTo`. Undefined when its file is gone.
+ * Loads and verifies a closed segment that is authoritative for the entries up to `upTo`. `later` are the segments
+ * after it. Returns undefined if its file is gone.
  */
 export async function loadClosed(
   segment: SegmentRef,
@@ -85,7 +85,7 @@ export async function loadClosed(
   return { header: segment.header, image, scan };
 }
 
-/** The point at an entry of a loaded segment, or at the one before its first. */
+/** Returns the log point at an entry of a loaded segment, or at the entry just before the segment. */
 export function pointAt({ header, image, scan }: LoadedSegment, index: number): LogPoint {
   const offset = scan.frames[index - header.previous.index - 1];
   if (offset === undefined) return header.previous;
@@ -93,7 +93,7 @@ export function pointAt({ header, image, scan }: LoadedSegment, index: number): 
   return { index, term, chain: chainOfFrame(image, offset) };
 }
 
-/** Entries [from, to] of a loaded segment; their data are views into its image. */
+/** Yields the entries [from, to] of a loaded segment. Their `data` are views into its image. */
 export function* entriesOf(
   { header, image, scan }: LoadedSegment,
   from: number,

@@ -1,9 +1,9 @@
 /**
- * The bytes of a batch and of a page of state: msgpack in one frozen configuration.
+ * Encodes batches and pages of state as msgpack, in one configuration that must never change.
  *
- * Promise: equal values give equal bytes. Records and shared structures of msgpackr are off,
- * because a decoder with other structures reads other keys without an error; commands are arrays
- * in a fixed order, pages are maps with sorted keys. Knows no file and no hash.
+ * Equal values give equal bytes. Commands are arrays in a fixed order, and pages are maps with sorted keys. The records
+ * and shared structures of msgpackr are disabled, because a decoder with different structures would read wrong keys
+ * without an error.
  */
 
 import { Packr } from 'msgpackr/pack';
@@ -33,7 +33,7 @@ export function encodeBatch(batch: Batch): Uint8Array {
   return withinLimit(pack(batchToWire(batch)));
 }
 
-/** Commands, as every member reads them, with the bytes that they have in a batch. */
+/** Commands as every member will decode them, together with their encoded bytes in a batch. */
 export interface EncodedCommands {
   readonly commands: readonly Command[];
   readonly bytes: Uint8Array;
@@ -46,16 +46,16 @@ export function encodeCommands(commands: readonly Command[]): EncodedCommands {
   return { commands: commandsFromWire(wire, commands), bytes: list.subarray(tokenBytes(list, 0)) };
 }
 
-/** Decodes a batch of another member, whose commands are appended as they came. */
+/** Decodes a batch that another member forwarded. Its bytes are kept, so that they can be appended unchanged. */
 export function decodeCommands(batch: Uint8Array): EncodedCommands {
   const { commands } = decodeBatch(batch);
-  // The list, the version, the time, and the head of the list of commands.
+  // Skip four tokens: the outer list, the version, the time, and the head of the list of commands.
   let at = 0;
   for (let token = 0; token < 4; token++) at += tokenBytes(batch, at);
   return { commands, bytes: batch.subarray(at) };
 }
 
-/** A batch of parts that are encoded: its bytes, and what they decode to. Throws {@link MalformedCommand}. */
+/** Joins encoded parts into a batch. Returns its bytes and what they decode to. Throws {@link MalformedCommand}. */
 export function joinBatch(
   at: number,
   parts: readonly EncodedCommands[],
@@ -68,19 +68,23 @@ export function joinBatch(
   return { data: withinLimit(pack(batchToWire(batch, () => encoded))), batch };
 }
 
-/** A configuration as every member reads it, with the bytes of each of its fields. */
+/** A configuration as every member will decode it, together with the encoded bytes of each field. */
 export interface EncodedConfig {
   readonly config: Config;
   readonly fields: readonly Uint8Array[];
 }
 
-/** The long part of encoding a `config` command, which another thread can do. Throws {@link MalformedCommand}. */
+/**
+ * Does the slow part of encoding a `config` command, so that another thread can do it. Throws {@link MalformedCommand}.
+ */
 export function encodeConfig(config: Config): EncodedConfig {
   const wire = configSchema.encode(config, 'config') as readonly Wire[];
   return { config: configSchema.decode(wire, 'config'), fields: wire.map(pack) };
 }
 
-/** Gives the configuration. To encode a command with this object only copies the bytes from now on. */
+/**
+ * Returns the configuration, and caches its bytes. From now on, encoding a command with this object only copies them.
+ */
 export function keepEncoded({ config, fields }: EncodedConfig): Config {
   keepWire(config, new EncodedList(fields.length, fields));
   return config;
@@ -102,32 +106,35 @@ export function decodeBatch(bytes: Uint8Array): Batch {
   return batchFromWire(unpack(bytes));
 }
 
-/** Encodes what a schema wrote: nothing in it has keys, so nothing has to be sorted. */
+/** Encodes the output of a schema. It contains no maps, so there are no keys to sort. */
 export function encodeWire(wire: Wire): Uint8Array {
   return pack(wire);
 }
 
 /**
- * Encodes plain data (maps, arrays, text, numbers) so that equal data gives equal bytes. A Map with texts as keys
- * is the same as an object.
+ * Encodes plain data (maps, arrays, strings, numbers) so that equal data gives equal bytes. A Map with string keys is
+ * encoded like an object.
  */
 export function encodeCanonical(value: unknown): Uint8Array {
   return pack(value);
 }
 
-/** Whether plain data is equal, in any order of keys: a folded row has another one than the same row of a snapshot. */
+/**
+ * Whether two plain values are equal, ignoring the order of keys. A folded row has its keys in a different order than
+ * the same row from a snapshot.
+ */
 export function isSameData(a: unknown, b: unknown): boolean {
   if (a === b || a === undefined || b === undefined) return a === b;
   const [one, other] = [pack(a), pack(b)];
   return one.length === other.length && one.every((byte, i) => byte === other[i]);
 }
 
-/** The bytes of {@link encodeCanonical} in parts, of which each takes a short time however large the value is. */
+/** Returns the bytes of {@link encodeCanonical} in parts. Each part is quick to encode, however large the value is. */
 export function encodeCanonicalInParts(value: unknown): Iterable<Uint8Array> {
   return packInParts(value);
 }
 
-/** Rows for {@link encodeCanonical}, which writes them as an object that has `rows[i]` under `keys[i]`. */
+/** Wraps rows for {@link encodeCanonical}, which writes them as an object that has `rows[i]` under `keys[i]`. */
 export function rowsToEncode({ keys, rows }: EncodedRows): object {
   return new EncodedRows(keys, rows);
 }
@@ -144,7 +151,7 @@ function unpack(bytes: Uint8Array): unknown {
   try {
     return packr.unpack(marked.length === 0 ? bytes : withMarksDoubled(bytes, marked));
   } catch (error) {
-    // For example a map as a key.
+    // This happens, for example, if a map is used as a key.
     throw new MalformedCommand('bytes', `are not msgpack: ${(error as Error).message}`);
   }
 }

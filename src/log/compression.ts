@@ -1,8 +1,8 @@
 /**
- * Replaces the plain file of a closed segment by its compressed form.
+ * Replaces the plain file of a closed segment with its compressed form.
  *
- * Promise: at every moment one of the two is whole and durable. The packed file is read back and
- * compared before the plain one goes, so an error of the compressor or the disk is detected.
+ * At every moment, at least one of the two files is complete and durable. The compressed file is read back and compared
+ * before the plain file is deleted, so a fault of the compressor or the disk is detected.
  */
 
 import type { SegmentRef } from './closed-segment.ts';
@@ -10,12 +10,15 @@ import type { DiskFile, LogModules } from './disk.ts';
 import { pack, unpacksTo } from './packed.ts';
 import { nameOf, UNFINISHED } from './segment-file.ts';
 
-/** Segments differ a little in size, so the buffer is this much larger than the first. */
+/**
+ * The buffer is this fraction larger than the segment that it is allocated for, because segments differ a little in
+ * size.
+ */
 const SPARE_PART = 1 / 16;
 
 /**
- * The modules for one run over closed segments. All use one buffer, because V8 collects its whole heap after each 64 MB of
- * buffers that are not short-lived.
+ * Returns the modules for one round of compression. All segments share one buffer, because V8 runs a full collection
+ * after every 64 MB of long-lived buffers.
  */
 export function forCompression(modules: LogModules, pause?: () => Promise<void>): LogModules {
   let buffer = new Uint8Array(0);
@@ -31,7 +34,7 @@ export function forCompression(modules: LogModules, pause?: () => Promise<void>)
   };
 }
 
-/** Writes the packed form next to the plain one. Returns its size. */
+/** Writes the compressed file beside the plain file. Returns its size. */
 export async function writePacked(
   { header }: SegmentRef,
   image: Uint8Array,

@@ -1,17 +1,16 @@
 /**
- * How the log reports damage: a position, what is wrong there, and how to continue.
- *
- * Promise: every message names the file, the byte and the entry, and ends with what to do.
+ * Declares how the log reports damage and disk failures. Every damage message names the file, the byte and the entry,
+ * and ends with what to do.
  */
 
-/** Something in a file that no crash explains. */
+/** A fault in a file that no crash can explain. */
 export interface LogDamage {
   readonly file: string;
-  /** Byte in the file; in a compressed segment, in what it unpacks to. */
+  /** The byte offset in the file. For a compressed segment, it is the offset in the uncompressed data. */
   readonly offset: number;
   /** The first entry that may be damaged. */
   readonly index: number;
-  /** Every entry up to here, as far as it was looked at, is intact. */
+  /** Every entry up to this index is intact, as far as it was checked. */
   readonly intactUpTo: number;
   readonly what: string;
 }
@@ -24,12 +23,12 @@ export interface LogRefusal extends Omit<LogDamage, 'what'> {
     | 'newer-format'
     | 'other-cluster'
     | 'other-node'
-    /** The log is damaged and cannot be salvaged either. */
+    /** The log is damaged and cannot be salvaged, because the node's term and vote are unknown. */
     | 'vote-unknown';
   readonly message: string;
 }
 
-/** Thrown by reads that meet a closed segment that was damaged since it was written. */
+/** Thrown by a read that finds a closed segment damaged. */
 export class LogDamaged extends Error {
   readonly code = 'log-damaged';
   readonly damage: LogDamage;
@@ -42,8 +41,8 @@ export class LogDamaged extends Error {
 }
 
 /**
- * Thrown by every append from the first disk error on: what the disk holds is now unknown, and
- * going on would acknowledge entries that a restart may not find. End the process.
+ * Thrown by every append after the first disk error. The contents of the disk are then unknown, and continuing would
+ * acknowledge entries that a restart may not find. The process must exit.
  */
 export class LogFailed extends Error {
   readonly code = 'log-failed';

@@ -1,37 +1,37 @@
 /**
- * What the log needs of the world: a directory of files, two checksums and a compressor.
+ * Declares what the log needs from its environment: a directory of files, two checksums and a compressor.
  *
- * Promise: small enough that a model of a failing disk implements all of it. Every call either does
- * all that its name promises or rejects; what a crash may take back is documented at `sync` and
- * `syncDirectory`, and nowhere else is anything durable. Knows no path, no Node type, no record.
+ * The interface is small enough that a simulated failing disk can implement all of it. Every call either does all that
+ * its name says or rejects. Only `sync` and `syncDirectory` make anything durable, and they document what a crash may
+ * undo.
  */
 
-/** A directory that is only looked at, perhaps while a daemon writes to it. */
+/** A directory that is only read, possibly while a daemon writes to it. */
 export interface ReadableDisk {
   /** The name of this directory, only for messages. */
   readonly directory: string;
-  /** Names of all files, in any order. */
+  /** Returns the names of all files, in any order. */
   list(): Promise<readonly string[]>;
-  /** Undefined when there is no such file: one that is pruned vanishes under its readers. */
+  /** Opens a file for reading. Returns undefined if it is missing, since a segment can be pruned at any time. */
   openToRead(name: string): Promise<ReadableFile | undefined>;
 }
 
 export interface ReadableFile {
-  /** Bytes in the file now. */
+  /** Returns the current size of the file in bytes. */
   size(): Promise<number>;
-  /** A fresh copy of up to `length` bytes; shorter only where the file ends. */
+  /** Returns a fresh copy of `length` bytes. It is shorter only at the end of the file. */
   read(offset: number, length: number): Promise<Uint8Array>;
-  /** Waits for calls that are under way. */
+  /** Closes the file after the running calls have finished. */
   close(): Promise<void>;
 }
 
-/** A directory that belongs to us alone. Every rejection means that its state is unknown. */
+/** A directory that only this process writes to. After any rejection, its state is unknown. */
 export interface Disk extends ReadableDisk {
   /** Opens an existing file for reading and writing. */
   open(name: string): Promise<DiskFile>;
-  /** Creates a file; rejects when the name is taken. */
+  /** Creates a file. Rejects if the name is taken. */
   create(name: string): Promise<DiskFile>;
-  /** Replaces `to` when it exists. Open files remain valid under their new name. */
+  /** Renames a file, replacing `to` if it exists. Open files remain valid under their new name. */
   rename(from: string, to: string): Promise<void>;
   remove(name: string): Promise<void>;
   /** Makes every earlier create, rename and remove survive a crash. */
@@ -39,48 +39,51 @@ export interface Disk extends ReadableDisk {
 }
 
 export interface DiskFile extends ReadableFile {
-  /** Writes all of `bytes`, which may be reused once this resolves. Until `sync` it may be lost. */
+  /** Writes all of `bytes`, which the caller may reuse once this resolves. The write may be lost until `sync`. */
   write(offset: number, bytes: Uint8Array): Promise<void>;
   /** Makes every earlier write and truncate of this file survive a crash (fdatasync). */
   sync(): Promise<void>;
   truncate(size: number): Promise<void>;
 }
 
-/** Checksums, injected because the engine has none of its own. */
+/** Checksums. They are injected because pure code cannot use the Node.js API. */
 export interface Digest {
-  /** CRC-32 (IEEE 802.3) as an unsigned integer; `seed` continues an earlier one. */
+  /** Returns the CRC-32 (IEEE 802.3) as an unsigned integer. `seed` continues an earlier checksum. */
   crc32(bytes: Uint8Array, seed?: number): number;
-  /** SHA-256 of the parts one after the other: 32 bytes. */
+  /** Returns the 32-byte SHA-256 of the concatenated parts. */
   sha256(...parts: readonly Uint8Array[]): Uint8Array;
 }
 
-/** A lossless compressor. The bytes it writes name no version: one format, for good. */
+/** A lossless compressor. Its output carries no version, so its format must never change. */
 export interface Compressor {
   compress(bytes: Uint8Array): Promise<Uint8Array>;
-  /** Rejects when the result would be larger than `sizeMax`. It is called only with bytes that it wrote. */
+  /** Rejects if the result would be larger than `sizeMax`. It is only called with output of `compress`. */
   decompress(bytes: Uint8Array, sizeMax: number): Promise<Uint8Array>;
 }
 
-/** What reading a log takes; it never writes. */
+/** The modules needed to read a log without writing to it. */
 export interface ReadModules {
   readonly disk: ReadableDisk;
   readonly digest: Digest;
   readonly compressor: Compressor;
   /**
-   * Lets other work of the process run. Checking a segment calls it every few milliseconds; a
-   * tool that has nothing else to do leaves it out.
+   * Lets other work of the process run. It is called every few milliseconds while a segment is verified. A tool that
+   * has no other work can omit it.
    */
   readonly yieldToEventLoop?: () => Promise<void>;
-  /** Memory for the next segment file, for a reader that is done with the one before. */
+  /**
+   * Returns a reusable buffer for the next segment file. Set it only if the reader is done with the previous segment by
+   * then.
+   */
   readonly bufferFor?: (bytes: number) => Uint8Array;
 }
 
-/** What keeping a log takes. */
+/** The modules needed to write a log. */
 export interface LogModules extends ReadModules {
   readonly disk: Disk;
   /**
-   * Another directory, where copies of the durable mark and of the vote record are kept: they show when the
-   * log was put back from an older copy. A daemon always has one; without it nothing shows that.
+   * A second directory that holds copies of the durable mark and the vote record. They reveal that the log was restored
+   * from an older copy. A daemon always has this directory. Without it, such a restore goes unnoticed.
    */
   readonly witness?: Disk;
 }

@@ -1,13 +1,12 @@
 /**
- * The durable mark: a small file next to the segments that records how far the log was certainly on
- * disk.
+ * The durable mark is a small file beside the segments that records how far the log was certainly on disk.
  *
- * A torn tail is what a crash leaves, and it can only lie behind the last sync. But a file that was
- * cut short, or a last segment that is missing, looks just like one. The mark is written after each
- * sync, without a sync of its own: it may lag behind, and it never runs ahead.
+ * A crash can leave a torn tail, but only after the last sync. A truncated file or a missing last segment looks just
+ * like a torn tail, and the mark tells them apart. It is written after each sync without a sync of its own, so it may
+ * lag behind the log but is never ahead.
  *
- * Promise: two slots take turns, so a torn write damages at most the newer one. A mark that cannot be
- * read proves nothing and harms nothing.
+ * Writes alternate between two slots, so a torn write damages at most the newer slot. An unreadable mark proves
+ * nothing, and does no harm.
  */
 
 import type { Digest, Disk, ReadableDisk } from './disk.ts';
@@ -20,16 +19,16 @@ import { getUint64, putUint64 } from './uint64.ts';
 export interface DurablePosition {
   readonly sequence: number;
   readonly offset: number;
-  /** The last entry before that position. */
+  /** The index of the last entry before this position. */
   readonly index: number;
 }
 
 export interface DurableMark {
-  /** Notes a position that a sync has reached. */
+  /** Records a position that a sync has reached. */
   write(position: DurablePosition): Promise<void>;
-  /** Makes the last note durable. */
+  /** Makes the last recorded position durable. */
   sync(): Promise<void>;
-  /** Makes the last note durable and closes the file. */
+  /** Makes the last recorded position durable, and closes the file. */
   close(): Promise<void>;
 }
 
@@ -40,7 +39,7 @@ const FILE_BYTES = SECTOR_BYTES + SLOT_BYTES;
 const MAGIC = new TextEncoder().encode('TOCSINMK');
 const AT = { counter: 8, sequence: 16, offset: 24, index: 32, crc: SLOT_BYTES - 4 } as const;
 
-/** The newest readable mark, if there is one. */
+/** Returns the newest readable position in the mark, or undefined if there is none. */
 export async function readMark({
   disk,
   digest,
@@ -52,13 +51,13 @@ export async function readMark({
   return bytes && newest(bytes, digest);
 }
 
-/** Opens the mark for writing, and makes the file when there is none. */
+/** Opens the mark for writing, and creates the file if it does not exist. */
 export async function openMark(
   exists: boolean,
   { disk, digest }: { readonly disk: Disk; readonly digest: Digest },
 ): Promise<DurableMark> {
   const file = exists ? await disk.open(MARK_FILE) : await disk.create(MARK_FILE);
-  // A mark that is new, or damaged in both slots, is counted from the beginning.
+  // If the mark is new, or both slots are damaged, the counter starts again at 1.
   let counter = (newest(await readOrNothing(file, 0, FILE_BYTES), digest)?.counter ?? 0) + 1;
   return {
     async write(position) {
@@ -74,7 +73,7 @@ export async function openMark(
   };
 }
 
-/** Two marks that are always written together. */
+/** Returns a mark that writes to both given marks. */
 export function pairOf(one: DurableMark, other: DurableMark): DurableMark {
   const both = async (act: (mark: DurableMark) => Promise<void>): Promise<void> => {
     await Promise.all([act(one), act(other)]);
@@ -86,7 +85,7 @@ export function pairOf(one: DurableMark, other: DurableMark): DurableMark {
   };
 }
 
-/** The one that is further along. */
+/** Returns the later of two positions. */
 export function laterPosition(
   one: DurablePosition | undefined,
   other: DurablePosition | undefined,
@@ -97,7 +96,7 @@ export function laterPosition(
 }
 
 interface Slot extends DurablePosition {
-  /** Rises with each write; the higher one of the two slots counts. */
+  /** Increases with each write. The slot with the higher counter is valid. */
   readonly counter: number;
 }
 

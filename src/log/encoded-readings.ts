@@ -1,9 +1,9 @@
 /**
- * The readings in the bytes of a batch, without decoding anything else: for those who look through millions of entries
- * for readings only.
+ * Extracts the readings from an encoded batch without decoding anything else. It is for tools that scan millions of
+ * entries only for readings.
  *
- * Promise: gives the readings that `decodeBatch` gives, or says that only `decodeBatch` can tell: where names of series
- * come along, and where the bytes are not as this program writes them.
+ * It returns the same readings as `decodeBatch`, or tells the caller to use `decodeBatch`. That happens if the batch
+ * contains new series names, or is not encoded the way this program writes it.
  */
 
 import { BATCH_VERSION, OBSERVE_TAG } from '../commands/command.ts';
@@ -11,16 +11,22 @@ import { LIMITS } from '../commands/limits.ts';
 import type { Observe } from '../commands/observe.ts';
 import { itemEnd, tokenBytes } from './tokens.ts';
 
-/** Before the list of commands: the list of three, the version, and the time with its token. */
+/**
+ * The offset of the list of commands. Before it come the token of the outer list, the version, and the time with its
+ * token.
+ */
 const COMMANDS_AT = 11;
 
 const idBytes = new Uint8Array(4 * LIMITS.readingsPerCommand);
 const valueBytes = new Uint8Array(8 * LIMITS.readingsPerCommand);
-/** The columns of one command: typed arrays need an alignment that the bytes of a batch do not have. */
+/** Reused copies of one command's columns. Typed arrays need an alignment that the bytes of a batch do not have. */
 const ids = new Int32Array(idBytes.buffer);
 const values = new Float64Array(valueBytes.buffer);
 
-/** Readings of one command. Both columns hold them until the call returns, and anything behind `count`. */
+/**
+ * Receives the readings of one command. Only the first `count` items of `ids` and `values` are valid, and only until
+ * the call returns.
+ */
 export type TakeColumns = (
   at: number,
   count: number,
@@ -32,21 +38,22 @@ export type TakeColumns = (
 type Timing = Pick<Observe, 'replaces' | 'times'>;
 
 /**
- * Calls `take` with the readings of each command of a batch, and gives the time of the batch; null where it must be
- * decoded, and then `take` was not called. A batch with a command that has one of `decodedTags` must be decoded.
+ * Calls `take` with the readings of each command in a batch, and returns the time of the batch. Returns null, without
+ * calling `take`, if the batch must be decoded instead. That includes any batch with a command whose tag is in
+ * `decodedTags`.
  */
 export function takeEncoded(
   bytes: Uint8Array,
   take: TakeColumns,
   decodedTags?: ReadonlySet<number>,
 ): number | null {
-  // The time of today takes a float.
+  // Any realistic time is too large for 32 bits, so it is encoded as a float.
   if (bytes[0] !== 0x93 || bytes[1] !== BATCH_VERSION || bytes[2] !== 0xcb) return null;
   const count = listLength(bytes, COMMANDS_AT);
   let position = COMMANDS_AT + tokenBytes(bytes, COMMANDS_AT);
   const found: Columns[] = [];
   for (let i = 0; i < count; i++) {
-    // A list of tag, version and fields.
+    // Each command is a list of its tag, version and fields.
     if (bytes[position] !== 0x93 || decodedTags?.has(bytes[position + 1] ?? 0) === true)
       return null;
     if (bytes[position + 1] === OBSERVE_TAG) {
@@ -74,7 +81,10 @@ interface Columns {
   readonly timing: Timing;
 }
 
-/** Reads the fields at a position: source, names, ids, values, and in later versions generation, times and `replaces`. */
+/**
+ * Locates the fields of an `observe` command at `position`: source, names, ids, values, and in later versions
+ * generation, times and `replaces`. Returns null if the command must be decoded.
+ */
 function columnsAt(bytes: Uint8Array, position: number): Columns | null {
   const sourceAt = position + 1;
   const namesAt = sourceAt + tokenBytes(bytes, sourceAt);
@@ -102,12 +112,12 @@ const TRUE = 0xc3;
 
 const NO_NAMES = 0x90;
 
-/** Bytes before the content of a binary; NaN for any other token. */
+/** Returns the header size of a binary token, or NaN for any other token. */
 function binaryHead(token: number | undefined): number {
   return token === 0xc4 ? 2 : token === 0xc5 ? 3 : token === 0xc6 ? 5 : Number.NaN;
 }
 
-/** The length of a list of up to 65,535 items; -1 for anything else. */
+/** Returns the length of a list of up to 65,535 items, or -1 for anything else. */
 function listLength(bytes: Uint8Array, at: number): number {
   const token = bytes[at] ?? 0;
   if (token >= 0x90 && token < 0xa0) return token & 0x0f;

@@ -1,16 +1,16 @@
 /**
- * The types of the log: an entry, what a node must never lose, and the limits of sizes.
+ * Declares the log's basic types and size limits: an entry, and the state that a node must never lose.
  *
- * Promise: plain data, structurally the same as what consensus calls by these names, so that
- * neither folder imports the other. It contains no byte layout.
+ * The types are plain data with the same structure as the Raft core's types of the same names, so neither folder needs
+ * to import the other. Byte layouts are defined elsewhere.
  */
 
 /** One slot of the log. `data` is opaque here. */
 export interface LogEntry {
   readonly term: number;
-  /** From 1, without gaps. */
+  /** Indexes start at 1 and have no gaps. */
   readonly index: number;
-  /** 0 to 255; what the numbers mean is the caller's business. */
+  /** A number from 0 to 255, whose meaning is up to the caller. */
   readonly type: number;
   readonly data: Uint8Array;
 }
@@ -20,12 +20,14 @@ export interface LogEntry {
  */
 export interface HardState {
   readonly term: number;
-  /** The candidate that got this node's vote in `term`; null when none did. */
+  /** The candidate that this node voted for in `term`, or null if it has not voted. */
   readonly vote: string | null;
   readonly commit: number;
 }
 
-/** To whom a log belongs. It is written into every segment and checked at every open. */
+/**
+ * The cluster and node that a log belongs to. It is written into every segment, and checked whenever the log is opened.
+ */
 export interface LogIdentity {
   readonly clusterId: string;
   readonly nodeId: string;
@@ -35,11 +37,11 @@ export interface LogIdentity {
 export interface LogPoint {
   readonly index: number;
   readonly term: number;
-  /** 32 bytes. Two nodes with the same chain at an index hold the same entries up to there. */
+  /** The 32-byte chain hash. Two nodes with the same hash at an index hold the same entries up to that index. */
   readonly chain: Uint8Array;
 }
 
-/** Entries from `from` on are of `term`, up to the next run or the end of the log. */
+/** The entries from `from` up to the next run, or to the end of the log, have this `term`. */
 export interface TermRun {
   readonly from: number;
   readonly term: number;
@@ -51,11 +53,11 @@ export const FRESH_HARD_STATE: HardState = { term: 0, vote: null, commit: 0 };
 /** The point before the first entry of a new log. */
 export const GENESIS: LogPoint = { index: 0, term: 0, chain: new Uint8Array(32) };
 
-/** Ids have fixed fields of the segment header; a UUID takes 36 bytes. */
+/** The longest id. Ids have fixed-size fields in the segment header, and a UUID takes 36 bytes. */
 export const ID_BYTES_MAX = 47;
 
-/** One entry. Twice the largest batch, so that users always see the codec's own limit first. */
+/** The size limit of one entry. It is twice the largest batch, so that users always hit the codec's limit first. */
 export const ENTRY_BYTES_MAX = 16 * 1024 * 1024;
 
-/** All entries of one append: it is written in one piece, so it is held in memory twice. */
+/** The size limit of one append. An append is written in one piece, so it is held in memory twice. */
 export const APPEND_BYTES_MAX = 32 * 1024 * 1024;

@@ -1,12 +1,12 @@
 /**
- * Groups and frames: how records become bytes, and how bytes become records again.
+ * Encodes and decodes write groups and the frames inside them.
  *
- * A group is what one write and one sync make durable. It counts whole or not at all, so its header
- * contains its length, its segment and its position: a later group is proof that the
- * earlier ones were on disk, because it was written only after their sync.
+ * A group is what one write and one sync make durable. It counts either completely or not at all, so its header holds
+ * its length, its segment and its offset. A later group proves that the earlier groups were on disk, because it was
+ * written only after their sync.
  *
- * Promise: every byte of a group is under a checksum or a check, lengths are compared with what is
- * there before anything is allocated or followed, and nothing in here throws on hostile bytes.
+ * Every byte of a group is covered by a checksum or a check. Lengths are compared with the available bytes before
+ * anything is allocated or followed, and decoding never throws on hostile bytes.
  */
 
 import type { Digest } from './disk.ts';
@@ -16,7 +16,7 @@ import { getUint64, putUint64, uint64At } from './uint64.ts';
 
 export const GROUP_HEADER_BYTES = 32;
 
-/** Every group and frame begins at a multiple of this, so that masks and scans go by whole words. */
+/** Every group and frame begins at a multiple of this, so that masking and scanning can work on whole words. */
 export const ALIGNMENT = 8;
 
 const GROUP_MAGIC = 0x50524754; // "TGRP"
@@ -29,7 +29,7 @@ const ENTRY_FRAME_BYTES = PLAIN_FRAME_BYTES + CHAIN_BYTES;
 
 const GROUP_AT = { magic: 0, crc: 4, sequence: 8, offset: 16, length: 24, frames: 28 } as const;
 
-// The two checksums come first: what the chain covers is then one unbroken run of bytes.
+// The offsets in a frame. The two checksums come first, so that the bytes that the chain hash covers are contiguous.
 const FRAME_AT = {
   crc: 0,
   payloadCrc: 4,
@@ -42,14 +42,14 @@ const FRAME_AT = {
   chain: PLAIN_FRAME_BYTES,
 } as const;
 
-/** What the records up to some position add up to. */
+/** The state of the log after the records up to some position. */
 export interface Tail extends LogPoint {
   readonly hardState: HardState;
-  /** Entries before this one were dropped on purpose. */
+  /** The entries before this index were dropped on purpose. */
   readonly keptFrom: number;
 }
 
-/** What goes into one group. The entries follow the tail's without a gap. */
+/** The content of one group. Its entries follow the tail without a gap. */
 export interface GroupContent {
   readonly hardState?: HardState;
   readonly keptFrom?: number;
@@ -59,7 +59,7 @@ export interface GroupContent {
 export interface EncodedGroup {
   readonly bytes: Uint8Array<ArrayBuffer>;
   readonly tail: Tail;
-  /** Where in the segment file each entry's frame begins. */
+  /** The offset of each entry's frame in the segment file. */
   readonly frames: readonly number[];
 }
 
@@ -73,12 +73,12 @@ export type Frame =
   | { readonly kind: 'hardState'; readonly hardState: HardState; readonly end: number }
   | { readonly kind: 'keptFrom'; readonly keptFrom: number; readonly end: number };
 
-/** Bytes that an entry takes on disk, in addition to its share of a group header. */
+/** Returns the bytes that an entry takes on disk, not counting the group header. */
 export function entryFrameBytes(dataBytes: number): number {
   return ENTRY_FRAME_BYTES + padded(dataBytes);
 }
 
-/** Lays out a group for `offset` in the segment with this sequence number. */
+/** Encodes a group for `offset` in the segment with this sequence number. */
 export function encodeGroup(
   content: GroupContent,
   position: { readonly sequence: number; readonly offset: number; readonly tail: Tail },
@@ -123,7 +123,7 @@ export function encodeGroup(
   return { bytes, frames, tail: tailAfter(position.tail, content, chain.slice()) };
 }
 
-/** The header of the group at `offset`, or what is wrong with it. */
+/** Decodes the header of the group at `offset`. Returns a message if it is invalid. */
 export function decodeGroupHeader(
   image: Uint8Array,
   view: DataView,
@@ -147,7 +147,7 @@ export function decodeGroupHeader(
   };
 }
 
-/** The frame at `offset`, which may not reach beyond `limit`; or what is wrong with it. */
+/** Decodes the frame at `offset`, which must not extend beyond `limit`. Returns a message if it is invalid. */
 export function decodeFrame(
   image: Uint8Array,
   view: DataView,
@@ -189,7 +189,7 @@ export function decodeFrame(
   }
 }
 
-/** The entry whose frame begins at `offset`, in bytes that were checked before. */
+/** Returns the entry whose frame begins at `offset`. The bytes must have been verified before. */
 export function entryAt(image: Uint8Array, view: DataView, offset: number): LogEntry {
   const start = offset + ENTRY_FRAME_BYTES;
   return {
@@ -200,12 +200,12 @@ export function entryAt(image: Uint8Array, view: DataView, offset: number): LogE
   };
 }
 
-/** The chain that is stored in the entry frame at `offset`: a view, not a copy. */
+/** Returns the chain hash stored in the entry frame at `offset`, as a view and not a copy. */
 export function chainOfFrame(image: Uint8Array, offset: number): Uint8Array {
   return image.subarray(offset + FRAME_AT.chain, offset + ENTRY_FRAME_BYTES);
 }
 
-/** True when the entry frame at `offset` is what follows `previous` in the chain. */
+/** Whether the entry frame at `offset` continues the hash chain from `previous`. */
 export function chainFollows(
   image: Uint8Array,
   offset: number,
@@ -221,7 +221,10 @@ export function chainFollows(
   return hash.every((byte, i) => byte === expected[i]);
 }
 
-/** The chain after an entry that follows `previous`: equal on every node that holds the same entries. */
+/**
+ * Returns the chain hash of `entry` when it follows the hash `previous`. It is equal on every node that holds the same
+ * entries.
+ */
 export function chainAfter(previous: Uint8Array, entry: LogEntry, digest: Digest): Uint8Array {
   const header = new Uint8Array(ENTRY_FRAME_BYTES);
   const view = new DataView(header.buffer);
@@ -236,7 +239,7 @@ export function chainAfter(previous: Uint8Array, entry: LogEntry, digest: Digest
 
 interface RawFrame {
   readonly kind: number;
-  /** The type of an entry; frames of other kinds have none, and store 0. */
+  /** The type of an entry. Frames of other kinds store 0. */
   readonly type?: number;
   readonly index: number;
   readonly term: number;
@@ -245,7 +248,7 @@ interface RawFrame {
 
 const NOTHING = new Uint8Array(0);
 
-/** Writes a frame and gives the offset after it. Entries carry the chain, the others do not. */
+/** Writes a frame and returns the offset after it. Only entry frames carry a chain hash. */
 function putFrame(
   bytes: Uint8Array,
   view: DataView,
@@ -271,7 +274,7 @@ function putFrame(
   return at + headerBytes + padded(frame.data.length);
 }
 
-/** SHA-256 of an entry frame that contains the previous chain instead of its own. */
+/** Returns the SHA-256 of an entry frame whose chain field currently holds the previous entry's hash. */
 function hashFrame(bytes: Uint8Array, at: number, dataBytes: number, digest: Digest): Uint8Array {
   return digest.sha256(bytes.subarray(at + FRAME_AT.length, at + ENTRY_FRAME_BYTES + dataBytes));
 }

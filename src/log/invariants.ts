@@ -1,16 +1,14 @@
 /**
- * What always holds of an open log: numbered sentences, and one function for each that throws when
- * the sentence does not hold.
+ * Checks the invariants of an open log. Each has one function, which throws if the invariant is violated.
  *
- * 1. Each segment has the sequence number after that of the segment before it, and the log keeps
- *    every entry from the first segment to the tail.
- * 2. The suffix of the log behind `base` has one term for each entry: the runs of terms begin right
- *    behind `base`, rise in index and in term, and end with the term of the tail.
+ * 1. Segments have consecutive sequence numbers, and the log holds every entry from the first segment to the tail.
+ * 2. Every entry after `base` has exactly one term. The runs of terms begin right after `base`, increase in index and
+ *    in term, and end with the term of the tail.
  * 3. The durable mark names a position that a sync has reached.
  * 4. The durable mark never moves back.
  *
- * The log checks 1 and 2 when it is opened and when a segment begins, 3 when it is opened, and 4
- * before each write of the mark. This takes time for each segment and term, and none for entries.
+ * The log checks 1 and 2 when it is opened and when a segment begins, 3 when it is opened, and 4 before each write of
+ * the mark. The cost grows with the number of segments and terms, not with the number of entries.
  */
 
 import type { SegmentRef } from './closed-segment.ts';
@@ -20,7 +18,7 @@ import type { LogPoint, TermRun } from './entry.ts';
 /** The last entry of a log. */
 export type Last = Pick<LogPoint, 'index' | 'term'>;
 
-/** 1. `segments` are in the order of writing, and `last` is the end of the log. */
+/** Checks invariant 1. `segments` are in the order of writing, and `last` is the end of the log. */
 export function checkSegments(segments: readonly Pick<SegmentRef, 'header'>[], last: Last): void {
   hold(1, segments.length > 0, 'there is no segment');
   for (const [i, { header }] of segments.entries()) {
@@ -34,7 +32,7 @@ export function checkSegments(segments: readonly Pick<SegmentRef, 'header'>[], l
   }
 }
 
-/** 2. `runs` describe the entries behind `base` up to `last`. */
+/** Checks invariant 2. `runs` describe the entries after `base` up to `last`. */
 export function checkSuffix(base: Last, runs: readonly TermRun[], last: Last): void {
   let before = base;
   for (const [i, run] of runs.entries()) {
@@ -49,7 +47,10 @@ export function checkSuffix(base: Last, runs: readonly TermRun[], last: Last): v
   hold(2, before.term === last.term, `the tail is of term ${last.term}, not ${before.term}`);
 }
 
-/** 3. `mark` is what the disk has; undefined without one. Syncs have reached `synced`. */
+/**
+ * Checks invariant 3. `mark` is the mark on disk, if there is one, and `synced` is the position that syncs have
+ * reached.
+ */
 export function checkMark(mark: DurablePosition | undefined, synced: DurablePosition): void {
   if (mark === undefined) return;
   const isSame = mark.sequence === synced.sequence;
@@ -58,7 +59,10 @@ export function checkMark(mark: DurablePosition | undefined, synced: DurablePosi
   hold(3, isSynced, `${placeText(mark)} is beyond ${placeText(synced)}`);
 }
 
-/** 4. `next` is to be written to the mark, and `before` is what it holds; undefined at first. */
+/**
+ * Checks invariant 4. `next` is about to be written to the mark. `before` is its previous position, or undefined for
+ * the first write.
+ */
 export function checkMarkRises(before: DurablePosition | undefined, next: DurablePosition): void {
   if (before === undefined) return;
   hold(4, laterPosition(next, before) === next, `${placeText(next)} after ${placeText(before)}`);

@@ -1,9 +1,9 @@
 /**
- * The log: appends in groups, reads back, drops what is no longer kept.
+ * Declares the interface of the log, which appends entries in write groups, reads them back, and drops old segments.
  *
- * Promise: what `append` has acknowledged is there after any crash, or opening reports that it is not.
- * Getters and readers show what is durable, and nothing else. It does not interpret the data
- * or when to prune, and it starts nothing by itself.
+ * Whatever `append` has acknowledged survives any crash, or else opening the log reports the loss. Getters and readers
+ * show only durable data. The log does not interpret entries, does not decide when to prune, and starts no work by
+ * itself.
  */
 
 import type { Append } from './append.ts';
@@ -14,7 +14,7 @@ import type { QuarantinedFile } from './quarantine.ts';
 export interface SegmentInfo {
   readonly file: string;
   readonly sequence: number;
-  /** The entries for which it is authoritative; none when `lastIndex` is below `firstIndex`. */
+  /** The entries for which the segment is authoritative. There are none if `lastIndex` is below `firstIndex`. */
   readonly firstIndex: number;
   readonly lastIndex: number;
   readonly bytes: number;
@@ -30,62 +30,66 @@ export interface CompressionReport {
 
 export interface Log {
   readonly identity: LogIdentity;
-  /** One more than `lastIndex` when the log holds nothing. */
+  /** The index of the first entry. For an empty log it is `lastIndex` + 1. */
   readonly firstIndex: number;
   readonly lastIndex: number;
   readonly lastTerm: number;
-  /** Hash over every entry up to the last: equal on all nodes at an equal index. 32 bytes. */
+  /** The 32-byte chain hash over all entries. It is equal on all nodes at the same index. */
   readonly lastChain: Uint8Array;
   readonly hardState: HardState;
   /** Set permanently by the first disk error. */
   readonly failure: LogFailed | undefined;
   /**
-   * This log was salvaged: entries that were acknowledged may be missing. The node must not vote or
-   * campaign before {@link Log.markHealed}; restore the consensus core as damaged.
+   * Whether the log may lack acknowledged entries, because it was salvaged or rolled back. The node must not vote or
+   * campaign until {@link Log.markHealed}, so the Raft core must be restored as `damaged`.
    */
   readonly isHealing: boolean;
-  /** Files of damaged logs that a salvage kept for inspection, as of the opening. */
+  /** The files of damaged logs that a salvage kept for inspection, as found when the log was opened. */
   readonly quarantined: readonly QuarantinedFile[];
 
   /**
-   * Resolves when all of it is durable. `data` must not change before that. Rejects with
-   * {@link LogFailed} after a disk error, and with a RangeError when the request makes no sense.
+   * Resolves when the whole append is durable. The entries' `data` must not change before that. Rejects with {@link
+   * LogFailed} after a disk error, and with a RangeError if the request is invalid.
    */
   append(append: Append): Promise<void>;
   /**
-   * Entries [from, to] as far as they exist; `data` are views, to be copied if they are kept for
-   * long. Throws LogDamaged at a segment that is damaged, and a RangeError below `firstIndex`.
+   * Yields the entries [from, to] as far as they exist. Their `data` are views, so copy them to keep them for long.
+   * Throws LogDamaged at a damaged segment, and a RangeError below `firstIndex`.
    */
   read(from: number, to: number): AsyncGenerator<LogEntry, void, undefined>;
-  /** The term of an entry, or of the one before the checked part; undefined for all others. */
+  /**
+   * Returns the term of an entry in the verified part of the log, or of the entry just before that part. Otherwise
+   * undefined.
+   */
   termAt(index: number): number | undefined;
-  /** The runs of terms in the checked part. */
+  /** Returns the runs of terms in the verified part of the log. */
   termRuns(): readonly TermRun[];
-  /** The chain at an entry, or at the one before the first. Throws LogDamaged. */
+  /** Returns the chain hash at an entry, or at the entry just before the first. Throws LogDamaged. */
   chainAt(index: number): Promise<Uint8Array | undefined>;
   segments(): readonly SegmentInfo[];
   /** The size of all segments on disk. */
   readonly bytes: number;
-  /** Drops the closed segments that hold nothing from `beforeIndex` on, and returns how many. */
+  /** Drops the closed segments whose entries are all before `beforeIndex`. Returns how many were dropped. */
   prune(beforeIndex: number): Promise<number>;
-  /** Compresses the closed segments one after the other. Designed to run in the background: awaits `pause` between its slices. */
+  /**
+   * Compresses the closed segments one after another. It is meant to run in the background, and awaits `pause` between
+   * its slices of work.
+   */
   compressClosed(pause?: () => Promise<void>): Promise<CompressionReport>;
   /**
-   * Ends the healing, durably: the log holds again all that it ever acknowledged. Does nothing to a
-   * log that is not healing.
+   * Durably records that the log again holds everything it has acknowledged. Does nothing if the log is not healing.
    */
   markHealed(): Promise<void>;
   /**
-   * From here on the log is known to lack entries that it acknowledged, durably: {@link Log.isHealing}
-   * holds until {@link Log.markHealed}. Does nothing to a log that is healing.
+   * Durably records that the log lacks entries that it has acknowledged. {@link Log.isHealing} is then true until
+   * {@link Log.markHealed}. Does nothing if the log is already healing.
    */
   markHealing(): Promise<void>;
   /**
-   * From here on the log belongs to another cluster, which begins with the history of this one: the
-   * recovery after a permanent loss of the majority. Durable when it resolves; a healing log is
-   * used as it is. Entries before it keep their positions and their chain.
+   * Durably moves the log to a new cluster id, to recover from the permanent loss of a majority. Existing entries keep
+   * their indexes and chain hashes. A healing log is used as it is, and stops healing.
    */
   beginEpoch(clusterId: string): Promise<void>;
-  /** Waits for what was appended and closes the files. */
+  /** Waits for the pending appends, and closes the files. */
   close(): Promise<void>;
 }

@@ -1,26 +1,26 @@
 /**
- * The mask over the groups of a segment file, which distinguishes "never written" from "written as zeros".
+ * Masks the groups in a segment file with a fixed pattern, so that "never written" differs from "written as zeros".
  *
- * After a power loss a sector that was never written reads as 512 zeros. Columns of readings hold
- * long runs of zeros too, so without a mask one flipped bit next to such a run would look like a
- * torn write, and recovery would cut off an entry that was acknowledged. With it no written sector
- * is zero, nor one bit away from it, unless it is made on purpose.
+ * After a power loss, a sector that was never written reads as 512 zeros. Columns of readings contain long runs of
+ * zeros too. Without the mask, one flipped bit next to such a run would look like a torn write, and recovery would cut
+ * off an acknowledged entry. With the mask, no written sector is zero or one bit away from zero, unless it was crafted
+ * to be.
  *
- * Promise: applying it twice gives the bytes back. It hides nothing and protects nothing else.
+ * Applying the mask twice restores the bytes. It is not encryption, and protects against nothing else.
  */
 
-/** What a disk writes whole or not at all. */
+/** The size of a sector, which a disk writes completely or not at all. */
 export const SECTOR_BYTES = 512;
 
 const MASK = xorshift32(0x746f6373, SECTOR_BYTES);
 const SECTOR_WORDS = SECTOR_BYTES / 4;
 /**
- * The mask twice, so that it can be read from any of its words. Signed, because V8 allocates for each number over 31 bits
- * until it has compiled the loop.
+ * The mask repeated twice, so that it can be read starting at any word. The words are signed, because V8 allocates for
+ * each number over 31 bits until it has compiled the loop.
  */
 const MASK_WORDS = new Int32Array(Uint8Array.of(...MASK, ...MASK).buffer);
 
-/** Masks or unmasks `bytes` in place; they begin at `fileOffset`, a multiple of 4. */
+/** Masks or unmasks `bytes` in place. They begin at `fileOffset`, which must be a multiple of 4. */
 export function applyMask(bytes: Uint8Array, fileOffset: number): void {
   const aligned = bytes.byteOffset % 4 === 0 ? bytes.length - (bytes.length % 16) : 0;
   const words = new Int32Array(bytes.buffer, aligned === 0 ? 0 : bytes.byteOffset, aligned / 4);
@@ -30,7 +30,7 @@ export function applyMask(bytes: Uint8Array, fileOffset: number): void {
   }
 }
 
-/** Every byte of the log passes this loop. With four words a round it takes half of the time. */
+/** Every byte of the log passes through this loop. Handling four words per iteration halves its time. */
 function maskWords(words: Int32Array, mask: Int32Array): void {
   const { length } = words;
   const last = SECTOR_WORDS - 1;
@@ -43,7 +43,7 @@ function maskWords(words: Int32Array, mask: Int32Array): void {
   }
 }
 
-/** True when unmasked bytes [from, to) of a file are stored as zeros only. */
+/** Whether the bytes [from, to) of an unmasked file are all zeros on disk. */
 export function isUnwritten(unmasked: Uint8Array, from: number, to: number): boolean {
   for (let at = from; at < to; at++) if (unmasked[at] !== maskAt(at)) return false;
   return true;

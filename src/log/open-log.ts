@@ -14,11 +14,11 @@ import { VOTE_RECORD_FILE, isSameVote } from './vote-record.ts';
 export interface LogOptions extends LogIdentity {
   /** Whether an empty directory may become a new log. */
   readonly create: boolean;
-  /** A segment is closed before it grows beyond this. Default 16 MiB. */
+  /** A segment is closed before it grows beyond this size. Defaults to 16 MiB. */
   readonly segmentBytesMax?: number;
   /**
-   * Entries from here on are checked while opening; older segments whenever they are read.
-   * Default 1: everything. A node passes the entry after its snapshot.
+   * The entries from this index on are verified while opening. Older segments are verified when they are read. The
+   * default of 1 verifies everything. A node passes the index after its snapshot.
    */
   readonly verifyFrom?: number;
 }
@@ -28,21 +28,21 @@ export type OpenLogResult =
       readonly ok: true;
       readonly log: Log;
       readonly cut: CutTail | undefined;
-      /**
-       * A message for users when the second copy of the vote was damaged; it was restored from the
-       * log.
-       */
+      /** A message for users if the second copy of the vote was damaged and has been restored from the log. */
       readonly repaired: string | undefined;
     }
   | { readonly ok: false; readonly refusal: LogRefusal };
 
-/** Default size of a segment: a new one every second at full speed, and cheap to hold whole. */
+/** The default size of a segment. At full speed one fills in a second, and it is cheap to hold in memory. */
 const SEGMENT_BYTES = 16 * 1024 * 1024;
 
-/** A segment is read whole, so one of this size and one append must stay below IMAGE_BYTES_MAX. */
+/**
+ * The largest allowed segment size. A segment is read whole, so this size plus one append must stay below
+ * IMAGE_BYTES_MAX.
+ */
 const SEGMENT_BYTES_LIMIT = 64 * 1024 * 1024;
 
-/** Opens the log of this node, or returns why not. Nothing is changed when it is refused. */
+/** Opens the log of this node, or returns why it is refused. A refused log is left unchanged. */
 export async function openLog(options: LogOptions, modules: LogModules): Promise<OpenLogResult> {
   checkId('cluster', options.clusterId);
   checkId('node', options.nodeId);
@@ -62,7 +62,8 @@ export async function openLog(options: LogOptions, modules: LogModules): Promise
   const quarantined = await listQuarantined(modules.disk);
   const log = new SegmentedLog(result, { ...identity, segmentBytesMax, quarantined }, modules);
   if (!isSameVote(result.vote, log.hardState)) {
-    // The crash came between the vote record and the append, which was not acknowledged.
+    // The process crashed after writing the vote record and before the append, which was never acknowledged. Bring the
+    // log up to date.
     await log.append({ hardState: { ...log.hardState, ...result.vote }, entries: [] });
   }
   const { cut, voteRecordProblem } = result;
@@ -85,7 +86,7 @@ function checkId(what: string, id: string): void {
 }
 
 async function createFirstSegment(identity: LogIdentity, modules: LogModules): Promise<void> {
-  // An earlier try may have been cut off.
+  // Remove the files of an earlier attempt that was interrupted.
   const { leftovers } = sortSegments(await modules.disk.list());
   for (const leftover of leftovers) await modules.disk.remove(leftover);
   const file = await createSegment(

@@ -1,33 +1,32 @@
 /**
- * Writes plain data as msgpack, in the one form that this program has always written: the shortest token
- * for each value, floats of 64 bits, and the keys of objects and Maps in one order.
+ * Encodes plain data as msgpack in this program's one canonical form: the shortest token for each value, 64-bit floats,
+ * and a fixed order for the keys of objects and Maps.
  *
- * Promise: equal data gives equal bytes, for every insertion order of its keys. Nothing is copied
- * or sorted that is in order already: a snapshot encodes a hundred thousand rows of the same few
- * shapes.
+ * Equal data gives equal bytes, whatever the insertion order of its keys. Keys that are already in order are not copied
+ * or sorted, because a snapshot encodes a hundred thousand rows of the same few shapes.
  */
 
 const BUFFER_BYTES = 64 * 1024;
 /** A larger buffer is not kept for the next value. */
 const KEPT_BYTES_MAX = 4 * 1024 * 1024;
-/** Longer texts are left to the platform, whose call costs as much as so many characters. */
+/** Longer strings go through TextEncoder, whose call costs about as much as looping over this many characters. */
 const LOOP_CHARACTERS_MAX = 160;
-/** Objects with more keys have no shape that is worth remembering. */
+/** The shape of an object with more keys is not cached. */
 const SHAPE_KEYS_MAX = 32;
-/** The most items of one list, and the most {@link EncodedRows}, in a part of {@link packInParts}. */
+/** The most list items, and the most {@link EncodedRows}, in one part of {@link packInParts}. */
 const PART = { items: 128, rows: 1_024 };
 
 const encoder = new TextEncoder();
 
-/** The bytes of a value that {@link Packer} can write. Throws a TypeError for one that it cannot. */
+/** Encodes a value. Throws a TypeError if {@link Packer} cannot write its type. */
 export function pack(value: unknown): Uint8Array {
   packer.write(value);
   return packer.take();
 }
 
 /**
- * The bytes of {@link pack} in parts, each encoded when it is requested. Long lists are divided at any depth: one row can
- * have all alerts of a storm. Other values may be packed between two parts.
+ * Yields the bytes of {@link pack} in parts, encoding each on demand. Long lists are split at any depth, because one
+ * row can hold all alerts of a storm. It is safe to pack other values between two parts.
  */
 export function packInParts(value: unknown): Generator<Uint8Array> {
   return partsOf(() => packer.write(value));
@@ -45,7 +44,7 @@ function* partsOf(write: () => void): Generator<Uint8Array> {
   if (from < bytes.length) yield bytes.subarray(from);
 }
 
-/** Items that belong at an offset of the written bytes. */
+/** List items that are encoded later, and belong at offset `at` of the bytes written so far. */
 interface Deferred {
   readonly at: number;
   readonly write: () => void;
@@ -56,7 +55,7 @@ export class EncodedList {
   readonly length: number;
   readonly #parts: readonly Uint8Array[];
 
-  /** Each part has the bytes of some items; `length` counts the items of all. */
+  /** Each of `parts` holds the bytes of some items. `length` is the total number of items. */
   constructor(length: number, parts: readonly Uint8Array[]) {
     this.length = length;
     this.#parts = parts;
@@ -67,9 +66,9 @@ export class EncodedList {
   }
 }
 
-/** The same as an object or a Map with these keys: `rows[i]` belongs to `keys[i]`. */
+/** Encodes like an object or a Map that has `rows[i]` under `keys[i]`. */
 export class EncodedRows {
-  /** Texts in the order of UTF-16 units, or ascending whole numbers, which are written as texts; each once. */
+  /** Unique keys: either strings in UTF-16 order, or ascending integers, which are written as strings. */
   readonly keys: readonly string[] | readonly number[];
   readonly rows: readonly unknown[];
 
@@ -80,10 +79,10 @@ export class EncodedRows {
 }
 
 interface Shape {
-  /** As an object has them. */
+  /** The keys in the object's own order. */
   readonly keys: readonly string[];
   readonly inOrder: readonly string[];
-  /** The bytes of each key, in order. */
+  /** The encoded bytes of each key of `inOrder`. */
   readonly texts: readonly Uint8Array[];
 }
 
@@ -91,11 +90,13 @@ class Packer {
   #bytes = new Uint8Array(BUFFER_BYTES);
   #view = new DataView(this.#bytes.buffer);
   #at = 0;
-  /** The last shape with as many keys: rows of one table follow one another. */
+  /**
+   * The last shape seen for each number of keys. That is enough, because the rows of one table come one after another.
+   */
   readonly #shapes: Shape[] = [];
   #deferred: Deferred[] | null = null;
 
-  /** Runs `write`, and returns the items of long lists in place of writing them. */
+  /** Runs `write`, and returns the items of long lists instead of writing them. */
   deferring(write: () => void): readonly Deferred[] {
     try {
       this.#deferred = [];
@@ -115,7 +116,7 @@ class Packer {
     }
   }
 
-  /** What was written so far, and nothing is written any more. */
+  /** Returns the bytes written so far, and empties the buffer. */
   take(): Uint8Array {
     const taken = this.#bytes.slice(0, this.#at);
     this.#at = 0;
@@ -164,7 +165,7 @@ class Packer {
     const keys = Object.keys(source);
     const { length } = keys;
     this.#head(length, 0x80, 0xde);
-    // An object has whole numbers in front and in order: where the last key is one, all are.
+    // An object lists its integer keys first and in order. So if the last key is an integer, all keys are.
     const isList = length > 0 && isArrayIndex(keys[length - 1] as string);
     if (isList || length > SHAPE_KEYS_MAX) {
       for (const key of isList ? keys : inOrder(keys)) {
@@ -181,7 +182,7 @@ class Packer {
   }
 
   #rows({ keys, rows }: EncodedRows): void {
-    // Whole numbers come first in a map, and by their size.
+    // Integer keys must come first and in numeric order, so sort the keys if any is an integer.
     if (typeof keys[0] === 'string' && (keys as readonly string[]).some(isArrayIndex)) {
       this.#map(new Map(keys.map((key, i) => [String(key), rows[i]])));
       return;
@@ -213,7 +214,7 @@ class Packer {
     return shape;
   }
 
-  /** The bytes of a text, which is not written. */
+  /** Returns the encoded bytes of a string without adding them to the output. */
   #textOf(value: string): Uint8Array {
     const start = this.#at;
     this.#text(value);
@@ -222,7 +223,7 @@ class Packer {
     return bytes;
   }
 
-  /** Copies a few bytes: for so few a loop is faster than a call. */
+  /** Copies a few bytes. For so few, a loop is faster than calling `set`. */
   #copy(data: Uint8Array): void {
     const { length } = data;
     this.#reserve(length);
@@ -232,7 +233,10 @@ class Packer {
     this.#at = at + length;
   }
 
-  /** The token of a list or map with its length; `long` is that of lengths with 16 bits. */
+  /**
+   * Writes the token and the length of a list or map. `short` is the token for a 4-bit length, and `long` for a 16-bit
+   * length.
+   */
   #head(length: number, short: number, long: number): void {
     if (length < 0x10) {
       this.#token(short | length);
@@ -259,7 +263,8 @@ class Packer {
     if (length <= LOOP_CHARACTERS_MAX) {
       let i = 0;
       for (; i < length; i++) {
-        // Texts of all inner forms pass here, so V8 would look `value.charCodeAt` up for each unit.
+        // Call through the prototype. Strings of all internal forms pass here, so V8 would look up `value.charCodeAt`
+        // again for each unit.
         const unit = String.prototype.charCodeAt.call(value, i);
         if (unit >= 0x80) break;
         bytes[to++] = unit;
@@ -316,7 +321,7 @@ class Packer {
   #number(value: number): void {
     this.#reserve(9);
     const at = this.#at;
-    // Minus zero is a whole number here, and becomes zero.
+    // Negative zero counts as an integer here, and is written as zero.
     if (value >>> 0 === value) this.#unsigned(value, at);
     else if (value >> 0 === value) this.#negative(value, at);
     else {
@@ -394,7 +399,10 @@ function hasKeys(shape: Shape, keys: readonly string[]): boolean {
   return true;
 }
 
-/** Whole numbers first and by their size, as every object has them; then by UTF-16 units. Sorts the list itself. */
+/**
+ * Sorts keys: integers first and in numeric order, as in every object, then the rest by UTF-16 units. It may sort
+ * `keys` in place.
+ */
 function inOrder(keys: string[]): readonly string[] {
   const positions = keys.filter(isArrayIndex);
   if (positions.length === 0) return keys.sort();
@@ -404,7 +412,7 @@ function inOrder(keys: string[]): readonly string[] {
     : [...positions, ...keys.filter((key) => !isArrayIndex(key)).sort()];
 }
 
-/** Whether JavaScript takes a key for a whole number: one without zeros in front, below 2³² − 1. */
+/** Whether JavaScript treats `key` as an integer key: digits without leading zeros, below 2³² − 1. */
 function isArrayIndex(key: string): boolean {
   const { length } = key;
   if (length === 0 || length > 10) return false;

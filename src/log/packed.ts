@@ -1,11 +1,12 @@
 /**
- * The compressed form of a closed segment: its header as it was, then blocks, then an end block.
+ * Encodes and decodes the compressed form of a closed segment: the unchanged header, then compressed blocks, then an
+ * end block.
  *
- * Blocks are small, so that packing holds little memory and never keeps a worker thread for long.
- * Each carries checksums of its header and of its packed bytes, and nothing is unpacked that does
- * not match them: a decompressor must not get damaged bytes.
+ * Blocks are small, so that packing needs little memory and never occupies a worker thread for long. Each block has
+ * checksums of its header and its packed bytes. They are verified first, because a decompressor must not be fed damaged
+ * bytes.
  *
- * Promise: unpacking returns the plain segment, byte for byte, or a problem.
+ * Unpacking returns either the plain segment, byte for byte, or a fault.
  */
 
 import type { Digest, ReadModules } from './disk.ts';
@@ -13,10 +14,13 @@ import { HEADER_BYTES } from './segment-header.ts';
 import { viewOf } from './segment.ts';
 import { getUint64, putUint64 } from './uint64.ts';
 
-/** Plain bytes in one block: some ten milliseconds of a worker thread. */
+/** The uncompressed bytes in one block. Packing them takes a worker thread about ten milliseconds. */
 const BLOCK_BYTES = 1024 * 1024;
 
-/** More than the largest segment and the largest append together; a header that claims more is refused. */
+/**
+ * The size limit of an unpacked segment. It exceeds the largest segment plus the largest append, and a file that claims
+ * more is refused.
+ */
 export const IMAGE_BYTES_MAX = 128 * 1024 * 1024;
 
 const BLOCK_HEADER_BYTES = 32;
@@ -33,12 +37,12 @@ const AT = {
 type Codec = Pick<ReadModules, 'compressor' | 'digest' | 'yieldToEventLoop'>;
 
 export interface Unpacked {
-  /** What could be unpacked; shorter than the segment was when there is a fault. */
+  /** The bytes that could be unpacked. After a fault, they may be shorter than the original segment. */
   readonly image: Uint8Array;
   readonly fault: { readonly offset: number; readonly what: string } | undefined;
 }
 
-/** Packs an image, one piece of the file at a time. */
+/** Compresses a segment's image, and yields the file one piece at a time. */
 export async function* pack(image: Uint8Array, codec: Codec): AsyncGenerator<Uint8Array> {
   yield image.subarray(0, HEADER_BYTES);
   for (let offset = HEADER_BYTES; offset < image.length; offset += BLOCK_BYTES) {
@@ -73,7 +77,7 @@ export async function unpack(bytes: Uint8Array, codec: Codec): Promise<Unpacked>
   return { image, fault };
 }
 
-/** Whether {@link unpack} would give `image`. It holds one block at a time. */
+/** Whether {@link unpack} would return `image`. It keeps only one block in memory at a time. */
 export async function unpacksTo(
   bytes: Uint8Array,
   image: Uint8Array,
@@ -92,7 +96,7 @@ export async function unpacksTo(
   return isAt(0, bytes.subarray(0, HEADER_BYTES));
 }
 
-/** Half of the threads that Node has for this: the others are for the disk. */
+/** How many blocks are unpacked in parallel: half of the Node.js thread pool, which leaves the rest for disk I/O. */
 const BLOCKS_AT_ONCE = 2;
 
 interface Block {
@@ -100,7 +104,7 @@ interface Block {
   readonly plainBytes: number;
   readonly packedBytes: number;
   readonly packedCrc: number;
-  /** Where its packed bytes begin in the file. */
+  /** The offset of the block's packed bytes in the file. */
   readonly at: number;
 }
 
@@ -141,7 +145,7 @@ async function unpackBlock(
   if (codec.digest.crc32(packed) !== block.packedCrc) return undefined;
   const plain = await codec.compressor
     .decompress(packed, block.plainBytes)
-    // Only another program makes bytes that match their checksum and do not unpack.
+    // Bytes that match their checksum but do not unpack can only come from another program.
     .catch(() => undefined);
   return plain?.length === block.plainBytes ? plain : undefined;
 }

@@ -1,8 +1,8 @@
 /**
- * The files of a damaged log that a salvage quarantined, under names that no log uses.
+ * Names and lists the files of a damaged log that a salvage has quarantined.
  *
- * Promise: they are never read, changed or removed here. They are kept for inspection and use disk
- * space, so the result of opening the log lists them.
+ * Their names are never used by a log, and Tocsin never reads, changes or removes them. They are kept for inspection
+ * and take disk space, so opening the log lists them.
  */
 
 import type { ReadableDisk } from './disk.ts';
@@ -16,12 +16,15 @@ export interface QuarantinedFile {
 
 const NAME = /^damaged-\d+-/;
 
-/** `damaged-8-0000000003-0000000000000101.log`: the segment that restarted the log, the old name. */
+/**
+ * Returns a name such as `damaged-8-0000000003-0000000000000101.log`: the sequence number of the segment that restarted
+ * the log, followed by the old name.
+ */
 export function quarantineName(file: string, sequence: number): string {
   return `damaged-${sequence}-${file}`;
 }
 
-/** What was quarantined in this directory, and not removed since. */
+/** Lists the quarantined files that are still in the directory. */
 export async function listQuarantined(disk: ReadableDisk): Promise<readonly QuarantinedFile[]> {
   const found: QuarantinedFile[] = [];
   for (const file of (await disk.list()).toSorted()) {

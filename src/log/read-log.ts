@@ -1,12 +1,12 @@
 /**
- * Reads a log without owning it: for tools, on a store that a daemon may be writing to.
+ * Reads a log without owning it, for tools that run while a daemon may be writing to it.
  *
- * Segments are only ever appended to, and every group has its own checksum, so reading them while they grow is safe:
- * what is not complete yet is the tail, and reading stops there. Damage is reported with its position,
- * and reading continues after it with the readable entries.
+ * Segments are append-only and every group has its own checksum, so it is safe to read them while they grow. An
+ * incomplete group at the end is the tail, and reading stops there. Damage is reported with its position, and reading
+ * continues with the next readable entries.
  *
- * Promise: never writes, never takes a lock, and never gives an entry whose checksums do not match.
- * It does not decide whether the log may be used: `openLog` does.
+ * This module never writes, never takes a lock, and never returns an entry whose checksums do not match. Only `openLog`
+ * decides whether a node may use the log.
  */
 
 import { itemAt, lastIndexes } from './closed-segment.ts';
@@ -21,17 +21,17 @@ import { decodeHeader, HEADER_BYTES } from './segment-header.ts';
 import { findLaterGroup, tailBefore, viewOf, walkGroup, type WalkTail } from './segment.ts';
 
 export interface LogRange {
-  /** The first entry wanted; default: the first there is. */
+  /** The index of the first wanted entry. Defaults to the start of the log. */
   readonly from?: number;
-  /** The last entry wanted; default: the last there is. */
+  /** The index of the last wanted entry. Defaults to the end of the log. */
   readonly to?: number;
 }
 
 export type LogItem =
   | { readonly kind: 'entry'; readonly entry: LogEntry; readonly chain: Uint8Array }
-  /** A position that no crash explains. Entries may be missing from here to the next one given. */
+  /** A fault that no crash explains. Entries may be missing between it and the next returned entry. */
   | { readonly kind: 'damage'; readonly damage: LogDamage }
-  /** Bytes at the end that are no complete group: being written just now, or cut off by a crash. */
+  /** Bytes at the end that are not a complete group. They are being written right now, or were cut off by a crash. */
   | {
       readonly kind: 'tail';
       readonly file: string;
@@ -39,13 +39,13 @@ export type LogItem =
       readonly bytes: number;
     };
 
-/** The entries of a range in order, and the damage between them. `data` and `chain` are views. */
+/** Yields the entries of a range in order, and any damage between them. `data` and `chain` are views. */
 export async function* readLog(
   range: LogRange,
   modules: ReadModules,
 ): AsyncGenerator<LogItem, void, undefined> {
   const { from = 1, to = Number.MAX_SAFE_INTEGER } = range;
-  // The mark is read before the segments: then it cannot be ahead of what is read from them.
+  // Read the mark before the segments, so that it cannot be ahead of what we read from them.
   const mark = await readMark(modules);
   const { names } = sortSegments(await modules.disk.list());
   const firsts = names.map(({ firstIndex }) => firstIndex);
@@ -57,7 +57,7 @@ export async function* readLog(
     }
     if (lastIndex < Math.max(from, name.firstIndex) || name.firstIndex > to) continue;
     const loaded = await loadEitherForm(name, modules);
-    // A segment that vanished was pruned meanwhile, and so were all before it.
+    // If a segment has vanished, it was pruned meanwhile, along with all segments before it.
     if (loaded === undefined) continue;
     const required = requiredOf(name, i === names.length - 1, lastIndex, mark);
     for (const item of walk(name, loaded, required, modules.digest)) {
@@ -68,12 +68,13 @@ export async function* readLog(
   }
 }
 
-/** Calls `take` with each entry; false where it came to a damaged position, and did not go on. */
+/** Calls `take` with each entry. Returns false if it stopped at damage. */
 export type SegmentEntries = (take: (entry: LogEntry) => void) => boolean;
 
 /**
- * The entries of a range that is the whole of a segment or its beginning, for those who look through millions of them:
- * checksums are checked, and the hash chain is not. Null where no one segment holds the range, or it is damaged.
+ * Loads a range that starts at the beginning of a segment and ends within it, for tools that scan millions of entries.
+ * Checksums are verified, but the hash chain is not. Returns null if no single segment holds the range, or the segment
+ * is damaged.
  */
 export async function loadEntries(
   { from, to }: Required<LogRange>,
@@ -108,7 +109,10 @@ export async function loadEntries(
   };
 }
 
-/** The newest vote and commit index that a log has recorded; entries behind that index may be committed, too. */
+/**
+ * Returns the newest term, vote and commit index that a log has recorded. Entries after that index may be committed
+ * too.
+ */
 export async function readHardState(modules: ReadModules): Promise<HardState> {
   const { names } = sortSegments(await modules.disk.list());
   const newest = names.at(-1);
@@ -125,10 +129,10 @@ export async function readHardState(modules: ReadModules): Promise<HardState> {
   return tail.hardState;
 }
 
-/** What a segment must hold, or else something was lost. */
+/** What a segment must hold. If it holds less, data was lost. */
 interface Wanted {
   readonly lastIndex: number;
-  /** Everything before this byte was synced, so nothing there is a torn write. */
+  /** Everything before this offset was synced, so a fault there cannot be a torn write. */
   readonly bytes: number;
 }
 
@@ -140,12 +144,12 @@ function requiredOf(
 ): Wanted {
   if (!isNewest) return { lastIndex, bytes: Infinity };
   if (mark?.sequence === name.sequence) return { lastIndex: mark.index, bytes: mark.offset };
-  // The mark names a later segment, which is missing: this one was closed.
+  // If the mark names a later segment, that segment is missing and this segment was already closed.
   const wasClosed = mark !== undefined && mark.sequence > name.sequence;
   return wasClosed ? { lastIndex: mark.index, bytes: Infinity } : { lastIndex: 0, bytes: 0 };
 }
 
-/** Everything that a segment holds; steps over what is damaged to the next intact group. */
+/** Yields everything in a segment. After damage, it skips to the next intact group. */
 function* walk(
   name: SegmentName,
   loaded: Unpacked,
@@ -187,7 +191,7 @@ function* walk(
   }
 }
 
-/** Where a segment begins; by its name alone when its header cannot be read. */
+/** Returns the tail from which a segment starts. If the header is unreadable, it is derived from the file name. */
 function readHeader(
   name: SegmentName,
   image: Uint8Array,
@@ -209,7 +213,7 @@ function readHeader(
   return { tail, what: decoded.ok ? 'it is another segment under this name' : decoded.what };
 }
 
-/** The daemon may compress a segment between our listing and our reading. */
+/** Loads a segment as listed or compressed, because the daemon may compress it between our listing and our reading. */
 async function loadEitherForm(
   name: SegmentName,
   modules: ReadModules,

@@ -1,14 +1,17 @@
 /**
- * Opening what is there: inspects the files, decides whether a crash explains all of it, and only
- * then repairs it.
+ * Recovers an existing log. It inspects the files, decides whether a crash explains every fault, and only then repairs
+ * them.
  *
- * A crash can leave six things: a half-made file with the ending `.tmp`, a packed segment next to
- * its plain form, segments that were being dropped or quarantined, a mark that lags behind, a vote record one
- * append ahead, and a torn group at the very end. Each is repaired without a message. Everything else is
- * damage, and nothing is touched.
+ * A crash can leave six things, each of which is repaired silently:
+ * - an unfinished file ending in `.tmp`
+ * - a compressed segment beside its plain form
+ * - segments that were being dropped or quarantined
+ * - a durable mark that lags behind
+ * - a vote record that is one append ahead
+ * - a torn group at the very end
  *
- * Promise: recovery drops no acknowledged entry after any single fault of the files.
- * What is accepted is on disk when this returns.
+ * Anything else is damage, and then no file is touched. No single fault of the files makes recovery drop an
+ * acknowledged entry. Everything that recovery accepts is on disk when it returns.
  */
 
 import {
@@ -54,17 +57,17 @@ import {
 import { quarantineName } from './quarantine.ts';
 import { findLaterGroup, looksTorn, noteTerm, scanSegment, type SegmentScan } from './segment.ts';
 
-/** The unacknowledged end of a write that a crash cut off, which recovery removed. */
+/** The unacknowledged end of a write that a crash interrupted, and that recovery has removed. */
 export interface CutTail {
   readonly file: string;
   readonly offset: number;
   readonly bytes: number;
 }
 
-/** A log that is whole and on disk. */
+/** A recovered log, which is intact and durable. */
 export interface OpenedLog {
   readonly ok: true;
-  /** In the order of writing; the last one is open for appending. */
+  /** The segments in the order of writing. The last is open for appending. */
   readonly segments: readonly SegmentRef[];
   readonly active: {
     readonly header: SegmentHeader;
@@ -73,19 +76,19 @@ export interface OpenedLog {
     readonly end: number;
   };
   readonly tail: Tail;
-  /** Terms from the entry after `base` on were checked. */
+  /** The entries after `base` were verified, and `runs` has their terms. */
   readonly base: LogPoint;
   readonly runs: TermRun[];
   readonly mark: DurableMark;
-  /** Term and vote of the vote record; the log must record them when it has others. */
+  /** The term and vote from the vote record. If the log has different values, these must be appended to it. */
   readonly vote: Vote;
-  /** The problem of the vote record next to the segments, which was rewritten. */
+  /** What was wrong with the vote record beside the segments, if it had to be rewritten. */
   readonly voteRecordProblem: string | undefined;
   readonly cut: CutTail | undefined;
 }
 
 export interface RecoveryOptions extends LogIdentity {
-  /** Segments that end before this entry are not read now, but whenever they are read. */
+  /** Segments that end before this index are verified only when they are read, not during recovery. */
   readonly verifyFrom: number;
 }
 
@@ -99,8 +102,8 @@ export async function recover(
 }
 
 /**
- * To whom the log in this directory belongs, by the newest header that is readable, or else by the
- * vote record; undefined when there is no log, or nothing of it is readable.
+ * Returns the cluster and node that the log belongs to, from the newest readable segment header or else from the vote
+ * record. Undefined if there is no log, or none of it is readable.
  */
 export async function readLogIdentity(
   modules: ReadModules & Pick<LogModules, 'witness'>,
@@ -125,10 +128,10 @@ interface Inspection {
   /** Files that a crash left behind and that are not needed. */
   readonly leftovers: readonly string[];
   readonly hasMark: boolean;
-  /** The later one of the two marks. */
+  /** The later of the log's own mark and the witness's mark. */
   readonly mark: DurablePosition | undefined;
   readonly ownVote: VoteRecordCheck;
-  /** The result of comparing the vote record of the witness. */
+  /** The result of comparing the witness's vote record with the log. */
   readonly witnessVote: VoteRecordCheck;
   readonly active: Active;
   readonly runs: TermRun[];
@@ -142,7 +145,7 @@ interface Active {
   readonly scan: SegmentScan;
 }
 
-/** Reads everything and changes nothing. */
+/** Reads and checks all files without changing any. */
 async function inspect(
   options: RecoveryOptions,
   modules: LogModules,
@@ -210,7 +213,7 @@ async function inspect(
   };
 }
 
-/** What the other directory holds; nothing where there is none. */
+/** Reads the mark and the vote record in the witness directory. Both are undefined if there is no witness. */
 export async function readWitness({
   digest,
   witness,
@@ -247,7 +250,7 @@ async function readSegmentRef(
   return { header, packed: name.packed, bytes: found.bytes };
 }
 
-/** The header of a segment and the size of its file, or why they cannot be had. */
+/** Returns the header bytes of a segment and the size of its file, or a message if they cannot be read. */
 async function readHead(
   file: string,
   { disk }: ReadModules,
@@ -259,7 +262,7 @@ async function readHead(
   return found.head.length === 0 && found.bytes > 0 ? UNREADABLE : found;
 }
 
-/** Reads the newest segment and classifies its end. */
+/** Reads the newest segment, and decides whether a fault at its end is a torn write or damage. */
 async function readActive(
   name: SegmentName,
   options: RecoveryOptions,
@@ -319,7 +322,7 @@ function checkOwner(
   return undefined;
 }
 
-/** A segment that should be there and is not. */
+/** Returns the damage if a segment is missing from `names`, otherwise undefined. */
 function findHole(names: readonly SegmentName[], keptFrom: number): LogDamage | undefined {
   const [oldest] = names;
   if (oldest !== undefined && oldest.firstIndex > keptFrom) {
@@ -342,7 +345,7 @@ function findHole(names: readonly SegmentName[], keptFrom: number): LogDamage | 
   return undefined;
 }
 
-/** Reads every closed segment that answers for entries from `verifyFrom` on. */
+/** Verifies every closed segment that is authoritative for entries from `verifyFrom` on. */
 async function verify(
   segments: readonly SegmentRef[],
   active: Active,
@@ -368,7 +371,7 @@ async function verify(
   return { base: base ?? active.segment.header.previous, runs };
 }
 
-/** Carries out what was decided. From here on the directory changes. */
+/** Makes the repairs that `inspect` found necessary. Only from here on is the directory changed. */
 async function repair(inspection: Inspection, modules: LogModules): Promise<OpenedLog> {
   const { disk } = modules;
   const { segment, file: name, image, scan } = inspection.active;
@@ -384,7 +387,7 @@ async function repair(inspection: Inspection, modules: LogModules): Promise<Open
   const position = { sequence, offset: scan.end };
   checkMark(inspection.mark, { ...position, index: scan.tail.index });
   await own.write({ ...position, index: scan.tail.index });
-  // Neither of the two may be lost, whichever directory was restored from a copy.
+  // Use the later of the two votes, because either directory may have been restored from a copy.
   const isNews = isLaterVote(inspection.witnessVote.vote, inspection.ownVote.vote);
   const { term, vote } = isNews ? inspection.witnessVote.vote : inspection.ownVote.vote;
   const voteRecord = { clusterId, nodeId, term, vote, position };
@@ -409,7 +412,7 @@ async function repair(inspection: Inspection, modules: LogModules): Promise<Open
   };
 }
 
-/** Writes what the log holds now to the witness, durably. */
+/** Durably writes the log's current vote and position to the witness, and returns the witness's mark. */
 async function openWitness(
   disk: Disk,
   {
@@ -434,7 +437,7 @@ async function openWitness(
 
 const NO_VOTE_RECORD: FoundVoteRecord = { voteRecord: undefined, problem: 'it is missing' };
 
-/** Files that a crash left behind go; those of a log that was salvaged are kept under other names. */
+/** Deletes the files that a crash left behind. The segments of a salvaged log are quarantined instead. */
 async function removeLeftovers(
   { leftovers, active }: Inspection,
   { disk }: LogModules,
@@ -450,8 +453,8 @@ async function removeLeftovers(
 }
 
 /**
- * Writes the last group over itself. After a failed sync the kernel may hold pages that it believes
- * to be on disk and that are not; a sync alone would report success and write nothing.
+ * Writes the last group again. After a failed sync, the kernel may mark pages as clean although they are not on disk.
+ * Another sync alone would then report success and write nothing.
  */
 async function rewriteLastGroup(file: DiskFile, { active, mark }: Inspection): Promise<void> {
   const { scan, image, segment } = active;
@@ -467,7 +470,7 @@ function emptyRefusal(directory: string): LogRefusal {
   return { code: 'empty', file: '', offset: 0, index: 1, intactUpTo: 0, message };
 }
 
-/** What was acknowledged is known outside of the log directory, in which nothing is left. */
+/** Returns the refusal for an empty log directory when the witness shows that this node had a log. */
 function goneRefusal(directory: string): LogRefusal {
   const message =
     `${directory}: this node had a log, and its log is gone. ` +

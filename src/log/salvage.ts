@@ -1,16 +1,16 @@
 /**
- * Salvage: a node whose log is damaged continues as a member that has lost entries.
+ * Salvages a damaged log, so that its node can continue as a member that has lost entries.
  *
- * Everything that the log holds is quarantined, and a new one begins after a snapshot that is known to
- * be good, with the term and the vote of the vote record. The new log is marked as healing, and
- * stays so through crashes and snapshots until the leader has brought back what was lost.
+ * All segments are quarantined. A new log begins after a snapshot that is known to be good, with the term and vote from
+ * the vote record. It is marked as healing until the leader has resent the lost entries, and that mark survives crashes
+ * and snapshots.
  *
- * Promise: one rename decides. Before it the damaged log is as it was and is refused again; after it
- * the next opening quarantines the old files and continues. Where term and vote cannot be known for
- * certain nothing is changed, because a node that votes twice in a term can split a cluster.
+ * A single rename commits the salvage. Before it, the damaged log is unchanged and is refused again. After it, the next
+ * open quarantines the old files and continues. If the term and vote are not known for certain, nothing is changed,
+ * because a node that votes twice in a term can split a cluster.
  *
- * Boundary: it does not check whether there is a leader to heal from. A cluster with a single voter has
- * none, and must not call this.
+ * This module does not check that there is a leader to heal from. A cluster with a single voter has none, and must not
+ * call it.
  */
 
 import {
@@ -43,7 +43,7 @@ import { decodeHeader, HEADER_BYTES, type SegmentHeader } from './segment-header
 import { findLaterGroup, tailBefore, viewOf, walkGroup, type WalkTail } from './segment.ts';
 
 export interface SalvageOptions extends Omit<LogOptions, 'create' | 'verifyFrom'> {
-  /** Where the newest good snapshot ends; GENESIS when there is none. */
+  /** The point at which the newest good snapshot ends, or GENESIS if there is none. */
   readonly restartAfter: LogPoint;
 }
 
@@ -77,7 +77,7 @@ export async function salvage(
   return openLog({ ...options, create: false, verifyFrom: index + 1 }, modules);
 }
 
-/** Higher than any that was ever used, as far as the files on disk show. */
+/** Returns a sequence number higher than any that the files on disk show to have been used. */
 async function nextSequence(
   names: readonly SegmentName[],
   { position }: VoteRecord,
@@ -85,13 +85,13 @@ async function nextSequence(
 ): Promise<number> {
   const own = await readMark(modules);
   const { mark, voteRecord } = await readWitness(modules);
-  // Segments are counted from 1, so a mark or record that is missing does not matter.
+  // Sequence numbers start at 1, so 0 is a safe default for a missing mark or record.
   const witnessed = [mark?.sequence ?? 0, voteRecord?.voteRecord?.position.sequence ?? 0];
   const known = [position.sequence, own?.sequence ?? 0, ...names.map(({ sequence }) => sequence)];
   return Math.max(...known, ...witnessed) + 1;
 }
 
-/** The later one of the two vote records, or why they do not give term and vote for certain. */
+/** Returns the later of the two vote records, or a message if they do not establish the term and vote for certain. */
 async function knownVote(
   owner: LogIdentity,
   names: readonly SegmentName[],
@@ -104,7 +104,7 @@ async function knownVote(
   if (typeof voteRecord === 'string') return voteRecord;
   const old = `${VOTE_RECORD_FILE}, the second copy of them, is out of date: ${describeVote(voteRecord)}`;
   if (voteRecord.term < term) return `${old}, and the snapshot at ${index} is of term ${term}`;
-  // The log may be unreadable in part, but no vote in it may be later than the vote record.
+  // Parts of the log may be unreadable, but no readable vote may be later than the vote record.
   for await (const { file, vote } of votesIn(names, modules)) {
     if (isLaterVote(vote, voteRecord)) return `${old}, and ${file} holds ${describeVote(vote)}`;
   }
@@ -123,7 +123,7 @@ function voteRecordOf(
   return `${VOTE_RECORD_FILE}, the second copy of them, belongs to ${ownerOf(voteRecord)}`;
 }
 
-/** A vote record that cannot be used does not contradict the other one. */
+/** Returns the later of two vote records. If one is unusable, the other is returned. */
 function laterVoteRecord(
   own: VoteRecord | string,
   witnessed: VoteRecord | string,
@@ -137,7 +137,7 @@ function laterVoteRecord(
   return isNews ? witnessed : own;
 }
 
-/** Every vote that is readable in the headers, and in the groups of the newest segment. */
+/** Yields every readable vote in the segment headers, and in the groups of the newest segment. */
 async function* votesIn(
   names: readonly SegmentName[],
   modules: ReadModules,
@@ -162,7 +162,7 @@ async function readableHeader(
   return decoded.ok ? decoded.header : undefined;
 }
 
-/** Steps over what is damaged to the next intact group. */
+/** Yields the votes in a segment's groups. After damage, it skips to the next intact group. */
 function* votesInGroups(
   image: Uint8Array,
   header: SegmentHeader,
@@ -176,7 +176,7 @@ function* votesInGroups(
     if ('tail' in group) {
       ({ tail, end: offset } = group);
       yield tail.hardState;
-      // An entry of a term is as good a proof of that term as a vote.
+      // An entry proves that the node has reached its term, just as a vote does.
       yield { term: tail.term, vote: null };
     } else {
       offset = findLaterGroup(image, { sequence, offset }, digest);

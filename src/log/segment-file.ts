@@ -1,8 +1,8 @@
 /**
- * Segments as files: what they are called, and how one comes from the disk into memory.
+ * Names, creates and loads segment files.
  *
- * Promise: names sort in the order of writing. A loaded image is unmasked and unpacked, so that
- * nothing beyond this file depends on which of the two forms a segment has on disk.
+ * File names sort in the order of writing. A loaded segment, called its image, is unmasked and decompressed, so other
+ * modules need not know in which of the two forms it is stored.
  */
 
 import type { DiskFile, LogModules, ReadableDisk, ReadableFile, ReadModules } from './disk.ts';
@@ -10,40 +10,43 @@ import { applyMask } from './mask.ts';
 import { IMAGE_BYTES_MAX, unpack, type Unpacked } from './packed.ts';
 import { encodeHeader, HEADER_BYTES, type SegmentHeader } from './segment-header.ts';
 
-/** What a file name contains about a segment. */
+/** The parts of a segment's file name. */
 export interface SegmentName {
   readonly sequence: number;
-  /** The first index it can hold. */
+  /** The index of the first entry that the segment can hold. */
   readonly firstIndex: number;
-  /** Closed and compressed. */
+  /** Whether the segment is compressed. Only a closed segment can be. */
   readonly packed: boolean;
 }
 
-/** The end of a name that is not yet, or no longer, part of the log: always safe to remove. */
+/** The suffix of a file that is not yet, or no longer, part of the log. Such a file is always safe to remove. */
 export const UNFINISHED = '.tmp';
 
-/** The problem of a file on a bad sector. */
+/** The message for a file on a bad sector. */
 export const UNREADABLE = 'the disk cannot read it (EIO)';
 
 const NOTHING = new Uint8Array(0);
 
 const NAME = /^(\d{10})-(\d{16})\.(log|logz)$/;
 
-/** `0000000003-0000000000000101.log`: sequence number, first index; `.logz` when compressed. */
+/**
+ * Returns a name such as `0000000003-0000000000000101.log`: the sequence number and the first index. A compressed
+ * segment ends in `.logz`.
+ */
 export function segmentFileName(name: SegmentName): string {
   const sequence = String(name.sequence).padStart(10, '0');
   const firstIndex = String(name.firstIndex).padStart(16, '0');
   return `${sequence}-${firstIndex}.${name.packed ? 'logz' : 'log'}`;
 }
 
-/** Undefined for a file that is no segment. */
+/** Parses the name of a segment file. Returns undefined for any other file. */
 export function parseSegmentFileName(file: string): SegmentName | undefined {
   const [, sequence, firstIndex, form] = NAME.exec(file) ?? [];
   if (sequence === undefined || firstIndex === undefined) return undefined;
   return { sequence: Number(sequence), firstIndex: Number(firstIndex), packed: form === 'logz' };
 }
 
-/** Segments in the order of writing, and what is left of unfinished work. Ignores other files. */
+/** Returns the segments in the order of writing, and the leftovers of unfinished work. Other files are ignored. */
 export function sortSegments(files: readonly string[]): {
   names: SegmentName[];
   leftovers: string[];
@@ -57,7 +60,8 @@ export function sortSegments(files: readonly string[]): {
       continue;
     }
     const before = names.at(-1);
-    // The plain form sorts first, and is removed only after the packed one is durable.
+    // If both forms exist, use the plain form, which sorts first. It is removed only after the compressed form is
+    // durable.
     if (before?.sequence === name.sequence && before.firstIndex === name.firstIndex) {
       leftovers.push(file);
     } else {
@@ -72,10 +76,10 @@ export function nameOf(header: SegmentHeader, packed: boolean): string {
   return segmentFileName({ sequence: header.sequence, firstIndex, packed });
 }
 
-/** Bytes that are copied or unmasked between two pauses: about a millisecond. */
+/** The bytes that are copied or unmasked between two yields, which takes about a millisecond. */
 const PIECE_BYTES = 2 * 1024 * 1024;
 
-/** Reads a whole segment; undefined when the file is gone. What the disk cannot read is a fault. */
+/** Reads a whole segment. Returns undefined if the file is gone. A bad sector is returned as a fault. */
 export async function loadImage(file: string, modules: ReadModules): Promise<Unpacked | undefined> {
   const bytes = await withFile(modules.disk, file, (opened) => readWhole(opened, modules));
   if (bytes === undefined || 'fault' in bytes) return bytes;
@@ -87,7 +91,7 @@ export async function loadImage(file: string, modules: ReadModules): Promise<Unp
   return { image: bytes, fault: undefined };
 }
 
-/** Opens, uses and closes a file; undefined when there is none of that name. */
+/** Opens a file, passes it to `use`, and closes it. Returns undefined if the file is missing. */
 export async function withFile<T>(
   disk: ReadableDisk,
   name: string,
@@ -103,8 +107,8 @@ export async function withFile<T>(
 }
 
 /**
- * Creates a segment that holds nothing but its header, and makes it part of the log in one step:
- * before the rename it does not exist, and after the directory is synced it cannot vanish.
+ * Creates a segment with only its header, and adds it to the log atomically. It does not exist before the rename, and
+ * cannot vanish after the directory is synced.
  */
 export async function createSegment(
   header: SegmentHeader,
@@ -120,8 +124,8 @@ export async function createSegment(
 }
 
 /**
- * The bytes of a file; none where the disk has a bad sector, which is damage like any
- * other. Every other error is not about the bytes, and passes through.
+ * Reads bytes from a file. Returns no bytes at a bad sector, which counts as damage. Any other error says nothing about
+ * the data, and is thrown.
  */
 export async function readOrNothing(
   file: ReadableFile,
@@ -136,7 +140,7 @@ export async function readOrNothing(
   }
 }
 
-/** As {@link readOrNothing} for a whole file. */
+/** Like {@link readOrNothing}, but reads a whole file into `buffer`. */
 async function readInto(
   buffer: Uint8Array,
   file: ReadableFile,

@@ -1,32 +1,32 @@
 /**
- * The first 256 bytes of a segment: whose it is, where it begins, and all that must be known there.
+ * Encodes and decodes the 256-byte header of a segment. It says who owns the segment, where it begins, and the log's
+ * state at that point.
  *
- * A header is written, synced and renamed into place in one step, so it is also the record of what
- * made it: a full predecessor, a conflict that cut the log, a snapshot that replaced it, or damage
- * after which it was restarted. That is why a segment holds one unbroken run of entries and needs no
- * record for any of them.
+ * A header is written, synced and renamed into place atomically, so it also records why the segment began: the previous
+ * segment was full, a conflict truncated the log, a snapshot replaced it, or it was salvaged. These events therefore
+ * need no records inside a segment, which always holds one unbroken run of entries.
  *
- * Promise: the headers alone show which entries each segment answers for.
+ * The headers alone show which entries each segment is authoritative for.
  */
 
 import type { Digest } from './disk.ts';
 import { ID_BYTES_MAX, type HardState, type LogIdentity, type LogPoint } from './entry.ts';
 import { getUint64, putUint64 } from './uint64.ts';
 
-/** Why a segment was begun. The position in this list is the byte on disk. */
+/** Why a segment was begun. The position in this list is the value stored on disk. */
 const BEGUN_BY = ['creation', 'rotation', 'conflict', 'snapshot', 'salvage'] as const;
 
 export interface SegmentHeader extends LogIdentity {
-  /** From 1, one more for each segment, never used again. */
+  /** Starts at 1, increases by one for each segment, and is never reused. */
   readonly sequence: number;
   readonly begunBy: (typeof BEGUN_BY)[number];
-  /** The entry before the first of this segment. */
+  /** The entry just before this segment's first entry. */
   readonly previous: LogPoint;
-  /** Entries before this one were dropped on purpose; any other hole is damage. */
+  /** The entries before this index were dropped on purpose. Any other missing entry is damage. */
   readonly keptFrom: number;
-  /** As of the beginning, so that dropping earlier segments loses no vote. */
+  /** The hard state when the segment began, so that dropping earlier segments loses no vote. */
   readonly hardState: HardState;
-  /** Entries were lost to damage, and the leader has yet to bring them back. */
+  /** Whether entries were lost to damage and the leader has not resent them yet. */
   readonly isHealing: boolean;
 }
 
@@ -36,7 +36,7 @@ export type DecodedHeader =
 
 export const HEADER_BYTES = 256;
 
-/** Raised whenever a reader of the older version would read something else than was meant. */
+/** Must be increased whenever a reader of the older version would misread the new format. */
 export const FORMAT_VERSION = 1;
 
 // The magic, the version and the CRC keep their positions in every later version, so that an old
@@ -80,7 +80,7 @@ export function encodeHeader(header: SegmentHeader, digest: Digest): Uint8Array 
   return bytes;
 }
 
-/** Decodes the beginning of a segment file with any content. */
+/** Decodes the header at the start of a segment file. It accepts any bytes without throwing. */
 export function decodeHeader(bytes: Uint8Array, digest: Digest): DecodedHeader {
   if (bytes.length < HEADER_BYTES) {
     return corrupt(`the file has ${bytes.length} bytes, less than the header of a segment`);
@@ -101,7 +101,7 @@ export function decodeHeader(bytes: Uint8Array, digest: Digest): DecodedHeader {
     : { ok: true, header };
 }
 
-/** UTF-8 bytes of an id; throws when it would not fit its field. */
+/** Returns the UTF-8 bytes of an id. Throws if they do not fit the id's field. */
 export function encodeId(id: string): Uint8Array {
   const bytes = new TextEncoder().encode(id);
   if (bytes.length > ID_BYTES_MAX) {
@@ -139,19 +139,19 @@ function readFields(bytes: Uint8Array, view: DataView): SegmentHeader | undefine
   };
 }
 
-/** The text that is stored for a vote: empty without a vote, because no node has an empty id. */
+/** Returns the string to store for a vote. No node has an empty id, so the empty string means no vote. */
 export function storedVote(vote: string | null): string {
   return vote ?? '';
 }
 
-/** Writes an id into its field of 48 bytes: its length, then its text. */
+/** Writes an id into its 48-byte field: one length byte, then the id. */
 export function putId(bytes: Uint8Array, offset: number, id: string): void {
   const text = encodeId(id);
   bytes[offset] = text.length;
   bytes.set(text, offset + 1);
 }
 
-/** Reads an id; undefined when its length is impossible. */
+/** Reads an id. Returns undefined if its length is invalid. */
 export function getId(bytes: Uint8Array, offset: number): string | undefined {
   const length = bytes[offset];
   if (length === undefined || length > ID_BYTES_MAX) return undefined;

@@ -1,8 +1,8 @@
 /**
- * One segment as an image in memory: walks its groups, checks all of it, and classifies what ends it.
+ * Scans the in-memory image of one segment, and verifies all its groups.
  *
- * Promise: a group is taken whole or not at all; the first byte that is wrong stops the walk and is
- * named. Whether that byte means a crash or damage is decided here too, from the shape alone.
+ * A group is accepted completely or not at all. The first fault stops the scan, and is reported with its offset. This
+ * module also decides, from the bytes alone, whether that fault looks like a torn write or like damage.
  */
 
 import type { Digest, ReadModules } from './disk.ts';
@@ -20,34 +20,37 @@ import {
 import { isUnwritten, SECTOR_BYTES } from './mask.ts';
 import { HEADER_BYTES, type SegmentHeader } from './segment-header.ts';
 
-/** What checking takes; see {@link ReadModules.yieldToEventLoop}. */
+/** The modules that a scan needs. See {@link ReadModules.yieldToEventLoop}. */
 export type Scanning = Pick<ReadModules, 'digest' | 'yieldToEventLoop'>;
 
-/** Small entries take some five milliseconds for so many bytes, large ones far less. */
+/**
+ * A scan yields after this many bytes. That is about five milliseconds with small entries, and far less with large
+ * entries.
+ */
 const YIELD_BYTES = 256 * 1024;
 
 /** A position where the scan could not continue. */
 export interface Fault {
   readonly offset: number;
   readonly what: string;
-  /** Where the faulty group ends by its own account; the end of the file when it gives none. */
+  /** Where the faulty group ends according to its header, or the end of the file if the header is invalid. */
   readonly groupEnd: number;
 }
 
 export interface SegmentScan {
-  /** Where each entry's frame begins, the first one at position 0. */
+  /** The offset of each entry's frame, in the order of the entries. */
   readonly frames: number[];
-  /** What the intact groups add up to. */
+  /** The state of the log after the intact groups. */
   readonly tail: Tail;
   readonly runs: TermRun[];
-  /** Where the last intact group begins; {@link SegmentScan.end} when there is none. */
+  /** The offset of the last intact group, or {@link SegmentScan.end} if there is none. */
   readonly lastGroup: number;
-  /** Where the intact groups end. */
+  /** The offset at which the intact groups end. */
   readonly end: number;
   readonly fault: Fault | undefined;
 }
 
-/** As a {@link Tail}; the chain is undefined where a hole came before and nothing can be compared. */
+/** Like {@link Tail}, but `chain` is undefined after skipped damage, where the hash cannot be compared. */
 export type WalkTail = Omit<Tail, 'chain'> & { readonly chain: Uint8Array | undefined };
 
 export interface WalkedGroup {
@@ -56,7 +59,7 @@ export interface WalkedGroup {
   readonly end: number;
 }
 
-/** What a segment starts from, by its header. */
+/** Returns the tail from which a segment starts, according to its header. */
 export function tailBefore(header: SegmentHeader): Tail {
   return { ...header.previous, hardState: header.hardState, keptFrom: header.keptFrom };
 }
@@ -98,7 +101,7 @@ export async function scanSegment(
   return { frames, runs, lastGroup, end, fault, tail: { ...tail, chain } };
 }
 
-/** Checks one group against everything before it. */
+/** Verifies one group, and checks that it continues the tail `before`. */
 export function walkGroup(
   image: Uint8Array,
   view: DataView,
@@ -132,7 +135,10 @@ export function walkGroup(
   return { frames, tail, end };
 }
 
-/** The offset of the next valid group header after `offset`: all data before it was synced. */
+/**
+ * Returns the offset of the next valid group header after `offset`, or undefined. Such a header proves that all data
+ * before it was synced.
+ */
 export function findLaterGroup(
   image: Uint8Array,
   position: { readonly sequence: number; readonly offset: number },
@@ -148,13 +154,13 @@ export function findLaterGroup(
 }
 
 /**
- * True when the group at `groupAt` looks like a write that a crash cut off: the file ends inside
- * it, or one of its sectors was never written (the rule of etcd's wal).
+ * Whether the group at `groupAt` looks like a write that a crash interrupted: the file ends inside it, or one of its
+ * sectors was never written. etcd's WAL uses the same rule.
  */
 export function looksTorn(image: Uint8Array, groupAt: number, fault: Fault): boolean {
   const endsEarly = image.length - groupAt < GROUP_HEADER_BYTES || fault.groupEnd > image.length;
   if (endsEarly) return true;
-  // Nothing is written behind a group before it is synced.
+  // Bytes after the group prove that it was synced, because nothing is written after a group before its sync.
   if (image.length > fault.groupEnd) return false;
   let from = groupAt;
   while (from < fault.groupEnd) {
@@ -166,7 +172,7 @@ export function looksTorn(image: Uint8Array, groupAt: number, fault: Fault): boo
   return false;
 }
 
-/** Adds a term to the runs when it is a new one. */
+/** Starts a new run if `entry` has a different term than the last run. */
 export function noteTerm(
   runs: TermRun[],
   entry: { readonly index: number; readonly term: number },
@@ -178,7 +184,7 @@ export function viewOf(image: Uint8Array): DataView {
   return new DataView(image.buffer, image.byteOffset, image.byteLength);
 }
 
-/** The tail after one more frame, or why that frame is not valid here. */
+/** Returns the tail after one more frame, or a message if the frame is invalid here. */
 function follow(
   tail: WalkTail,
   frame: Frame,
@@ -208,7 +214,7 @@ function follow(
   }
 }
 
-/** True when both points name the same history. */
+/** Whether two points have the same index, term and chain hash, and so the same history. */
 export function samePoint(a: LogPoint, b: LogPoint): boolean {
   return (
     a.index === b.index && a.term === b.term && a.chain.every((byte, i) => byte === b.chain[i])

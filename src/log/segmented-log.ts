@@ -1,10 +1,8 @@
 /**
- * The implementation of the log: one queue of appends, one active segment, and maintenance next to
- * them.
+ * Implements the log with one queue of appends, one active segment, and background maintenance.
  *
- * Appends that arrive while a sync is running wait together, and share the next one. The log stops
- * at the first error of the disk: every later append is refused with the same LogFailed, because
- * after it the contents of the disk are unknown.
+ * Appends that arrive during a sync share the next sync. After the first disk error the contents of the disk are
+ * unknown, so every later append is refused with the same LogFailed.
  */
 
 import { ActiveSegment } from './active-segment.ts';
@@ -41,26 +39,26 @@ export class SegmentedLog implements Log {
   readonly #segmentBytesMax: number;
   readonly #modules: LogModules;
   readonly #mark: DurableMark;
-  /** In the order of writing; the last one is the active one. */
+  /** The segments in the order of writing. The last is the active segment. */
   #segments: SegmentRef[];
   #active: ActiveSegment;
   #tail: Tail;
-  /** Term and vote of the vote record. */
+  /** The term and vote in the vote record. */
   #vote: Vote;
-  /** Terms are known from the entry after this point on. */
+  /** Terms are known for the entries after this point. */
   #base: LogPoint;
   #runs: TermRun[];
   #expected: Expected;
   readonly #queue = new AppendQueue();
   #isWriting = false;
   #writing: Promise<void> = Promise.resolve();
-  /** What the mark holds, once this process has written it. */
+  /** The position in the durable mark, once this process has written it. */
   #marked: DurablePosition | undefined;
   #isMarking = false;
   #marking: Promise<void> = Promise.resolve();
-  /** Prune, compaction and removal take turns. */
+  /** Serializes pruning, compression and the removal of segments. */
   #upkeep: Promise<unknown> = Promise.resolve();
-  /** The closed segment read last: a follower that catches up reads one in many small pieces. */
+  /** The closed segment that was read last. A follower that catches up reads a segment in many small pieces. */
   #loaded: LoadedSegment | undefined;
   #failure: LogFailed | undefined;
   #isClosed = false;
@@ -171,7 +169,7 @@ export class SegmentedLog implements Log {
   async chainAt(index: number): Promise<Uint8Array | undefined> {
     if (index < this.firstIndex - 1 || index > this.lastIndex) return undefined;
     if (index === this.lastIndex) return this.lastChain;
-    // The header of the segment after it has the chain, too: a damaged segment may end at `index`.
+    // Prefer the next segment's header, which has the same hash, because a segment that ends at `index` may be damaged.
     const position = Math.max(0, findSegment(this.#segments, index + 1));
     const { previous } = this.#segments[position]?.header ?? this.#active.header;
     if (previous.index === index) return previous.chain.slice();
@@ -207,9 +205,9 @@ export class SegmentedLog implements Log {
       const dropped = firstKept === -1 ? closed : closed.slice(0, firstKept);
       const kept = this.#segments[dropped.length];
       if (kept === undefined || dropped.length === 0) return 0;
-      // The record comes first: a segment that is missing without one is damage.
+      // Record the prune before deleting files. A segment that is missing without such a record counts as damage.
       await this.#enqueue({ entries: [] }, { keptFrom: kept.header.previous.index + 1 });
-      // A snapshot may have replaced some of them meanwhile: they have their own turn.
+      // Skip segments that a snapshot has replaced meanwhile. Their removal is already queued.
       const listed = dropped.filter((segment) => this.#segments.includes(segment));
       this.#segments = this.#segments.filter((segment) => !listed.includes(segment));
       await this.#guard(() => this.#remove(listed));
@@ -220,7 +218,7 @@ export class SegmentedLog implements Log {
   async compressClosed(pause?: () => Promise<void>): Promise<CompressionReport> {
     const modules = forCompression(this.#modules, pause);
     const report = { segments: 0, bytesBefore: 0, bytesAfter: 0 };
-    // Each takes its own turn, so that a disk that is full for its limit need not wait for all of them.
+    // Queue each segment separately, so that a prune need not wait until all are compressed.
     for (const segment of this.#segments.slice(0, -1)) {
       if (segment.packed) continue;
       const bytes = await this.#takeTurn(() => this.#compress(segment, modules));
@@ -275,9 +273,9 @@ export class SegmentedLog implements Log {
     this.#writing = this.#writeQueue();
   }
 
-  /** Never rejects: the waiting callers get the error. */
+  /** Writes the queued appends. Never rejects, because errors go to the waiting callers. */
   async #writeQueue(): Promise<void> {
-    // What is appended in the same turn shares the first sync, too.
+    // Wait one microtask, so that appends made in the same turn share the first sync too.
     await Promise.resolve();
     while (!this.#queue.isEmpty) {
       const batch = this.#queue.takeRun();
@@ -313,7 +311,9 @@ export class SegmentedLog implements Log {
     this.#moveMark();
   }
 
-  /** A vote record that still names the epoch before is rewritten at the next open. */
+  /**
+   * Changes the cluster id or healing flag. If a crash leaves the old id in the vote record, the next open fixes it.
+   */
   async #renew({ clusterId, isHealing }: RenewedAs): Promise<void> {
     const isSame = clusterId === this.#identity.clusterId;
     if (isSame && this.isHealing === isHealing) return;
@@ -322,7 +322,7 @@ export class SegmentedLog implements Log {
     if (!isSame) await this.#writeVoteRecord(this.#vote);
   }
 
-  /** A new term or vote goes to the vote record first, so that damage to the log cannot take both. */
+  /** Writes a new term or vote to the vote record first, so that damage to the log cannot destroy both copies. */
   async #noteVote({ term, vote }: Vote = this.#vote): Promise<void> {
     if (isSameVote(this.#vote, { term, vote })) return;
     await this.#writeVoteRecord({ term, vote });
@@ -338,7 +338,7 @@ export class SegmentedLog implements Log {
     await Promise.all(disks.map((each) => writeVoteRecord(voteRecord, { disk: each, digest })));
   }
 
-  /** A conflict or a snapshot: a new segment begins elsewhere than where the log ends. */
+  /** Starts a new segment away from the end of the log, after a conflict or a received snapshot. */
   async #cutLog({ restartAfter, truncateFrom, hardState = this.hardState }: Append): Promise<void> {
     await this.#noteVote(hardState);
     if (restartAfter !== undefined) {
@@ -361,7 +361,7 @@ export class SegmentedLog implements Log {
     { isHealing } = { isHealing: this.isHealing },
   ): Promise<void> {
     const { index, term, chain, keptFrom } = tail;
-    // The header is durable before the entries that follow it, and a crash may come between.
+    // Cap the commit index. The header is durable before the entries after it, and a crash may come in between.
     const hardState = { ...tail.hardState, commit: Math.min(tail.hardState.commit, index) };
     const header: SegmentHeader = {
       ...this.#identity,
@@ -373,7 +373,7 @@ export class SegmentedLog implements Log {
       isHealing,
     };
     const file = await createSegment(header, this.#modules);
-    // From here to the last line nothing waits, so that no reader sees half of the change.
+    // There is no `await` from here until the last line, so that no reader sees half of the change.
     const closed = this.#active;
     const before = this.#segments.slice(0, -1);
     before.push({ header: closed.header, packed: false, bytes: closed.end });
@@ -419,7 +419,7 @@ export class SegmentedLog implements Log {
     this.#isMarking = false;
   }
 
-  /** Does something to the disk; if that fails, the log has failed for good. */
+  /** Runs a disk operation. If it fails, the log has failed permanently. */
   async #guard<T>(work: () => Promise<T>): Promise<T> {
     if (this.#failure !== undefined) throw this.#failure;
     try {
@@ -456,7 +456,7 @@ export class SegmentedLog implements Log {
     return loaded;
   }
 
-  /** The file went away while it was being opened: it was compressed meanwhile, or dropped. */
+  /** Handles a file that vanished while it was being opened, because it was compressed or dropped meanwhile. */
   async #loadAgain(gone: SegmentRef): Promise<LoadedSegment> {
     const { sequence, previous } = gone.header;
     const position = this.#segments.findIndex(({ header }) => header.sequence === sequence);
@@ -468,7 +468,7 @@ export class SegmentedLog implements Log {
     throw new LogDamaged({ ...damage, ...intact }, this.#modules.disk.directory);
   }
 
-  /** Packs one segment; undefined when it was dropped meanwhile. */
+  /** Compresses one segment and returns its new size, or undefined if it was dropped meanwhile. */
   async #compress(segment: SegmentRef, modules: LogModules): Promise<number | undefined> {
     const position = this.#segments.indexOf(segment);
     if (position === -1) return undefined;
@@ -478,7 +478,7 @@ export class SegmentedLog implements Log {
       const packed: SegmentRef = { ...segment, packed: true, bytes };
       const isKept = this.#segments.includes(segment);
       this.#segments = this.#segments.map((each) => (each === segment ? packed : each));
-      // A segment that a snapshot replaced meanwhile is about to lose its plain file anyway.
+      // If a snapshot replaced the segment meanwhile, remove the new file. The plain file's removal is already queued.
       await this.#remove([isKept ? segment : packed]);
       return isKept ? bytes : undefined;
     });

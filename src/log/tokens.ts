@@ -1,24 +1,27 @@
 /**
- * A walk over the tokens of msgpack bytes before anything is decoded: no extensions, nothing
- * nested too deep, no list longer than the bytes that are there.
+ * Validates the tokens of msgpack bytes before they are decoded. It refuses extensions, excessive nesting, and lists
+ * that are longer than the remaining bytes.
  *
- * Promise: bytes that pass decode to plain data (maps, lists, text, bytes, numbers, true, false,
- * null) in memory and time linear in their length. A decoder alone does not give that: extensions
- * of msgpackr can name a value and use it twice, so that a hundred bytes unfold to 2^30 routes.
+ * Bytes that pass decode to plain data (maps, lists, strings, bytes, numbers, booleans, null), in memory and time
+ * linear in their length. The decoder alone does not guarantee that: an extension of msgpackr can name a value and use
+ * it twice, so a hundred bytes could expand to 2^30 routes.
  */
 
-/** Deeper than any page of state: 32 routes in each other, each a map in a list, and their shell. */
+/**
+ * The deepest allowed nesting. It exceeds any page of state, which has at most 32 nested routes, each a map in a list,
+ * plus their container.
+ */
 const DEPTH_MAX = 128;
 
-/** Bytes of each token whose length it says itself, with its content; 0 for all others. */
+/** For each token that determines its own size, that size including the content. 0 for all other tokens. */
 const SIZES = Uint8Array.from({ length: 256 }, (_, token) => sizeOf(token));
 
 /**
- * Why the bytes are refused, or null when they are fine. Adds to `marked` the position of each text for
+ * Returns why the bytes are refused, or null if they are valid. Adds to `marked` the position of each string that needs
  * {@link withMarksDoubled}.
  */
 export function tokenProblem(bytes: Uint8Array, marked: number[]): string | null {
-  /** For each enclosing list and map, how many items come after the one that is being read. */
+  /** For each enclosing list or map, the number of items that remain, including the item being read. */
   const left: number[] = [];
   let items = 1;
   let at = 0;
@@ -45,9 +48,9 @@ export function tokenProblem(bytes: Uint8Array, marked: number[]): string | null
       const inner = isMap(token) ? 2 * length : length;
       if (inner > bytes.length - at) return 'claim more than there is';
       if (inner === 0) continue;
-      // The item that ends is this list, after all of its own.
+      // Remember the outer count. This list counts as finished once all its own items are read.
       if (left.push(items) >= DEPTH_MAX) return `are over ${DEPTH_MAX} deep`;
-      // One more, which the loop takes away.
+      // Add one, because the loop decrements `items` next.
       items = inner + 1;
     }
     const outer = left.pop();
@@ -61,7 +64,7 @@ export function tokenProblem(bytes: Uint8Array, marked: number[]): string | null
       : endProblem(bytes, at);
 }
 
-/** msgpackr reads longer texts with a TextDecoder that removes a byte order mark from their start. */
+/** msgpackr reads longer strings with a TextDecoder, which strips a leading byte order mark. */
 const EXACT_TEXT_BYTES_MAX = 64;
 /** U+FEFF in UTF-8. */
 const MARK = [0xef, 0xbb, 0xbf] as const;
@@ -72,7 +75,10 @@ function hasMarkAt(bytes: Uint8Array, at: number): boolean {
   return bytes[at] === MARK[0] && bytes[at + 1] === MARK[1] && bytes[at + 2] === MARK[2];
 }
 
-/** A copy in which the texts at these positions have one more byte order mark, so that msgpackr reads them exactly. */
+/**
+ * Returns a copy in which the strings at the `marked` positions have an extra byte order mark, so that msgpackr strips
+ * only the extra mark.
+ */
 export function withMarksDoubled(bytes: Uint8Array, marked: readonly number[]): Uint8Array {
   const copy = new Uint8Array(bytes.length + marked.length * (TEXT_32_BYTES + MARK.length));
   const view = new DataView(copy.buffer);
@@ -92,7 +98,9 @@ export function withMarksDoubled(bytes: Uint8Array, marked: readonly number[]): 
   return copy.subarray(0, to + bytes.length - from);
 }
 
-/** The bytes of the token at a position, without the items of a list or map, in bytes that have no problem. */
+/**
+ * Returns the size of the token at `at`, without the items of a list or map. `bytes` must have passed `tokenProblem`.
+ */
 export function tokenBytes(bytes: Uint8Array, at: number): number {
   const token = bytes[at] ?? 0;
   const size = SIZES[token] as number;
@@ -102,7 +110,7 @@ export function tokenBytes(bytes: Uint8Array, at: number): number {
   return 1 + lengthBytes + (isContent(token) ? uint(bytes, at, lengthBytes) : 0);
 }
 
-/** Where the item at a position ends, with all that it holds; -1 where the bytes do not hold it whole. */
+/** Returns the offset after the item at `at`, including everything nested in it. -1 if the item is incomplete. */
 export function itemEnd(bytes: Uint8Array, at: number): number {
   let position = at;
   for (let items = 1; items > 0; items--) {
@@ -123,7 +131,7 @@ export function itemEnd(bytes: Uint8Array, at: number): number {
   return position <= bytes.length ? position : -1;
 }
 
-/** The problem of bytes that end before `at`, or there, where another token must come. */
+/** Returns the message for bytes that end before `at`, or end exactly there although another token must follow. */
 function endProblem(bytes: Uint8Array, at: number): string {
   return at > bytes.length ? 'claim more than there is' : 'end too early';
 }
@@ -155,12 +163,12 @@ function sizeOf(token: number): number {
   }
 }
 
-/** In how many bytes behind it a token has its length: 0 when it has it in itself, -1 for one that is refused. */
+/** Returns how many bytes after a token hold its length: 0 if the token itself holds it, and -1 for a refused token. */
 function lengthBytesOf(token: number): number {
   if (token < 0xa0) return 0;
   switch (token) {
     case 0xc4: // bytes
-    case 0xd9: // text
+    case 0xd9: // strings
       return 1;
     case 0xc5:
     case 0xda:
@@ -177,7 +185,7 @@ function lengthBytesOf(token: number): number {
   }
 }
 
-/** Whether what follows is text or bytes and not items. */
+/** Whether a token is followed by a string or binary data, as opposed to nested items. */
 function isContent(token: number): boolean {
   return (token >= 0xc4 && token <= 0xc6) || (token >= 0xd9 && token <= 0xdb);
 }
@@ -186,7 +194,7 @@ function isMap(token: number): boolean {
   return token < 0x90 || token >= 0xde;
 }
 
-/** The length after a token, big-endian; bytes past the end count as zero. */
+/** Reads the big-endian length after a token. Bytes past the end count as zero. */
 function uint(bytes: Uint8Array, at: number, width: number): number {
   let value = 0;
   for (let i = 1; i <= width; i++) value = value * 256 + (bytes[at + i] ?? 0);

@@ -1,7 +1,7 @@
 /**
- * Integers of 64 bits in little-endian bytes, as far as a number can hold them.
+ * Reads and writes little-endian 64-bit integers as JavaScript numbers.
  *
- * Promise: what is read is either exact or undefined; no BigInt is made on the append path.
+ * A value that is read is either exact or undefined. No BigInt is created on the append path.
  */
 
 const WORD = 0x1_0000_0000;
@@ -12,14 +12,14 @@ export function putUint64(view: DataView, offset: number, value: number): void {
   view.setUint32(offset + 4, Math.floor(value / WORD), true);
 }
 
-/** Reads one that was checked before. Throws when it is larger than a number can hold exactly. */
+/** Reads an integer from bytes that were verified before. Throws if a number cannot hold it exactly. */
 export function uint64At(view: DataView, offset: number): number {
   const value = getUint64(view, offset);
   if (value === undefined) throw new RangeError(`the number at byte ${offset} is beyond 2^53`);
   return value;
 }
 
-/** Reads one; undefined when it is larger than a number can hold exactly. */
+/** Reads an integer. Returns undefined if a number cannot hold it exactly. */
 export function getUint64(view: DataView, offset: number): number | undefined {
   const value = view.getUint32(offset + 4, true) * WORD + view.getUint32(offset, true);
   return Number.isSafeInteger(value) ? value : undefined;

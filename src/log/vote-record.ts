@@ -1,14 +1,13 @@
 /**
- * The vote record: a second copy of the term and the vote, outside of the segments.
+ * The vote record is a second copy of the term and the vote, outside the segments.
  *
- * Entries that are lost come back from the leader; a lost vote does not come back,
- * and a node that votes twice in a term can elect two leaders. So the vote record is written before
- * the append that carries a new term or vote, and it contains the position of that append in the log. It
- * names the owner, too, because the headers of the segments may be what is damaged.
+ * The leader can resend lost entries, but a lost vote cannot be recovered, and a node that votes twice in a term can
+ * elect two leaders. So the vote record is written before the append that carries a new term or vote, and holds the
+ * position of that append in the log. It also names the log's owner, because the segment headers may be damaged.
  *
- * Promise: two equal records, pages apart, replaced by one rename: a power cut leaves the old file or
- * the new one, and one fault leaves a record. It is never older than what was acknowledged, and never
- * more than one append ahead of the log.
+ * The file has two equal records in different disk pages, and is replaced by one rename. So a power cut leaves the old
+ * or the new file, and a single fault leaves one record. It is never older than what was acknowledged, and never more
+ * than one append ahead of the log.
  */
 
 import type { Digest, Disk, ReadableDisk } from './disk.ts';
@@ -21,30 +20,30 @@ import { getUint64, putUint64 } from './uint64.ts';
 /** A term, and the candidate that got this node's vote in it. */
 export type Vote = Pick<HardState, 'term' | 'vote'>;
 
-/** Where the next group of the log was to begin. */
+/** The position at which the log's next group was about to be written. */
 export interface LogPosition {
   readonly sequence: number;
   readonly offset: number;
 }
 
 export interface VoteRecord extends LogIdentity, Vote {
-  /** Everything before was synced when this was written; the append with this vote begins there. */
+  /** Everything before this position was synced when the record was written. The append with this vote begins there. */
   readonly position: LogPosition;
 }
 
-/** What the file holds. */
+/** The result of reading the file. */
 export interface FoundVoteRecord {
-  /** Undefined when it cannot be known: no record is readable, or two of them disagree. */
+  /** Undefined if neither record is readable, or the two records disagree. */
   readonly voteRecord: VoteRecord | undefined;
-  /** What is wrong with it; with one good record left the vote is still known. */
+  /** What is wrong with the file, if anything. With one good record left, the vote is still known. */
   readonly problem: string | undefined;
 }
 
 /** The result of comparing the vote record with an intact log. */
 export interface VoteRecordCheck {
-  /** The later one of the vote record's vote and the log's. */
+  /** The later of the vote in the vote record and the vote in the log. */
   readonly vote: Vote;
-  /** Why the file must be rewritten. */
+  /** Why the file must be rewritten, if it must. */
   readonly problem: string | undefined;
 }
 
@@ -56,7 +55,7 @@ interface Modules {
 export const VOTE_RECORD_FILE = 'ballot.copy';
 
 const RECORD_BYTES = 256;
-/** A bad page of a disk takes this much with it. */
+/** The size of a disk page. One bad page destroys this many bytes. */
 const PAGE_BYTES = 4096;
 const RECORDS_AT = [0, PAGE_BYTES] as const;
 
@@ -73,12 +72,12 @@ const AT = {
   crc: RECORD_BYTES - 4,
 } as const;
 
-/** Reads the vote record; undefined when there is no such file. */
+/** Reads the vote record. Returns undefined if the file is missing. */
 export async function readVoteRecord({
   disk,
   digest,
 }: Modules): Promise<FoundVoteRecord | undefined> {
-  // One by one, so that a page which the disk cannot read leaves the other one.
+  // Read the records separately, so that one unreadable page does not hide the other record.
   const records = await withFile(disk, VOTE_RECORD_FILE, async (file) => [
     await readOrNothing(file, RECORDS_AT[0], RECORD_BYTES),
     await readOrNothing(file, RECORDS_AT[1], RECORD_BYTES),
@@ -113,8 +112,8 @@ export async function writeVoteRecord(
 }
 
 /**
- * Compares the vote record with a log that looks intact and ends at `end`. A text is damage: the vote
- * record names something that the log no longer holds.
+ * Compares the vote record with a log that looks intact and ends at `end`. Returns a string if the log is damaged,
+ * which means that the vote record refers to something that the log no longer holds.
  */
 export function checkVoteRecord(
   found: FoundVoteRecord | undefined,
@@ -135,14 +134,14 @@ export function checkVoteRecord(
   if (!isLaterVote(voteRecord, log.vote)) {
     return { vote: log.vote, problem: `it is older than the log: ${describeVote(voteRecord)}` };
   }
-  // A crash between the two writes. The append was to begin where the log ends, and is not there.
+  // The process crashed between the two writes: the append would have begun exactly at the end of the log.
   if (ahead === 0 && !isLaterVote(log.vote, voteRecord)) {
     return { vote: { term: voteRecord.term, vote: voteRecord.vote }, problem };
   }
   return `it has ${describeVote(voteRecord)}, and the log goes on and has ${describeVote(log.vote)}`;
 }
 
-/** True when a node that knows only `known` could break a promise that `vote` made. */
+/** Whether `vote` adds to `known`, so that a node that knew only `known` might vote twice or return to an old term. */
 export function isLaterVote(vote: Vote, known: Vote): boolean {
   if (vote.term !== known.term) return vote.term > known.term;
   return vote.vote !== null && vote.vote !== known.vote;

@@ -1,8 +1,8 @@
 /**
- * Handing committed entries to the state machine, a page at a time.
+ * Hands committed entries to the state machine, one batch at a time.
  *
- * Promise: entries come in order, once, and only when committed and on this disk; at most
- * `applyInflightBytesMax` are emitted and unanswered, so a slow state machine holds no memory.
+ * Entries are emitted in order, once, and only when they are committed and on this node's disk. At most
+ * `applyInflightBytesMax` bytes are emitted but not yet applied, so a slow state machine does not make memory grow.
  */
 
 import { emit } from './emit.ts';
@@ -10,7 +10,7 @@ import { entryBytes } from './limits.ts';
 import type { RaftState } from './state.ts';
 import type { Entry } from './types.ts';
 
-/** No read has this id: the last one failed and is repeated on the next tick. */
+/** A `fetchId` that no read has. It means that the last read failed, and is repeated on the next tick. */
 const FETCH_AGAIN = 0;
 
 export function emitCommitted(state: RaftState): void {
@@ -25,7 +25,7 @@ export function emitCommitted(state: RaftState): void {
   }
 }
 
-/** Old entries that the host has read. */
+/** Emits old entries that the host has read from disk. */
 export function emitFetched(state: RaftState, entries: readonly Entry[]): void {
   const last = entries.at(-1);
   const usable = last !== undefined && last.index <= state.commit;
@@ -37,7 +37,7 @@ export function emitFetched(state: RaftState, entries: readonly Entry[]): void {
   }
 }
 
-/** Called with every tick: requests a failed read again, but not in a tight loop. */
+/** Allows a failed read to be requested again. Called on every tick, so that retries do not form a tight loop. */
 export function retryFetch(state: RaftState): void {
   if (state.fetchId === FETCH_AGAIN) state.fetchId = null;
 }
@@ -52,8 +52,8 @@ export function onApplied(state: RaftState, index: number): void {
 }
 
 /**
- * Entries that stay in memory for seconds reach the old generation, and V8 collects all of that after each 64 MB of them.
- * A peer that needs one after all gets it from the disk.
+ * Evicts entries that are applied and replicated. Entries that stay in memory for seconds reach V8's old generation,
+ * and every 64 MB of them triggers a full collection. A peer that still needs such an entry gets it from disk.
  */
 function evictDone({ applied, limits, log, peers }: RaftState): void {
   let upTo = applied;

@@ -1,11 +1,11 @@
-/** The initial state of a node without data. */
+/** Provides the initial state of a node without data. */
 
 import { EMPTY_CONFIG } from './confchange.ts';
 import type { NodeId, Restored } from './types.ts';
 
 /**
- * An empty disk. With `voters`, the first members of a new cluster, who must all be given the same
- * names; without, a node that waits until a leader adds it, and does not campaign before that.
+ * Returns the state of an empty disk. `voters` are the first members of a new cluster, and all of them must be given
+ * the same list. Without `voters`, the node does not campaign, and waits until a leader adds it.
  */
 export function emptyDisk(voters: readonly NodeId[] = []): Restored {
   const confState = { ...EMPTY_CONFIG, voters: [...new Set(voters)].sort() };

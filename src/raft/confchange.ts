@@ -1,9 +1,9 @@
 /**
- * Changing the membership: from one configuration and some changes to the next.
+ * Computes the next Raft configuration from the current configuration and a list of changes.
  *
- * Promise: any two configurations that follow one another share a member of every quorum pair,
- * because one voter at most changes at a time (thesis 4.1) or the joint configuration lies between
- * (thesis 4.3). A config entry holds the whole configuration, so nothing has to be folded.
+ * Any quorum of a configuration overlaps any quorum of the next, because either at most one voter changes (thesis 4.1)
+ * or a joint configuration comes in between (thesis 4.3). A `config` entry holds the whole configuration, so it does
+ * not depend on earlier entries.
  */
 
 import type { ConfChange, ConfState, NodeId } from './types.ts';
@@ -29,7 +29,7 @@ export function isVoter(config: ConfState, node: NodeId): boolean {
   return config.voters.includes(node) || config.votersOutgoing.includes(node);
 }
 
-/** All members that get the log, sorted. */
+/** Returns all members that receive the log, sorted. */
 export function members(config: ConfState): readonly NodeId[] {
   return sorted([
     ...config.voters,
@@ -39,7 +39,7 @@ export function members(config: ConfState): readonly NodeId[] {
   ]);
 }
 
-/** The configuration after `changes`: joint if more than one voter is added or removed. */
+/** Returns the configuration after `changes`. It is joint if more than one voter is added or removed. */
 export function changeConfig(
   current: ConfState,
   changes: readonly ConfChange[],
@@ -54,7 +54,7 @@ export function changeConfig(
   return { ok: true, confState: jointConfig(current, target, leave) };
 }
 
-/** The configuration on the other side of a joint one. */
+/** Returns the configuration that follows a joint configuration. */
 export function leaveJoint(config: ConfState): ConfState {
   return {
     voters: config.voters,
@@ -66,7 +66,7 @@ export function leaveJoint(config: ConfState): ConfState {
   };
 }
 
-/** UTF-8 JSON with keys in one order, so that equal configurations are equal bytes. */
+/** Encodes a configuration as UTF-8 JSON with a fixed order of keys, so that equal configurations give equal bytes. */
 export function encodeConfState(config: ConfState): Uint8Array {
   const { voters, votersOutgoing, learners, learnersNext, promote, autoLeave } = config;
   return new TextEncoder().encode(
@@ -88,7 +88,9 @@ function leaveIfJoint(current: ConfState): ChangeResult {
   return { ok: true, confState: leaveJoint(current) };
 }
 
-/** The configuration that the changes request, without the joint step; or why they are refused. */
+/**
+ * Returns the configuration that `changes` lead to, ignoring any joint phase. Returns a message if they are refused.
+ */
 function targetOf(current: ConfState, changes: readonly ConfChange[]): ConfState | string {
   const voters = new Set(current.voters);
   const learners = new Set(current.learners);
@@ -139,7 +141,7 @@ function sameMembers(a: ConfState, b: ConfState): boolean {
 }
 
 function sorted(nodes: Iterable<NodeId>): readonly NodeId[] {
-  // Array sort without a comparator is by code unit: the same in every locale.
+  // Without a comparator, `sort` orders by code unit, which is the same in every locale.
   return [...new Set(nodes)].sort();
 }
 

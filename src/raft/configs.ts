@@ -1,9 +1,9 @@
 /**
- * Which configuration holds at which index.
+ * Tracks which Raft configuration applies at which index.
  *
- * Promise: the newest configuration in the log is in force, committed or not (paper, section 6), so
- * truncating the entry that holds it brings the one before back. Kept: those after the last
- * snapshot, and the one it was taken under.
+ * The newest configuration in the log is in force whether or not it is committed (paper, section 6), so truncating its
+ * entry restores the previous configuration. The history keeps the configuration of the last snapshot and all later
+ * configurations.
  */
 
 import { EMPTY_CONFIG } from './confchange.ts';
@@ -22,7 +22,9 @@ export class ConfigHistory {
     return this.#last(this.#history);
   }
 
-  /** The configuration in force at `index`; the oldest known if that is before all. */
+  /**
+   * Returns the configuration in force at `index`. For an index before all known configurations, returns the oldest.
+   */
   at(index: number): ConfigAt {
     return this.#last(this.#history.filter((at, i) => i === 0 || at.index <= index));
   }
@@ -39,7 +41,7 @@ export class ConfigHistory {
     this.#history = [config];
   }
 
-  /** Forgets what was in force before `index`. */
+  /** Forgets the configurations that were replaced before `index`. */
   trimTo(index: number): void {
     const base = this.at(index);
     this.#history = this.#history.filter((at) => at.index >= base.index);

@@ -1,9 +1,9 @@
 /**
- * The consensus core: one synchronous `step(input) → effects`, in the manner of etcd/raft.
+ * The Raft core: one synchronous `step(input) → effects`, in the manner of etcd/raft.
  *
- * Promise: the same inputs in the same order give the same effects, bit for bit. No promise, timer,
- * clock, randomness or I/O is in here; the host (or the simulator) owns all of them. The rules
- * are in the other modules of this folder; this module only dispatches inputs to them.
+ * The same inputs in the same order give exactly the same effects. The core has no promises, timers, clocks, entropy or
+ * I/O. The host, which is the node or the simulator, owns all of these. This module only dispatches inputs to the other
+ * modules of this folder, which hold the protocol's rules.
  */
 
 import { emitCommitted, emitFetched, onApplied, retryFetch } from './apply.ts';
@@ -54,12 +54,12 @@ import type {
   SnapshotReady,
 } from './types.ts';
 
-/** Throws if the options are unsafe or what was restored contradicts itself. */
+/** Creates a core. Throws if the options are unsafe or the restored state is inconsistent. */
 export function createRaft(options: RaftOptions, restored: Restored): Raft {
   return raftOn(restore(options, restored));
 }
 
-/** A core on a state that the caller can read, as the exhaustive search needs. */
+/** Creates a core on a state that the caller can inspect. The exhaustive search in the tests needs that. */
 export function raftOn(state: RaftState): Raft {
   const last: LastAnnounced = {
     role: state.role,
@@ -137,16 +137,19 @@ function onTick(state: RaftState): void {
   expireReadIndex(state);
   checkTransfer(state);
   askForHealGoal(state);
-  // With no other voter to wait for, an election takes no longer than the disk.
+  // A sole voter need not wait for the election timeout, because its election only takes a write to disk.
   const alone = isSoleVoter(state) && state.role === 'follower';
   const due = alone || state.electionElapsed >= state.electionTimeout;
   if (!due) return;
   if (mayCampaign(state)) startPreVote(state);
-  // A node that cannot campaign, such as a learner or a removed member, has lost its leader, too.
+  // A node that cannot campaign, such as a learner or a removed member, still forgets its leader after the timeout.
   else if (state.leader !== null) becomeFollower(state, state.term, null);
 }
 
-/** Terms first (paper 5.1), with the exceptions that pre-vote and voter stickiness make. */
+/**
+ * Handles a message. Terms are compared first (paper 5.1), with exceptions for pre-votes and for voters that have a
+ * recent leader.
+ */
 function onMessage(state: RaftState, message: Message): void {
   if (message.to !== state.id) {
     throw new Error(`raft: ${state.id} was given a message to ${message.to}`);
@@ -194,7 +197,7 @@ function dispatch(state: RaftState, message: Message): void {
     case 'readIndexReply':
       return onReadIndexReply(state, message);
     case 'timeoutNow':
-      // From a node that is not the leader it is late or false.
+      // Ignore `timeoutNow` from any node but the leader, because it is late or forged.
       if (message.from === state.leader) onTimeoutNow(state);
       return;
   }
@@ -206,8 +209,7 @@ function onPropose(state: RaftState, ref: Ref, data: Uint8Array): void {
   if (state.role !== 'leader') return reject(state, ref, 'not-leader');
   if (state.transfer !== null) return reject(state, ref, 'transferring');
   if (bytes > limits.entryBytesMax) return reject(state, ref, 'too-large');
-  // If nothing else is uncommitted, one entry of any size is accepted, because otherwise it
-  // never could be.
+  // If nothing is uncommitted, accept an entry even over the limit. Otherwise it could never be accepted.
   if (state.uncommittedBytes > 0 && state.uncommittedBytes + bytes > limits.uncommittedBytesMax) {
     return reject(state, ref, 'overloaded');
   }
@@ -217,7 +219,7 @@ function onPropose(state: RaftState, ref: Ref, data: Uint8Array): void {
 
 function onPersisted(state: RaftState, id: number): void {
   const released = state.writes.acknowledge(id, state.log);
-  // A promise to an older term may have been withdrawn since, and nothing waits for it.
+  // Drop messages of an older term. What they promised may have been withdrawn since, and no node waits for them.
   state.outbox.push(...released.filter((message) => message.term === state.term));
   countOwnVote(state);
   commitReached(state);
@@ -231,7 +233,7 @@ function onEntriesRead(state: RaftState, id: number, entries: readonly Entry[]):
 }
 
 function onSnapshotTaken(state: RaftState, index: number): void {
-  // While the host took the snapshot, a newer one may have come from the leader.
+  // A newer snapshot may have arrived from the leader while the host was taking this snapshot.
   if (index <= snapshotIndex(state)) return;
   const term = state.log.term(index);
   if (term === undefined || index > state.applied) {
@@ -248,7 +250,10 @@ function onCompacted(state: RaftState, index: number): void {
   if (index > state.log.compactedIndex) state.log.compact(index);
 }
 
-/** Answers a sender of an older term, so that it does not wait for ever for a leader that cannot reach it. */
+/**
+ * Answers a message of an older term with the current term. Otherwise the node that sent it could wait forever for a
+ * leader that cannot reach it.
+ */
 function onOldTerm(state: RaftState, message: Message): void {
   const { id: from, term } = state;
   const { from: to } = message;
@@ -260,8 +265,8 @@ function onOldTerm(state: RaftState, message: Message): void {
 }
 
 /**
- * From here on this node counts as damaged, for every content of its disk. It may have voted in
- * `term` for any candidate, so that term gets no vote from it any more, also after it has healed.
+ * Marks this node as damaged, whatever its disk holds. It may have voted for any candidate in `term`, so it never votes
+ * in that term again, even after it has healed.
  */
 function onRolledBack(state: RaftState, term: number): void {
   state.damaged = true;
@@ -282,14 +287,14 @@ function isFromLeader(message: Message): message is Append | Heartbeat | Snapsho
 }
 
 /**
- * Elections from which a healthy leader is protected; a transfer that it requested is not one of
- * them.
+ * Whether a message asks for an election that a healthy leader is protected from. That excludes a transfer, which the
+ * leader itself requested.
  */
 function isElection(message: Message): boolean {
   return message.type === 'preVote' || (message.type === 'vote' && !message.transfer);
 }
 
-/** Pre-votes name a term that does not exist yet. */
+/** Whether a message names a term that does not exist yet, as a pre-vote and its grant do. */
 function isAboutFuture(message: Message): boolean {
   return message.type === 'preVote' || (message.type === 'preVoteReply' && message.granted);
 }

@@ -1,9 +1,10 @@
 /**
- * Elections: pre-vote, vote, and the first steps of a leader (paper 5.2, 5.4.1; thesis 9.6).
+ * Runs elections: the pre-vote, the vote, and the first actions of a new leader (paper 5.2, 5.4.1; thesis 9.6).
  *
- * Promise: at most one leader a term, because a vote is given once, leaves only when durable, and is
- * asked for only by a node whose own term, vote and log are durable; a healthy leader is not
- * disturbed, because no node raises a term before a majority would vote for it.
+ * There is at most one leader per term. A node votes once per term, and sends its vote only when it is durable. A
+ * candidate asks for votes only when its own term, vote and log are durable.
+ *
+ * A healthy leader is not disturbed, because no node raises its term before a majority would vote for it.
  */
 
 import { isVoter } from './confchange.ts';
@@ -23,7 +24,7 @@ import { config } from './state.ts';
 import type { RaftState } from './state.ts';
 import type { NodeId, PreVote, PreVoteReply, Vote, VoteReply } from './types.ts';
 
-/** Asks whether an election could be won, before disturbing a leader by a higher term. */
+/** Asks whether this node could win an election, before it disturbs a leader with a higher term. */
 export function startPreVote(state: RaftState): void {
   if (isSoleVoter(state)) return startVote(state, false);
   becomePreCandidate(state);
@@ -44,15 +45,15 @@ export function startVote(state: RaftState, transfer: boolean): void {
   }
 }
 
-/** The leader asks this node to take over: no pre-vote, since no healthy leader is disturbed. */
+/**
+ * Starts an election because the leader is transferring leadership to this node. It needs no pre-vote, since the leader
+ * itself asked for it.
+ */
 export function onTimeoutNow(state: RaftState): void {
   if (mayCampaign(state)) startVote(state, true);
 }
 
-/**
- * A pre-vote promises nothing and changes nothing, not even the time since the last message of the
- * leader.
- */
+/** Answers a pre-vote. That promises nothing and changes nothing, not even the election timer. */
 export function onPreVote(state: RaftState, request: PreVote): void {
   const mightVote = request.term > state.term || freeToVoteFor(state, request.from);
   const granted = mightVote && !state.damaged && isCompleteEnough(state, request);
@@ -76,7 +77,7 @@ export function onVote(state: RaftState, request: Vote): void {
   sendWhenDurable(state, { type: 'voteReply', from: state.id, to, term, granted });
 }
 
-/** A grant names the term that was asked for; one for an earlier term does not count for this one. */
+/** Counts a pre-vote. A grant names the term that was asked for, so a grant for an earlier term is ignored. */
 export function onPreVoteReply(state: RaftState, reply: PreVoteReply): void {
   if (state.role !== 'preCandidate') return;
   if (reply.granted && reply.term !== state.term + 1) return;
@@ -87,7 +88,7 @@ export function onVoteReply(state: RaftState, reply: VoteReply): void {
   if (state.role === 'candidate') count(state, reply.from, reply.granted);
 }
 
-/** Call after a write became durable: a candidate's own vote counts from then on. */
+/** Counts a candidate's own vote once it is durable. Call after each write has become durable. */
 export function countOwnVote(state: RaftState): void {
   const { durableTerm, durableVote } = state.writes;
   if (state.role !== 'candidate' || durableTerm !== state.term || durableVote !== state.id) return;
@@ -102,18 +103,21 @@ export function hasRecentLeader(state: RaftState): boolean {
   );
 }
 
-/** Ticks for which a leader may be unreachable before a pre-vote, and as many at random. */
+/**
+ * After the connection to the leader breaks, the pre-vote starts after this many ticks, plus a random number below the
+ * second constant.
+ */
 const LEADER_RECENT_TICKS = 2;
 const LEADER_RECENT_TICKS_RANDOM = 4;
 
 /**
- * The connection to the leader broke: it may have stopped, so the election timeout is shortened.
- * A member with a recent leader refuses the pre-vote, and a message of the leader resets the timeout,
- * so a connection that broke alone costs nothing. Not in the thesis, which has no connections.
+ * Shortens the election timeout when the connection to the leader breaks, because the leader may have stopped. If only
+ * the connection broke, no harm is done: members with a recent leader refuse the pre-vote, and the leader's next
+ * message resets the timeout. This is not in the thesis, which has no connections.
  */
 export function onLeaderUnreachable(state: RaftState, node: NodeId): void {
   if (state.role !== 'follower' || state.leader !== node) return;
-  // The leader had already sent nothing before, or the input was repeated.
+  // Do nothing if the leader has already been silent for a timeout, or if this input is a repeat.
   if (state.electionElapsed >= state.electionTicks) return;
   state.electionElapsed = state.electionTicks;
   state.electionTimeout =
@@ -130,13 +134,16 @@ function count(state: RaftState, voter: NodeId, granted: boolean): void {
   else becomeLeader(state);
 }
 
-/** A new leader begins with an empty entry: only that can commit what came before (paper, 8). */
+/**
+ * Makes this node leader. It first appends an empty entry, because only an entry of its own term can commit earlier
+ * entries (paper, section 8).
+ */
 function becomeLeader(state: RaftState): void {
   state.role = 'leader';
   state.leader = state.id;
   state.electionElapsed = 0;
   state.heartbeatElapsed = 0;
-  // Leadership that this node transferred earlier has returned: it serves from now on.
+  // If this node had transferred leadership away and is elected again, that transfer has failed.
   settleTransfer(state, state.id);
   state.peers = new Map();
   syncPeers(state);
@@ -145,7 +152,10 @@ function becomeLeader(state: RaftState): void {
   commitReached(state);
 }
 
-/** One vote a term; given again to the same candidate, since the first reply may be lost. */
+/**
+ * Whether this node may vote for `candidate` in this term. It may repeat its vote for the same candidate, since the
+ * first reply may have been lost.
+ */
 function freeToVoteFor(state: RaftState, candidate: NodeId): boolean {
   return state.vote === candidate || (state.vote === null && state.leader === null);
 }

@@ -1,8 +1,9 @@
 /**
- * The effects of a step: messages now or once durable, and the one write that closes the step.
+ * Collects the effects of a step: messages to send now or once a write is durable, and the single write that ends the
+ * step.
  *
- * Promise: no message leaves that promises more than the disk holds. A message that carries a term waits
- * until that term is durable, so that a node which loses it in a crash has sent it to no member.
+ * No message is sent that promises more than the disk holds. A message that carries a term waits until that term is
+ * durable, so a node that loses the term in a crash has not sent it to any member.
  */
 
 import type { RaftState } from './state.ts';
@@ -20,13 +21,13 @@ export function emit(state: RaftState, effect: Effect): void {
   state.effects.push(effect);
 }
 
-/** May leave as soon as its own term is durable. */
+/** Sends a message as soon as its term is durable. */
 export function send(state: RaftState, message: Message): void {
   const speaksForTerm = message.term === state.term && state.term > state.writes.durableTerm;
   (speaksForTerm ? state.withheld : state.outbox).push(message);
 }
 
-/** May leave once everything written so far, this step included, is durable. */
+/** Sends a message once all writes so far are durable, including the write of this step. */
 export function sendWhenDurable(state: RaftState, message: Message): void {
   state.withheld.push(message);
 }
@@ -41,7 +42,7 @@ export function reject(state: RaftState, ref: Ref, reason: RejectReason, detail?
   });
 }
 
-/** Closes the step: what the host must write, then what it may send at once. */
+/** Ends the step by emitting what the host must write, and then the messages that it may send at once. */
 export function flush(state: RaftState, commitToo: boolean): void {
   const { term, vote, commit, log, writes } = state;
   const write = writes.take({ term, vote, commit }, log.lastIndex, state.tick, commitToo);
@@ -52,7 +53,7 @@ export function flush(state: RaftState, commitToo: boolean): void {
   state.outbox = [];
 }
 
-/** All effects of the step; a new role, term, leader or configuration is announced first. */
+/** Returns all effects of the step. A change of role, term, leader or configuration comes first. */
 export function announce(state: RaftState, last: LastAnnounced): readonly Effect[] {
   const news: Effect[] = [];
   const { role, term, leader } = state;

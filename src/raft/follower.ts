@@ -1,8 +1,8 @@
 /**
- * Receiving the log from a leader: entries, commit index, snapshots (paper 5.3, section 7).
+ * Receives the log from a leader: entries, the commit index and snapshots (paper 5.3, section 7).
  *
- * Promise: nothing is dropped that the leader may count on. Entries are truncated only where they
- * conflict, committed ones never, and what was accepted is confirmed only once durable.
+ * A follower never drops anything that the leader may rely on. It truncates only conflicting entries and never
+ * committed entries, and it acknowledges entries only once they are durable.
  */
 
 import { decodeConfState } from './confchange.ts';
@@ -11,9 +11,9 @@ import type { RaftState } from './state.ts';
 import type { Append, AppendReply, Entry, Heartbeat, NodeId, SnapshotReady } from './types.ts';
 
 /**
- * The leader of this term has another entry where this node has a committed one. Raft excludes that
- * while every member keeps what it acknowledged, so some member did not: a disk that loses synced writes, or files that were
- * put back from an older copy. Whichever log is right, going on would hide the loss.
+ * Thrown when the leader has a different entry at an index that this node has committed. Raft rules that out as long as
+ * every member keeps what it acknowledged. So some member did not: its disk lost synced writes, or its files were
+ * restored from an older copy. Whichever log is right, continuing would hide the loss.
  */
 export class CommittedConflict extends Error {
   readonly code = 'committed-conflict';
@@ -22,15 +22,15 @@ export class CommittedConflict extends Error {
 export function onAppend(state: RaftState, append: Append): void {
   const { from: to, prevIndex, prevTerm, entries } = append;
   refuseToUncommit(state, append);
-  // What a snapshot covers is committed, and its terms are gone: there is nothing to compare.
+  // Entries covered by a snapshot are committed and their terms are gone, so there is nothing to compare.
   const isCovered = prevIndex < state.log.compactedIndex;
   if (!isCovered && !state.log.matches(prevIndex, prevTerm)) return refuse(state, append);
   const firstNew = entries.findIndex((entry) => {
     return entry.index > state.commit && !state.log.matches(entry.index, entry.term);
   });
   if (firstNew !== -1) take(state, entries.slice(firstNew));
-  // Only up to here it is shown that both logs agree, also where more is committed: a leader that lacks
-  // committed entries must never get the answer that this node has the leader's.
+  // Acknowledge only as far as this message proves the logs equal, even if more is committed here. A leader that lacks
+  // committed entries must never be told that this node's log matches its own.
   const lastNew = prevIndex + entries.length;
   // Beyond the last entry of this message our log may differ from the leader's.
   commitTo(state, Math.min(append.commit, lastNew));
@@ -43,7 +43,10 @@ export function onHeartbeat(state: RaftState, heartbeat: Heartbeat): void {
   send(state, { type: 'heartbeatReply', from: state.id, to, term: state.term, round });
 }
 
-/** The content is here already; from now on the log starts after it, unless the log holds more. */
+/**
+ * Installs a snapshot whose content the host has already received. The log restarts after it, unless the log already
+ * holds the snapshot's last entry.
+ */
 export function onSnapshot(state: RaftState, { from, snapshot }: SnapshotReady): void {
   refuseAnother(state, snapshot, 'a snapshot');
   if (snapshot.index <= state.commit) return accept(state, from, snapshot.index);
@@ -61,7 +64,7 @@ export function onSnapshot(state: RaftState, { from, snapshot }: SnapshotReady):
   accept(state, from, snapshot.index);
 }
 
-/** A damaged node is whole again when it holds what the leader held after the damage was found. */
+/** Marks a damaged node as healed once it holds everything that the leader held after the damage was found. */
 export function checkHealed(state: RaftState): void {
   const { damaged, healGoal, term, commit, log } = state;
   if (!damaged || healGoal === null || healGoal.term !== term) return;
@@ -70,7 +73,7 @@ export function checkHealed(state: RaftState): void {
   emit(state, { type: 'healed' });
 }
 
-/** Every log position that a message names at or below the commit index must be as it is here. */
+/** Throws if an append contradicts this node's log at or below the commit index. */
 function refuseToUncommit(state: RaftState, { prevIndex, prevTerm, entries }: Append): void {
   refuseAnother(state, { index: prevIndex, term: prevTerm }, 'an entry');
   for (const entry of entries) {
@@ -79,7 +82,10 @@ function refuseToUncommit(state: RaftState, { prevIndex, prevTerm, entries }: Ap
   }
 }
 
-/** Leader completeness excludes this; if it happens, going on would lose data. */
+/**
+ * Throws if the leader has a different term at a committed index. Leader completeness rules that out, and continuing
+ * would lose data.
+ */
 function refuseAnother(
   { commit, leader, log, term }: RaftState,
   place: { readonly index: number; readonly term: number },
@@ -120,11 +126,11 @@ function accept(state: RaftState, to: NodeId, index: number): void {
   else sendWhenDurable(state, reply);
 }
 
-/** Points the leader past the whole run of entries that cannot agree (paper 5.3). */
+/** Rejects an append, with a hint that lets the leader skip the whole run of conflicting entries (paper 5.3). */
 function refuse(state: RaftState, { from, prevIndex, prevTerm }: Append): void {
   const hintIndex = state.log.lastIndexWithin(prevIndex, prevTerm);
-  // Before the first entry that is kept no term is known. 0 is below every term of the leader, which then
-  // continues from the hint itself.
+  // Terms before the start of the log are unknown, so send 0. That is below every term of the leader, which then
+  // continues from the hinted index.
   const hintTerm = state.log.term(hintIndex) ?? 0;
   const lost = state.damaged;
   send(state, answer(state, from, { ok: false, index: prevIndex, hintIndex, hintTerm, lost }));

@@ -1,9 +1,9 @@
 /**
- * What a message must be before the core acts on it.
+ * Validates each message before the core acts on it.
  *
- * Promise: a message of any sender and content either fits the state of this node or is
- * refused with a reason; nothing that arrives makes the core throw, save a conflict below the commit
- * index with a member, which `follower.ts` checks. A refused message changes nothing.
+ * Any message, from any node, either fits this node's state or is refused with a reason, and a refused message changes
+ * nothing. No message makes the core throw, except a member's conflict below the commit index, which `follower.ts`
+ * detects.
  */
 
 import { decodeConfState, members } from './confchange.ts';
@@ -12,24 +12,27 @@ import { isSoleVoter } from './roles.ts';
 import type { RaftState } from './state.ts';
 import type { Append, ConfState, Entry, Message, NodeId } from './types.ts';
 
-/** Terms and indexes that no cluster reaches: a thousand a second make 8,900 years. */
+/** Limits on terms and indexes that no cluster reaches. At a thousand a second, that would take 8,900 years. */
 export const TERM_LIMIT = 0x1_0000_0000_0000;
 export const INDEX_LIMIT = 0x1_0000_0000_0000;
 
 /**
- * How far beyond its own term a node at the limit still follows. Without it, a sender that makes a cluster
- * reach the last term below the limit would leave it without a leader for good. A member that was offline
- * meanwhile cannot follow: terms are to be guarded by a secret or TLS, not by arithmetic.
+ * How far beyond its own term a node still follows once terms pass the limit. Without this allowance, a peer that
+ * pushed a cluster to the last term below the limit would leave it without a leader forever. A member that was offline
+ * meanwhile cannot catch up. The real protection of terms is a cluster secret or TLS.
  */
 const TERMS_PAST_LIMIT = 0x10_0000;
 
-/** `non-member`: no known configuration names the sender. `absurd`: no correct member sends this. */
+/**
+ * Why a message is refused. `non-member`: its node is in no known configuration. `absurd`: no correct member would send
+ * it.
+ */
 export interface Fault {
   readonly kind: 'non-member' | 'absurd';
   readonly problem: string;
 }
 
-/** Why the core does not act on `message`, or null. */
+/** Returns why the core must not act on `message`, or null if it may. */
 export function faultOf(state: RaftState, message: Message): Fault | null {
   if (isStranger(state, message.from)) {
     const problem = problemOfStranger(state, message);
@@ -40,8 +43,8 @@ export function faultOf(state: RaftState, message: Message): Fault | null {
 }
 
 /**
- * Whether a node is in neither the configuration in force nor the one before. The leader that a
- * follower has accepted is none, and for a node without a configuration no sender is.
+ * Whether `node` is in neither the current nor the previous configuration. The leader that this follower has accepted
+ * is never a stranger, and a node without a configuration has no strangers.
  */
 function isStranger(state: RaftState, node: NodeId): boolean {
   if (node === state.leader || state.peers.has(node)) return false;
@@ -52,9 +55,9 @@ function isStranger(state: RaftState, node: NodeId): boolean {
 }
 
 /**
- * A follower without a leader may lag behind the configuration that made the sender a member, so it
- * must vote for it and follow it (thesis 4.2). Every other node has the list of members: a leader has every
- * configuration that was committed, and a sole voter is the only one.
+ * Returns why a message from a non-member is refused, or null if it is allowed. A follower without a leader may lack
+ * the configuration that added that node, so it must vote for it and follow it (thesis 4.2). Every other node knows the
+ * members: a leader has every committed configuration, and a sole voter is the only voter.
  */
 function problemOfStranger(state: RaftState, message: Message): string | null {
   const who = `${message.type} of a node that is not a member`;
@@ -119,12 +122,14 @@ function problemOf(state: RaftState, message: Message): string | null {
   }
 }
 
-/** Whether it answers a request of this node as the leader of this term. */
+/** Whether `message` answers a request that this node sent as leader of the current term. */
 function isOwn(state: RaftState, message: Message): boolean {
   return state.role === 'leader' && message.term === state.term;
 }
 
-/** A term has one leader. If two claim to be it, one claim is false, and the first is kept. */
+/**
+ * Refuses a message from a second leader of the current term. A term has only one leader, so the first claim is kept.
+ */
 function problemOfLeader(state: RaftState, { from, term }: Message): string | null {
   if (from === state.id) return 'comes from this node itself';
   if (term !== state.term || state.leader === null || state.leader === from) return null;
@@ -153,7 +158,7 @@ function isConfig({ data }: Entry): boolean {
   }
 }
 
-/** A configuration in which something can be committed. */
+/** Whether a configuration has a voter, so that entries can be committed. */
 function isUsable({ voters }: ConfState): boolean {
   return voters.length > 0;
 }

@@ -1,8 +1,8 @@
 /**
- * The work of a leader: its ticks, and the replies of its peers.
+ * Handles a leader's ticks, and the replies of its peers.
  *
- * Promise: a leader that a quorum has not answered for one election timeout stops leading, and with
- * that its heartbeats, so that a majority behind a partial partition is free to elect (thesis 6.2).
+ * A leader steps down if no quorum has answered it for one election timeout. That stops its heartbeats, so a majority
+ * behind a partial partition is free to elect a new leader (thesis 6.2).
  */
 
 import { emit, send } from './emit.ts';
@@ -37,7 +37,7 @@ export function tickLeader(state: RaftState): void {
   checkTransfer(state);
   dropDeparted(state);
   for (const peer of sortedPeers(state)) tickSnapshot(state, peer);
-  // Checked with every tick, because under load each commit postpones the next heartbeat.
+  // Check on every tick and not with the heartbeats, because under load each commit postpones the next heartbeat.
   promoteLearners(state);
   state.heartbeatElapsed++;
   if (state.heartbeatElapsed < state.heartbeatTicks) return;
@@ -62,7 +62,7 @@ export function onHeartbeatReply(state: RaftState, reply: HeartbeatReply): void 
   const peer = contacted(state, reply.from);
   if (peer === undefined) return;
   peer.ackedRound = Math.max(peer.ackedRound, reply.round);
-  // An answer shows that the link works: entries that it did not confirm may have been lost.
+  // A reply shows that the link works, so resend: unacknowledged entries may have been lost.
   peer.paused = false;
   const { snapshot } = peer;
   if (snapshot?.delivered === true) sendInstall(state, peer.id, snapshot.meta);
@@ -77,7 +77,7 @@ export function onReadIndex(state: RaftState, ask: ReadIndexAsk): void {
 
 export function onUnreachable(state: RaftState, to: NodeId): void {
   const peer = state.peers.get(to);
-  // What was sent optimistically is likely lost: find out where the peer is before sending more.
+  // The optimistically sent entries are probably lost. Probe for the peer's position before sending more.
   if (peer?.state === 'replicate') peer.toProbe();
 }
 
@@ -107,7 +107,7 @@ export function onSnapshotSent(state: RaftState, to: NodeId, index: number, ok: 
   if (ok) sendInstall(state, to, transfer.meta);
 }
 
-/** The quorum that must have answered within the last election timeout (check-quorum). */
+/** Whether a quorum has answered within the last election timeout (check-quorum). */
 function hasQuorum(state: RaftState): boolean {
   return quorumHolds(config(state), (voter) => {
     const peer = state.peers.get(voter);
@@ -123,16 +123,15 @@ function contacted(state: RaftState, from: NodeId): Progress | undefined {
 }
 
 function onRefused(state: RaftState, peer: Progress, reply: AppendReply): void {
-  // It lacks entries that it has acknowledged: its disk was restored from an older copy. If this is
-  // a late answer, the next answer to a probe corrects it: `match` is then lower than it could be,
-  // which is always safe.
+  // The peer rejects an index that it has acknowledged, so its disk was restored from an older copy. If this is just a
+  // late reply, `match` becomes lower than necessary. That is always safe, and the next probe corrects it.
   const isAgainstItsWord =
     peer.state === 'probe' && reply.index === peer.match && peer.next - 1 === reply.index;
   if ((reply.lost || isAgainstItsWord) && reply.hintIndex < peer.match) {
     peer.match = reply.hintIndex;
     peer.toProbe();
   } else if (reply.index <= peer.match || peer.state === 'snapshot') {
-    // Late: answering at once would only go round and round.
+    // Ignore a late rejection. Answering it would start an endless exchange.
     return;
   } else if (peer.state === 'replicate') {
     peer.toProbe();
@@ -145,14 +144,14 @@ function onRefused(state: RaftState, peer: Progress, reply: AppendReply): void {
   sendAppend(state, peer, true);
 }
 
-/** The peer caught up with what the log still holds: by the snapshot, or by another way. */
+/** Ends a peer's snapshot state once it has caught up to the start of the log, through the snapshot or otherwise. */
 function leaveSnapshot(state: RaftState, peer: Progress): void {
   const { snapshot } = peer;
   if (peer.match >= state.log.compactedIndex) {
     if (snapshot?.delivered === false) emit(state, { type: 'cancelSnapshot', to: peer.id });
     peer.toReplicate();
   } else if (snapshot !== null && peer.match >= snapshot.meta.index) {
-    // Installed, but the log was dropped past it meanwhile: on to the next snapshot.
+    // The snapshot is installed, but the log was compacted past it meanwhile. Probing leads to the next snapshot.
     peer.toProbe();
   }
 }
@@ -168,7 +167,7 @@ function tickSnapshot(state: RaftState, peer: Progress): void {
   const stillUseful = transfer.meta.index >= state.log.compactedIndex;
   const meta = stillUseful ? transfer.meta : state.snapshot;
   if (meta === null) return;
-  // Delivered but never installed: the parts must have been lost, so nothing counts as done.
+  // If the snapshot was delivered but never installed, its parts must have been lost, so start from the beginning.
   const resumeAt = stillUseful && !transfer.delivered ? transfer.done : 0;
   peer.toSnapshot(meta, resumeAt);
   emit(state, { type: 'sendSnapshot', to: peer.id, snapshot: meta, resumeAt });

@@ -1,11 +1,11 @@
-/** The bounds of the core with their defaults, and the one measure of an entry's size. */
+/** Defines the default limits of the core, and how the size of an entry is measured. */
 
 import type { Entry, Limits, RaftOptions } from './types.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
 
-/** Framing, index and term of an entry, so that empty entries are not free. */
+/** The bytes counted for an entry's framing, index and term, so that empty entries also count against the limits. */
 export const ENTRY_OVERHEAD_BYTES = 32;
 
 const DEFAULT_LIMITS: Limits = {
@@ -24,7 +24,7 @@ const DEFAULT_LIMITS: Limits = {
   persistStallTicks: 40,
 };
 
-/** The limits of the entries that are held in memory, each lowered to `bytesMax`. */
+/** Returns the limits on entries in memory, each lowered to at most `bytesMax`. */
 export function limitsWithin(bytesMax: number): Partial<Limits> {
   const names = [
     'inflightBytesMax',
@@ -39,7 +39,7 @@ export function entryBytes(entry: Entry): number {
   return entry.data.length + ENTRY_OVERHEAD_BYTES;
 }
 
-/** Throws on options that would make elections unsafe or endless. */
+/** Returns the limits with defaults filled in. Throws on options that would make elections unsafe or endless. */
 export function resolveLimits(options: RaftOptions): Limits {
   const { electionTicks, heartbeatTicks } = options;
   if (options.id === '') throw new Error('raft: a node needs a name; pass `id`');

@@ -1,9 +1,9 @@
 /**
- * The core's view of the log: terms of everything, entries of the recent end.
+ * The core's view of the log: the terms of all entries, and a window of the most recent entries themselves.
  *
- * Promise: memory is bounded by `windowBytesMax` plus what is not yet durable, however long the log
- * grows; the term of every index in [compacted, last] is always known. Whether an entry is on disk
- * comes from outside (`durableIndex`), because only the order of writes shows it.
+ * However long the log grows, memory is bounded by `windowBytesMax` plus the entries that are not yet durable. The term
+ * of every index in [compacted, last] is always known. `durableIndex` is set from outside, because only the order of
+ * writes shows whether an entry is on disk.
  */
 
 import { entryBytes } from './limits.ts';
@@ -16,17 +16,20 @@ export interface LogStart {
 }
 
 export class LogView {
-  /** Last index that was dropped from the log: a snapshot covers it and all before. */
+  /** The last index that was dropped from the log. A snapshot covers it and all earlier entries. */
   compactedIndex: number;
   compactedTerm: number;
   lastIndex: number;
-  /** Every entry up to here is on disk, in the form that it has in this log. */
+  /** Every entry up to this index is on disk, in the form that it has in this log. */
   durableIndex: number;
   windowBytes = 0;
 
   readonly #windowBytesMax: number;
   #runs: TermRun[];
-  /** Entries (windowStart, lastIndex], the first `#head` slots being spent. */
+  /**
+   * The entries from `windowFirst` to `lastIndex`. The first `#head` slots are empty, because their entries were
+   * evicted.
+   */
   #window: (Entry | undefined)[] = [];
   #head = 0;
 
@@ -48,12 +51,12 @@ export class LogView {
     return this.#runs.at(-1)?.term ?? this.compactedTerm;
   }
 
-  /** First index whose entry is in memory; lastIndex + 1 if none is. */
+  /** The first index whose entry is in memory, or `lastIndex` + 1 if no entry is. */
   get windowFirst(): number {
     return this.lastIndex + 1 - (this.#window.length - this.#head);
   }
 
-  /** Term at `index`, or undefined outside of [compactedIndex, lastIndex]. */
+  /** Returns the term at `index`, or undefined outside [compactedIndex, lastIndex]. */
   term(index: number): number | undefined {
     if (index < this.compactedIndex || index > this.lastIndex) return undefined;
     if (index === this.compactedIndex) return this.compactedTerm;
@@ -64,16 +67,16 @@ export class LogView {
     return this.term(index) === term;
   }
 
-  /** Whether a log that ends so is at least as complete as this one (paper 5.4.1). */
+  /** Whether a log with this last index and term is at least as up-to-date as this log (paper 5.4.1). */
   isUpToDate(lastIndex: number, lastTerm: number): boolean {
     return lastTerm > this.lastTerm || (lastTerm === this.lastTerm && lastIndex >= this.lastIndex);
   }
 
   /**
-   * The highest index up to `index` whose term is at most `term`.
+   * Returns the highest index up to `index` whose term is at most `term`.
    *
-   * Entries above it cannot agree with a log that has `term` at `index`, so a whole conflicting
-   * run is skipped at once (paper 5.3, the optimisation left to the reader).
+   * Later entries cannot agree with a log that has `term` at `index`, so a whole run of conflicting entries is skipped
+   * at once (the optimization in section 5.3 of the paper).
    */
   lastIndexWithin(index: number, term: number): number {
     let upTo = Math.min(index, this.lastIndex);
@@ -114,7 +117,7 @@ export class LogView {
     this.durableIndex = Math.min(this.durableIndex, from - 1);
   }
 
-  /** Starts over, empty, after a snapshot that is not yet durable. */
+  /** Empties the log, which restarts after a snapshot that is not yet durable. */
   resetTo(snapshot: SnapshotPosition): void {
     this.compactedIndex = snapshot.index;
     this.compactedTerm = snapshot.term;
@@ -143,7 +146,10 @@ export class LogView {
     while (this.windowFirst <= index) this.#dropOldest();
   }
 
-  /** Entries [from, to] as far as they are in memory and fit, at least one; undefined if evicted. */
+  /**
+   * Returns as many entries of [from, to] as fit into `bytesMax`, but at least one. Undefined if the entry at `from`
+   * was evicted from memory.
+   */
   slice(from: number, to: number, bytesMax: number): readonly Entry[] | undefined {
     if (from > Math.min(to, this.lastIndex)) return [];
     if (from < this.windowFirst) return undefined;
@@ -161,14 +167,17 @@ export class LogView {
     return entries;
   }
 
-  /** Whether `entries`, as read by the host, are this log's from `from` on. */
+  /** Whether `entries`, which the host has read from disk, match this log starting at `from`. */
   agreesWith(from: number, entries: readonly Entry[]): boolean {
     return entries.every((entry, at) => {
       return entry.index === from + at && this.matches(entry.index, entry.term);
     });
   }
 
-  /** Evicts the oldest entries over a bound, up to an index; what is not durable is nowhere else and stays. */
+  /**
+   * Evicts the oldest entries until the window fits into `bytesMax`, but no entry after `upTo`. Entries that are not
+   * durable stay, because they exist nowhere else.
+   */
   shrinkWindow(bytesMax = this.#windowBytesMax, upTo = this.lastIndex): void {
     while (this.windowBytes > bytesMax && this.windowFirst <= Math.min(upTo, this.durableIndex)) {
       this.#dropOldest();
@@ -179,7 +188,7 @@ export class LogView {
     this.#release(this.#window[this.#head]);
     this.#window[this.#head] = undefined;
     this.#head++;
-    // Moving the rest down only when half is spent keeps the cost per entry constant.
+    // Copy the array only when half of its slots are empty, which keeps the cost per entry constant.
     if (this.#head * 2 > this.#window.length) {
       this.#window = this.#window.slice(this.#head);
       this.#head = 0;

@@ -1,9 +1,11 @@
 /**
- * Membership as the leader runs it, and what follows from every step of the commit index.
+ * Runs membership changes on the leader, and handles what follows from each advance of the commit index.
  *
- * Promise: one change at a time, made for the configuration that the requester read (compare and set);
- * joint configurations are left and learners promoted without further requests; a leader that is no
- * member of the committed configuration steps down (paper, section 6).
+ * Guarantees:
+ * - Only one change is in progress at a time, and it applies only to the configuration that the requester saw
+ *   (compare-and-set).
+ * - Joint configurations are left, and learners promoted, without further requests.
+ * - A leader that is not a voter in the committed configuration steps down (paper, section 6).
  */
 
 import { changeConfig, isJoint, isVoter, leaveJoint } from './confchange.ts';
@@ -44,7 +46,7 @@ export function proposeChange(
   commitReached(state);
 }
 
-/** Makes voters of the learners that have caught up (thesis 4.2.1, by lag instead of rounds). */
+/** Promotes the learners that have caught up (thesis 4.2.1, measured by lag instead of rounds). */
 export function promoteLearners(state: RaftState): void {
   const current = config(state);
   if (current.promote.length === 0 || isJoint(current) || !configSettled(state)) return;
@@ -65,7 +67,10 @@ export function promoteLearners(state: RaftState): void {
   commitReached(state);
 }
 
-/** Commits what a quorum holds, and does what waited for it. Call after any copy became durable. */
+/**
+ * Commits what a quorum holds, and does the work that waited for the commit. Call whenever entries have become durable
+ * on any member. Returns whether the commit index advanced.
+ */
 export function commitReached(state: RaftState): boolean {
   let moved = false;
   while (state.role === 'leader' && advanceCommit(state)) {

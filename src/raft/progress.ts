@@ -1,8 +1,8 @@
 /**
- * The leader's record of one peer, and how many messages to it may be in flight.
+ * Tracks the leader's replication progress for one peer, and limits the messages in flight to it.
  *
- * Promise: `match` falls in one leadership only when the peer reports that it lost entries; appends under way are bounded by count and by
- * bytes; a peer that does not answer is probed with one message at a time.
+ * Within one leadership, `match` decreases only if the peer reports that it lost entries. Appends in flight are limited
+ * by count and by bytes. A peer that does not answer is probed with one message at a time.
  */
 
 import type { Limits, NodeId, SnapshotPosition } from './types.ts';
@@ -11,9 +11,9 @@ export interface SnapshotTransfer {
   readonly meta: SnapshotPosition;
   done: number;
   total: number;
-  /** The peer has all parts: only the message to install it is missing. */
+  /** Whether the peer has all parts, so that only the message to install the snapshot is missing. */
   delivered: boolean;
-  /** The host is sending parts; false between a failure and the next attempt. */
+  /** Whether the host is sending parts. False between a failure and the next attempt. */
   moving: boolean;
   idleTicks: number;
 }
@@ -23,17 +23,20 @@ export class Progress {
   match = 0;
   next: number;
   state: 'probe' | 'replicate' | 'snapshot' = 'probe';
-  /** Probing: a message is under way, so wait for an answer or the next heartbeat's. */
+  /** While probing: a probe is in flight, so wait for its reply or for the reply to the next heartbeat. */
   paused = false;
-  /** Highest commit index sent, so that one that rose can be passed on without waiting. */
+  /** The highest commit index sent to the peer, so that a higher commit index can be sent without delay. */
   sentCommit = 0;
-  /** Reads confirmed by this peer up to this round. */
+  /** The latest round of reads that this peer has confirmed. */
   ackedRound = 0;
   lastContactTick: number;
   snapshot: SnapshotTransfer | null = null;
-  /** Id of the read of old entries that the host does on behalf of this peer. */
+  /** The id of the host's pending read of old entries for this peer, or null. */
   fetchId: number | null = null;
-  /** Set once it is out of the configuration: it is served until it has the commit of its removal, or until this tick. */
+  /**
+   * Set once the peer is removed from the configuration. It keeps getting entries until it knows that its removal is
+   * committed, or until this tick.
+   */
   departsAtTick: number | null = null;
   readonly inflights: Inflights;
 
@@ -44,7 +47,7 @@ export class Progress {
     this.inflights = new Inflights(limits.inflightMessagesMax, limits.inflightBytesMax);
   }
 
-  /** The peer's log equals ours up to `index`. False if that was known already. */
+  /** Records that the peer's log matches ours up to `index`. Returns false if that was already known. */
   matched(index: number): boolean {
     this.next = Math.max(this.next, index + 1);
     if (index <= this.match) return false;
@@ -66,7 +69,7 @@ export class Progress {
     this.snapshot = { meta, done, total: 0, delivered: false, moving: true, idleTicks: 0 };
   }
 
-  /** Counts an append of entries up to `last` as under way. */
+  /** Records that an append with the entries up to `last` is in flight. */
   sent(last: number, bytes: number): void {
     if (this.state === 'replicate') {
       this.next = last + 1;
@@ -92,7 +95,7 @@ export class Progress {
   }
 }
 
-/** The appends under way to one peer, oldest first. */
+/** The appends in flight to one peer, oldest first. */
 export class Inflights {
   readonly #messagesMax: number;
   readonly #bytesMax: number;
@@ -112,7 +115,10 @@ export class Inflights {
     return this.#bytes;
   }
 
-  /** The byte bound may be passed by one message, or a large entry could never leave. */
+  /**
+   * Whether no more appends may be sent. One message may exceed the byte limit, because otherwise a large entry could
+   * never be sent.
+   */
   full(): boolean {
     return this.#queue.length >= this.#messagesMax || this.#bytes >= this.#bytesMax;
   }
@@ -122,7 +128,7 @@ export class Inflights {
     this.#bytes += bytes;
   }
 
-  /** Frees every append whose entries all are at or below `index`. */
+  /** Frees every append whose entries are all at or below `index`. */
   freeUpTo(index: number): void {
     let freed = 0;
     for (const append of this.#queue) {

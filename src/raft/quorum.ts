@@ -1,28 +1,28 @@
 /**
- * Arithmetic of majorities, plain and joint.
+ * Computes majorities for plain and joint configurations.
  *
- * Promise: in a joint configuration nothing is decided without a majority of each side
- * (thesis 4.3), and a configuration without voters decides nothing at all.
+ * In a joint configuration, every decision needs a majority of each side (thesis 4.3). A configuration without voters
+ * decides nothing.
  */
 
 import type { ConfState, NodeId } from './types.ts';
 
 export type Tally = 'won' | 'lost' | 'pending';
 
-/** Highest index that a quorum has reached, when each voter has reached `indexOf(voter)`. */
+/** Returns the highest index that a quorum has reached, given that each voter has reached `indexOf(voter)`. */
 export function quorumIndex(config: ConfState, indexOf: (voter: NodeId) => number): number {
   const sides = voterSides(config);
   return sides.length === 0 ? 0 : Math.min(...sides.map((side) => majorityIndex(side, indexOf)));
 }
 
-/** What the votes so far amount to; a voter without a vote may still vote either way. */
+/** Returns the result of the votes so far. A voter that has not voted may still vote either way. */
 export function tally(config: ConfState, votes: ReadonlyMap<NodeId, boolean>): Tally {
   const results = voterSides(config).map((side) => majorityTally(side, votes));
   if (results.includes('lost')) return 'lost';
   return results.length > 0 && results.every((result) => result === 'won') ? 'won' : 'pending';
 }
 
-/** Whether `holds` is true of a quorum. */
+/** Whether `holds` is true for a quorum of voters. */
 export function quorumHolds(config: ConfState, holds: (voter: NodeId) => boolean): boolean {
   return quorumIndex(config, (voter) => (holds(voter) ? 1 : 0)) === 1;
 }

@@ -1,14 +1,14 @@
 /**
- * A small seeded generator for election timeouts: no entropy enters the core any other way, so a
- * run is repeated exactly by its seed.
+ * A small seeded random generator for election timeouts. It is the core's only source of randomness, so a seed
+ * reproduces a run exactly.
  */
 
 export interface Random {
-  /** Whole number in [0, bound). */
+  /** Returns an integer in [0, bound). */
   below(bound: number): number;
 }
 
-/** Weyl sequence through a 32-bit finaliser: ample for spreading timeouts, useless for secrets. */
+/** Uses a Weyl sequence with a 32-bit finalizer. That is good enough to spread timeouts, but not for secrets. */
 export function createRandom(seed: number): Random {
   let state = Math.trunc(seed) >>> 0;
   const next = (): number => {

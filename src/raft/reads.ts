@@ -1,10 +1,9 @@
 /**
- * Linearizable reads by ReadIndex (thesis 6.4), requested on the leader or on a follower.
+ * Implements linearizable reads with ReadIndex (thesis 6.4), on the leader or on a follower.
  *
- * Promise: a read is answered only with a commit index of a leader that a quorum confirmed after the
- * read was requested. Reads are gathered in numbered rounds; heartbeats carry the number of the latest
- * round and a reply confirms that round and all before, so a lost reply costs one heartbeat and an
- * old reply can never confirm a newer read.
+ * A read is answered only with the commit index of a leader that a quorum confirmed after the read was requested. Reads
+ * are batched into numbered rounds. Heartbeats carry the number of the latest round, and a reply confirms that round
+ * and all earlier rounds. So a lost reply costs only one heartbeat, and an old reply can never confirm a newer read.
  */
 
 import { emit, reject, send } from './emit.ts';
@@ -19,7 +18,9 @@ export function pendingReads(state: RaftState): number {
   return inRounds + state.waitingReads.length + state.pendingReadIndex.size;
 }
 
-/** Leader: one round is under way at a time, so a burst of reads costs two rounds, not one each. */
+/**
+ * On the leader: queues a read. Only one round is in flight at a time, so a burst of reads costs two rounds in total.
+ */
 export function addRead(state: RaftState, read: Read): void {
   if (pendingReads(state) >= state.limits.readsMax) {
     if (read.from === 'self') reject(state, read.ref, 'overloaded');
@@ -29,7 +30,10 @@ export function addRead(state: RaftState, read: Read): void {
   if (state.rounds.length === 0) startRound(state);
 }
 
-/** Leader: opens a round for the waiting reads, once it has committed an entry of its term. */
+/**
+ * On the leader: starts a round for the waiting reads, once it has committed an entry of its term. Returns whether it
+ * started one.
+ */
 export function startRound(state: RaftState): boolean {
   if (state.waitingReads.length === 0 || !committedInOwnTerm(state)) return false;
   state.round++;
@@ -40,11 +44,11 @@ export function startRound(state: RaftState): boolean {
   return true;
 }
 
-/** Leader: answers every round that a quorum has confirmed. */
+/** On the leader: answers every round that a quorum has confirmed. */
 export function confirmReads(state: RaftState): void {
   if (state.rounds.length === 0) return;
   const confirmed = quorumIndex(config(state), (voter) => {
-    // As for commits, a removed voter may be gone from the list of peers; it confirms nothing.
+    // A removed voter may already be gone from `peers`, and then confirms nothing.
     return voter === state.id ? state.round : (state.peers.get(voter)?.ackedRound ?? 0);
   });
   const ready = state.rounds.filter((round) => round.round <= confirmed);
@@ -54,14 +58,14 @@ export function confirmReads(state: RaftState): void {
   if (state.rounds.length === 0) startRound(state);
 }
 
-/** Damaged follower: asks each new leader once how far it must come to be whole again. */
+/** On a damaged follower: asks each new leader once for the index that this node must reach to be healed. */
 export function askForHealGoal(state: RaftState): void {
   if (!state.damaged || state.healGoal?.term === state.term) return;
   const underWay = [...state.pendingReadIndex.values()].some(({ ref }) => ref === null);
   if (!underWay) askLeader(state, null);
 }
 
-/** Follower: asks the leader; without `ref`, for the goal of its own healing. */
+/** On a follower: asks the leader for a read index. With a null `ref`, the answer sets this node's healing goal. */
 export function askLeader(
   state: RaftState,
   ref: Ref | null,
@@ -81,7 +85,7 @@ export function askLeader(
   send(state, { type: 'readIndex', from: id, to: leader, term, readId });
 }
 
-/** Follower: the leader's answer. */
+/** On a follower: handles the leader's answer to a read request. */
 export function onReadIndexReply(state: RaftState, reply: ReadIndexReply): void {
   const pending = state.pendingReadIndex.get(reply.readId);
   if (pending === undefined) return;
@@ -93,7 +97,7 @@ export function onReadIndexReply(state: RaftState, reply: ReadIndexReply): void 
   }
 }
 
-/** Follower: gives up on read requests that have timed out. */
+/** On a follower: fails the read requests that have timed out. */
 export function expireReadIndex(state: RaftState): void {
   for (const [readId, { ref, untilTick }] of state.pendingReadIndex) {
     if (state.tick < untilTick) continue;

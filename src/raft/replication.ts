@@ -1,9 +1,8 @@
 /**
- * The leader's side of the log: appending, sending, committing (paper 5.3, 5.4).
+ * Replicates the log on the leader: appends, sends and commits entries (paper 5.3, 5.4).
  *
- * Promise: entries are sent while they are being written (thesis 10.2.1), in windows bounded by
- * count and bytes; an index is committed only by counting durable copies of an entry of the
- * leader's own term.
+ * Entries are sent while they are still being written (thesis 10.2.1), in windows limited by count and bytes. An index
+ * is committed only by counting the durable copies of an entry of the leader's own term.
  */
 
 import { encodeConfState, isJoint, members } from './confchange.ts';
@@ -17,7 +16,7 @@ import type { ConfState, Entry, EntryType, Ref } from './types.ts';
 
 const NO_DATA = new Uint8Array(0);
 
-/** Appends to the leader's own log; the write closes with the step. */
+/** Appends an entry to the leader's own log. The write is emitted at the end of the step. */
 export function appendOwn(
   state: RaftState,
   type: EntryType,
@@ -38,14 +37,17 @@ export function appendNoop(state: RaftState): void {
   appendOwn(state, 'noop', NO_DATA, null);
 }
 
-/** A configuration is in force from the moment it is in the log (thesis 4.1). */
+/** Appends a configuration, which is in force as soon as it is in the log (thesis 4.1). */
 export function appendConfig(state: RaftState, confState: ConfState, ref: Ref | null): void {
   const { index } = appendOwn(state, 'config', encodeConfState(confState), ref);
   state.configs.push({ index, confState });
   syncPeers(state);
 }
 
-/** Follows the configuration in force: new members are probed, removed members get that commit and are dropped. */
+/**
+ * Updates `peers` to match the current configuration. New members are probed. Removed members are kept for a while, so
+ * that they learn of their removal.
+ */
 export function syncPeers(state: RaftState): void {
   const present = new Set(members(config(state)));
   for (const id of present) {
@@ -60,7 +62,7 @@ export function syncPeers(state: RaftState): void {
   }
 }
 
-/** Drops removed members that have the commit of their removal, or had enough time to get it. */
+/** Drops the removed members that know their removal is committed, or that had enough time to learn it. */
 export function dropDeparted(state: RaftState): void {
   const { index } = state.configs.current;
   for (const peer of sortedPeers(state)) {
@@ -72,14 +74,17 @@ export function dropDeparted(state: RaftState): void {
   }
 }
 
-/** Sends each peer what its window has capacity for; the commit index goes along or alone. */
+/**
+ * Sends each peer as many entries as its window allows. A new commit index is sent with them, or in an empty append.
+ */
 export function broadcastAppend(state: RaftState): void {
   for (const peer of sortedPeers(state)) sendAllowed(state, peer);
 }
 
-/** Everything that may leave for this peer now. */
+/** Sends everything that may be sent to `peer` now. */
 export function sendAllowed(state: RaftState, peer: Progress): void {
-  // A peer cannot commit past what it was sent; another heartbeat would only be answered again.
+  // A peer cannot commit beyond the entries that it was sent, so a higher commit index is no reason for another
+  // message.
   const couldCommit = Math.min(state.commit, peer.next - 1);
   const commitIsNews = peer.state === 'replicate' && peer.sentCommit < couldCommit;
   let sent = sendAppend(state, peer, commitIsNews);
@@ -88,7 +93,10 @@ export function sendAllowed(state: RaftState, peer: Progress): void {
   }
 }
 
-/** One append; without entries only if `evenIfEmpty`, which makes a lagging peer show itself. */
+/**
+ * Sends one append, and returns whether it did. With `evenIfEmpty` it is sent even without entries, which makes a
+ * lagging peer reveal its position.
+ */
 export function sendAppend(state: RaftState, peer: Progress, evenIfEmpty: boolean): boolean {
   if (peer.state === 'snapshot' || (peer.state === 'probe' && peer.paused)) return false;
   if (state.log.term(peer.next - 1) === undefined) {
@@ -110,10 +118,10 @@ export function sendProbe(state: RaftState, peer: Progress): void {
 /** Sends old entries that the host has read, if they are still what this peer needs. */
 export function sendFetched(state: RaftState, peer: Progress, entries: readonly Entry[]): void {
   peer.fetchId = null;
-  // What was read from the disk is checked against the known terms: a wrong read must not spread.
+  // Check the entries from disk against the known terms, so that a bad read cannot spread to other members.
   if (entries.length === 0 || !state.log.agreesWith(peer.next, entries)) return;
   if (peer.state !== 'replicate' || peer.inflights.full()) return;
-  // The log may have been compacted up to the first of them while the host read.
+  // The log may have been compacted up to the first of these entries while the host was reading.
   if (state.log.term(peer.next - 1) === undefined) return startSnapshot(state, peer);
   sendEntries(state, peer, entries);
   sendAllowed(state, peer);
@@ -127,7 +135,7 @@ export function broadcastHeartbeat(state: RaftState): void {
       from: state.id,
       to: peer.id,
       term: state.term,
-      // Only what it certainly holds: its log may differ beyond.
+      // Cap the commit index at `match`, because the peer's log may differ beyond that.
       commit: Math.min(peer.match, state.commit),
       round: state.round,
     });
@@ -135,11 +143,10 @@ export function broadcastHeartbeat(state: RaftState): void {
 }
 
 /**
- * Moves the commit index to what a quorum holds durably. True if it moved.
+ * Advances the commit index to what a quorum holds durably. Returns whether it advanced.
  *
- * Entries of earlier terms are never committed by counting, only under one of this term (paper
- * 5.4.2, figure 8). The leader counts itself for what its own disk has, and needs not be part of
- * the quorum.
+ * Entries of earlier terms are never committed by counting copies, only by committing a later entry of this term (paper
+ * 5.4.2, figure 8). The leader counts only what is on its own disk, and need not be part of the quorum.
  */
 export function advanceCommit(state: RaftState): boolean {
   const reached = quorumIndex(config(state), (voter) => {
@@ -163,17 +170,20 @@ export function configSettled(state: RaftState): boolean {
   return configCommitted(state) && state.log.term(state.commit) === state.term;
 }
 
-/** A joint configuration that leaves by itself is left as soon as it is committed (thesis 4.3). */
+/**
+ * Whether the leader must leave a joint configuration now. With `autoLeave`, it is left as soon as it is committed
+ * (thesis 4.3).
+ */
 export function mustLeaveJoint(state: RaftState): boolean {
   return isJoint(config(state)) && config(state).autoLeave && configSettled(state);
 }
 
-/** Within an election timeout, which is as long as the contact of a peer counts. */
+/** Whether `peer` has answered within the last election timeout. */
 export function heardLately(state: RaftState, peer: Progress): boolean {
   return state.tick - peer.lastContactTick < state.electionTicks;
 }
 
-/** In order of name, so that nothing depends on the order in which peers came to be known. */
+/** Returns the peers sorted by id, so that nothing depends on the order in which they were added. */
 export function sortedPeers(state: RaftState): readonly Progress[] {
   return [...state.peers.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
 }
@@ -183,7 +193,7 @@ function entriesFor(state: RaftState, peer: Progress): readonly Entry[] {
   const { lastIndex } = state.log;
   const held = state.log.slice(peer.next, lastIndex, state.limits.appendBytesMax);
   if (held !== undefined) return held;
-  // A probe only asks where the logs agree: no need to read the disk for it.
+  // A probe only asks where the logs agree, so it needs no entries from disk.
   if (peer.state === 'replicate') fetch(state, peer);
   return [];
 }
@@ -219,15 +229,13 @@ function fetch(state: RaftState, peer: Progress): void {
   });
 }
 
-/**
- * The peer needs entries that were dropped: it gets the newest snapshot instead (paper, section 7).
- */
+/** Sends the newest snapshot to a peer that needs entries which were compacted away (paper, section 7). */
 function startSnapshot(state: RaftState, peer: Progress): void {
   const { snapshot, log } = state;
   if (snapshot === null || snapshot.index < log.compactedIndex) {
     throw new Error(`raft: the log was compacted to ${log.compactedIndex} without a snapshot`);
   }
-  // To a peer that is down, parts would only pile up.
+  // Do not send to a peer that is down or removed, where the parts would only pile up.
   if (!heardLately(state, peer) || peer.departsAtTick !== null) return;
   peer.toSnapshot(snapshot, 0);
   emit(state, { type: 'sendSnapshot', to: peer.id, snapshot, resumeAt: 0 });

@@ -1,8 +1,8 @@
 /**
- * Changing roles: what is reset and which requests are answered (paper, figure 4).
+ * Changes the node's role, which resets state and answers open requests (paper, figure 4).
  *
- * Promise: a node that stops being leader answers every open request: its outcome is unknown, or it never
- * happened, and stops what it had started for peers.
+ * A node that stops leading answers every open request as either indeterminate or rejected, and cancels its snapshot
+ * transfers.
  */
 
 import { isVoter } from './confchange.ts';
@@ -34,7 +34,7 @@ export function becomePreCandidate(state: RaftState): void {
   restartElectionTimer(state);
 }
 
-/** Its own vote counts only once it is durable, like any other. */
+/** Starts a new term as candidate. The node's own vote counts only once it is durable, like any other vote. */
 export function becomeCandidate(state: RaftState): void {
   dropAskedReads(state);
   state.role = 'candidate';
@@ -61,8 +61,8 @@ export function mayCampaign(state: RaftState): boolean {
 }
 
 /**
- * A node that is being removed still campaigns until that is committed (thesis 4.2.2): its log may be the
- * only complete one, and then no other can win.
+ * Whether this node may become leader under its configuration. A node that is being removed still campaigns until the
+ * removal is committed (thesis 4.2.2): it may have the only complete log, and then no other node can win.
  */
 function isPromotable(state: RaftState): boolean {
   const { current } = state.configs;
@@ -71,13 +71,13 @@ function isPromotable(state: RaftState): boolean {
   return !configCommitted(state) && isVoter(before.confState, state.id);
 }
 
-/** A single voter has no other to wait for, and none to transfer leadership to. */
+/** Whether this node is the only voter. It then waits for no votes, and cannot transfer leadership. */
 export function isSoleVoter(state: RaftState): boolean {
   const { voters, votersOutgoing } = config(state);
   return voters.length > 0 && [...voters, ...votersOutgoing].every((voter) => voter === state.id);
 }
 
-/** The transfer has ended: the new leader is known, or there is none. */
+/** Ends a leadership transfer, if one is in progress. `leader` is the new leader, or null if there is none. */
 export function settleTransfer(state: RaftState, leader: NodeId | null): void {
   const { transfer } = state;
   if (transfer === null) return;

@@ -1,8 +1,8 @@
 /**
- * The state of the core, and how it is restored after a start.
+ * Declares the state of the core, and restores it at startup.
  *
- * The other modules of this folder are the rules; this is the state that they change. It exists
- * within one `step` at a time and is never shared with the host.
+ * The other modules of this folder hold the protocol's rules, which change this state. It changes only within a `step`,
+ * and is never shared with the host.
  */
 
 import { ConfigHistory } from './configs.ts';
@@ -33,7 +33,7 @@ export interface UncommittedEntry {
   readonly bytes: number;
 }
 
-/** A read at the leader: its own (`ref`) or a follower's (`readId`). */
+/** A read on the leader: either its own (`ref`) or a follower's (`readId`). */
 export type Read =
   | { readonly from: 'self'; readonly ref: Ref }
   | { readonly from: 'peer'; readonly node: NodeId; readonly readId: number };
@@ -76,10 +76,13 @@ export interface RaftState {
   votes: Map<NodeId, boolean>;
   stalledByHost: boolean;
   damaged: boolean;
-  /** Damaged: the leader's last index, requested after the start, and the term of that leader. */
+  /**
+   * On a damaged node: the index that it must reach to be healed, and the term of the leader that named it. The index
+   * is that leader's last index, requested after this node started.
+   */
   healGoal: { readonly term: number; readonly index: number } | null;
 
-  /** Leader only: everyone but itself. */
+  /** On the leader: the progress of every other member. */
   peers: Map<NodeId, Progress>;
   proposals: UncommittedEntry[];
   uncommittedBytes: number;
@@ -88,15 +91,15 @@ export interface RaftState {
   rounds: ReadRound[];
   waitingReads: Read[];
 
-  /** Follower only: reads for which the leader has not answered yet. */
+  /** On a follower: the reads that the leader has not answered yet. */
   pendingReadIndex: Map<number, { readonly ref: Ref | null; readonly untilTick: number }>;
   nextReadId: number;
 
   applied: number;
-  /** Everything up to here was handed to the host to apply. */
+  /** The entries up to this index were handed to the host to apply. */
   applying: number;
   applyInflight: { readonly last: number; readonly bytes: number }[];
-  /** A snapshot that the log restarts from, until it is durable and handed to the host. */
+  /** A snapshot after which the log restarts. It is kept here until it is durable and handed to the host. */
   install: SnapshotPosition | null;
   fetchId: number | null;
   lastFetchId: number;
@@ -104,7 +107,7 @@ export interface RaftState {
   /** The effects of the running step. */
   effects: Effect[];
   outbox: Message[];
-  /** Messages that rest on what this step writes, or on writes still under way. */
+  /** The messages that must wait for this step's write, or for earlier writes that are not yet durable. */
   withheld: Message[];
 }
 
@@ -147,7 +150,7 @@ export function restore(options: RaftOptions, restored: Restored): RaftState {
     rounds: [],
     waitingReads: [],
     pendingReadIndex: new Map(),
-    // A reply to a read request from before the last start must not answer a new one.
+    // Start at a random id, so that a reply to a read from before the restart cannot answer a new read.
     nextReadId: random.below(0x8000_0000) * 0x10_0000,
     applied: restored.appliedIndex,
     applying: restored.appliedIndex,
@@ -169,17 +172,20 @@ export function configCommitted(state: RaftState): boolean {
   return state.configs.current.index <= state.commit;
 }
 
-/** Only then is the commit index of the leader certain (thesis 6.4; paper, section 8). */
+/**
+ * Whether the leader has committed an entry of its own term. Only then is its commit index certain (thesis 6.4; paper,
+ * section 8).
+ */
 export function committedInOwnTerm(state: RaftState): boolean {
   return state.log.term(state.commit) === state.term;
 }
 
-/** A disk that does not acknowledge, or a host that reports it. */
+/** Whether a write has gone unacknowledged for too long, or the host has reported a stall. */
 export function isStalled(state: RaftState): boolean {
   return state.stalledByHost || state.writes.ageTicks(state.tick) >= state.limits.persistStallTicks;
 }
 
-/** The last entry that the newest snapshot covers; 0 without one, since the first entry is 1. */
+/** Returns the last index that the newest snapshot covers, or 0 if there is no snapshot. */
 export function snapshotIndex({ snapshot }: Pick<RaftState, 'snapshot'>): number {
   return snapshot?.index ?? 0;
 }

@@ -1,4 +1,4 @@
-/** The status of the core: a new plain object, safe to keep. */
+/** Builds the status of the core as a new plain object, which the caller may keep. */
 
 import { pendingReads } from './reads.ts';
 import { sortedPeers } from './replication.ts';

@@ -1,8 +1,8 @@
 /**
- * Handing leadership over (thesis 3.10): by request, on shutdown, when removed, or on a stall.
+ * Transfers leadership (thesis 3.10): on request, on shutdown, when the leader is removed, or when it stalls.
  *
- * Promise: proposals are refused while it lasts, so the target can catch up; if no other leader is
- * elected within one election timeout, the leader serves again.
+ * Proposals are refused during a transfer, so that the target can catch up. If no other leader is elected within one
+ * election timeout, the leader resumes its work.
  */
 
 import { reject, send } from './emit.ts';
@@ -24,7 +24,7 @@ export function startTransfer(state: RaftState, ref: Ref, to: NodeId | undefined
   continueTransfer(state, target);
 }
 
-/** Sends the target `timeoutNow` as soon as it holds everything. */
+/** Sends `timeoutNow` to the target as soon as the target has all entries. */
 export function continueTransfer(state: RaftState, peer: Progress): void {
   const { transfer } = state;
   if (transfer === null || transfer.to !== peer.id || transfer.timeoutNowSent) return;
@@ -33,18 +33,18 @@ export function continueTransfer(state: RaftState, peer: Progress): void {
   sendTimeoutNow(state, peer);
 }
 
-/** Ends a transfer that took too long, or whose target is no voter any more. */
+/** Ends a transfer that has taken too long, or whose target is no longer a voter. */
 export function checkTransfer(state: RaftState): void {
   const { transfer } = state;
   if (transfer === null) return;
   const waited = state.tick - transfer.startTick;
   const gone = state.role === 'leader' && !config(state).voters.includes(transfer.to);
-  // Having stepped down it waits a little longer, until the new leader is known.
+  // A leader that has stepped down waits longer, to learn who the new leader is.
   const patience = state.role === 'leader' ? state.electionTicks : 2 * state.electionTicks;
   if (gone || waited >= patience) settleTransfer(state, null);
 }
 
-/** Gives leadership up at once, to the peer that is furthest along if there is one. */
+/** Steps down at once, and asks the most up-to-date peer, if there is one, to start an election. */
 export function giveUpLeadership(state: RaftState): void {
   const successor = furthest(candidates(state));
   if (successor !== undefined) sendTimeoutNow(state, successor);
@@ -55,7 +55,7 @@ function sendTimeoutNow(state: RaftState, peer: Progress): void {
   send(state, { type: 'timeoutNow', from: state.id, to: peer.id, term: state.term });
 }
 
-/** Voters that stay voters and had contact within an election timeout. */
+/** Returns the peers that are voters in the new configuration and have answered within an election timeout. */
 function candidates(state: RaftState): readonly Progress[] {
   const { voters } = config(state);
   return sortedPeers(state).filter((peer) => {

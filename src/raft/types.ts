@@ -1,20 +1,20 @@
 /**
- * The types of consensus: every input, effect and message of the core as plain data.
+ * Declares every input, effect and message of the Raft core as plain data.
  *
- * Promise: all of it can be copied, logged, encoded and compared by value. Nothing here depends on
- * disks, sockets or clocks; time is ticks, and identity of nodes beyond a name (cluster id,
- * incarnation, epoch) is checked by the envelope in which a host carries messages.
+ * All of it can be copied, logged, encoded and compared by value. Nothing here depends on disks, sockets or clocks, and
+ * time is counted in ticks. The core knows a node only by its id. The host checks cluster id, incarnation and epoch in
+ * the envelope in which it carries messages.
  */
 
-/** Name of a member; it stays with its data directory and is never given to another. */
+/** The id of a member. It stays with the member's data directory, and is never given to another member. */
 export type NodeId = string;
 
-/** The host's own tag for a request; the core hands it back and never looks inside. */
+/** The host's tag for a request. The core returns it with the answer, and never interprets it. */
 export type Ref = number;
 
 export type EntryType = 'command' | 'noop' | 'config';
 
-/** One slot of the log. Indexes start at 1; terms never fall along the log. */
+/** One slot of the log. Indexes start at 1, and terms never decrease along the log. */
 export interface Entry {
   readonly term: number;
   readonly index: number;
@@ -23,9 +23,9 @@ export interface Entry {
 }
 
 /**
- * What must never be lost (paper, figure 2, "persistent state").
+ * The state that must never be lost (paper, figure 2, "persistent state").
  *
- * `commit` is a convenience: losing its newest value is safe, so it rides along with other writes.
+ * `commit` is only an optimization. Losing its newest value is safe, so it is written along with other changes.
  */
 export interface HardState {
   readonly term: number;
@@ -45,13 +45,13 @@ export interface ConfState {
   readonly learners: readonly NodeId[];
   /** Voters of the outgoing side that become learners once the joint configuration is left. */
   readonly learnersNext: readonly NodeId[];
-  /** Learners which the leader makes voters by itself as soon as they have caught up. */
+  /** The learners that the leader promotes to voters as soon as they have caught up. */
   readonly promote: readonly NodeId[];
   /** Whether the leader leaves the joint configuration by itself once it is committed. */
   readonly autoLeave: boolean;
 }
 
-/** A configuration and the index of the log entry that holds it (0: given at bootstrap). */
+/** A configuration, and the index of the log entry that holds it. Index 0 is the configuration from bootstrap. */
 export interface ConfigAt {
   readonly index: number;
   readonly confState: ConfState;
@@ -59,14 +59,14 @@ export interface ConfigAt {
 
 export interface ConfChange {
   /**
-   * `voter`: make it a voter at once · `join`: learner, promoted when caught up ·
-   * `learner`: learner for good (demotes a voter) · `remove`: neither.
+   * `voter` makes the node a voter at once. `join` makes it a learner that is promoted when it has caught up. `learner`
+   * makes it a learner that is not promoted, which demotes a voter. `remove` removes it.
    */
   readonly op: 'voter' | 'join' | 'learner' | 'remove';
   readonly node: NodeId;
 }
 
-/** The position that a snapshot covers; the host has its content. */
+/** The log position that a snapshot covers. Only the host has the snapshot's content. */
 export interface SnapshotPosition {
   readonly index: number;
   readonly term: number;
@@ -87,7 +87,7 @@ export type Role = 'follower' | 'preCandidate' | 'candidate' | 'leader';
 interface Envelope {
   readonly from: NodeId;
   readonly to: NodeId;
-  /** Term of the sender, save for `preVote` and its granting reply: there the term of the election that would follow. */
+  /** The sending node's term. A `preVote` and its grant carry the term of the possible election instead. */
   readonly term: number;
 }
 
@@ -126,19 +126,19 @@ export interface Append extends Envelope {
 export interface AppendReply extends Envelope {
   readonly type: 'appendReply';
   readonly ok: boolean;
-  /** Accepted: the log equals the leader's up to here, durably. Refused: the `prevIndex` refused. */
+  /** If accepted: the log durably matches the leader's up to this index. If refused: the refused `prevIndex`. */
   readonly index: number;
-  /** Refused only: the last index at which the logs may still agree, and the term there. */
+  /** Only if refused: the last index at which the logs may still agree, and the term at that index. */
   readonly hintIndex: number;
   readonly hintTerm: number;
-  /** Refused only: the sender lost entries that it had accepted, so the leader must drop what it recorded. */
+  /** Only if refused: the follower has lost acknowledged entries, so the leader must lower its `match`. */
   readonly lost: boolean;
 }
 
 export interface Heartbeat extends Envelope {
   readonly type: 'heartbeat';
   readonly commit: number;
-  /** Number of the latest round of reads; the reply that carries it back confirms leadership. */
+  /** The number of the latest round of reads. A reply that echoes it confirms leadership for that round. */
   readonly round: number;
 }
 
@@ -147,7 +147,7 @@ export interface HeartbeatReply extends Envelope {
   readonly round: number;
 }
 
-/** Sent when the snapshot's content is already with the receiver: "install it now". */
+/** Tells a follower to install a snapshot whose content it has already received. */
 export interface SnapshotReady extends Envelope {
   readonly type: 'snapshot';
   readonly snapshot: SnapshotPosition;
@@ -165,9 +165,9 @@ export interface ReadIndexAsk extends Envelope {
 export interface ReadIndexReply extends Envelope {
   readonly type: 'readIndexReply';
   readonly readId: number;
-  /** Commit index of a leader whose leadership was confirmed after the read was requested. */
+  /** The commit index of a leader whose leadership was confirmed after the read was requested. */
   readonly index: number;
-  /** Last index of the leader's log at that time: the goal of a damaged node. */
+  /** The last index of the leader's log at that time. A damaged node must reach it to be healed. */
   readonly lastIndex: number;
 }
 
@@ -192,31 +192,31 @@ export type Input =
   | { readonly type: 'tick' }
   | { readonly type: 'message'; readonly message: Message }
   | { readonly type: 'propose'; readonly ref: Ref; readonly data: Uint8Array }
-  /** A follower waits `timeoutTicks` for its leader; without it, one election timeout. */
+  /** A follower waits `timeoutTicks` for its leader's answer. The default is one election timeout. */
   | { readonly type: 'readIndex'; readonly ref: Ref; readonly timeoutTicks?: number }
-  /** Without `to`, the voter that is furthest along is chosen. */
+  /** Without `to`, the most up-to-date voter is chosen. */
   | { readonly type: 'transfer'; readonly ref: Ref; readonly to?: NodeId }
   | {
       readonly type: 'confChange';
       readonly ref: Ref;
-      /** None: leave a joint configuration that does not leave by itself. */
+      /** An empty list leaves a joint configuration that has no `autoLeave`. */
       readonly changes: readonly ConfChange[];
-      /** `configIndex` of the configuration that the change was made for: compare and set. */
+      /** The index of the configuration that the change is meant for (compare-and-set). */
       readonly expectedIndex: number;
-      /** `explicit` stays joint until a request to leave; default `auto`. */
+      /** With `explicit`, the configuration stays joint until a request leaves it. Defaults to `auto`. */
       readonly leave?: 'auto' | 'explicit';
     }
   /** Every `persist` up to this id is durable, in order. Acknowledging the last one is enough. */
   | { readonly type: 'persisted'; readonly id: number }
-  /** The state machine holds everything up to `index`. */
+  /** The state machine has applied everything up to `index`. */
   | { readonly type: 'applied'; readonly index: number }
-  /** Answer to `readEntries`; no entries means that they could not be read just now. */
+  /** The answer to `readEntries`. An empty list means that the entries could not be read right now. */
   | { readonly type: 'entriesRead'; readonly id: number; readonly entries: readonly Entry[] }
-  /** The host took a snapshot of its state at `index` (durably). */
+  /** The host has durably stored a snapshot of its state at `index`. */
   | { readonly type: 'snapshotTaken'; readonly index: number }
   /** The host dropped its log up to `index`, which a snapshot covers. */
   | { readonly type: 'compacted'; readonly index: number }
-  /** `done` of `total` parts of the snapshot are safe with `to`. */
+  /** The peer `to` has stored `done` of the snapshot's `total` parts. */
   | {
       readonly type: 'snapshotProgress';
       readonly to: NodeId;
@@ -224,7 +224,7 @@ export type Input =
       readonly done: number;
       readonly total: number;
     }
-  /** All parts are with `to`, or the transfer broke off. */
+  /** The snapshot transfer to `to` has ended: with `ok` it has all parts, otherwise the transfer failed. */
   | {
       readonly type: 'snapshotSent';
       readonly to: NodeId;
@@ -236,8 +236,8 @@ export type Input =
   /** The disk or the event loop stalled: give up leadership and do not campaign until `recovered`. */
   | { readonly type: 'stalled' }
   /**
-   * The disk of this node was restored from an older copy: another member knows that this node has
-   * been in `term` and had more entries. Its later votes and acknowledgements are lost here.
+   * This node's disk was restored from an older copy. Another member knows that this node reached `term` and had more
+   * entries, so its later votes and acknowledgements are lost.
    */
   | { readonly type: 'rolledBack'; readonly term: number }
   | { readonly type: 'recovered' };
@@ -246,52 +246,52 @@ export type Input =
 // Effects
 
 export type RejectReason =
-  /** Not the leader; `leader` names it if it is known. */
+  /** This node is not the leader. `leader` names the leader if it is known. */
   | 'not-leader'
-  /** Leadership is being handed over. Try again there. */
+  /** Leadership is being transferred. Retry on the new leader. */
   | 'transferring'
   /** Too many bytes wait for commit, or too many reads wait for a quorum. Try again later. */
   | 'overloaded'
-  /** The entry is over `entryBytesMax` and will never be taken. */
+  /** The entry exceeds `entryBytesMax` and will never be accepted. */
   | 'too-large'
   /** The leader has not yet committed an entry of its term, or a change is still in progress. */
   | 'config-pending'
   /** `expectedIndex` is not the index of the configuration in force. */
   | 'config-mismatch'
-  /** The change makes no sense for the configuration in force: see `detail`. */
+  /** The change is invalid for the configuration in force. `detail` says why. */
   | 'config-invalid'
-  /** No such voter to hand over to. */
+  /** There is no suitable voter to transfer leadership to. */
   | 'no-target'
-  /** The leader did not answer in time, or another took its place. */
+  /** The leader did not answer in time, or was replaced. */
   | 'no-answer';
 
 export interface Persist {
   readonly type: 'persist';
-  /** Rises by one. The host writes in this order and acknowledges in this order. */
+  /** Increases by one for each write. The host writes and acknowledges in this order. */
   readonly id: number;
-  /** Present when it changed. */
+  /** Present only if it changed. */
   readonly hardState?: HardState;
   /** First drop every entry from this index on. */
   readonly truncateFrom?: number;
-  /** Then append these; contiguous with what is there. */
+  /** Then append these entries, which continue the log without a gap. */
   readonly entries: readonly Entry[];
-  /** Before all else: the log restarts empty after this snapshot, whose content is already here. */
+  /** Before anything else, restart the log empty after this snapshot, whose content the host already has. */
   readonly snapshot?: SnapshotPosition;
-  /** False when only `commit` moved: no need to sync for it (losing it is safe). */
+  /** False if only `commit` changed. That needs no sync, because losing it is safe. */
   readonly sync: boolean;
 }
 
 export type Effect =
   /**
-   * Make durable in one atomic group, then answer `persisted`. Messages that depend on it are
-   * withheld by the core and come out of that later step, so they cannot leave too early.
+   * Make this durable atomically, then answer `persisted`. The core withholds the messages that depend on the write
+   * until that answer, so they cannot be sent too early.
    */
   | Persist
-  /** May leave at once, in any order; may be lost. */
+  /** Send these messages now, in any order. They may be lost. */
   | { readonly type: 'send'; readonly messages: readonly Message[] }
-  /** Committed and durable here: fold in this order, then answer `applied`. */
+  /** These entries are committed and durable on this node. Fold them in order, then answer `applied`. */
   | { readonly type: 'apply'; readonly entries: readonly Entry[] }
-  /** Durable here: replace the state machine by it (in order with `apply`), then answer `applied`. */
+  /** Replace the state with this durable snapshot, in order with `apply`, then answer `applied`. */
   | { readonly type: 'installSnapshot'; readonly snapshot: SnapshotPosition }
   /** Read durable entries of [from, to], as many as fit in `bytesMax` but at least one. */
   | {
@@ -301,7 +301,7 @@ export type Effect =
       readonly to: number;
       readonly bytesMax: number;
     }
-  /** Move the snapshot's parts to `to`, from part `resumeAt` on; report progress and the end. */
+  /** Send the snapshot's parts to `to`, starting at part `resumeAt`. Report the progress and the result. */
   | {
       readonly type: 'sendSnapshot';
       readonly to: NodeId;
@@ -309,7 +309,7 @@ export type Effect =
       readonly resumeAt: number;
     }
   | { readonly type: 'cancelSnapshot'; readonly to: NodeId }
-  /** A read at `ref` is linearizable once `index` is applied here. */
+  /** The read `ref` is linearizable once this node has applied `index`. */
   | { readonly type: 'readReady'; readonly ref: Ref; readonly index: number }
   | {
       readonly type: 'roleChanged';
@@ -317,16 +317,16 @@ export type Effect =
       readonly term: number;
       readonly leader: NodeId | null;
     }
-  /** The configuration in force changed: at append, and back again if the entry is truncated. */
+  /** The configuration in force has changed, because its entry was appended or truncated. */
   | { readonly type: 'configChanged'; readonly index: number; readonly confState: ConfState }
-  /** In the log at (term, index). Done when an entry with both is applied. */
+  /** The proposal is in the log at `term` and `index`. It has succeeded once an entry with both is applied. */
   | {
       readonly type: 'accepted';
       readonly ref: Ref;
       readonly term: number;
       readonly index: number;
     }
-  /** Certainly not in the log, and never will be. */
+  /** The request was rejected. A rejected proposal is not in the log, and never will be. */
   | {
       readonly type: 'rejected';
       readonly ref: Ref;
@@ -334,14 +334,14 @@ export type Effect =
       readonly leader: NodeId | null;
       readonly detail?: string;
     }
-  /** The message changed nothing: its sender does not belong here, or no correct member sends it. */
+  /** A message was ignored, because it is from a non-member or no correct member would send it. */
   | {
       readonly type: 'refused';
       readonly message: Message;
       readonly kind: 'non-member' | 'absurd';
       readonly problem: string;
     }
-  /** Was accepted, but leadership was lost before it was known to be committed: it may be either. */
+  /** An accepted proposal may or may not be committed, because leadership was lost before that was known. */
   | {
       readonly type: 'indeterminate';
       readonly ref: Ref;
@@ -349,45 +349,45 @@ export type Effect =
       readonly index: number;
     }
   | { readonly type: 'transferEnded'; readonly ref: Ref; readonly moved: boolean }
-  /** A damaged node holds again all that was ever committed; it votes from now on. */
+  /** A damaged node again holds everything that was ever committed, and votes from now on. */
   | { readonly type: 'healed' };
 
 // ---------------------------------------------------------------------------------------------
 // Making a core
 
-/** Every bound of the core. Bytes count an entry's data plus a fixed overhead. */
+/** All limits of the core. A size in bytes counts an entry's data plus a fixed overhead. */
 export interface Limits {
-  /** A proposal over this is refused: it could never be sent in one frame. */
+  /** A larger proposal is refused, because it could never be sent in one frame. */
   readonly entryBytesMax: number;
-  /** Bytes in one append message; a single entry may be larger. */
+  /** The most bytes in one append message. A single entry may exceed this. */
   readonly appendBytesMax: number;
-  /** Append messages to one peer that may await their reply. */
+  /** The most append messages to one peer that may await their reply. */
   readonly inflightMessagesMax: number;
-  /** The same in bytes, so that a slow link holds little memory. */
+  /** The most bytes in such messages, so that a slow link ties up little memory. */
   readonly inflightBytesMax: number;
-  /** Back-pressure: uncommitted bytes over which the leader refuses proposals. */
+  /** The leader refuses proposals while more than this many bytes are uncommitted. */
   readonly uncommittedBytesMax: number;
-  /** Bytes in one `apply`. */
+  /** The most bytes in one `apply` effect. */
   readonly applyBytesMax: number;
-  /** Bytes emitted by `apply` and not yet answered by `applied`. */
+  /** The most bytes emitted by `apply` and not yet answered by `applied`. */
   readonly applyInflightBytesMax: number;
-  /** Recent entries kept in memory for peers; older ones are read by the host. */
+  /** The most bytes of recent entries kept in memory for peers. The host reads older entries from disk. */
   readonly windowBytesMax: number;
-  /** The window shrinks to this while its oldest entries are applied, and every peer that follows has them. */
+  /** The window shrinks to this size as its oldest entries are applied and replicated to all active peers. */
   readonly doneBytesMax: number;
-  /** Reads that may await a quorum. */
+  /** The most reads that may await a quorum. */
   readonly readsMax: number;
   /** A learner in `promote` is promoted when at most this many entries behind. */
   readonly promoteLagMax: number;
-  /** A snapshot without progress for so long is sent again from where it stopped. */
+  /** A snapshot transfer that makes no progress for this long is resumed from where it stopped. */
   readonly snapshotStallTicks: number;
-  /** A write without acknowledgement for so long counts as a stalled disk. */
+  /** A write that is not acknowledged for this long counts as a stalled disk. */
   readonly persistStallTicks: number;
 }
 
 export interface RaftOptions {
   readonly id: NodeId;
-  /** Ticks without a leader before an election; randomised up to twice as long. */
+  /** The ticks without a leader before an election starts. The actual timeout is random, up to twice this. */
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
   /** Must differ between nodes and between starts of one node. */
@@ -399,19 +399,19 @@ export interface RaftOptions {
 export interface Restored {
   readonly hardState: HardState;
   /**
-   * Configurations in rising order: the newest at or below `appliedIndex` (or given at bootstrap,
-   * index 0), then each `config` entry of the log after it. Empty for a node that will be invited.
+   * The configurations in ascending order: the newest at or below `appliedIndex` (index 0 from bootstrap), then each
+   * later `config` entry of the log. Empty for a node that waits to be added.
    */
   readonly configs: readonly ConfigAt[];
-  /** The entry before the first one that the log still holds; zeros if nothing was dropped. */
+  /** The entry just before the first entry that the log still holds. Both numbers are 0 if nothing was dropped. */
   readonly compacted: { readonly index: number; readonly term: number };
   readonly lastIndex: number;
   /** Runs of terms covering (compacted.index, lastIndex]. */
   readonly terms: readonly TermRun[];
   readonly snapshot: SnapshotPosition | null;
-  /** The last index of the state machine after the start, at least the snapshot's index. */
+  /** The index that the state machine has applied at startup. It is at least the snapshot's index. */
   readonly appliedIndex: number;
-  /** Parts of the log were lost: no vote and no campaign until `healed`. The term must be intact. */
+  /** Whether entries were lost. The node then neither votes nor campaigns until `healed`. Its term must be intact. */
   readonly damaged?: boolean;
 }
 
@@ -438,7 +438,7 @@ export interface RaftStatus {
   readonly firstIndex: number;
   readonly lastIndex: number;
   readonly lastTerm: number;
-  /** Highest index of the present log that is on this disk. */
+  /** The highest index of the current log that is on this node's disk. */
   readonly durableIndex: number;
   readonly commitIndex: number;
   readonly appliedIndex: number;
@@ -453,17 +453,17 @@ export interface RaftStatus {
   readonly stalled: boolean;
   readonly damaged: boolean;
   readonly electionElapsed: number;
-  /** Leader only, sorted by name: every other member. */
+  /** On the leader: the status of every other member, sorted by id. */
   readonly peers: Readonly<Record<NodeId, PeerStatus>>;
 }
 
 export interface Raft {
   /**
-   * Takes one input to its end; the effects are to be carried out in the order given. Throws on what
-   * cannot happen (a broken host, two leaders in a term): then this core must not be used again.
+   * Processes one input completely. The host must perform the effects in the order given. Throws on an impossible
+   * condition, such as a broken host or two leaders in a term. The core must not be used after that.
    */
   step(input: Input): readonly Effect[];
   status(): RaftStatus;
-  /** The configuration that was in force at `index`, from the last snapshot on. */
+  /** Returns the configuration that was in force at `index`, which must not be before the last snapshot. */
   configAt(index: number): ConfigAt;
 }

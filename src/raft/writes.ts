@@ -1,10 +1,9 @@
 /**
- * Writes that the host was given and has not acknowledged, in order.
+ * Tracks the writes that the host was given and has not acknowledged, in order.
  *
- * Promise: a message that rests on a write is owned by it and comes out only when it is durable;
- * it cannot be sent sooner. An acknowledgement is matched by the number of its write, never by
- * (index, term): if an entry is written, truncated and written again, the acknowledgement of the
- * first write does not count for the second (the ABA case).
+ * A message that depends on a write is stored with that write, and is released only when the write is durable. An
+ * acknowledgement is matched by the id of its write, never by (index, term). If an entry is written, truncated and
+ * written again, the acknowledgement of the first write must not count for the second (the ABA problem).
  */
 
 import type { LogView } from './log.ts';
@@ -12,9 +11,9 @@ import type { Entry, HardState, Message, NodeId, Persist, SnapshotPosition } fro
 
 interface PendingWrite {
   readonly id: number;
-  /** Last index of the log once this write is done. */
+  /** The last index of the log once this write is done. */
   readonly lastIndex: number;
-  /** First index that this write takes back; Infinity if it only adds. */
+  /** The first index that this write truncates, or Infinity if it only appends. */
   readonly takesBackFrom: number;
   readonly term: number;
   readonly vote: NodeId | null;
@@ -23,7 +22,7 @@ interface PendingWrite {
 }
 
 export class Writes {
-  /** Term and vote as they are known to be on disk. */
+  /** The term and vote that are known to be on disk. */
   durableTerm: number;
   durableVote: NodeId | null;
 
@@ -44,7 +43,7 @@ export class Writes {
     return this.#pending.length;
   }
 
-  /** How many ticks the oldest write has been waiting. */
+  /** Returns how many ticks the oldest write has been waiting. */
   ageTicks(tick: number): number {
     const [oldest] = this.#pending;
     return oldest === undefined ? 0 : tick - oldest.tick;
@@ -64,8 +63,8 @@ export class Writes {
   }
 
   /**
-   * Closes what this step gathered into one atomic write, or null if there is nothing to write.
-   * A commit index that moved alone is worth a write only if `commitToo`, and never a sync.
+   * Returns the changes of this step as one atomic write, or null if there is nothing to write. If only the commit
+   * index changed, it is written only with `commitToo`, and never synced.
    */
   take(hard: HardState, lastIndex: number, tick: number, commitToo: boolean): Persist | null {
     const handed = this.#handed;
@@ -100,14 +99,17 @@ export class Writes {
     return write;
   }
 
-  /** Hands the messages to the newest write; false if there is none to wait for. */
+  /** Stores `messages` with the newest write. Returns false if there is no write to wait for. */
   withhold(messages: readonly Message[]): boolean {
     const newest = this.#pending.at(-1);
     newest?.withheld.push(...messages);
     return newest !== undefined;
   }
 
-  /** Writes up to `id` are durable: moves the log's durable mark, returns what may leave now. */
+  /**
+   * Records that the writes up to `id` are durable, and advances the log's `durableIndex`. Returns the messages that
+   * may now be sent.
+   */
   acknowledge(id: number, log: LogView): readonly Message[] {
     if (id > this.#lastId) {
       throw new Error(`raft: write ${id} was acknowledged, but only ${this.#lastId} were made`);

@@ -1,10 +1,12 @@
 /**
- * Mutual TLS between members: TLS 1.3, a certificate on both sides, both from one CA.
+ * Sets up mutual TLS between members: TLS 1.3, with certificates from one CA on both sides.
  *
- * Promise: a certificate must name its member, as `DNS:<name>` or `URI:tocsin:<node id>`, and is
- * compared with the name and id in the member's hello. Only a node whose own certificate is shared, and
- * does not name it so, also accepts shared ones. Every holder of a certificate of that CA
- * belongs to the cluster: Raft does not protect against malicious members.
+ * A certificate must name its member, as `DNS:<name>` or `URI:tocsin:<node id>`, and is compared with the name and id
+ * in the member's hello. The exception is a shared certificate, which several members use and which names none of them
+ * in this way. A node accepts shared certificates only if its own certificate is shared.
+ *
+ * Every holder of a certificate from the CA counts as part of the cluster. Raft does not protect against malicious
+ * members.
  */
 
 import { X509Certificate } from 'node:crypto';
@@ -12,12 +14,12 @@ import { connect, createSecureContext, createServer, TLSSocket, type Server } fr
 import type { Socket } from 'node:net';
 import type { HostPort } from './addresses.ts';
 
-/** Contents of PEM files. */
+/** The contents of the PEM files. */
 export interface TlsOptions {
   readonly certificate: string | Uint8Array;
   readonly key: string | Uint8Array;
   readonly ca: string | Uint8Array;
-  /** Alertmanager's `tls_client_config`; what it leaves out is taken from above. */
+  /** Alertmanager's `tls_client_config`. Missing fields default to the server's files above. */
   readonly client?: ClientTls<string | Uint8Array>;
 }
 
@@ -25,9 +27,9 @@ export interface ClientTls<Pem> {
   readonly certificate?: Pem | undefined;
   readonly key?: Pem | undefined;
   readonly ca?: Pem | undefined;
-  /** A host name that the certificates of all members have. */
+  /** A host name that appears in the certificates of all members. */
   readonly serverName?: string | undefined;
-  /** Whether the node's own certificate may have any names. */
+  /** Whether the names in this node's own certificate are left unchecked. */
   readonly skipsNames?: boolean | undefined;
 }
 
@@ -38,24 +40,22 @@ export interface Named {
 }
 
 export interface TlsSide {
-  /**
-   * Connects; `secureConnect` is emitted only when the certificate of the server is from our CA.
-   */
+  /** Connects to a peer. The socket emits `secureConnect` only if the server's certificate is from our CA. */
   dial(to: HostPort): Socket;
-  /** A server that does not listen: it gets sockets by its event `connection`. */
+  /** Creates a TLS server that does not listen. The caller passes it sockets by emitting `connection`. */
   createServer(): Server;
-  /** Why the certificate of the other side does not match its claimed identity; null if it does. */
+  /** Returns why the other side's certificate does not match its claimed identity, or null if it does. */
   problemOf(socket: Socket, named: Named): string | null;
 }
 
 type Files = Readonly<Record<'cert' | 'key' | 'ca', Buffer>> & { readonly minVersion: 'TLSv1.3' };
 
-/** Whether a certificate that does not name a member may be used by it. */
+/** Whether a member may use a certificate that does not name it. */
 type IsShared = (certificate: X509Certificate, named: Named) => boolean;
 
 const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2';
 
-/** Throws with a sentence when the files do not fit together, or are not for this node. */
+/** Throws an error for the operator if the files do not match each other or are not for this node. */
 export function createTlsSide(options: TlsOptions, self: Named): TlsSide {
   try {
     return sideOf(options, self);
@@ -79,14 +79,14 @@ function sideOf(options: TlsOptions, self: Named): TlsSide {
   const isOwn = problem === null && namesProblem(own[1].subjectAltName, self) === null;
   const isShared = isOwn ? () => false : sharedWith(own, options.client?.serverName);
   return {
-    // The host is not checked: members can move, and their certificates name the member.
+    // Do not check the host name. Members can move, and their certificates name the member instead.
     dial: (to) => connect({ ...to, secureContext, checkServerIdentity: () => undefined }),
     createServer: () =>
       createServer({
         ...server,
         requestCert: true,
-        // This way the other side can get the reason: `problemOf` checks every connection
-        // before anything else is read from it.
+        // Do not reject during the handshake, so that the other side can be sent the reason. `problemOf` checks every
+        // connection before its hello is acted on.
         rejectUnauthorized: false,
       }),
     problemOf: (socket, named) => certificateProblem(socket, named, isShared),
@@ -102,7 +102,10 @@ function filesOf({ ca, certificate, key }: TlsOptions): Files {
   };
 }
 
-/** A certificate that names its member serves both directions where it can: peers then insist on that name. */
+/**
+ * Chooses the files for outgoing connections. If the server certificate names this member and is valid for clients too,
+ * it is used in both directions, because peers then require that name.
+ */
 function clientFilesOf(
   server: Files,
   client: NonNullable<TlsOptions['client']>,
@@ -116,7 +119,10 @@ function clientFilesOf(
   return servesBoth && namesProblem(served.subjectAltName, self) === null ? server : files;
 }
 
-/** Whether a node starts with a certificate that does not name it: with `client`, wherever Alertmanager would connect. */
+/**
+ * Whether a node may start with a certificate that does not name it. With `client` settings, that is allowed wherever
+ * Alertmanager would connect.
+ */
 function mayShare(
   certificate: X509Certificate,
   self: Named,
@@ -130,7 +136,10 @@ function mayShare(
   return client.skipsNames === true || hasAddress || hasHost(certificate, client.serverName);
 }
 
-/** Names are compared, not keys, so that members with a renewed certificate can meet those with the old one. */
+/**
+ * Returns the test for a peer's shared certificate. It compares names instead of keys, so that members with a renewed
+ * certificate can connect to members with the old certificate.
+ */
 function sharedWith(own: readonly X509Certificate[], serverName: string | undefined): IsShared {
   const domains = new Set(own.flatMap((each) => domainsOf(each)));
   return (certificate, named) =>
@@ -142,7 +151,10 @@ function sharedWith(own: readonly X509Certificate[], serverName: string | undefi
     hasHost(certificate, serverName);
 }
 
-/** Each DOMAIN of the names `DNS:HOST.DOMAIN`; with `named`, of those whose HOST is its name or a wildcard. */
+/**
+ * Returns the DOMAIN of each name `DNS:HOST.DOMAIN`. If `named` is given, HOST must be that member's name or a
+ * wildcard.
+ */
 function domainsOf({ subjectAltName = '' }: X509Certificate, named?: Named): readonly string[] {
   return namesIn(subjectAltName.toLowerCase()).flatMap((entry) => {
     const [, host, domain] = /^dns:([^."]+)\.(.+?)\.?$/.exec(entry) ?? [];
@@ -159,7 +171,8 @@ function hasHost(certificate: X509Certificate, host = ''): boolean {
 }
 
 function certificateProblem(socket: Socket, named: Named, isShared: IsShared): string | null {
-  // A resumed session without a certificate counts as authorized, so both are checked.
+  // Check for a certificate as well as `authorized`, because a resumed session without a certificate counts as
+  // authorized.
   const raw =
     socket instanceof TLSSocket
       ? (socket.getPeerCertificate().raw as Buffer | undefined)
@@ -184,8 +197,8 @@ function namesProblem(subjectAltName: string | undefined, { nodeId, name }: Name
 }
 
 /**
- * The entries of a subjectAltName as Node prints it. An entry with a comma or a quote in it is
- * quoted; if it were split at every comma, one entry could forge several.
+ * Splits a subjectAltName, as Node.js prints it, into its entries. An entry that contains a comma or a quote is quoted.
+ * Splitting at every comma would let one entry forge several.
  */
 export function namesIn(subjectAltName: string): string[] {
   const entries = subjectAltName.match(/(?:[^,"]|"(?:[^"\\]|\\[^]?)*"?)+/g) ?? [];

@@ -1,8 +1,8 @@
 /**
  * Opens one connection to a member, sends a hello and reads the answer.
  *
- * Promise: never rejects, and ends within a known time; a connection that was not accepted is
- * destroyed. Data from the other side can at worst make this attempt fail with a message.
+ * `dial` never rejects, and ends within a bounded time. A connection that was not accepted is destroyed. At worst, bad
+ * data from the other side makes the attempt fail with a message.
  */
 
 import { connect, type Socket } from 'node:net';
@@ -36,9 +36,9 @@ import type { Trust } from './listener.ts';
 import { transcriptOf, type Key, type Keyring } from './secret.ts';
 
 export interface Dial {
-  /** The expected node; null for any node. */
+  /** The node that is expected to answer, or null if any node may. */
   readonly nodeId: string | null;
-  /** HOST:PORT. */
+  /** The address to dial, as HOST:PORT. */
   readonly address: string;
   readonly hello: Hello;
   readonly limitMs: number;
@@ -55,9 +55,9 @@ export type Dialled =
       readonly ok: true;
       readonly socket: Socket;
       readonly answer: Exclude<Answer, Refusal>;
-      /** The integrity checks for the frames of this connection; null for a join. */
+      /** The integrity checks for the frames of this connection. A join request does not use them. */
       readonly seals: Seals;
-      /** The secret that both sides have proved; null without one. */
+      /** The id of the secret that both sides have proved to have, or null without a secret. */
       readonly keyId: string | null;
     }
   | {
@@ -68,7 +68,7 @@ export type Dialled =
 
 type Refusal = Extract<Answer, { kind: 'refused' }>;
 
-/** TCP keep-alive for idle connections; our own heartbeats are much more frequent. */
+/** The TCP keep-alive interval. Our own heartbeats are much more frequent. */
 const KEEP_ALIVE_MS = 10_000;
 
 export async function dial(to: Dial, modules: DialModules, signal: AbortSignal): Promise<Dialled> {
@@ -81,19 +81,19 @@ export async function dial(to: Dial, modules: DialModules, signal: AbortSignal):
   try {
     if (keyring !== null) {
       const { dialled, isPlainThere } = await greet(to, target, modules, signal, keyring);
-      // The member has no secret yet, or no longer has one.
+      // Try again without the secret only if the member has none and such members are accepted.
       if (dialled.ok || !isPlainThere || !acceptsPlain || signal.aborted) return dialled;
     }
     return (await greet(to, target, modules, signal, null)).dialled;
   } catch (error) {
-    // A hello that does not fit its schema.
+    // Encoding throws if the hello does not fit its schema.
     return { ok: false, code: 'refused', problem: (error as Error).message };
   }
 }
 
 interface Greeted {
   readonly dialled: Dialled;
-  /** The other side answers with the version without a secret. */
+  /** Whether the other side answered in the protocol version without a secret. */
   readonly isPlainThere: boolean;
 }
 
@@ -173,14 +173,14 @@ class Greeting {
     this.#on('close', () => this.#fail('peer closed the connection without a response'));
   }
 
-  /** Reads until the handshake has ended. */
+  /** Adds a listener to the socket, and removes it when the handshake ends. */
   #on<T extends readonly unknown[]>(event: string, listener: (...facts: T) => void): void {
     const heard = listener as (...facts: readonly unknown[]) => void;
     this.#socket.on(event, heard);
     this.#undo.push(() => this.#socket.off(event, heard));
   }
 
-  /** False while more blocks are expected. */
+  /** Handles one block from the other side. Returns false if more blocks are expected. */
   #isAnswered(payload: Uint8Array): boolean {
     try {
       if (this.#secret === null || this.#version === PLAIN_VERSION) {
@@ -224,7 +224,7 @@ class Greeting {
   #answered(answer: Answer, isProven: boolean): void {
     const needsProof = this.#secret !== null && !isProven;
     if (answer.kind === 'refused') {
-      // Only an answer that is proven to come from the cluster may stop further attempts.
+      // These two codes make this node give up, so trust them only if the answer is proven to come from the cluster.
       const isWeighty = answer.code === 'superseded' || answer.code === 'outdated';
       const code = needsProof && isWeighty ? 'refused' : answer.code;
       this.#fail(answer.message, code);
@@ -270,7 +270,7 @@ class Greeting {
 
   #fail(problem: string, code: Refusal['code'] | 'unreachable' = 'unreachable'): void {
     this.#end();
-    // Errors of a closing socket do not matter, but an unhandled one would end the process.
+    // Ignore errors of the closing socket. An unhandled error would crash the process.
     this.#socket.on('error', () => undefined).destroy();
     this.#done({ ok: false, code, problem });
   }
@@ -285,7 +285,7 @@ class Greeting {
   }
 
   #errorProblem(error: NodeJS.ErrnoException): string {
-    // A failure at several addresses of one name has a code, but no message.
+    // If connecting fails at several addresses of one name, the error has a code but no message.
     const reason = error.message || (error.code ?? 'unknown error');
     if (this.#greeted || this.#tls === null || error.syscall !== undefined) return reason;
     return `TLS handshake failed (${error.code ?? reason}): both members need certificates from one CA, or neither`;

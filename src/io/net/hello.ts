@@ -1,11 +1,10 @@
 /**
- * The handshake of two members before the first frame: a hello, and the answer to it. With a secret
- * there is a challenge and a proof in between. The tag of these blocks is `TOCSIN` and the version
- * of the protocol, two bytes.
+ * Encodes the handshake that precedes the first frame between two members: a hello and its answer. With a cluster
+ * secret, a challenge and a proof come in between. The tag of these blocks is `TOCSIN` followed by the protocol version
+ * in two bytes.
  *
- * Promise: magic, version and the shape of `refused` keep their positions in every later version, so
- * that any two versions can exchange the reason why they do not connect. Invalid blocks are
- * refused.
+ * The magic, the version and the shape of `refused` must stay the same in every later version, so that any two versions
+ * can tell each other why they cannot connect. Invalid blocks are refused.
  */
 
 import { createHash, randomBytes } from 'node:crypto';
@@ -31,9 +30,7 @@ import { KEY_ID_BYTES, PROOF_BYTES } from './secret.ts';
 
 /** The protocol version without a secret. */
 export const PLAIN_VERSION = 1;
-/**
- * The protocol version with a secret: between hello and answer both sides prove that they have it.
- */
+/** The protocol version with a secret. Between the hello and the answer, both sides prove that they have the secret. */
 export const SECRET_VERSION = 2;
 
 /** The most bytes to buffer for a client that has not sent its hello. */
@@ -52,11 +49,11 @@ const peerHello = record({
   nodeId: mintedId,
   name,
   incarnation,
-  /** See {@link processNonce}; distinguishes two processes with the same data. */
+  /** Distinguishes two processes that run on copies of the same data. See {@link processNonce}. */
   nonce: text(64),
   to: mintedId,
   channel: oneOf(['control', 'bulk']),
-  /** The address at which the sender listens. */
+  /** The address on which the connecting node listens. */
   address,
 });
 
@@ -65,11 +62,11 @@ const joinHello = record({
   name,
   peerAddress: address,
   httpAddress: address,
-  /** The id of the cluster whose data it has; empty without data. */
+  /** The id of the cluster that the node's data belongs to. Empty if it has no data. */
   clusterId,
 });
 
-/** An empty text means that it has none. */
+/** A node id, or an empty string for none. */
 const optionalId = text(100);
 const bootstrapRound = record({ number: whole(0, INCARNATION_LIMIT - 1), by: optionalId });
 const bootstrapHello = record({
@@ -80,14 +77,14 @@ const bootstrapHello = record({
 });
 
 /**
- * Identifies a process in every hello: a random number, and the frames that it reads. Hosts of
- * level 1 treat both together as the number, so they accept a later build at the first attempt.
+ * Returns the string that identifies a process in every hello: a random part, and the frames level that the process
+ * reads. A host of level 1 treats the whole string as random, so it accepts a later build at the first attempt.
  */
 export function processNonce(random: string, framesLevel: number): string {
   return `${random}${LEVEL_MARK}${framesLevel}`;
 }
 
-/** The level of frames that the process with this nonce reads. */
+/** Returns the frames level contained in a process nonce. */
 export function framesLevelOf(nonce: string): number {
   const [, level = '1'] = LEVEL_AT_END.exec(nonce) ?? [];
   return Number(level);
@@ -107,7 +104,7 @@ export type Hello =
       readonly request: BootstrapRequest;
     };
 
-/** These numbers never change. A build that does not know one refuses the hello with a message. */
+/** These numbers must never change. A build that does not know a number refuses the hello with a message. */
 const HELLO_KIND = { peer: 1, join: 2, bootstrap: 3 } as const;
 
 export function encodeHello(hello: Hello): Uint8Array {
@@ -152,9 +149,11 @@ function helloFrom([kind, body]: readonly [unknown, unknown]): Hello {
 }
 
 /**
- * `retry`: not yet. `refused`: not with this hello. `superseded`: the cluster continues without the
- * data of this node. `outdated`: a later process of this node was seen; level 1 does not know this
- * value, and gets `refused`.
+ * The reasons for refusing a hello:
+ * - `retry`: try again later.
+ * - `refused`: the same hello will never be accepted.
+ * - `superseded`: the cluster was recovered, and continues without this node's data.
+ * - `outdated`: a later process of this node was seen. Frames level 1 does not know this code, and gets `refused`.
  */
 const REFUSAL_CODES = ['retry', 'refused', 'superseded', 'outdated'] as const;
 export type RefusalCode = (typeof REFUSAL_CODES)[number];
@@ -174,7 +173,7 @@ const ANSWERS = {
   refused: [1, record({ code: oneOf(REFUSAL_CODES), message: text(MESSAGE_LENGTH_MAX) })],
   welcome: [2, record({ nodeId: mintedId, name })],
   joined: [3, record({ nodeId: mintedId, name, clusterId })],
-  // 4 to 6 are the blocks around an answer of a cluster with a secret.
+  // The numbers 4 to 6 are taken by the challenge, the proof and the proven answer.
   vote: [
     7,
     record({
@@ -187,7 +186,7 @@ const ANSWERS = {
     }),
   ],
   surveyed: [8, record(surveyFields)],
-  // Only for an asker that has asked for the list: an earlier release does not read it.
+  // Sent only if the asking node requested the list, because an earlier release cannot read this answer.
   surveyedWithList: [
     9,
     record({ ...surveyFields, names: list(text(16), LIST_NAMES_MAX), namesSelf: flag }),
@@ -235,12 +234,12 @@ function bytesOf(size: number): Schema<Uint8Array> {
 const NONCE_BYTES = 32;
 const keyId = text(2 * KEY_ID_BYTES);
 
-/** Sent with a hello: a number for this connection, and the secrets that the sender has. */
+/** Sent with a hello: a random nonce for this connection, and the ids of the dialling node's secrets. */
 const offer = record({ nonce: bytesOf(NONCE_BYTES), keys: list(keyId, 8) });
-/** The host chooses the secret, and adds its own number. */
+/** The host chooses one of the offered secrets, and adds its own nonce. */
 const challenge = record({ nonce: bytesOf(NONCE_BYTES), key: keyId });
 const proof = record({ proof: bytesOf(PROOF_BYTES) });
-/** The same answer as without a secret, and the host's proof over it. */
+/** An ordinary answer, together with the host's proof over it. */
 const proven = record({ answer: bytesBelow(HELLO_BYTES_MAX), proof: bytesOf(PROOF_BYTES) });
 
 function bytesBelow(size: number): Schema<Uint8Array> {
@@ -302,7 +301,7 @@ export function provenPayload(
   return encodeCanonical([PROVEN, proven.encode({ answer: bytes, proof: prove(bytes) }, 'answer')]);
 }
 
-/** The answers of a host to a client with a secret. */
+/** The answers that a host can give to a client that has a secret. */
 export type SecretAnswer =
   | { readonly kind: 'challenge'; readonly key: string }
   | { readonly kind: 'proven'; readonly answer: Uint8Array; readonly proof: Uint8Array }
@@ -318,7 +317,7 @@ export function decodeSecretAnswer(payload: Uint8Array): SecretAnswer {
   return { kind: 'unproven', answer: decodeAnswer(payload) };
 }
 
-/** A refusal whose message is cut to the allowed length. */
+/** Builds a refusal, truncating the message to the allowed length. */
 export function refused(code: RefusalCode, message: string): Answer {
   return { kind: 'refused', code, message: message.slice(0, MESSAGE_LENGTH_MAX).toWellFormed() };
 }
@@ -346,7 +345,7 @@ function preambleOf(version: number): Uint8Array {
   return tag;
 }
 
-/** The version in the tag of a hello or an answer; null for any other tag. */
+/** Returns the protocol version in the tag of a hello or an answer, or null for any other tag. */
 export function versionOf(tag: Uint8Array): number | null {
   const bytes = Buffer.from(tag);
   const magic = bytes.toString('latin1', 0, MAGIC.length);
@@ -354,8 +353,8 @@ export function versionOf(tag: Uint8Array): number | null {
 }
 
 /**
- * The tag of all frames after `hello`. Both ends derive it, so a frame of another connection, or of
- * another start of the sender, does not match.
+ * Returns the tag of all frames that follow a hello. Both ends derive it from the hello, so a frame from another
+ * connection, or from another start of the peer, does not match.
  */
 export function frameTag({
   clusterId: cluster,

@@ -1,9 +1,8 @@
 /**
- * The members that are connected to this node, and their hellos.
+ * Tracks the inbound connections from other members, and their hellos.
  *
- * Promise: only one process at a time has the identity of a member here, the one that was started
- * last; only its frames are accepted. Unauthenticated clients can fill only a limited amount of
- * memory.
+ * Only one process at a time holds a member's identity: the process that started last. Only its frames are accepted.
+ * Unauthenticated clients can take up only a limited amount of memory.
  */
 
 import type { Channel, FrameProblem } from '../ports/transport.ts';
@@ -20,42 +19,40 @@ export interface InboundPeersOptions {
   readonly frameBytesMax: number;
   trafficWith(nodeId: string): Readonly<Record<Channel, Traffic>>;
   onFrame(from: string, frame: Uint8Array, incarnation: number): FrameProblem | null;
-  /** Its last connection is gone. */
+  /** Called when the last connection from `nodeId` has closed. */
   onGone(nodeId: string): void;
 }
 
 interface Connection {
   readonly inbound: Inbound;
-  /** The secret that protects it; null without one. */
+  /** The id of the secret that protects the connection, or null without a secret. */
   readonly keyId: string | null;
-  /** Data was received after the hello, so its sender is really running. */
+  /** Whether data was received after the hello, which shows that the peer is really running. */
   hasSpoken: boolean;
 }
 
 interface Process {
   readonly nonce: string;
-  /** The address at which it can be reached, as far as it knows. */
+  /** The address at which the process believes that it can be reached. */
   readonly address: string;
   readonly connections: Map<Channel, Connection>;
 }
 
-/** More members than any cluster has. */
+/** The most connected processes. No cluster has this many members. */
 const PROCESSES_MAX = 128;
 const INCARNATIONS_MAX = 4_096;
 
-/**
- * Closes a connection after this many seconds without a byte: a running member closes it sooner.
- */
+/** A connection is closed after this many seconds without data. A running member would close it sooner. */
 const SILENT_PULSES_MAX = 15;
 
-/** Each member sends a heartbeat every two seconds. */
+/** A member counts as alive if it sent data within this many seconds. It sends a heartbeat every two seconds. */
 const ALIVE_PULSES = 4;
 
 export class InboundPeers {
   readonly #options: InboundPeersOptions;
   readonly #limitedLog: LogLimiter;
   readonly #processes = new Map<string, Process>();
-  /** The newest process of each node, also after it has disconnected. */
+  /** The newest process of each node. It is remembered even after it has disconnected. */
   readonly #newest = new Map<string, Pick<Seen, 'incarnation' | 'nonce'>>();
 
   constructor(options: InboundPeersOptions, limitedLog: LogLimiter) {
@@ -84,7 +81,7 @@ export class InboundPeers {
     return this.#processes.get(nodeId)?.address ?? null;
   }
 
-  /** Null for a node that is not connected. */
+  /** Returns the frames level of a node, or null if it is not connected. */
   framesLevelOf(nodeId: string): number | null {
     const process = this.#processes.get(nodeId);
     return process === undefined ? null : framesLevelOf(process.nonce);
@@ -121,7 +118,7 @@ export class InboundPeers {
     }
   }
 
-  /** Ends connections that use a removed secret. */
+  /** Closes the connections that use a secret which was removed. */
   rekey(isGood: (keyId: string | null) => boolean): void {
     for (const { connections } of this.#processes.values()) {
       for (const { inbound, keyId } of connections.values()) if (!isGood(keyId)) inbound.destroy();
@@ -141,7 +138,10 @@ export class InboundPeers {
     }
   }
 
-  /** A later start of a node replaces the earlier one. */
+  /**
+   * Returns the record of the process that sent `hello`. A new process of a node replaces the old process and closes
+   * its connections.
+   */
   #processFor({ nodeId, nonce, address }: PeerHello, inbound: Inbound): Process {
     const before = this.#processes.get(nodeId);
     if (before?.nonce === nonce) return before;
@@ -156,7 +156,7 @@ export class InboundPeers {
   }
 
   #remember({ nodeId, incarnation, nonce }: PeerHello): void {
-    // Inserted again, so that the most recently seen nodes are forgotten last.
+    // Delete and insert again, so that the most recently seen nodes are forgotten last.
     this.#newest.delete(nodeId);
     this.#newest.set(nodeId, { incarnation, nonce });
     const [oldest] = this.#newest.keys();
@@ -187,7 +187,7 @@ export class InboundPeers {
 
   #refuse({ nodeId, channel }: PeerHello, refused: FrameProblem, inbound: Inbound): void {
     const { problem, isAbsurd } = refused;
-    // The key is only the sender, because each of its frames can have another problem.
+    // Rate-limit by peer and not by problem, because each of its frames can have a different problem.
     const key = `${nodeId} ${isAbsurd ? 'absurd' : 'dropped'}`;
     this.#limitedLog.warn('frame rejected', { peer: nodeId, channel, problem }, key);
     if (isAbsurd) inbound.destroy();

@@ -1,9 +1,9 @@
 /**
- * One incoming connection. This node reads from it; it writes only the answer to the hello, and
- * returns heartbeats.
+ * Wraps one inbound connection. This node reads from it, and writes only the answer to the hello and echoes of
+ * heartbeats.
  *
- * Promise: received data never causes an exception; the first invalid block ends the connection.
- * This module does not interpret hellos or members.
+ * Received data never causes an exception, and the first invalid block ends the connection. This module knows nothing
+ * about hellos or members.
  */
 
 import type { Socket } from 'node:net';
@@ -38,12 +38,12 @@ export class Inbound {
     this.#reader = new BlockReader(expected);
     this.#onProblem = (problem) => options.onProblem(problem);
     socket.on('data', (chunk: Uint8Array) => this.#read(chunk));
-    // `close` follows, and is sufficient here.
+    // Ignore errors, because `close` always follows.
     socket.on('error', () => undefined);
     socket.on('close', () => this.#onClose());
   }
 
-  /** Seconds without received data, counted by the calls of `pulse`. */
+  /** The seconds without received data, counted by the calls of `pulse`. */
   get silentPulses(): number {
     return this.#silentPulses;
   }
@@ -63,15 +63,15 @@ export class Inbound {
     if (this.socket.writable) this.socket.write(block);
   }
 
-  /** Sends a heartbeat back. */
+  /** Echoes a heartbeat. */
   echo(header: () => Uint8Array): void {
-    // They are not buffered for a client that never reads them.
+    // Skip the echo instead of buffering it for a client that never reads.
     if (!this.socket.writableNeedDrain && this.socket.writable) this.write(header());
   }
 
   /**
-   * Sends a last block. Further received data is read and discarded, because unread data would
-   * reset the connection and lose the block.
+   * Sends a last block and ends the connection. Further data is read and discarded, because unread data would reset the
+   * connection and lose the block.
    */
   part(block: Uint8Array): void {
     this.#reader.stop();

@@ -1,7 +1,6 @@
 /**
- * How a node asks a member to admit it to the cluster, or reports a new address.
- *
- * Promise: neither side rejects, and both end within a known time.
+ * Implements the join request, with which a node asks to be admitted to a cluster or reports its new address. Neither
+ * side ever rejects, and both finish within a bounded time.
  */
 
 import type { JoinRequest, JoinAnswer } from '../ports/membership.ts';
@@ -9,7 +8,10 @@ import { reachableAt } from './addresses.ts';
 import type { Dialled } from './dial.ts';
 import type { Hello } from './hello.ts';
 
-/** A membership change must be committed by the cluster, and may wait for a new leader. */
+/**
+ * The timeout of a join request. It is long because the membership change must be committed, and may wait for a new
+ * leader.
+ */
 export const JOIN_LIMIT_MS = 10_000;
 
 /** Sends the request to the member that `dialWith` reaches. */
@@ -20,7 +22,7 @@ export async function askToJoin(
   const dialled = await dialWith({ kind: 'join', applicant });
   if (!dialled.ok) {
     const { code: answered } = dialled;
-    // A process that asks to join is never outdated: it has no start yet.
+    // Treat any other code as `retry`. A join request carries no incarnation, so it cannot be `outdated`.
     const isKnown = answered === 'retry' || answered === 'refused' || answered === 'superseded';
     const code = isKnown ? answered : 'retry';
     return { ok: false, code, message: dialled.problem };
@@ -30,7 +32,7 @@ export async function askToJoin(
   return { ok: false, code: 'refused', message: 'unexpected response type' };
 }
 
-/** The applicant with the address at which this node can reach it. */
+/** Returns `applicant` with its wildcard addresses replaced by the host that it connected from. */
 export function verifyReachable(applicant: JoinRequest, remoteHost: string): JoinRequest {
   return {
     ...applicant,

@@ -1,11 +1,12 @@
 /**
- * An outgoing connection to a member for one channel; it only writes frames.
+ * A link is the outgoing connection to a member for one channel. It only writes frames.
  *
- * Promise: a lost connection is dialled again, soon at first, then every two seconds; the queue is
- * bounded, and a frame without queue capacity or a connection is dropped and counted. A connection to a member
- * that accepts no data, or returns no heartbeat, is closed, so that a repaired network is used
- * within seconds and not only after the next retransmission of TCP. Heartbeats are empty blocks:
- * this node sends one every few seconds, and the member sends it back.
+ * A lost connection is dialled again, quickly at first and then every two seconds. The queue is bounded. A frame is
+ * dropped and counted if the queue is full or there is no connection.
+ *
+ * This node sends a heartbeat, which is an empty block, every few seconds, and the member echoes it. If the member
+ * stops reading or echoing, the connection is closed. A repaired network is then used within seconds, instead of after
+ * TCP's next retransmission.
  */
 
 import type { Socket } from 'node:net';
@@ -15,7 +16,7 @@ import { BlockReader, HEADER_BYTES, type Seals } from './blocks.ts';
 import type { Dialled } from './dial.ts';
 import type { Traffic } from './traffic.ts';
 
-/** How a link gets its connection. */
+/** An address, and the function that connects to it. */
 export interface Endpoint {
   readonly address: string;
   dial(signal: AbortSignal): Promise<Dialled>;
@@ -24,10 +25,10 @@ export interface Endpoint {
 export interface LinkOptions {
   readonly channel: Channel;
   readonly traffic: Traffic;
-  /** The next address to try. */
+  /** Returns the next address to try. */
   nextEndpoint(): Endpoint;
   onOpen(endpoint: Endpoint, name: string): void;
-  /** The connection was lost, or could not be opened. */
+  /** Called when the connection was lost or could not be opened. */
   onBroken(endpoint: Endpoint, failure: Failure): void;
 }
 
@@ -39,8 +40,8 @@ export interface LinkModules {
 }
 
 /**
- * Control frames are small and urgent; bulk must have capacity for a batch of entries or a part of a
- * snapshot.
+ * The size limit of each channel's queue. Control frames are small and urgent. The bulk queue must hold a batch of
+ * entries or a part of a snapshot.
  */
 const QUEUE_BYTES_MAX: Readonly<Record<Channel, number>> = {
   control: 1024 * 1024,
@@ -48,8 +49,8 @@ const QUEUE_BYTES_MAX: Readonly<Record<Channel, number>> = {
 };
 
 /**
- * Seconds from one heartbeat to the next. Each costs both members two wakeups, so the interval is
- * as long as the limit below allows.
+ * The seconds between two heartbeats. Each heartbeat costs both members two wakeups, so the interval is as long as the
+ * limit below allows.
  */
 const HEARTBEAT_PULSES: Readonly<Record<Channel, number>> = { control: 2, bulk: 5 };
 
@@ -60,17 +61,18 @@ const PAUSE_MS = { min: 50, max: 2_000 };
 
 const CLOSE_LIMIT_MS = 1_000;
 
-/** Small frames are copied into one piece with their header: one write is faster than two. */
+/** A frame up to this size is copied into one buffer with its header, because one write is faster than two. */
 const SMALL_BYTES = 4 * 1024;
 
-/**
- * Large frames are written in parts, each of which shows that the other side still accepts data.
- */
+/** A large frame is written in parts of this size. Each accepted part shows that the other side is still reading. */
 const PART_BYTES = 256 * 1024;
 
 interface Part {
   readonly bytes: Uint8Array;
-  /** The frame that begins here: its header is created when it is sent, in the order of sending. */
+  /**
+   * The whole frame if this is its first part, otherwise null. The header is created only when the part is sent,
+   * because headers depend on the order of sending.
+   */
   readonly frame: Uint8Array | null;
   readonly endsFrame: boolean;
 }
@@ -93,7 +95,7 @@ export class Link {
   #connection: Connection | null = null;
   #blocked = false;
   #silentPulses = 0;
-  /** Since the connection was opened. */
+  /** The number of pulses since the connection was opened. */
   #pulses = 0;
   #pauseMs = PAUSE_MS.min;
   #cancelPause: () => void = () => undefined;
@@ -117,8 +119,8 @@ export class Link {
   }
 
   /**
-   * Queues frames only for an open connection, or one that is being opened: older frames are
-   * useless.
+   * Queues a frame if the connection is open or being opened. Otherwise drops it, because it would be stale by the time
+   * of the next connection.
    */
   send(frame: Uint8Array): void {
     const fits = this.#queuedBytes + frame.length <= QUEUE_BYTES_MAX[this.#options.channel];
@@ -137,7 +139,8 @@ export class Link {
   }
 
   /**
-   * Called once a second. A process that was suspended for a minute has missed one call, not sixty.
+   * Called once a second. Counting calls instead of time means that a process that was suspended for a minute has
+   * missed one second, not sixty.
    */
   pulse(): void {
     if (this.#connection === null) return;
@@ -153,14 +156,14 @@ export class Link {
     this.#pump();
   }
 
-  /** Dials at once if it is waiting: the member has just shown that it is running. */
+  /** Dials immediately if the link is waiting to retry. Called when the member has just shown that it is running. */
   nudge(): void {
     if (this.#phase !== 'resting') return;
     this.#cancelPause();
     this.#redial();
   }
 
-  /** The secret that protects the connection; undefined without a connection. */
+  /** The id of the secret that protects the connection. Null without a secret, and undefined without a connection. */
   get keyId(): string | null | undefined {
     return this.#connection?.keyId;
   }
@@ -224,7 +227,8 @@ export class Link {
       sizeBytesMax: 0,
       take: () => {
         alive();
-        // Not sooner: a connection that always fails at once must not cause a busy loop.
+        // Reset the backoff only after an echo. Otherwise a connection that always fails right after opening would
+        // cause a busy loop.
         this.#pauseMs = PAUSE_MS.min;
       },
     });
@@ -252,7 +256,7 @@ export class Link {
     const endpoint = this.#endpoint;
     this.#letGo();
     this.#phase = 'resting';
-    // Members that lost the same member at the same time must not reconnect at the same moment.
+    // Add jitter, so that members that lost the same peer at the same time do not all reconnect at once.
     const pauseMs = this.#pauseMs * (0.5 + this.#modules.random.next() / 2);
     this.#pauseMs = Math.min(2 * this.#pauseMs, PAUSE_MS.max);
     this.#cancelPause = this.#modules.clock.after(pauseMs, () => this.#redial());
@@ -264,7 +268,7 @@ export class Link {
     void this.#dial();
   }
 
-  /** Ends the connection or the attempt; queued frames are lost. */
+  /** Ends the connection or the attempt to connect, and drops the queued frames. */
   #letGo(): void {
     this.#cancelPause();
     this.#abort.abort();
@@ -285,8 +289,7 @@ export class Link {
   #pump(): void {
     if (this.#connection === null || this.#blocked) return;
     const { socket, seals } = this.#connection;
-    // All frames of one turn of the event loop are sent together: each separate write wakes the
-    // other side once more.
+    // Send all frames of one turn of the event loop together, because each separate write wakes the other side again.
     socket.cork();
     process.nextTick(() => socket.uncork());
     while (!this.#blocked) {
@@ -305,7 +308,7 @@ export class Link {
   }
 }
 
-/** False when the buffer of the socket is full. */
+/** Writes a part of a frame. Returns false if the socket's buffer is full. */
 function write(socket: Socket, { bytes, frame }: Part, { sealer }: Seals): boolean {
   if (frame === null) return socket.write(bytes);
   const header = sealer.headerOf(frame);

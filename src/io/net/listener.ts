@@ -1,9 +1,9 @@
 /**
- * The peer port: accepts connections, and reads the hello of each.
+ * Listens on the peer port, and reads the hello of each connection.
  *
- * Promise: a client without a valid hello within seconds gets the reason and is disconnected;
- * unauthenticated clients cost 4 KiB each and cannot use up all connections. With TLS, a client
- * without a valid certificate gets only a refusal.
+ * A client that sends no valid hello within seconds is disconnected, and is sent the reason where possible.
+ * Unauthenticated clients cost 4 KiB each, and cannot use up all connections. With TLS, a client without a valid
+ * certificate gets only a refusal.
  */
 
 import { once } from 'node:events';
@@ -36,30 +36,32 @@ import { transcriptOf, type Key, type Keyring } from './secret.ts';
 import type { LogLimiter } from '../lib/log-limiter.ts';
 
 export interface PeerListener {
-  /** HOST:PORT at which it actually listens. */
+  /** The HOST:PORT on which the listener is actually bound. */
   readonly address: string;
-  /** Connections that were refused, for any reason. */
+  /** The number of connections that were refused, for any reason. */
   readonly refusals: number;
   close(): Promise<void>;
 }
 
 export interface ListenerOptions extends HostPort {
-  /** Takes over a connection with a valid hello and a matching certificate. */
+  /**
+   * Called for a connection with a valid hello and a matching certificate. The callee owns the connection from then on.
+   */
   onHello(hello: Hello, visitor: Visitor): void;
 }
 
-/** A connection with a hello. */
+/** A connection whose hello has been read, with the functions to answer it. */
 export interface Visitor {
   readonly inbound: Inbound;
-  /** With a secret: the integrity checks for the frames of this connection, and the secret. */
+  /** The secret's id and the integrity checks for this connection's frames. Null without a secret. */
   readonly session: Session | null;
   /** Encodes an answer for this connection. */
   readonly encode: (answer: Answer) => Uint8Array;
-  /** Sends the reason why it cannot connect. */
+  /** Refuses the connection, and sends the client the reason. */
   readonly refuse: (code: PeerRefusal, sentence: string) => void;
-  /** Accepts the connection without a time limit. */
+  /** Accepts the connection, which removes its timeout. */
   readonly admit: () => void;
-  /** The connection is closed unless it gets its answer within this time. */
+  /** Restarts the timeout: the connection is closed unless it is answered within `limitMs`. */
   readonly mayWait: (limitMs: number) => void;
 }
 
@@ -70,11 +72,11 @@ export interface Session {
   readonly seals: Seals;
 }
 
-/** The accepted members. */
+/** Says which peers are accepted. */
 export interface Trust {
-  /** The secrets that are accepted; null for a cluster without one. */
+  /** The accepted secrets, or null if the cluster has no secret. */
   readonly keyring: Keyring | null;
-  /** Whether members without a secret are accepted as well as those with one. */
+  /** Whether members without a secret are accepted too. */
   readonly acceptsPlain: boolean;
 }
 
@@ -87,10 +89,10 @@ export interface ListenerModules {
   readonly trust: () => Trust;
 }
 
-/** A hello takes one to three round trips, and a busy process may need a second. */
+/** The timeout of a hello. A hello takes one to three round trips, and a busy process may need a second. */
 export const HELLO_LIMIT_MS = 3_000;
 
-/** The most connections without a hello. A further one closes the oldest. */
+/** The most connections that may wait for their hello. Beyond that, the oldest is closed. */
 const PENDING_MAX = 128;
 
 const KEEP_ALIVE_MS = 10_000;
@@ -99,16 +101,16 @@ const KEEP_ALIVE_MS = 10_000;
 const TLS_HANDSHAKE = 0x16;
 
 interface PendingConnection {
-  /** The remote address of its connection, which a closed socket no longer has. */
+  /** The remote address and port. They are stored because a closed socket no longer has them. */
   readonly key: string;
   readonly raw: Socket;
   readonly remoteHost: string;
-  /** It has sent its hello, or has got the reason for its refusal. */
+  /** Whether the client has sent its hello, or has been refused. */
   settled: boolean;
   cancelLimit: () => void;
 }
 
-/** Rejects when it cannot listen at the address. */
+/** Starts listening. Rejects if the address cannot be bound. */
 export async function listenForPeers(
   options: ListenerOptions,
   modules: ListenerModules,
@@ -142,7 +144,7 @@ class PeerAcceptor {
   readonly #options: ListenerOptions;
   readonly #modules: ListenerModules;
   readonly #tlsServer: TlsServer | null;
-  /** By the remote address of their connection, the oldest first. */
+  /** The pending connections by remote address and port, oldest first. */
   readonly #pending = new Map<string, PendingConnection>();
   refusals = 0;
 
@@ -170,7 +172,7 @@ class PeerAcceptor {
     else this.#sniff(pending, this.#tlsServer);
   }
 
-  /** `encode` for a client without a proven secret: the answer has no proof. */
+  /** Logs a refusal and sends it. `encode` adds the host's proof only if the client has proved its secret. */
   #refuse(
     inbound: Inbound,
     code: PeerRefusal,
@@ -191,10 +193,7 @@ class PeerAcceptor {
     }
   }
 
-  /**
-   * Recognizes TLS by the first byte, so that clients without TLS can get an answer with the
-   * reason.
-   */
+  /** Recognizes TLS by the first byte, so that a client without TLS can be sent the reason for its refusal. */
   #sniff(pending: PendingConnection, tlsServer: TlsServer): void {
     const { raw } = pending;
     raw.once('readable', () => {
@@ -212,7 +211,7 @@ class PeerAcceptor {
   }
 
   #tlsServerOf(tls: TlsSide): TlsServer {
-    // The time limit of the hello includes the handshake.
+    // The timeout of the hello includes the TLS handshake.
     const server = tls.createServer();
     server.on('secureConnection', (socket) => {
       const pending = this.#pending.get(farEnd(socket));
@@ -220,7 +219,7 @@ class PeerAcceptor {
       else this.#readHello(pending, socket);
     });
     server.on('tlsClientError', (error, socket) => {
-      // Without an address, the connection is already closed, which is logged.
+      // If the socket has no address any more, it is already closed, and that is logged elsewhere.
       const pending = this.#pending.get(farEnd(socket));
       const { code = error.message } = error as NodeJS.ErrnoException;
       if (pending !== undefined) this.#sendAway(pending, `TLS handshake failed: ${code}`);
@@ -237,7 +236,7 @@ class PeerAcceptor {
       expected: {
         accepts: (tag) => {
           const spoken = versionOf(tag);
-          // Without a secret the version of the refusal shows that this node has none.
+          // If this node has no secret, refuse in the plain version. That tells the client that this node has none.
           const hasSecret = this.#modules.trust().keyring !== null;
           version = spoken === SECRET_VERSION && hasSecret ? SECRET_VERSION : PLAIN_VERSION;
           return this.#problemOfVersion(spoken) === null;
@@ -256,7 +255,7 @@ class PeerAcceptor {
     });
   }
 
-  /** Why this version is refused here, or null. Null also for a client that is not a Tocsin. */
+  /** Returns why a client with this protocol version is refused, or null if the version is accepted. */
   #problemOfVersion(version: number | null): string | null {
     const { keyring, acceptsPlain } = this.#modules.trust();
     if (version === SECRET_VERSION && keyring !== null) return null;
@@ -267,7 +266,7 @@ class PeerAcceptor {
     return `peer protocol version ${version} does not match version ${spoken} of this member: ${what}`;
   }
 
-  /** Makes a client with a secret prove it before the rest of its hello is evaluated. */
+  /** Challenges a client to prove its secret before the rest of its hello is evaluated. */
   #challenge(payload: Uint8Array, inbound: Inbound, pending: PendingConnection): void {
     const refuse = (problem: string): void => {
       pending.settled = true;
@@ -323,7 +322,7 @@ class PeerAcceptor {
       refuse('refused', unreadable(error));
       return;
     }
-    // Further data belongs to the module that takes over the connection.
+    // Refuse any further data until `onHello` passes the connection to its next owner.
     inbound.passTo({
       expected: {
         accepts: (tag) => versionOf(tag) !== null,
@@ -367,7 +366,7 @@ class PeerAcceptor {
     }
   }
 
-  /** Closes a connection without a further answer. */
+  /** Counts and logs a connection that is closed without a further answer. */
   #sendAway(pending: PendingConnection, reason: string): void {
     pending.settled = true;
     this.refusals++;
@@ -389,10 +388,10 @@ class PeerAcceptor {
     oldest.raw.destroy();
   }
 
-  /** It closed the connection, or this node did. */
+  /** Called when a pending connection is closed, by either side. */
   #left(pending: PendingConnection): void {
     this.#forget(pending);
-    // Other programs open a connection without data to check the port, so this is not logged.
+    // Do not log a connection that sent no data, because other programs open such connections to check the port.
     if (pending.settled || pending.raw.bytesRead === 0) return;
     this.#sendAway(pending, this.#tlsServer === null ? LEFT_EARLY : LEFT_EARLY_WITH_TLS);
   }
@@ -452,7 +451,7 @@ function unreadable(error: unknown): string {
   return `malformed hello: ${(error as Error).message}`;
 }
 
-/** Two connections cannot have the same remote address and port. */
+/** Returns the remote address and port, which identify a connection. */
 function farEnd({ remoteAddress, remotePort }: Socket): string {
   return `${remoteAddress} ${remotePort}`;
 }

@@ -1,8 +1,8 @@
 /**
- * The outgoing side of a member: a link for each channel, and its possible addresses.
+ * Holds the outgoing connections to one member: a link for each channel.
  *
- * Promise: both links are kept as long as this object is open; the loss of either is reported, at
- * most once a second.
+ * Both links are kept connected until this object is closed. The loss of either link is reported, at most once a
+ * second.
  */
 
 import type { Clock, Logger, Random } from '../ports/system.ts';
@@ -17,13 +17,13 @@ export interface OutgoingPeerOptions {
   readonly nodeId: string;
   readonly traffic: Readonly<Record<Channel, Traffic>>;
   /**
-   * Its possible addresses. The address in the list of members can be outdated, and the address in
-   * its hello can be unreachable from here, so they are tried in turn.
+   * Returns the member's possible addresses, which are tried in turn. The address in the member list can be outdated,
+   * and the address in its hello can be unreachable from here.
    */
   addresses(): readonly string[];
   hello(channel: Channel): PeerHello;
   onUnreachable(): void;
-  /** The member has seen a later process of this node. */
+  /** Called when the member has seen a later process of this node. */
   onOutdated(): void;
 }
 
@@ -39,7 +39,10 @@ export const CHANNELS: readonly Channel[] = ['control', 'bulk'];
 
 const UNREACHABLE_EVERY_MS = 1_000;
 
-/** Bulk frames up to this size use the control connection while theirs is broken: they delay no heartbeat. */
+/**
+ * While the bulk connection is broken, bulk frames up to this size use the control connection. They are too small to
+ * delay a heartbeat.
+ */
 const DIVERTED_BYTES_MAX = 4_096;
 
 export class OutgoingPeer {
@@ -85,7 +88,7 @@ export class OutgoingPeer {
     }
   }
 
-  /** Closes connections that use a removed secret. */
+  /** Closes the connections that use a secret which was removed. */
   rekey(isGood: (keyId: string | null) => boolean): void {
     for (const channel of CHANNELS) {
       const { keyId } = this.#links[channel];
@@ -123,7 +126,7 @@ export class OutgoingPeer {
     this.#lastProblem = '';
     if (channel !== 'control') return;
     this.#wasControlOpen = true;
-    // Entries need the other connection, whose pause may last two seconds longer.
+    // Redial the bulk connection now. Entries need it, and its backoff may last two more seconds.
     this.#links.bulk.nudge();
     this.#modules.logger.info('peer connected', { peer: this.#options.nodeId, name, address });
   }
@@ -132,7 +135,7 @@ export class OutgoingPeer {
     this.#hasBroken = true;
     if (channel === 'control' && this.#wasControlOpen) {
       this.#wasControlOpen = false;
-      // Both take the same way, and the other connection needs longer to notice that it is cut.
+      // Reconnect the bulk link too. It uses the same network path, and takes longer to notice that the path is cut.
       if (this.#links.bulk.open) this.#links.bulk.move();
     }
     this.#log(address, failure);
@@ -144,8 +147,8 @@ export class OutgoingPeer {
   }
 
   /**
-   * A refusal needs an operator, so its log line is repeated; a member may be down for days, so
-   * that line is not.
+   * Logs a failure. A refusal needs an operator, so it is logged repeatedly. An unreachable member may be down for
+   * days, so that is logged only when the error changes.
    */
   #log(address: string, { code, problem }: Failure): void {
     const peer = this.#options.nodeId;

@@ -1,11 +1,11 @@
 /**
- * The secret of a cluster: members use it to prove that they belong to the cluster.
+ * Implements the cluster secret, with which members prove that they belong to the cluster.
  *
- * Promise: the secret itself is never sent. Both sides of a connection prove that they have it,
- * over numbers that both have created for this connection; the keys of its frames are derived from
- * the same numbers, so a recorded frame, or a proof, is invalid on any other connection or at any
- * other position of this one. Every holder of the secret belongs to the cluster, under any name:
- * only TLS authenticates individual members.
+ * The secret itself is never sent. Both sides of a connection prove that they have it, over nonces that both have
+ * created for this connection. The keys for its frames are derived from the same nonces. So a recorded frame or proof
+ * is invalid on any other connection, and at any other position in the same connection.
+ *
+ * Every holder of the secret belongs to the cluster, under any name. Only TLS authenticates individual members.
  */
 
 import {
@@ -27,18 +27,18 @@ export const KEY_ID_BYTES = 8;
 
 /** A secret with its public id. */
 export interface Key {
-  /** Hex; it reveals only whether two secrets are equal. */
+  /** The id of the secret in hex. It reveals only whether two secrets are equal. */
   readonly id: string;
-  /** Proves that this side has the secret, in this role, over the handshake so far. */
+  /** Returns the proof that the side in `role` has the secret, bound to the handshake so far. */
   proofOf(role: Role, transcript: Uint8Array): Uint8Array;
   isProof(proof: Uint8Array, role: Role, transcript: Uint8Array): boolean;
-  /** The integrity checks for the frames of this connection, from the side of `role`. */
+  /** Returns the integrity checks for this connection's frames, as seen from the side of `role`. */
   sealsFor(role: Role, transcript: Uint8Array): Seals;
 }
 
 export type Role = 'dialler' | 'host';
 
-/** The secrets that a member accepts, the one that it prefers first. */
+/** The secrets that a member accepts, the preferred secret first. */
 export class Keyring {
   readonly #keys: readonly Key[];
 
@@ -50,7 +50,7 @@ export class Keyring {
     return this.#keys.map(({ id }) => id);
   }
 
-  /** The first of these ids that this node has. */
+  /** Returns the key for the first of `ids` that this node has, or null. */
   common(ids: readonly string[]): Key | null {
     for (const id of ids) {
       const key = this.#keys.find((each) => each.id === id);
@@ -61,8 +61,8 @@ export class Keyring {
 }
 
 /**
- * The secrets in the text of a file: one a line, at most two; empty lines and those that begin with
- * `#` are ignored. Throws an Error with a message for users.
+ * Parses a secret file, which has one or two secrets, one per line. Empty lines and lines that begin with `#` are
+ * ignored. Throws an Error with a message for users.
  */
 export function parseSecrets(text: string): readonly string[] {
   const lines = text.split(/\r?\n/).map((line) => line.trim());
@@ -88,7 +88,7 @@ export function parseSecrets(text: string): readonly string[] {
 
 const MAKE_ONE = 'Generate one with `openssl rand -hex 32`';
 
-/** A hash of the handshake: two handshakes never have the same. */
+/** Returns a hash of the handshake. No two handshakes have the same hash. */
 export function transcriptOf(hello: Uint8Array, challenge: Uint8Array): Uint8Array {
   const digest = (bytes: Uint8Array) => createHash('sha256').update(bytes).digest();
   return digest(Buffer.concat([digest(hello), digest(challenge)]));
@@ -125,13 +125,13 @@ function isSame(one: Uint8Array, other: Uint8Array): boolean {
 
 const MAC_BYTES = 12;
 const IV_BYTES = 12;
-/** The offsets in a header: the size is between two parts of the code. */
+/** The offsets in a header. The payload's size sits between the two parts of the authentication code. */
 const AT = { size: 8, rest: 12 };
 
 /**
- * Message authentication codes by AES-256 in Galois mode, of which nothing is encrypted (GMAC): for
- * large frames several times as fast as HMAC. Its nonce is the number of the frame, which is never
- * reused with one key, because each direction of each connection has its own key.
+ * Computes message authentication codes with GMAC, which is AES-256-GCM without any encrypted data. For large frames it
+ * is several times as fast as HMAC. The nonce is the number of the frame. It is never reused with one key, because each
+ * direction of each connection has its own key.
  */
 class Codes {
   readonly #key: KeyObject;
@@ -142,7 +142,7 @@ class Codes {
     this.#key = key;
   }
 
-  /** The number of the next frame. */
+  /** Returns the code for the next frame. */
   next(payload: Uint8Array): Buffer {
     this.#iv.writeUIntBE(this.#count++, IV_BYTES - 6, 6);
     const cipher = createCipheriv('aes-256-gcm', this.#key, this.#iv, { authTagLength: MAC_BYTES });
@@ -176,7 +176,7 @@ class MacOpener implements Opener {
     this.#codes = new Codes(key);
   }
 
-  /** The code replaces the tag, and cannot be checked before the payload is complete. */
+  /** Accepts any tag. The code takes the place of the tag, and can be checked only once the payload is complete. */
   accepts(): boolean {
     return true;
   }

@@ -1,9 +1,9 @@
 /**
- * The questions that the nodes of a list ask each other: the survey, and the vote on a creator.
+ * Implements the two requests that the nodes of a peer list send each other: the survey, and the vote on which node
+ * creates the cluster. No function rejects.
  *
- * Promise: nothing rejects. A survey is a join request with the data of a cluster that cannot exist.
- * A release that does not know the survey refuses it without a change or a log line, and names its
- * own cluster in the refusal.
+ * A survey is sent as a join request with a cluster id that cannot exist. A release that does not know surveys refuses
+ * it without changing or logging anything, and its refusal names its own cluster.
  */
 
 import { lookUp } from '../lib/net/look-up.ts';
@@ -21,12 +21,12 @@ import type { Visitor } from './listener.ts';
 type Ask = (hello: Hello) => Promise<Dialled>;
 
 const SURVEY_MARK = '?survey';
-/** Replaces the HTTP address in a survey, to ask for the list of peers too. An earlier release ignores it. */
+/** Sent in place of the HTTP address to ask for the peer list too. An earlier release ignores it. */
 const LIST_MARK = '?list';
 const NO_ROUND = { number: 0, by: '' };
 const RESOLVE_LIMIT_MS = 2_000;
 
-/** The sentences of the releases: that of a member, and that of a node whose log is not open. */
+/** Match the refusals of earlier releases: from a member, and from a node whose log is not open. */
 const OF_MEMBER = /has data of cluster \?survey, and this is cluster (\S+)\. /;
 const OF_WAITING_NODE = /^node .* \(([^()\s]+)\) /;
 
@@ -41,7 +41,7 @@ const OF_RELEASE: SurveyAnswer = {
   list: null,
 };
 
-/** All addresses of the name in `address`; null if it has an IP address. */
+/** Resolves the DNS name in `address` to all its addresses. Returns null if the host is an IP address. */
 export async function resolveAll(address: string, clock: Clock): Promise<readonly string[] | null> {
   const target = parseAddress(address);
   if (target === null || isIP(target.host) !== 0) return null;
@@ -70,7 +70,8 @@ export async function survey(asker: JoinRequest, ask: Ask): Promise<SurveyResult
   const [, clusterId] = OF_MEMBER.exec(problem) ?? [];
   if (clusterId !== undefined) return { ok: true, answer: { ...OF_RELEASE, clusterId } };
   if (code !== 'retry') return { ok: false, problem, isRefused: code === 'refused' };
-  // A release that opens its log answers like one without data, but only the latter votes.
+  // In an earlier release, a node that is opening its log answers like a node without data. Only the node without data
+  // votes, so ask for a vote to tell them apart.
   const [, nodeId = ''] = OF_WAITING_NODE.exec(problem) ?? [];
   const votes = (await askToBootstrap(asker, { round: NO_ROUND, creator: null }, ask)) !== null;
   return { ok: true, answer: { ...OF_RELEASE, nodeId, hasData: !votes, hasLeader: false, votes } };
@@ -100,7 +101,7 @@ export function answerSurvey(
   );
 }
 
-/** Null without a vote. */
+/** Asks a node for its vote. Returns null if it does not answer or does not vote. */
 export async function askToBootstrap(
   { name, nodeId }: Named,
   request: BootstrapRequest,

@@ -1,11 +1,11 @@
-/** Counters of the frames and bytes of a channel with one member, for the metrics. */
+/** Counts the frames and bytes on one channel to one member, for the metrics. */
 
 export interface Traffic {
   framesSent: number;
   bytesSent: number;
   /**
-   * Frames that were dropped: without a connection, with a full queue, or queued when the connection was
-   * lost.
+   * Frames that were dropped because there was no connection, the queue was full, or the connection was lost while they
+   * were queued.
    */
   framesDropped: number;
   framesReceived: number;

@@ -1,21 +1,21 @@
 /**
- * The note beside the database: the index of the snapshot that was saved last.
+ * Writes and checks the note beside the database, which holds the index of the last saved snapshot.
  *
- * Promise: the loss of an acknowledged snapshot is detected. One flipped bit in LevelDB's
- * log makes it drop everything after it without an error; this note is how that is noticed.
+ * The note reveals the loss of an acknowledged snapshot. One flipped bit in LevelDB's log makes LevelDB drop everything
+ * after that bit without an error.
  */
 
 export function newestNote(index: number): string {
   return `${index}\n`;
 }
 
-/** The index of the snapshot that was saved last, or null when the note has none. */
+/** Returns the index in the note, or null if the note is missing or invalid. */
 export function newestIndex(note: string | null): number | null {
   const digits = /^(\d{1,16})\n$/.exec(note ?? '')?.[1];
   return digits === undefined ? null : Number(digits);
 }
 
-/** A sentence when the snapshot that was saved last is not among `indexes`; null when all is well. */
+/** Returns an error message if the note is damaged or its snapshot is not among `indexes`, otherwise null. */
 export function lostSnapshot(note: string | null, indexes: readonly number[]): string | null {
   if (note === null) return null;
   const index = newestIndex(note);

@@ -1,8 +1,8 @@
 /**
- * Decodes a large page of notifications alert by alert. It has a copy of the texts of each alert,
- * which together can be larger than the heap in which they were folded.
+ * Decodes a large page of notifications one alert at a time. The page stores a copy of each alert's strings, which were
+ * shared in memory. Decoding all copies at once could exceed the heap in which the state was folded.
  *
- * Promise: the result equals that of `decodeCanonical`, if `share` returns an equal alert.
+ * The result equals the result of `decodeCanonical`, provided that `share` returns an equal alert.
  */
 
 import { MalformedCommand } from '../../commands/schema.ts';
@@ -36,7 +36,7 @@ function mapOf(bytes: Uint8Array, decode: (value: Uint8Array, key: string) => un
   return Object.fromEntries(entries);
 }
 
-/** The items of a list, or the keys and values of a map, in bytes that have no problem. */
+/** Yields the encoded items of a list, or the keys and values of a map. `bytes` must have passed `tokenProblem`. */
 function* itemsOf(bytes: Uint8Array): Generator<Uint8Array> {
   for (let at = tokenBytes(bytes, 0); at < bytes.length;) {
     const end = itemEnd(bytes, at);

@@ -1,4 +1,4 @@
-/** Opens the snapshot store of a data directory, in LevelDB. */
+/** Opens the LevelDB snapshot store of a data directory. */
 
 import { realPace, type Pace } from '../lib/event-loop-yield.ts';
 import { LevelKeyValues } from './leveldb/key-values.ts';
@@ -10,7 +10,7 @@ export interface SnapshotFolderOptions extends StoreOptions {
   readonly folder: string;
 }
 
-/** Opens the store, and creates it when its folder is not there yet or holds nothing. */
+/** Opens the store, and creates it if its folder is missing or empty. */
 export async function openSnapshotStore(
   { folder, ...options }: SnapshotFolderOptions,
   pace: Pace = realPace,

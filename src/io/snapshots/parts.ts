@@ -1,10 +1,9 @@
 /**
- * The keys and values of a chunk that is stored in parts.
+ * Defines the keys and values of a large chunk that is stored in parts.
  *
- * LevelDB's wrapper copies each value on the event loop, twice for a write, and one page can have all alerts of a storm.
- * The parts are written first. The value under the key of the chunk then has their number in place of a page.
- *
- * Promise: parts change neither the bytes nor the hash of a chunk. Knows no database.
+ * One page can hold all alerts of a storm, and LevelDB's wrapper copies each value on the event loop, twice for a
+ * write. So a large chunk is split. Its parts are written first, and the chunk's own key then holds the number of parts
+ * instead of a page. Splitting changes neither the bytes nor the hash of a chunk.
  */
 
 import { createHash } from 'node:crypto';
@@ -12,7 +11,7 @@ import type { Steps } from '../../projections/store/steps.ts';
 
 /** The length of each part but the last. */
 export const PART_BYTES = 1024 * 1024;
-/** A chunk up to this length is one value. */
+/** A chunk up to this length is stored as a single value. */
 export const WHOLE_BYTES_MAX = 4 * PART_BYTES;
 
 export const PART_KEYS = { gt: 'part/', lt: 'part0' } as const;
@@ -24,7 +23,7 @@ export function partKey(chunkHash: string, place: number): string {
   return `${PART_KEYS.gt}${chunkHash}/${place}`;
 }
 
-/** The hash of the chunk to which the key of a part belongs. */
+/** Returns the hash of the chunk that a part's key belongs to. */
 export function hashOfPartKey(key: string): string {
   return key.slice(PART_KEYS.gt.length, key.lastIndexOf('/'));
 }
@@ -35,7 +34,10 @@ export function partsOf(bytes: Uint8Array): readonly Uint8Array[] {
   });
 }
 
-/** The hash of a chunk. Each step reads one part, and no later one. */
+/**
+ * Computes the hash of a chunk, yielding after each part. It never reads ahead, so the caller may fill in later parts
+ * meanwhile.
+ */
 export function* hashInSteps(bytes: Uint8Array): Steps<string> {
   const hash = createHash('sha256');
   for (const part of partsOf(bytes)) {
@@ -45,12 +47,12 @@ export function* hashInSteps(bytes: Uint8Array): Steps<string> {
   return hash.digest('hex');
 }
 
-/** The value under the key of a chunk with so many parts. */
+/** Returns the value to store under the key of a chunk that has `count` parts. */
 export function encodePartCount(count: number): Uint8Array {
   return Uint8Array.of(NEVER_USED, count >>> 8, count & 0xff);
 }
 
-/** The inverse of {@link encodePartCount}; 0 for a chunk that is one value. */
+/** The inverse of {@link encodePartCount}. Returns 0 for a chunk that is stored as a single value. */
 export function partCountIn(value: Uint8Array): number {
   const [first, high = 0, low = 0] = value;
   return value.length === 3 && first === NEVER_USED ? (high << 8) | low : 0;

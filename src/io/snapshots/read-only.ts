@@ -1,9 +1,9 @@
 /**
- * A snapshot store opened for reading only, in place, for the tools.
+ * Opens a snapshot store in place and read-only, for the tools.
  *
- * Promise: nothing is written or locked, neither in the store nor elsewhere, even while a daemon
- * writes to it; what is read is of one moment. A damaged store is read as far as possible: the hash
- * of a page proves it, so a page from a damaged store is equally valid.
+ * Nothing is written or locked, in the store or elsewhere, and the tool sees one consistent moment even while a daemon
+ * writes to the store. A damaged store is read as far as possible. Each page is verified by its hash, so a page from a
+ * damaged store is just as valid.
  */
 
 import { stat } from 'node:fs/promises';
@@ -22,13 +22,16 @@ import {
 } from './read.ts';
 
 export interface ReadOnlyListing extends SnapshotListing {
-  /** A snapshot that was saved last and is not in the list, which is one of the problems. */
+  /**
+   * The index of the last saved snapshot if it is missing from the list, otherwise null. It is also reported in
+   * `problems`.
+   */
   readonly lost: number | null;
 }
 
 export interface ReadOnlySnapshots {
   readonly folder: string;
-  /** Its problems begin with what is damaged in the files of the database. */
+  /** Lists the snapshots. The problems start with any damage to the database's files. */
   list(): Promise<ReadOnlyListing>;
   manifest(index: number): Promise<DecodedManifest>;
   pages(manifest: Manifest): AsyncGenerator<ReadPage>;
@@ -43,11 +46,11 @@ export type OpenedReadOnlySnapshots =
       readonly message: string;
     };
 
-/** Opens the store of a data directory, or a store's own folder. */
+/** Opens a store. `directory` is a data directory, or the store's own folder. */
 export async function openSnapshotsReadOnly(directory: string): Promise<OpenedReadOnlySnapshots> {
   try {
     const folder = await storeFolderIn(directory);
-    // Read first: the daemon writes it last, so what it names is in what is read after it.
+    // Read the note first. The daemon writes it last, so the snapshot that it names is in the files that we open next.
     const newest = await readNoteIn(folder);
     const level = await readLevel(folder);
     if (level !== null) return { ok: true, snapshots: reader(folder, level, newest) };

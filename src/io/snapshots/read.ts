@@ -1,8 +1,8 @@
 /**
- * Reads a snapshot store and verifies everything: data from LevelDB is used only if its hash is
- * right, and missing, wrong or unreadable data is reported.
+ * Reads and verifies a snapshot store, for both the daemon and the tools.
  *
- * Promise: nothing here throws on a damaged store. Serves the daemon and the tools alike.
+ * Data from LevelDB is used only if its hash is correct. Missing, wrong or unreadable data is reported, and nothing
+ * here throws because of a damaged store.
  */
 
 import { MalformedCommand } from '../../commands/schema.ts';
@@ -29,7 +29,7 @@ import {
 import { hashInSteps, PART_BYTES, partCountIn, partKey } from './parts.ts';
 
 export interface SnapshotListing {
-  /** Indexes of the snapshots, the newest first. */
+  /** The indexes of the snapshots, newest first. */
   readonly indexes: readonly number[];
   readonly problems: readonly string[];
 }
@@ -61,7 +61,7 @@ export async function listSnapshots(db: ReadableKeyValues): Promise<SnapshotList
   return { indexes, problems };
 }
 
-/** The manifest of the snapshot that is on its way in; null when none is. */
+/** Returns the manifest of the snapshot that is being received, or null if there is none. */
 export async function readIncoming(db: ReadableKeyValues): Promise<DecodedManifest | null> {
   const read = await readValue(db, INCOMING_KEY);
   if (read.ok) return decodeManifest(read.bytes);
@@ -69,7 +69,7 @@ export async function readIncoming(db: ReadableKeyValues): Promise<DecodedManife
   return fault === MISSING ? null : { ok: false, code: 'damaged', problem: fault };
 }
 
-/** The bytes of a manifest that can be read, or null. */
+/** Returns the encoded manifest at `index`, or null if it is missing or invalid. */
 export async function readManifestBytes(
   db: ReadableKeyValues,
   index: number,
@@ -93,13 +93,13 @@ function equal(a: Uint8Array, b: Uint8Array): boolean {
   return Buffer.compare(a, b) === 0;
 }
 
-/** Readings folded up to the snapshot at `index`, or null when that is not known. */
+/** Returns the count of readings folded up to the snapshot at `index`, or null if it is unknown. */
 export async function readReadings(db: ReadableKeyValues, index: number): Promise<number | null> {
   const read = await readValue(db, readingsKey(index));
   return read.ok ? countIn(read.bytes) : null;
 }
 
-/** The newest count of readings that is known of a snapshot up to `index`; 0 when none is. */
+/** Returns the latest known count of readings among the snapshots up to `index`, or 0 if none is known. */
 export async function readReadingsUpTo(db: ReadableKeyValues, index: number): Promise<number> {
   const range = { gt: READINGS_KEYS.gt, lt: readingsKey(index + 1), reverse: true } as const;
   try {
@@ -109,7 +109,7 @@ export async function readReadingsUpTo(db: ReadableKeyValues, index: number): Pr
       if (count !== null) return count;
     }
   } catch {
-    // What cannot be listed is not known.
+    // If the keys cannot be listed, treat the count as unknown.
   }
   return 0;
 }
@@ -119,7 +119,7 @@ function countIn(bytes: Uint8Array): number | null {
   return digits === undefined ? null : Number(digits);
 }
 
-/** The bytes of a chunk if they have its hash, or null. */
+/** Returns the bytes of a chunk, or null if they are missing or do not match the hash. */
 export async function readChunk(db: ReadableKeyValues, hash: string): Promise<Uint8Array | null> {
   const read = await readVerified(db, hash);
   return read.ok ? read.bytes : null;
@@ -135,9 +135,9 @@ async function readVerified(db: ReadableKeyValues, hash: string): Promise<ReadVa
   return sha256Hex(read.bytes) === hash ? read : ANOTHER_HASH;
 }
 
-/** Each part is copied and hashed in a turn of its own. */
+/** Reads a chunk that is stored in parts. Each part is copied and hashed in a separate turn of the event loop. */
 async function readParts(db: ReadableKeyValues, hash: string, count: number): Promise<ReadValue> {
-  // The last part proves the count, which decides how much memory is taken.
+  // Read the last part first. It confirms `count`, which determines how much memory is allocated.
   const last = await readValue(db, partKey(hash, count - 1));
   if (!last.ok) return { ok: false, fault: `has a part that ${last.fault}` };
   const bytes = new Uint8Array((count - 1) * PART_BYTES + last.bytes.length);
@@ -168,7 +168,7 @@ export type ReadPage =
       readonly ok: true;
       readonly path: string;
       readonly hash: string;
-      /** Bytes of the chunk. */
+      /** The size of the chunk in bytes. */
       readonly size: number;
       readonly page: object;
     }
@@ -176,18 +176,18 @@ export type ReadPage =
       readonly ok: false;
       readonly path: string;
       readonly hash: string;
-      /** A sentence that names the snapshot, the page and the chunk. */
+      /** An error message that names the snapshot, the page and the chunk. */
       readonly problem: string;
       /**
-       * The problem as a predicate; except for its place, it is the same for all data that was lost
-       * with it.
+       * The problem without its subject, such as "is missing". Apart from an offset, it is the same for all pages lost
+       * to the same damage.
        */
       readonly fault: string;
     };
 
 type Decode = (bytes: Uint8Array, path: string) => unknown;
 
-/** All pages of a snapshot in the order of its list, each verified. */
+/** Yields all pages of a snapshot in the order of its manifest, each verified. */
 export async function* readPages(
   db: ReadableKeyValues,
   { index, chunks }: Manifest,
@@ -209,12 +209,12 @@ export async function* readPages(
   }
 }
 
-/** Chunks asked for at once: enough to keep the thread pool busy, a few megabytes at most. */
+/** How many chunks are read in parallel: enough to keep the thread pool busy, and a few megabytes at most. */
 export const READ_AHEAD = 32;
 
 type ReadValue =
   | { readonly ok: true; readonly bytes: Uint8Array }
-  /** A predicate. */
+  /** `fault` is worded without a subject, such as "is missing". */
   | { readonly ok: false; readonly fault: string };
 
 const MISSING = 'is missing';
@@ -228,7 +228,7 @@ async function readValue(db: ReadableKeyValues, key: string): Promise<ReadValue>
   }
 }
 
-/** The page in verified bytes, or what is wrong with them. */
+/** Decodes the page in verified bytes. Returns a message if they hold no valid page. */
 function pageIn(bytes: Uint8Array, path: string, decode: Decode): object | string {
   try {
     const page = decode(bytes, path);

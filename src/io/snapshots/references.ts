@@ -1,19 +1,19 @@
-/** Which chunks are in use, and by how many snapshots. Knows no database. */
+/** Counts in memory how many snapshots use each chunk. */
 
 interface Use {
   readonly hash: string;
   count: number;
 }
 
-/** A snapshot by its index, or the one that is on its way in. */
+/** A user of chunks: a snapshot by its index, or the snapshot that is being received. */
 export type User = number | 'incoming';
 
 export class ChunkReferences {
   readonly #uses = new Map<string, Use>();
-  /** What each user uses; the same object for the same chunk, to save memory. */
+  /** The chunks of each user. Users of the same chunk share one object, to save memory. */
   readonly #users = new Map<User, readonly Use[]>();
 
-  /** Indexes of the snapshots, the newest first. */
+  /** Returns the indexes of the snapshots, newest first. */
   indexes(): readonly number[] {
     return [...this.#users.keys()].filter((user) => user !== 'incoming').sort((a, b) => b - a);
   }
@@ -22,7 +22,7 @@ export class ChunkReferences {
     return this.#uses.has(hash);
   }
 
-  /** Records the chunks of a user, and returns those that only it used before. */
+  /** Replaces the chunks of `user`. Returns the hashes of the chunks that are now unused. */
   set(user: User, hashes: Iterable<string>): readonly string[] {
     const uses = [...new Set(hashes)].map((hash) => this.#use(hash));
     for (const use of uses) use.count++;
@@ -31,7 +31,7 @@ export class ChunkReferences {
     return freed;
   }
 
-  /** Removes a user, and returns the chunks that no user is left of. */
+  /** Removes `user`. Returns the hashes of the chunks that are now unused. */
   remove(user: User): readonly string[] {
     const freed: string[] = [];
     for (const use of this.#users.get(user) ?? []) {

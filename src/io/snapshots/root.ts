@@ -1,9 +1,9 @@
 /**
- * The root hash of a state, with a cache of hashes that makes it fast: a page that is the same
- * object as last time is neither encoded nor hashed again.
+ * Computes the root hash of a state. A cache makes that fast: a page that is the same object as last time is not
+ * encoded or hashed again.
  *
- * Promise: equal states have equal roots on every node and in every replay, whether folded from
- * the first entry or loaded from a snapshot.
+ * Equal states have equal roots on every node and in every replay, whether they were folded from the first entry or
+ * loaded from a snapshot.
  */
 
 import { encodeCanonical, rowsToEncode } from '../../log/codec.ts';
@@ -12,7 +12,7 @@ import { pagesOf, storedPage } from '../../projections/tables/snapshot-pages.ts'
 import type { State } from '../../projections/state.ts';
 import { chunkList, rootOfList, sha256Hex, type Chunk } from './format.ts';
 
-/** Hashes by page object. Pages never change, so what is known stays true. */
+/** Caches hashes by page object. Pages are immutable, so a cached hash stays valid. */
 export class PageHashes {
   readonly #known = new WeakMap<object, string>();
 
@@ -26,8 +26,8 @@ export class PageHashes {
 }
 
 /**
- * Hex SHA-256 of a state: equal to `Manifest.root` of a snapshot of it. It is computed in one go;
- * with `hashes` kept between calls it costs what changed.
+ * Returns the SHA-256 of a state in hex, which equals `Manifest.root` of its snapshot. It runs without yielding. If the
+ * caller keeps `hashes` between calls, only changed pages cost time.
  */
 export function rootOf(
   state: State,

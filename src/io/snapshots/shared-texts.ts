@@ -1,9 +1,9 @@
 /**
- * Lets the rows of a loaded state share their texts as those of a folded state do.
+ * Makes the rows of a loaded state share their strings, as the rows of a folded state do.
  *
- * In the fold, an alert and its owed notifications have the same labels and annotations, and all
- * alerts of a check have the same annotations. A snapshot stores each copy, so a state that filled
- * half of the heap could not be loaded. Promise: only equal values replace each other.
+ * In the fold, an alert and its pending notifications share their labels and annotations, and all alerts of a check
+ * share their annotations. A snapshot stores every copy, so without sharing, a state that filled half of the heap could
+ * not be loaded. A value is only ever replaced by an equal value.
  */
 
 import { labelValue, sameLabels, type Labels } from '../../commands/labels.ts';
@@ -21,36 +21,42 @@ interface Texts {
   generatorUrl: string;
 }
 
-/** Names of alerts whose annotations are remembered, and annotations for each: checks may have one name. */
+/**
+ * The most alert names whose annotations are remembered, and the most sets of annotations per name. Several checks may
+ * have the same name.
+ */
 const NAMES_MAX = 16_384;
 const ANNOTATIONS_PER_NAME = 4;
 
-/** A shorter list takes little more memory than remembering it. */
+/** A shorter list is not shared, because remembering it would take almost as much memory as it saves. */
 const SHARED_LIST_MIN = 16;
-/** A smaller page is decoded at once, which is faster. */
+/** A smaller page is decoded in one go, which is faster. */
 const LARGE_PAGE_BYTES = 1024 * 1024;
 
-/** One page of notifications can have the texts of all alerts, so it is decoded before they take memory. */
+/**
+ * Orders the pages of notifications first. One such page can hold the strings of all alerts, so it is decoded while
+ * most memory is still free.
+ */
 export function notificationsFirst(chunks: readonly Chunk[]): readonly Chunk[] {
   const isFirst = ([path]: Chunk): boolean => tableOf(path) === 'notifications';
   return [...chunks.filter(isFirst), ...chunks.filter((each) => !isFirst(each))];
 }
 
 export class SharedTexts {
-  /** By fingerprint. */
+  /** The alerts seen in notifications, by fingerprint. */
   readonly #notified = new Map<string, NotifiedAlert>();
   readonly #byName = new Map<string, Labels[]>();
-  /** Lists of fingerprints by their length and their ends. */
+  /** Lists of fingerprints, keyed by their length and their first and last item. */
   readonly #lists = new Map<string, readonly string[]>();
   readonly #short = new ShortTexts();
 
-  /** Decodes a page; the alerts of large notifications share their texts from the start. */
+  /** Decodes a page. In a large page of notifications, each alert shares its strings as soon as it is decoded. */
   readonly decode = (bytes: Uint8Array, path: string): unknown =>
     bytes.length >= LARGE_PAGE_BYTES && tableOf(path) === 'notifications'
       ? decodeNotifications(bytes, (alert) => this.#notifiedAs(alert))
       : decodeCanonical(bytes);
 
-  /** Changes a page that was just decoded and is in no state yet. */
+  /** Shares the strings of a page in place. The page must be freshly decoded and not yet part of a state. */
   share({ path, page }: StatePage): void {
     const table = tableOf(path);
     if (table === 'alerts') {
@@ -71,7 +77,7 @@ export class SharedTexts {
     }
   }
 
-  /** The integrations of one decision have the same alerts. */
+  /** Returns a shared object for `alert`. The notifications of one decision have the same alerts. */
   #notifiedAs(alert: NotifiedAlert): NotifiedAlert {
     const known = this.#notified.get(alert.fingerprint);
     if (known === alert) return alert;
@@ -81,7 +87,7 @@ export class SharedTexts {
     return alert;
   }
 
-  /** They also have the same lists of fingerprints, as has their group. */
+  /** Shares the lists of fingerprints, which are the same in the notifications of one decision and in their group. */
   #shareLists(row: Record<'firing' | 'resolved', readonly string[]>): void {
     for (const name of ['firing', 'resolved'] as const) {
       const list = row[name];

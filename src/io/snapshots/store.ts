@@ -1,11 +1,12 @@
 /**
- * The snapshot store over a key-value port: pages of state under the hash of their bytes, and a
- * manifest for each snapshot that names them. Snapshots are taken here, or come from another member.
+ * Implements the snapshot store on a key-value database. It stores pages of state under the hash of their bytes, and a
+ * manifest for each snapshot that lists its pages. Snapshots are taken locally or received from another member.
  *
- * Promise: a snapshot writes only what changed since the last one, and a transfer from another
- * member sends only missing chunks. A manifest is written, synced, after its chunks or with
- * the last of them, so a crash leaves the snapshots before it. A loaded state is one that was saved,
- * byte for byte, or is refused.
+ * Guarantees:
+ * - A snapshot writes only what changed since the last snapshot, and a transfer sends only missing chunks.
+ * - A manifest is written and synced after its chunks, or together with the last of them, so a crash leaves the earlier
+ *   snapshots intact.
+ * - A loaded state is byte for byte a state that was saved. Anything else is refused.
  */
 
 import { INITIAL_STATE } from '../../projections/initial.ts';
@@ -50,9 +51,9 @@ import { realPace, EventLoopYield, type Pace } from '../lib/event-loop-yield.ts'
 import { SnapshotWrites } from './writes.ts';
 
 export interface StoreOptions {
-  /** Bytes of chunks in one write; a megabyte when left out. */
+  /** The bytes of chunks in one write. Defaults to a megabyte. */
   readonly batchBytesMax?: number;
-  /** The newest version of the fold that the build knows; that of this build when left out. */
+  /** The newest reducer version that may be loaded. Defaults to the newest version of this build. */
   readonly reducersMax?: number;
 }
 
@@ -62,7 +63,7 @@ export type OpenedSnapshotStore<Code extends string = never> =
 
 export { SnapshotWriteFailed } from './writes.ts';
 
-/** Opens the store in a database, which may be empty. On a refusal the database is closed. */
+/** Opens the store in a database, which may be empty. If the store is refused, the database is closed. */
 export async function openStoreIn(
   db: KeyValues,
   { batchBytesMax, reducersMax = REDUCERS_MAX }: StoreOptions = {},
@@ -76,7 +77,10 @@ export async function openStoreIn(
   return { ok: false, code: 'newer-format', message: `${db.place}: ${newer}` };
 }
 
-/** The sentence about the newest readable manifest if it, or its fold, is newer than this build. */
+/**
+ * Returns an error message if the newest readable manifest has a newer format or reducer version than this build,
+ * otherwise null.
+ */
 async function newerFormatIn(db: KeyValues, reducersMax: number): Promise<string | null> {
   const { indexes } = await listSnapshots(db);
   for (const index of indexes) {
@@ -95,11 +99,11 @@ function newerFold({ index, reducerVersion }: Manifest, reducersMax: number): st
         `version ${reducersMax}: use a newer tocsin`;
 }
 
-/** A snapshot on its way in. */
+/** A snapshot that is being received. */
 interface Arriving {
   readonly bytes: Uint8Array;
   readonly manifest: Manifest;
-  /** Chunks that are not here yet. */
+  /** The hashes of the chunks that are still missing. */
   readonly wanted: Set<string>;
 }
 
@@ -109,15 +113,15 @@ class KeyValueSnapshots implements SnapshotStore {
   readonly #pace: Pace;
   readonly #writes: SnapshotWrites;
   readonly #chunks: StoredChunks;
-  /** Indexes of snapshots that were found damaged, or tried and not used. */
+  /** The indexes of the snapshots that were found damaged, or could not be loaded. */
   readonly #damaged = new Set<number>();
-  /** The snapshots whose manifest can be read, by index; known once references are counted. */
+  /** The snapshots with a readable manifest, by index. Filled when the references are counted. */
   readonly #listed = new Map<number, KeptSnapshot>();
-  /** The users of each chunk; null until they are counted. */
+  /** The users of each chunk. Null until they are counted. */
   #references: ChunkReferences | null = null;
-  /** What this process has received last; null once it is finished. */
+  /** The snapshot that this process is receiving, or null. */
   #arriving: Arriving | null = null;
-  /** The end of the operation that runs; operations that write never overlap. */
+  /** Settles when the last queued operation ends. Operations that write never overlap. */
   #turn: Promise<unknown> = Promise.resolve();
 
   constructor(
@@ -159,12 +163,12 @@ class KeyValueSnapshots implements SnapshotStore {
     return this.#db.bytes();
   }
 
-  /** Only what writes waits for it: it takes its turn, and reading does not. */
+  /** Blocks other writes while it runs, but not the reading of chunks and manifests. */
   reclaim(): Promise<boolean> {
     return this.#inTurn(() => this.#reclaim());
   }
 
-  /** Does not wait for its turn: a member that catches up need not wait for a save. */
+  /** Bypasses the queue of operations, so that a member that is catching up need not wait for a save. */
   manifestBytes(index: number): Promise<Uint8Array | null> {
     return readManifestBytes(this.#db, index);
   }
@@ -205,7 +209,7 @@ class KeyValueSnapshots implements SnapshotStore {
     return { manifest: null, state: INITIAL_STATE, problems, isReceived: false };
   }
 
-  /** The state of a snapshot, or a sentence about the first thing that is wrong with it. */
+  /** Returns the state of a snapshot, or a message about the first problem found. */
   async #stateOf(manifest: Manifest, slices: EventLoopYield): Promise<State | string> {
     return (
       newerFold(manifest, this.#reducersMax) ?? (await this.#chunks.readState(manifest, slices))
@@ -235,7 +239,7 @@ class KeyValueSnapshots implements SnapshotStore {
     return { manifest, chunksWritten, bytesWritten: chunkBytes + bytes.length, tookMs };
   }
 
-  /** Notes a snapshot that is durable now, in place of what had its index before. */
+  /** Records a snapshot that has become durable. It replaces any earlier snapshot with the same index. */
   async #stored({ index, at, chunks }: Manifest, readings: number | null): Promise<void> {
     this.#damaged.delete(index);
     if (this.#references !== null) this.#listed.set(index, { index, at, readings });
@@ -243,7 +247,10 @@ class KeyValueSnapshots implements SnapshotStore {
     await this.#chunks.delete(freed);
   }
 
-  /** Where the count at `since` is not known, it goes on from the one before: it never goes back. */
+  /**
+   * Returns the running count of readings. If the count at `since` is unknown, it continues from an earlier count, so
+   * it never decreases.
+   */
   async #readingsUpTo({ since, count }: FoldedReadings): Promise<number> {
     return (await readReadingsUpTo(this.#db, since)) + count;
   }
@@ -260,7 +267,7 @@ class KeyValueSnapshots implements SnapshotStore {
     }
     const hashes = hashesOf(manifest.chunks);
     const wanted = await this.#chunks.lacking(hashes, new EventLoopYield(this.#pace));
-    // The bytes may lie in a frame of the sender's, which is not to be kept.
+    // Copy the bytes, because they may be a view into a received frame, which should not be kept alive.
     const arriving = { bytes: Uint8Array.from(bytes), manifest, wanted };
     await this.#writes.batch([{ type: 'put', key: INCOMING_KEY, value: arriving.bytes }]);
     this.#arriving = arriving;
@@ -282,12 +289,12 @@ class KeyValueSnapshots implements SnapshotStore {
     arriving: Arriving,
     chunks: readonly (readonly [hash: string, bytes: Uint8Array])[],
   ): Promise<void> {
-    // Nothing would name them, so nothing would ever remove them.
+    // Ignore chunks of a replaced transfer. No manifest would refer to them, so they would never be removed.
     if (this.#arriving !== arriving) return;
     await this.#chunks.writeWanted(chunks, arriving, new EventLoopYield(this.#pace));
   }
 
-  /** A function that reads the state, or a sentence if a chunk is damaged. */
+  /** Verifies the chunks, and returns a function that reads the state. Returns a message if a chunk is damaged. */
   async #readerOf(
     manifest: Manifest,
     slices: EventLoopYield,
@@ -318,7 +325,7 @@ class KeyValueSnapshots implements SnapshotStore {
     const slices = new EventLoopYield(this.#pace);
     const state = await read(manifest, slices);
     if (typeof state === 'string') {
-      // What has rotted since it came can be asked for again.
+      // Mark chunks that were damaged since they arrived as missing, so that they can be requested again.
       for (const hash of await this.#chunks.lacking(hashesOf(manifest.chunks), slices)) {
         wanted.add(hash);
       }
@@ -337,7 +344,7 @@ class KeyValueSnapshots implements SnapshotStore {
     return { good: listed.sort((a, b) => a.index - b.index), damaged: [...this.#damaged] };
   }
 
-  /** Their manifests go first, so that none is left without its chunks. */
+  /** Drops snapshots. Their manifests are deleted first, so that no manifest is left without its chunks. */
   async #drop(indexes: readonly number[]): Promise<void> {
     const references = await this.#counted();
     const known = new Set(references.indexes());
@@ -362,8 +369,8 @@ class KeyValueSnapshots implements SnapshotStore {
   }
 
   /**
-   * Forgets a snapshot that an earlier process began to take in, when there is a newer one by now:
-   * nobody will send the rest.
+   * Deletes a snapshot that an earlier process began to receive, if a snapshot at least as new exists by now. No member
+   * will send the rest.
    */
   async #forgetOvertaken(references: ChunkReferences): Promise<void> {
     if (this.#arriving !== null) return;
@@ -394,7 +401,7 @@ class KeyValueSnapshots implements SnapshotStore {
     }
     const incoming = await readIncoming(this.#db);
     if (incoming?.ok === true) references.set('incoming', hashesOf(incoming.manifest.chunks));
-    // What an unreadable manifest uses is not known, so nothing may be called unused.
+    // If a manifest is unreadable, its chunks are unknown, so no chunk can safely be deleted as unused.
     if (areAllKnown) await this.#chunks.keepOnly((hash) => references.has(hash));
     return references;
   }

@@ -1,27 +1,27 @@
 /**
- * All writes to a snapshot store.
+ * Performs all writes to a snapshot store.
  *
- * Promise: a write that resolved is on the disk. After one that failed nothing more is written:
- * LevelDB that goes on after a full disk loses what it acknowledges.
+ * A write that has resolved is on disk. After a write has failed, nothing more is written, because LevelDB loses
+ * acknowledged writes if it continues after a full disk.
  */
 
 import { INCOMING_KEY, manifestKey, ownHashOf, readingsKey, RECEIVED_KEY } from './format.ts';
 import type { KeyValues, KeyValueWrite } from './key-value.ts';
 import { newestNote } from './newest.ts';
 
-/** A write failed. The store refuses all further writes; end the process. */
+/** Thrown when a write has failed. The store refuses all further writes, and the process must exit. */
 export class SnapshotWriteFailed extends Error {
   readonly code = 'snapshot-write-failed';
 }
 
-/** Keys in one write: LevelDB's wrapper takes a few microseconds for each, on the event loop. */
+/** The most keys in one write. LevelDB's wrapper takes a few microseconds per key, on the event loop. */
 export const BATCH_KEYS_MAX = 2_000;
 
 /** A manifest as it is stored. */
 export interface StoredManifest {
   readonly index: number;
   readonly bytes: Uint8Array;
-  /** Readings folded up to it; null when nobody counted them. */
+  /** The count of readings folded up to this snapshot, or null if they were not counted. */
   readonly readings: number | null;
 }
 
@@ -33,14 +33,15 @@ export class SnapshotWrites {
     this.#db = db;
   }
 
-  /** {@link manifest} and {@link forget} make it survive a power cut. */
+  /** Writes a batch. It is sure to survive a power cut only after the next {@link manifest} or {@link forget}. */
   async batch(writes: readonly KeyValueWrite[]): Promise<void> {
     await this.#orFail(() => this.#db.batch(writes));
   }
 
   /**
-   * All chunks of a snapshot are there, but for `rest`, which are written with it: a snapshot of few changes
-   * takes one write. At once it is known where it came from.
+   * Writes a manifest durably. All its chunks must be stored already, except for `rest`, which goes into the same
+   * write. So a snapshot with few changes takes only one write. The same write records whether the snapshot came from
+   * another member.
    */
   async manifest(
     { index, bytes, readings }: StoredManifest,
@@ -50,7 +51,7 @@ export class SnapshotWrites {
     const put: readonly KeyValueWrite[] = [
       ...rest,
       { type: 'put', key: manifestKey(index), value: bytes },
-      // What lay there may be of an earlier snapshot at this index.
+      // Without a count, delete the key, which may be left from an earlier snapshot at this index.
       readings === null
         ? { type: 'del', key: readingsKey(index) }
         : { type: 'put', key: readingsKey(index), value: Buffer.from(String(readings)) },
@@ -64,7 +65,7 @@ export class SnapshotWrites {
     await this.#orFail(() => this.#db.syncDirectory());
   }
 
-  /** Removes the manifests of snapshots, and what lies beside them. */
+  /** Removes the manifests of snapshots, and their counts of readings. */
   async forget(indexes: readonly number[]): Promise<void> {
     await this.batch(
       indexes.flatMap((index) => [
@@ -80,7 +81,7 @@ export class SnapshotWrites {
     await this.#orFail(() => this.#db.compact(from, to));
   }
 
-  /** Runs a write; after the first failure all further writes are refused. */
+  /** Runs a write. After the first failure, all further writes are refused. */
   async #orFail(write: () => Promise<void>): Promise<void> {
     if (this.#failure !== null) throw this.#failure;
     try {

@@ -1,9 +1,9 @@
 /**
- * The records of a file in LevelDB's log format (doc/log_format.md): its logs and its manifest.
+ * Reads the records of a file in LevelDB's log format (doc/log_format.md), which its logs and its manifest use.
  *
- * Promise: a record is given only when its checksum is right. A record that the file ends in is
- * one that is being written, or was when the machine stopped: it is left out without a word, as
- * LevelDB does. Anything else is damage with its place; reading goes on with the next block.
+ * A record is returned only if its checksum is correct. If the file ends inside a record, that record is still being
+ * written, or was when the machine stopped. It is skipped silently, as LevelDB does. Any other fault is reported as
+ * damage with its offset, and reading continues with the next block.
  */
 
 import { hasChecksum } from './bytes.ts';
@@ -15,7 +15,7 @@ export type LogPiece =
 export function* logRecords(bytes: Buffer): Generator<LogPiece> {
   let parts: Buffer[] = [];
   let began = 0;
-  /** After damage the rest of a record may follow, which is not damage of its own. */
+  /** After damage, the remaining fragments of a record may follow. They are not reported as further damage. */
   let isResyncing = false;
   for (const fragment of fragments(bytes)) {
     const { at } = fragment;
@@ -59,7 +59,7 @@ function* fragments(bytes: Buffer): Generator<Fragment> {
       const length = bytes.readUInt16LE(at + 4);
       const type = bytes[at + 6] as number;
       const next = at + HEADER_BYTES + length;
-      // Space that was reserved and not written: the file system makes it after a loss of power.
+      // Zeros are space that was allocated but never written, which a file system can leave after a power loss.
       if (type === 0 && length === 0) break;
       if (next > end) {
         if (end === bytes.length && end < block + BLOCK_BYTES) return;

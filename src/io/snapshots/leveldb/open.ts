@@ -1,15 +1,18 @@
 /**
- * Opens a LevelDB folder, and turns the error of LevelDB into a sentence.
+ * Opens a LevelDB folder, and turns LevelDB's errors into messages for the operator.
  *
- * Promise: a folder that holds anything is never replaced by an empty database. It does not interpret
- * what is stored in it; the reader of a value must verify it, because LevelDB does not.
+ * A folder that holds any data is never replaced by an empty database. LevelDB does not verify stored values, so the
+ * code that reads a value must.
  */
 
 import { chmod, mkdir, readdir, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { Level } from 'level';
 
-/** A page is read once and then held by the state, so the default of 8 MiB would only take memory. */
+/**
+ * The size of LevelDB's cache. A page is read once and then held by the state, so the default of 8 MiB would only waste
+ * memory.
+ */
 const CACHE_BYTES = 1024 * 1024;
 
 export type LevelFolder = Level<string, Uint8Array>;
@@ -20,37 +23,37 @@ export type OpenedLevel =
   | { readonly ok: true; readonly db: LevelFolder }
   | { readonly ok: false; readonly code: LevelRefusalCode; readonly message: string };
 
-/** Opens a folder for writing. It is created when it is not there or holds nothing yet. */
+/** Opens a folder for writing. Creates the database if the folder is missing or empty. */
 export async function openLevel(folder: string): Promise<OpenedLevel> {
-  // LevelDB makes its files as the umask allows, and the state may hold secrets: nobody else may
-  // enter the folder, also where the data directory was made by somebody else.
+  // Keep other users out of the folder, even if someone else created the data directory. LevelDB creates its files as
+  // the umask allows, and the state may hold secrets.
   await mkdir(folder, { recursive: true, mode: 0o700 });
   await chmod(folder, 0o700).catch((error: NodeJS.ErrnoException) => {
-    // A volume may belong to an earlier user, and be shared through its group.
+    // Tolerate a volume that belongs to another user and is shared through its group.
     if (error.code !== 'EPERM') throw error;
   });
   return open(folder, await holdsNothing(folder));
 }
 
-/** Opens a folder that must be a database already. */
+/** Opens a folder that must already hold a database. */
 export async function openExistingLevel(folder: string): Promise<OpenedLevel> {
   return open(folder, false);
 }
 
 /**
- * Writes the tables with these keys anew, without what was deleted: LevelDB itself does so only when
- * much is written again.
+ * Rewrites the tables in a key range without the deleted values. LevelDB does that on its own only after many further
+ * writes.
  */
 export function compactRange(db: LevelFolder, from: string, to: string): Promise<void> {
   return (db as unknown as Compactable).compactRange(from, to, { keyEncoding: 'utf8' });
 }
 
-/** As above: the type is that of browsers as well. */
+/** The type `Level` lacks this method, because it also describes the browser implementation. */
 interface Compactable {
   compactRange(from: string, to: string, options: { readonly keyEncoding: 'utf8' }): Promise<void>;
 }
 
-/** Bytes of the files in a folder. A file that goes away meanwhile counts for nothing. */
+/** Returns the total size of the files in a folder. A file that disappears meanwhile counts as 0. */
 export async function bytesIn(folder: string): Promise<number> {
   const names = (await filesIn(folder)) ?? [];
   let bytes = 0;
@@ -61,7 +64,7 @@ export async function bytesIn(folder: string): Promise<number> {
   return bytes;
 }
 
-/** The names in a folder, or null when it is not there. */
+/** Returns the names in a folder, or null if the folder is missing. */
 async function filesIn(folder: string): Promise<readonly string[] | null> {
   try {
     return await readdir(folder);
@@ -72,8 +75,8 @@ async function filesIn(folder: string): Promise<readonly string[] | null> {
 }
 
 /**
- * LevelDB takes a folder without CURRENT for a new one and deletes the tables in it, so only a
- * folder without tables and logs may be "created".
+ * Whether a folder has no database files, so that it is safe to create a database there. LevelDB treats a folder
+ * without CURRENT as new, and would delete any tables in it.
  */
 export async function holdsNothing(folder: string): Promise<boolean> {
   const files = (await filesIn(folder)) ?? [];
@@ -95,7 +98,7 @@ async function open(folder: string, createIfMissing: boolean): Promise<OpenedLev
   }
 }
 
-/** LevelDB's own error: abstract-level wraps it in one that only says "failed to open". */
+/** Returns LevelDB's own error. abstract-level wraps it in an error that only says "failed to open". */
 function causeOf(error: unknown): { readonly code: string; readonly message: string } {
   const { cause } = error as { cause?: { code?: string; message?: string } };
   return { code: cause?.code ?? '', message: cause?.message ?? String(error) };
@@ -122,5 +125,5 @@ function refusal(
   return { code: 'failed', message: `${folder} cannot be opened: ${message}` };
 }
 
-/** What LevelDB says when CURRENT is gone, or the file that it names. */
+/** Matches LevelDB's errors for a missing CURRENT, or a missing file that CURRENT names. */
 const LACKS_A_FILE = /create_if_missing is false|No such file or directory/;

@@ -1,11 +1,13 @@
 /**
- * Reads a LevelDB database in place, also while another process has it open and writes to it:
- * LevelDB itself has no read-only open, takes a lock and rewrites files when it opens.
+ * Reads a LevelDB database in place, even while another process is writing to it. LevelDB itself cannot do that: it has
+ * no read-only mode, takes a lock, and rewrites files when it opens.
  *
- * Promise: nothing is written, created or locked, and what is read is of one moment. All files of
- * that moment are open before the first key is given, and an open file can still be read after its
- * name is gone. What is damaged is named, once for each file, and all else is still read; where the
- * list of files itself is damaged, every file is read and the newest entry of each key counts.
+ * Guarantees:
+ * - Nothing is written, created or locked.
+ * - The reader sees one consistent moment. It opens all files of that moment before it returns a key, and an open file
+ *   stays readable after it is deleted.
+ * - Damage is reported once per file, and everything else is still read.
+ * - If the list of files is itself damaged, every file is read and the newest entry of each key wins.
  */
 
 import { open, readdir, readFile, type FileHandle } from 'node:fs/promises';
@@ -15,19 +17,19 @@ import { logRecords } from './log-records.ts';
 import { KeptBlocks, Table, type Entry, type KeyRange } from './table.ts';
 import { versionOf, type TableFile, type Version } from './version.ts';
 
-/** A file that LevelDB replaced while we opened the others: the next look finds its successor. */
+/** How often to list the files again because LevelDB replaced one of them while we were opening the others. */
 const LOOKS_MAX = 50;
 
-/** LevelDB begins another log after 4 MB and a batch. */
+/** A larger log file counts as damaged. LevelDB starts a new log after 4 MB plus one batch. */
 const LOG_BYTES_MAX = 1024 * 1024 * 1024;
 
 export class LevelReader {
-  /** What is damaged or missing, a sentence for each file; keys may have been lost with it. */
+  /** One message for each damaged or missing file. Keys may have been lost with these files. */
   readonly problems: readonly string[];
-  /** In the order in which a key is looked for. */
+  /** The tables in the order in which a key is looked up. */
   readonly #tables: readonly RangedTable[];
   readonly #recent: ReadonlyMap<string, Entry>;
-  /** False when the order of the tables says nothing about the age of what is in them. */
+  /** False if the order of the tables says nothing about the age of their contents. */
   readonly #isOrdered: boolean;
 
   constructor(files: OpenFiles, recent: Recent) {
@@ -37,7 +39,7 @@ export class LevelReader {
     this.#isOrdered = files.isOrdered;
   }
 
-  /** The value of a key, or undefined. Throws {@link LevelDamage} when it may be in what is damaged. */
+  /** Returns the value of `key`, or undefined. Throws {@link LevelDamage} if the key may be in a damaged part. */
   async get(key: string): Promise<Uint8Array | undefined> {
     const text = keyText(Buffer.from(key));
     let newest = this.#recent.get(text);
@@ -52,14 +54,14 @@ export class LevelReader {
         damage ??= error;
       }
     }
-    // A value that is found in spite of damage may be an old one; whoever asks verifies it anyway.
+    // A value that is found despite damage may be outdated, but the caller verifies every value anyway.
     if (newest === undefined && damage !== null) throw damage;
     return newest?.value ?? undefined;
   }
 
   /**
-   * The keys between two, in order. When some lie in what is damaged, all others come first and
-   * then {@link LevelDamage} is thrown.
+   * Yields the keys of a range in order. If part of the range is damaged, it yields all readable keys and then throws
+   * {@link LevelDamage}.
    */
   async *keys(range: KeyRange & { readonly reverse?: boolean }): AsyncGenerator<string> {
     const { gt, lt, reverse = false } = range;
@@ -96,7 +98,7 @@ export class LevelReader {
   }
 }
 
-/** Only keys are wanted of what a range is scanned for. */
+/** Replaces the values during a scan, which needs only the keys. */
 const NOTHING = Buffer.alloc(0);
 
 function newer(known: Entry | undefined, entry: Entry): Entry;
@@ -106,8 +108,8 @@ function newer(known: Entry | undefined, entry: Entry | null): Entry | undefined
 }
 
 /**
- * Opens a database; null when the folder holds none. Throws what the file system throws, save for
- * files that vanish.
+ * Opens a database for reading. Returns null if the folder holds none. Throws the file system's errors, except for
+ * files that vanish meanwhile.
  */
 export async function readLevel(folder: string): Promise<LevelReader | null> {
   if ((await databaseFiles(folder)).all.length === 0) return null;
@@ -125,15 +127,16 @@ export async function readLevel(folder: string): Promise<LevelReader | null> {
 }
 
 /**
- * A sentence about the first damage in a database that no process has open; null if none is found. It checks the list of
- * files, the logs and the index of every table, and every block of as many tables as fit into `bytesMax`.
+ * Checks a database that no process has open. Returns a message about the first damage, or null if none is found. It
+ * checks the list of files, the logs and the index of every table, and all blocks of as many tables as fit into
+ * `bytesMax`.
  */
 export async function findDamage(folder: string, bytesMax: number): Promise<string | null> {
   const listed = await listedFiles(folder);
   if (typeof listed === 'string') return listed;
   const files = await openListed(folder, listed.version);
   try {
-    // A manifest that is cut short also shows here: it names files that LevelDB has deleted since.
+    // This also detects a truncated manifest, which names files that LevelDB has since deleted.
     if (files.missing.length > 0) return `${files.missing[0]} is missing`;
     let bytes = 0;
     for (const { table } of files.tables) {
@@ -149,7 +152,10 @@ export async function findDamage(folder: string, bytesMax: number): Promise<stri
   }
 }
 
-/** All intact entries of all tables and logs, also of files that the manifest does not name. A key may come several times. */
+/**
+ * Yields all intact entries of all tables and logs, including files that the manifest does not name. A key may appear
+ * several times.
+ */
 export async function* intactEntries(folder: string): AsyncGenerator<Entry> {
   const files = await openAll(folder, 'manifest is not used');
   try {
@@ -179,18 +185,18 @@ interface OpenLog {
   readonly handle: FileHandle;
 }
 
-/** The files of one moment. */
+/** The open files of one consistent moment. */
 interface OpenFiles {
   readonly tables: readonly RangedTable[];
-  /** In the order in which they were written. */
+  /** The logs in the order in which they were written. */
   readonly logs: readonly OpenLog[];
   readonly problems: readonly string[];
   readonly isOrdered: boolean;
 }
 
 /**
- * Opens what the manifest names. A table or log that is gone was replaced meanwhile if the manifest
- * has changed since; otherwise it is lost.
+ * Opens the files that the manifest names. If a file is missing and the manifest has changed meanwhile, the file was
+ * replaced, so we try again. Otherwise the file is lost.
  */
 async function openFiles(folder: string): Promise<OpenFiles> {
   for (let look = 1; ; look++) {
@@ -208,8 +214,8 @@ async function openFiles(folder: string): Promise<OpenFiles> {
 }
 
 /**
- * A log that is missing for good is no problem to LevelDB, and none here: an empty one is left out
- * of many a copy. What it held is missed by whoever knows what was written.
+ * Returns a message about missing tables. A missing log is not reported: LevelDB accepts that too, and many copies
+ * leave out an empty log. If the log held data, the store's note reveals the loss.
  */
 function missingProblems(files: readonly string[]): readonly string[] {
   const missing = files.filter((file) => !file.endsWith('.log'));
@@ -222,7 +228,10 @@ function missingProblems(files: readonly string[]): readonly string[] {
 
 const FILES_NAMED_MAX = 5;
 
-/** What the manifest says, and a mark that changes with it; or a sentence about its damage. */
+/**
+ * Returns the manifest's list of files, and a mark that changes whenever the manifest does. Returns a message if the
+ * manifest is damaged.
+ */
 async function listedFiles(
   folder: string,
 ): Promise<{ readonly version: Version; readonly mark: string } | string> {
@@ -240,12 +249,12 @@ async function listedFiles(
         throw error;
       }
     }
-    // A process that opens the database begins another manifest and removes this one.
+    // Try again, because a process that opens the database starts a new manifest and deletes the old one.
     if (look === LOOKS_MAX) return `${name} is missing`;
   }
 }
 
-/** The bytes of a file, or null when it is not there. */
+/** Returns the bytes of a file, or null if it is missing. */
 async function bytesOf(file: string): Promise<Buffer | null> {
   return readFile(file).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return null;
@@ -271,7 +280,7 @@ async function openListed(
   });
 }
 
-/** Without a list of files all of them are read, also those that LevelDB had done with. */
+/** Opens every table and log, for when there is no usable manifest. That includes obsolete files. */
 async function openAll(folder: string, why: string): Promise<OpenFiles> {
   const opening = new Opening(folder);
   return opening.orClose(async () => {
@@ -285,7 +294,9 @@ async function openAll(folder: string, why: string): Promise<OpenFiles> {
 
 const EVERY_KEY = { smallest: '', largest: '\u{ffff}' };
 
-/** LevelDB of Debian's age wrote `.sst`; it still reads them. */
+/**
+ * Returns the possible file names of a table. Old LevelDB versions wrote `.sst`, and LevelDB still reads such files.
+ */
 function namesOf({ number }: TableFile): readonly string[] {
   return [fileName(number, 'ldb'), fileName(number, 'sst')];
 }
@@ -294,7 +305,7 @@ function fileName(number: number, ending: string): string {
   return `${String(number).padStart(6, '0')}.${ending}`;
 }
 
-/** Files as they are opened, so that all can be closed when one of them cannot be. */
+/** Collects files as they are opened, so that all can be closed if opening one of them fails. */
 class Opening {
   readonly missing: string[] = [];
   readonly #folder: string;
@@ -310,7 +321,7 @@ class Opening {
     return { tables: this.#tables, logs: this.#logs };
   }
 
-  /** Opens a table under the first of its names that is there. */
+  /** Opens a table under the first of `names` that exists. */
   async table(
     names: readonly string[],
     { smallest, largest }: { readonly smallest: string; readonly largest: string },
@@ -364,7 +375,7 @@ interface NumberedFile {
   readonly number: number;
 }
 
-/** The files of a database in its folder, by their numbers. */
+/** Lists the database files in a folder, with tables and logs sorted by number. */
 async function databaseFiles(folder: string): Promise<{
   readonly all: readonly string[];
   readonly tables: readonly NumberedFile[];
@@ -385,10 +396,7 @@ interface Recent {
   readonly problems: readonly string[];
 }
 
-/**
- * What the logs hold. They are read only when all of them are open: when there is a later one, the
- * one before it is complete.
- */
+/** Reads the entries of the logs. All logs are opened before any is read, so a log that has a successor is complete. */
 async function recentEntries(logs: readonly OpenLog[]): Promise<Recent> {
   const entries = new Map<string, Entry>();
   const problems: string[] = [];
@@ -431,7 +439,7 @@ async function readLogInto(
   return damages;
 }
 
-/** A batch: the sequence of its first entry, how many there are, and the entries. */
+/** Parses a batch: the sequence number of its first entry, the number of entries, and the entries. */
 function* entriesOfBatch(record: Buffer): Generator<Entry> {
   const cursor = new Cursor(record);
   const sequence = Number(cursor.take(8).readBigUInt64LE());

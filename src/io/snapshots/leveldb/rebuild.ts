@@ -1,11 +1,12 @@
 /**
  * Replaces a damaged LevelDB folder with a new folder that has all its intact values.
  *
- * LevelDB opens most damaged folders without an error. It then deletes what it cannot read, and refuses every write once a
- * compaction has met the damage. So a folder is checked before LevelDB opens it.
+ * LevelDB opens most damaged folders without an error. It then deletes what it cannot read, and refuses every write
+ * once a compaction has hit the damage. So a folder is checked before LevelDB opens it.
  *
- * Promise: no file of the damaged folder is changed or deleted, and a crash at any point leaves one of the two folders in
- * use. The new folder may lack values or have older ones, so its reader verifies them, as it does in any folder.
+ * No file of the damaged folder is changed or deleted, and a crash at any point leaves one of the two folders in use.
+ * The new folder may lack values or have outdated values. That is safe because the store verifies every value that it
+ * reads.
  */
 
 import { existsSync } from 'node:fs';
@@ -16,17 +17,25 @@ import { LevelKeyValues, readNoteIn } from './key-values.ts';
 import { holdsNothing, openLevel } from './open.ts';
 import { findDamage, intactEntries } from './reader.ts';
 
-/** Checking every block of so many bytes takes about a fifth of a second. Damage in the rest shows when it is used. */
+/**
+ * How many bytes of tables are checked in full, which takes about a fifth of a second. Damage in the rest is found when
+ * it is read.
+ */
 const CHECKED_BYTES_MAX = 32 * 1024 * 1024;
 const BATCH_BYTES = 1024 * 1024;
 
-/** A sentence about damage in a folder that no process has open, or null. First completes an interrupted {@link rebuild}. */
+/**
+ * Checks a folder that no process has open. Returns a message about its damage, or null. First completes an interrupted
+ * {@link rebuild}.
+ */
 export async function damageIn(folder: string): Promise<string | null> {
   if (!existsSync(folder) && existsSync(copyOf(folder))) await move(copyOf(folder), folder);
   return (await holdsNothing(folder)) ? null : findDamage(folder, CHECKED_BYTES_MAX);
 }
 
-/** Moves the damaged folder to `aside`, and the new one into its place. */
+/**
+ * Copies the intact values to a new folder, moves the damaged folder to `aside`, and puts the new folder in its place.
+ */
 export async function rebuild(folder: string, aside: string): Promise<void> {
   const copy = copyOf(folder);
   await rm(copy, { recursive: true, force: true });
@@ -42,14 +51,14 @@ export async function rebuild(folder: string, aside: string): Promise<void> {
   await move(copy, folder);
 }
 
-/** Takes a {@link rebuild} back. The new folder must be closed. */
+/** Undoes a {@link rebuild}. The database in the new folder must be closed. */
 export async function undoRebuild(folder: string, aside: string): Promise<void> {
   await move(folder, copyOf(folder));
   await move(aside, folder);
   await rm(copyOf(folder), { recursive: true });
 }
 
-/** Reads the files twice, so that only the keys have to be in memory. */
+/** Copies the newest intact value of each key. It reads the files twice, so that only the keys have to be in memory. */
 async function copyValues(folder: string, db: LevelKeyValues): Promise<void> {
   const newest = new Map<string, number>();
   for await (const { key, sequence } of intactEntries(folder)) {

@@ -1,11 +1,12 @@
-/** Unpacks a block of Snappy (google/snappy, format_description.txt), as LevelDB packs its blocks. */
+/** Decompresses a Snappy block (google/snappy, format_description.txt), which is how LevelDB compresses its blocks. */
 
 import { Cursor, MalformedBytes } from './bytes.ts';
 
 /**
- * Throws {@link MalformedBytes} when the bytes do not unpack to what they say, or to too much.
+ * Throws {@link MalformedBytes} if the data does not match its declared size, or that size exceeds `sizeMax`.
  *
- * Most steps copy a few bytes, so it counts positions itself: a view for each of them would take ten times as long.
+ * Most operations copy only a few bytes, so this function tracks offsets itself. Creating a view for each would take
+ * ten times as long.
  */
 export function unpackSnappy(packed: Buffer, sizeMax: number): Buffer {
   const cursor = new Cursor(packed);
@@ -37,22 +38,22 @@ export function unpackSnappy(packed: Buffer, sizeMax: number): Buffer {
     if (offset === 0 || offset > at || at + length > size) {
       throw new MalformedBytes('invalid back-reference');
     }
-    // Byte by byte: what is repeated may reach into what is being written.
+    // Copy byte by byte, because the source may overlap the bytes that are being written.
     for (const end = at + length; at < end; at++) out[at] = out[at - offset] as number;
   }
   if (at !== size) throw new MalformedBytes('decompressed data is shorter than declared');
   return out;
 }
 
-/** The two low bits of a tag. */
+/** Kinds of element, from the two low bits of a tag. */
 const LITERAL = 0;
 const NEAR = 1;
-/** Bytes of the offset behind the tag of each kind. */
+/** For each kind of element, the number of offset bytes after its tag. */
 const OFFSET_BYTES = [0, 1, 2, 4] as const;
-/** Up to so many bytes a loop is faster than a call. */
+/** Up to this many bytes, a loop is faster than calling `copy`. */
 const LOOP_MAX = 24;
 
-/** An unsigned number of up to four bytes, the lowest first. */
+/** Reads an unsigned little-endian number of up to four bytes. */
 function numberAt(bytes: Buffer, at: number, length: number): number {
   let value = 0;
   for (let i = length - 1; i >= 0; i--) value = value * 256 + (bytes[at + i] as number);

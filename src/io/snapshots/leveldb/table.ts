@@ -1,8 +1,6 @@
 /**
- * One table of LevelDB (doc/table_format.md), read block by block.
- *
- * Promise: a block is believed only when its checksum is right; all else throws
- * {@link LevelDamage} with the position.
+ * Reads one LevelDB table (doc/table_format.md), block by block. A block is used only if its checksum is correct. Any
+ * fault throws {@link LevelDamage} with the offset.
  */
 
 import type { FileHandle } from 'node:fs/promises';
@@ -10,7 +8,7 @@ import { Cursor, MalformedBytes, hasChecksum, keyText, LevelDamage } from './byt
 import { unpackSnappy } from './snappy.ts';
 import { TRAILER_BYTES } from './version.ts';
 
-/** A key at one moment; the higher sequence is the newer. */
+/** One version of a key. A higher `sequence` is newer. */
 export interface Entry {
   readonly key: string;
   readonly sequence: number;
@@ -18,21 +16,22 @@ export interface Entry {
   readonly value: Buffer | null;
 }
 
-/** Keys from `gt` to `lt`, both left out. */
+/** The keys between `gt` and `lt`, excluding both. */
 export interface KeyRange {
   readonly gt: string;
   readonly lt: string;
 }
 
-/** So many unpacked bytes are kept. */
+/** The size limit of the block cache, in uncompressed bytes. */
 const KEPT_BYTES_MAX = 64 * 1024 * 1024;
 
 /**
- * The blocks that were read last, of all tables of a database. Chunks are asked for in no order of their keys, and a
- * small one may share its block with one of megabytes: without this it would be read again for each neighbour.
+ * Caches the most recently read blocks of all tables of a database. Chunks are not requested in key order, and a small
+ * chunk may share its block with a chunk of several megabytes. Without the cache, that block would be read again for
+ * each neighbour.
  */
 export class KeptBlocks {
-  /** The one that was used last at the end. */
+  /** The most recently used block is last. */
   readonly #blocks = new Map<string, Block>();
   #bytes = 0;
 
@@ -58,12 +57,11 @@ export class KeptBlocks {
 
 interface Block {
   readonly entries: readonly Entry[];
-  /** Unpacked. */
+  /** The uncompressed size. */
   readonly bytes: number;
 }
 
 export class Table {
-  /** Name of the file. */
   readonly file: string;
   readonly #handle: FileHandle;
   readonly #size: number;
@@ -84,7 +82,7 @@ export class Table {
     this.#kept = kept;
   }
 
-  /** What the table says last about a key, or null when it says nothing. */
+  /** Returns the newest entry for `key` in this table, or null if there is none. */
   async get(key: string): Promise<Entry | null> {
     const blocks = await this.#blocks();
     let [low, high] = [0, blocks.length];
@@ -98,7 +96,7 @@ export class Table {
     return (await this.#entries(block)).find((entry) => entry.key === key) ?? null;
   }
 
-  /** All that the table says about keys in a range; damaged blocks are given in their place. */
+  /** Yields all entries in a range of keys. For a damaged block it yields the error instead. */
   async *scan({ gt, lt }: KeyRange): AsyncGenerator<Entry | LevelDamage> {
     let isBehind = false;
     for (const block of await this.#blocks()) {
@@ -114,15 +112,18 @@ export class Table {
     }
   }
 
-  /** Bytes of the file. */
+  /** The size of the file in bytes. */
   get size(): number {
     return this.#size;
   }
 
-  /** Throws {@link LevelDamage} unless the index and the filter are intact. With `everything` it checks all blocks. */
+  /**
+   * Throws {@link LevelDamage} unless the index and the filter are intact. With `everything`, it also checks all data
+   * blocks.
+   */
   async check(depth: 'index' | 'everything'): Promise<void> {
     const blocks = await this.#blocks();
-    // Only LevelDB reads the filter. With a damaged filter it would deny keys that are there.
+    // We never use the filter, but LevelDB does. With a damaged filter it would report existing keys as missing.
     for (const { at, size } of await this.#readIndex('filters')) await this.#block(at, size);
     if (depth === 'index') return;
     const bytes = await this.#read(0, this.#size);
@@ -137,7 +138,7 @@ export class Table {
     return this.#handle.close();
   }
 
-  /** The index is read once; whether it could be read is remembered, too. */
+  /** Returns the index, which is read only once. A failure is cached too. */
   #blocks(): Promise<readonly BlockHandle[]> {
     return (this.#index ??= this.#readIndex('data'));
   }
@@ -174,7 +175,7 @@ export class Table {
     return entries;
   }
 
-  /** A block unpacked, after its checksum was compared. */
+  /** Reads a block, verifies its checksum, and decompresses it. */
   async #block(at: number, size: number): Promise<Buffer> {
     if (size > BLOCK_BYTES_MAX || at + size + BLOCK_TRAILER_BYTES > this.#size) {
       throw new LevelDamage(this.file, 'block lies outside the file', at);
@@ -220,7 +221,7 @@ export class Table {
 }
 
 interface BlockHandle {
-  /** No key in the block is above this one, and none in the next is below it. */
+  /** An upper bound for the keys in this block, and a lower bound for the keys in the next block. */
   readonly last: string;
   readonly at: number;
   readonly size: number;
@@ -229,10 +230,12 @@ interface BlockHandle {
 const FOOTER_BYTES = 48;
 const MAGIC = 0xdb4775248b80fb57n;
 
-/** A type and a checksum stand behind each block. */
+/** Each block is followed by its compression type and a checksum. */
 const BLOCK_TRAILER_BYTES = 5;
 
-/** A block holds at least one value; none of ours is near this size. */
+/**
+ * The largest block that is read. A block holds at least one whole value, and none of our values comes near this size.
+ */
 const BLOCK_BYTES_MAX = 256 * 1024 * 1024;
 
 interface BlockEntry {
@@ -240,7 +243,10 @@ interface BlockEntry {
   readonly value: Buffer;
 }
 
-/** Entries share the beginning of their keys with the one before; restarts are not needed here. */
+/**
+ * Parses the entries of a block. Each key shares a prefix with the previous key. A sequential read does not need the
+ * restart points.
+ */
 function entriesIn(block: Buffer): BlockEntry[] {
   if (block.length < 4) throw new MalformedBytes('block too short');
   const end = block.length - 4 - 4 * block.readUInt32LE(block.length - 4);
@@ -261,7 +267,7 @@ function entriesIn(block: Buffer): BlockEntry[] {
 
 function entryOf({ internal, value }: BlockEntry): Entry {
   const at = internal.length - TRAILER_BYTES;
-  // The lowest of the eight bytes is the type: 1 a value, 0 a deletion.
+  // The lowest of the eight trailer bytes is the type: 1 for a value, 0 for a deletion.
   const sequence = internal.readUIntLE(at + 1, 6) + (internal[at + 7] as number) * 2 ** 48;
   const isDeleted = internal[at] === 0;
   return { key: keyText(internal.subarray(0, at)), sequence, value: isDeleted ? null : value };

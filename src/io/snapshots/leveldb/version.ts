@@ -1,7 +1,6 @@
 /**
- * Which files a LevelDB database consists of: the edits of its manifest, folded.
- *
- * Promise: a manifest that cannot be read to its end gives a {@link LevelDamage}, never a part.
+ * Determines which files a LevelDB database consists of, by applying the edits in its manifest. If the manifest cannot
+ * be read to its end, this throws {@link LevelDamage} and never returns a partial result.
  */
 
 import { Cursor, MalformedBytes, keyText, LevelDamage } from './bytes.ts';
@@ -10,23 +9,23 @@ import { logRecords } from './log-records.ts';
 export interface TableFile {
   readonly number: number;
   readonly level: number;
-  /** Bytes of the file. */
+  /** The size of the file in bytes. */
   readonly size: number;
-  /** First and last key, as Latin-1. */
+  /** The first and the last key, as Latin-1 strings. */
   readonly smallest: string;
   readonly largest: string;
 }
 
 export interface Version {
-  /** In the order in which a key is looked for: what was written last comes first. */
+  /** The tables in the order in which a key is looked up, newest first. */
   readonly tables: readonly TableFile[];
-  /** Logs with this number and above hold what is in no table yet; 0 when none was begun. */
+  /** Logs with this number or higher hold the writes that are not in a table yet. 0 if no log was started. */
   readonly logNumber: number;
-  /** The one log before it that counts too, or 0. */
+  /** The number of one older log that is also still needed, or 0. */
   readonly previousLogNumber: number;
 }
 
-/** Reads the manifest `file`. */
+/** Parses the `bytes` of the manifest named `file`. */
 export function versionOf(file: string, bytes: Buffer): Version {
   const version = new VersionFold();
   for (const piece of logRecords(bytes)) {
@@ -42,7 +41,7 @@ export function versionOf(file: string, bytes: Buffer): Version {
   return version;
 }
 
-/** The number of a sequence and type is the last eight bytes of an internal key. */
+/** An internal key ends with eight bytes that hold its sequence number and type. */
 export const TRAILER_BYTES = 8;
 
 const COMPARATOR = 'leveldb.BytewiseComparator';
@@ -54,11 +53,11 @@ class VersionFold implements Version {
   readonly #tables = new Map<string, TableFile>();
 
   get tables(): readonly TableFile[] {
-    // Tables of level 0 overlap, and the higher number is the newer one.
+    // Tables of level 0 overlap, and a higher number is newer.
     return [...this.#tables.values()].sort((a, b) => a.level - b.level || b.number - a.number);
   }
 
-  /** Tags as in LevelDB's version_edit.cc. */
+  /** Applies one edit. The tags are defined in LevelDB's version_edit.cc. */
   apply(edit: Cursor): void {
     while (!edit.isAtEnd) {
       const tag = edit.varint();
