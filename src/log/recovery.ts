@@ -28,7 +28,7 @@ import {
   type Vote,
 } from './vote-record.ts';
 import { itemAt, lastIndexes, loadClosed, type SegmentRef } from './closed-segment.ts';
-import { damageMessage, type LogDamage, type LogRefusal } from './damage.ts';
+import type { LogDamage, LogRefusal } from './damage.ts';
 import type { Disk, DiskFile, LogModules, ReadModules } from './disk.ts';
 import type { LogIdentity, LogPoint, TermRun } from './entry.ts';
 import {
@@ -43,6 +43,14 @@ import {
 import type { Tail } from './group.ts';
 import { checkMark } from './invariants.ts';
 import { applyMask } from './mask.ts';
+import {
+  checkOwner,
+  corrupt,
+  emptyRefusal,
+  goneRefusal,
+  missing,
+  VOTE_RECORD_ALONE,
+} from './refusals.ts';
 import { decodeHeader, HEADER_BYTES, type SegmentHeader } from './segment-header.ts';
 import {
   loadImage,
@@ -300,28 +308,6 @@ async function readActive(
   return isTorn ? { segment, file, image, scan } : damage(fault.offset, fault.what);
 }
 
-function checkOwner(
-  { header }: SegmentRef,
-  file: string,
-  expected: LogIdentity,
-  directory: string,
-): LogRefusal | undefined {
-  const position = { file, offset: 0, index: 0, intactUpTo: 0 };
-  if (header.clusterId !== expected.clusterId) {
-    const message =
-      `the log in ${directory} belongs to cluster ${header.clusterId}, not ${expected.clusterId}. ` +
-      'Give this node its own data directory.';
-    return { code: 'other-cluster', ...position, message };
-  }
-  if (header.nodeId !== expected.nodeId) {
-    const message =
-      `the log in ${directory} belongs to node ${header.nodeId}, not ${expected.nodeId}. ` +
-      'Give each node its own data directory.';
-    return { code: 'other-node', ...position, message };
-  }
-  return undefined;
-}
-
 /** Returns the damage if a segment is missing from `names`, otherwise undefined. */
 function findHole(names: readonly SegmentName[], keptFrom: number): LogDamage | undefined {
   const [oldest] = names;
@@ -465,38 +451,7 @@ async function rewriteLastGroup(file: DiskFile, { active, mark }: Inspection): P
   await file.write(scan.lastGroup, group);
 }
 
-function emptyRefusal(directory: string): LogRefusal {
-  const message = `there is no log in ${directory}.`;
-  return { code: 'empty', file: '', offset: 0, index: 1, intactUpTo: 0, message };
-}
-
-/** Returns the refusal for an empty log directory when the witness shows that this node had a log. */
-function goneRefusal(directory: string): LogRefusal {
-  const message =
-    `${directory}: this node had a log, and its log is gone. ` +
-    'Let this node rejoin with an empty data directory, or restore it from a backup.';
-  return { code: 'corrupt', file: '', offset: 0, index: 1, intactUpTo: 0, message };
-}
-
-function missing(mark: DurablePosition): LogDamage {
-  const what = `it records that segment ${mark.sequence} was written, and no segment is there`;
-  return { file: MARK_FILE, offset: 0, index: 1, intactUpTo: 0, what };
-}
-
-const VOTE_RECORD_ALONE: LogDamage = {
-  file: VOTE_RECORD_FILE,
-  offset: 0,
-  index: 1,
-  intactUpTo: 0,
-  what: 'it was written beside a log, and no segment is there',
-};
-
 function contradiction(what: string, { scan }: Active): LogDamage {
   const { index } = scan.tail;
   return { file: VOTE_RECORD_FILE, offset: 0, index: index + 1, intactUpTo: index, what };
-}
-
-function corrupt(damage: LogDamage, directory: string): LogRefusal {
-  const { what: _, ...position } = damage;
-  return { code: 'corrupt', ...position, message: damageMessage(damage, directory) };
 }
