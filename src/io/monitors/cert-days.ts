@@ -1,4 +1,7 @@
-/** The series `<name>.cert_days` of `tcp` and `http` monitors: the days until a handshake will fail because a certificate has expired. */
+/**
+ * Computes the series `<name>.cert_days` of `tcp` and `http` monitors: the days until a handshake will fail because a
+ * certificate has expired.
+ */
 
 import type { ServerCertificates } from '../http-client/connection.ts';
 import { sentChainExpiry, trustedUntil } from '../lib/net/certificate-chains.ts';
@@ -8,8 +11,8 @@ import type { Clock } from '../ports/system.ts';
 import type { Reading } from './polling.ts';
 
 /**
- * One reading for all servers of a poll, or none without a certificate. The chain to a trusted authority counts. Where
- * there is no such chain, the chain that the server has sent counts.
+ * Returns one reading with the earliest expiry among the servers of a poll, or no reading if none showed a certificate.
+ * The expiry is taken from the chain to a trusted authority or, if there is none, from the chain that the server sent.
  */
 export async function certDaysReadings(
   name: string,

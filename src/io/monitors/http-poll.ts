@@ -1,8 +1,8 @@
 /**
- * One GET-like request of a polling monitor, and a safe message for its failure.
+ * Sends the HTTP request of a polling monitor.
  *
- * Promise: `http_config` means what it means for a receiver, a body is read only up to a limit, and
- * error messages contain the host but neither path nor credentials.
+ * `http_config` has the same meaning as for a receiver. The body is read only up to a limit. Error messages name the
+ * host, but never the path or credentials.
  */
 
 import type { HttpConfig } from '../schema/http-config.ts';
@@ -19,10 +19,7 @@ export interface HttpPoll {
   readonly followsRedirects: boolean;
   /** Form fields, sent as `application/x-www-form-urlencoded`. */
   readonly form?: URLSearchParams;
-  /**
-   * The most bytes of the body to read; a longer one is an error if the caller needs the body, and
-   * otherwise ignored.
-   */
+  /** Reading stops once the body is longer than this. The caller decides whether that is an error. */
   readonly bodyBytesMax: number;
   readonly onCertificates?: Route['onCertificates'];
 }
@@ -30,7 +27,7 @@ export interface HttpPoll {
 export interface HttpAnswer {
   readonly status: number;
   readonly body: Buffer;
-  /** Whether the body was incomplete, within the limit. */
+  /** True if the body ended prematurely. A body that was cut at `bodyBytesMax` does not count as broken. */
   readonly isBroken: boolean;
   /** Why a redirect was not followed, or null. */
   readonly refusal: string | null;
@@ -58,7 +55,7 @@ export async function sendPoll(
   const rules = {
     follows: poll.followsRedirects,
     holdsSecret: pair !== null || Object.keys(http.headers).length > 0,
-    // A form holds the targets, which a GET would lose.
+    // A POST form must not continue as a GET after a redirect, because it would lose its fields.
     asGet: form === undefined ? [301, 302, 303] : [],
   };
   const request = { url, method, headers, body };

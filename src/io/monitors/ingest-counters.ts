@@ -1,8 +1,8 @@
 /**
- * Counts received readings, and dropped ones by reason.
+ * Counts received readings, and counts and logs dropped readings by reason.
  *
- * Promise: a lost reading is counted by its reason and logged, with a sample, but at most every few
- * seconds, because invalid input often comes in large amounts, and less often while it continues.
+ * Invalid input often comes in large amounts. So drops are logged, with a sample, at most every ten seconds, and ever
+ * less often while they continue.
  */
 
 import type { LostReadings } from '../ports/ingest.ts';
@@ -12,37 +12,35 @@ import type { Clock, Logger } from '../ports/system.ts';
 export const DROP_REASONS = [
   /** The node processes readings more slowly than they arrive. */
   'queue-full',
-  /** Not two or three fields, or a value or time that is not a number. */
+  /** The line does not have two or three fields, or its value or time is not a number. */
   'bad-line',
-  /** Unprintable, too long, or with tags that Graphite would refuse. */
+  /** The name is unprintable or too long, or has tags that Graphite would reject. */
   'bad-name',
-  /** NaN or infinite, which no condition can evaluate. */
+  /** The value is NaN or infinite, which no condition can evaluate. */
   'not-a-number',
-  /** A line over the limit. */
+  /** The line exceeds the length limit. */
   'too-long',
-  /** A connection that ended in the middle of a line: its last digits may be missing. */
+  /** The connection broke in the middle of the line, so digits may be missing. */
   'cut-off',
-  /** Its own time is older than the limit, so it does not describe the present. */
+  /** The reading's timestamp is older than the limit, so it does not describe the present. */
   'late',
-  /** A frame of the pickle protocol that is broken, too long or more than data; it counts as one. */
+  /** A pickle frame is malformed, is too long, or contains more than plain data. The frame counts as one reading. */
   'bad-pickle',
-  /** A part of an answer or a frame that is not a series, or not a pair of a number and a time. */
+  /** An item of a Graphite answer or a pickle frame is not a series, or not a pair of a number and a time. */
   'bad-point',
-  /** Another series of the same answer has the same name, and another value. */
+  /** Another series in the same Graphite answer has the same name and a different value. */
   'duplicate-name',
-  /** Another shard owns its series. */
+  /** Another shard owns the series. */
   'other-shard',
-  /** It is of a new series, and the limit of series is reached. */
+  /** The series is new, and `max_series` is reached. */
   'max-series',
-  /** It is of a new series, or of any, while a member has too little memory left. */
+  /** A member is short of memory. This drops readings of new series first, and then all readings. */
   'memory',
-  /** The log refused it. */
+  /** The log rejected the reading as malformed. */
   'malformed',
-  /**
-   * The node accepted it but could not append it to the log, because the node stopped or failed.
-   */
+  /** The node accepted the reading but could not append it to the log, because the node stopped or failed. */
   'not-committed',
-  /** The same, but it may be in the log. */
+  /** The node accepted the reading, and it is unknown whether it reached the log. */
   'indeterminate',
 ] as const;
 
@@ -64,9 +62,9 @@ export class IngestCounters implements IngestCounterTotals {
   received = 0;
   readonly dropped = noneDropped();
   readonly #modules: IngestCountersModules;
-  /** The log lines so far, by reason, source and sender. */
+  /** The rate-limiting state of the log lines, by reason, source and sender. */
   readonly #shown = new Map<string, Shown>();
-  /** The hosts that have log lines of their own, and until when, in monotonic milliseconds. */
+  /** The hosts that get their own log lines. The set is cleared at the monotonic time `#sendersUntilMs`. */
   readonly #senders = new Set<string>();
   #sendersUntilMs = -Infinity;
 
@@ -78,7 +76,9 @@ export class IngestCounters implements IngestCounterTotals {
     this.received += count;
   }
 
-  /** Counts lost readings of a source; `sample` is one of them, and `host` sent them, for the log. */
+  /**
+   * Counts dropped readings of a source. For the log line, `sample` returns one of them, and `host` is their sender.
+   */
   drop(
     reason: DropReason,
     source: string,
@@ -101,7 +101,7 @@ export class IngestCounters implements IngestCounterTotals {
     this.#log(shown, { sample: sample().slice(0, SAMPLE_LENGTH_MAX).toWellFormed() });
   }
 
-  /** Logs the drops that no log line has counted yet. Call it at a stop, after which the metrics are gone. */
+  /** Logs the drops that no log line has reported yet. Call it at shutdown, after which the metrics are gone. */
   logRemaining(): void {
     for (const shown of this.#shown.values()) if (shown.count > 0) this.#log(shown, {});
   }
@@ -112,12 +112,15 @@ export class IngestCounters implements IngestCounterTotals {
     shown.count = 0;
   }
 
-  /** Counts readings that were lost after they had been offered. */
+  /** Counts readings that the node lost after they had been passed to it. */
   lose(source: string, { code, count, sample }: LostReadings): void {
     this.drop(REASON_BY_CODE[code], source, count, () => sample);
   }
 
-  /** The address of a datagram can be forged, so the number of hosts with log lines is limited. */
+  /**
+   * Returns the name under which a host is logged: its address, or `others` once too many hosts have been named. The
+   * limit is needed because the address of a datagram can be forged.
+   */
   #senderOf(host: string, nowMs: number): string {
     if (nowMs >= this.#sendersUntilMs) {
       this.#senders.clear();
@@ -131,8 +134,8 @@ export class IngestCounters implements IngestCounterTotals {
     const key = `${reason} ${source} ${sender ?? ''}`;
     const known = this.#shown.get(key);
     if (known !== undefined) return known;
-    // Reloads add and remove monitors: the first loss of a monitor that was added again is logged
-    // at once.
+    // Keys of removed monitors accumulate over reloads, so the map is cleared when it is full. The next drop of each
+    // source is then logged at once.
     if (this.#shown.size >= SOURCES_SHOWN_MAX) this.#shown.clear();
     const about = { reason, source, ...(sender === undefined ? {} : { sender }) };
     const shown = { about, atMs: -Infinity, waitMs: SHOW_EVERY_MS, count: 0, total: 0 };
@@ -149,9 +152,9 @@ interface Shown {
   };
   /** When a line was last written, in monotonic milliseconds. */
   atMs: number;
-  /** How long the next line waits; this increases while readings are lost. */
+  /** The minimum time until the next line. It doubles while drops continue. */
   waitMs: number;
-  /** Readings lost since then. */
+  /** The number of readings dropped since the last line. */
   count: number;
   total: number;
 }
@@ -167,17 +170,17 @@ const REASON_BY_CODE: Readonly<Record<LostReadings['code'], DropReason>> = {
   indeterminate: 'indeterminate',
 };
 
-/** Hosts that are named within an hour. */
+/** The maximum number of hosts that log lines name within an hour. */
 const SENDERS_SHOWN_MAX = 64;
 
 /** The most combinations of reason, source and sender; far more than the failing monitors of one configuration. */
 const SOURCES_SHOWN_MAX = 4_096;
 
-/** Rare enough to read, and often enough to show that readings are still lost. */
+/** The shortest time between two log lines for the same reason, source and sender. */
 const SHOW_EVERY_MS = 10_000;
 const SHOW_EVERY_MS_MAX = 3_600_000;
 
-/** Enough to identify the sender; a complete line may have 8 KiB. */
+/** The length of the sample in a log line. It is enough to identify the sender, whereas a whole line may have 8 KiB. */
 const SAMPLE_LENGTH_MAX = 120;
 
 function noneDropped(): Record<DropReason, number> {

@@ -1,9 +1,9 @@
 /**
- * Runs the monitors of the configuration and offers their readings to the node.
+ * Runs the monitors of the configuration and passes their readings to the node.
  *
- * Promise: a new configuration restarts the monitors and rule groups that changed and leaves the others running;
- * a failing monitor is logged when it starts to fail and when it recovers, not each time. A reading
- * that cannot be offered is counted and logged, and does not affect others.
+ * A new configuration restarts only the monitors and rule groups that have changed. A failing monitor is logged when it
+ * starts to fail and when it recovers, not at every poll. An invalid reading is counted and logged, and does not affect
+ * the others.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -25,20 +25,20 @@ import { SeriesOwners } from './series-owners.ts';
 export interface MonitorsOptions {
   /** The name of this member. */
   readonly member: string;
-  /** For the User-Agent. */
+  /** The version of this build, for the User-Agent. */
   readonly version: string;
   /**
-   * Where host monitors send their samples as carbon lines, so that they use the same path as other
-   * readings; null offers them to the node directly.
+   * The carbon address to which `host` monitors send their samples, so that these take the same path as other readings.
+   * If null, the samples go directly to the node.
    */
   readonly carbon: CarbonWriterOptions | null;
-  /** Points whose own time is further back are late; 0 for the default of each type. */
+  /** A point whose timestamp is older than this is late. With 0, each monitor type's default applies. */
   readonly lateAfterMs?: number;
 }
 
 export interface MonitorsModules {
   readonly clock: Clock;
-  /** The conditions of the checks that watch a series now. */
+  /** Returns the conditions of the checks that currently watch a series. */
   readonly conditionsOf: (series: string) => readonly Condition[];
   readonly ingest: Ingest;
   readonly ingestCounters: IngestCounters;
@@ -53,22 +53,28 @@ interface MonitorCounters {
   readonly failures: number;
 }
 
-/** A monitor as {@link MonitorReport} shows it. */
+/** The state of a running monitor, from which its {@link MonitorReport} is made. */
 interface MonitorState {
   readonly type: string;
   readonly counters: { polls: number; failures: number };
-  /** Of its running tasks, by their keys; null after a successful poll, and before the first. */
+  /**
+   * The problem of the last poll of each running task, by task key. Null after a successful poll, and before the first
+   * poll.
+   */
   readonly problems: Map<string, string | null>;
   shared: MonitorReport['shared'];
   readonly dropped: Map<string, DroppedOfMonitor>;
 }
 
-/** What polls on a schedule of its own: a monitor, or one of its rule groups. */
+/** A unit that polls on its own schedule: a whole monitor, or one rule group of a `prometheus` monitor. */
 interface Task {
   readonly key: string;
-  /** With only that rule group. */
+  /** The monitor. For a rule group's task, its `ruleGroups` contains only that group. */
   readonly monitor: Monitor;
-  /** As in the command `polls`. */
+  /**
+   * Identifies the task in the `polls` command: the id of the rule group, the member's name with `poll_from: all`, or
+   * empty.
+   */
   readonly part: string;
 }
 
@@ -78,12 +84,18 @@ interface Running {
 }
 
 /**
- * Many tasks start in steps, because each then keeps its place in the interval: a thousand TLS handshakes at once would
- * take seconds. The steps are larger where the tasks poll more often than that, or would not all run in time.
+ * Tasks are started in batches, because each keeps its phase within its interval, and a thousand simultaneous TLS
+ * handshakes would take seconds.
+ *
+ * `atOnce` tasks start immediately, and then `perStep` tasks every `stepMs`. Batches are larger if that is needed to
+ * start each task within its interval and within `withinMs`.
  */
 const STARTS = { atOnce: 32, perStep: 10, stepMs: 80, withinMs: 10_000 } as const;
 
-/** With so many tasks, readings wait for those of other polls: each log entry costs every member a sync. */
+/**
+ * With at least `fromTasks` tasks, readings are collected for `ms` and share one log entry, because each entry costs
+ * every member a disk sync.
+ */
 const GATHER = { fromTasks: 16, ms: 200 } as const;
 
 export class Monitors {
@@ -93,7 +105,7 @@ export class Monitors {
   readonly #states = new Map<string, MonitorState>();
   readonly #owners = new SeriesOwners();
   readonly #reports: PollReports;
-  /** Readings that wait, one call for each poll. */
+  /** The pending writes of readings, one for each finished poll. */
   readonly #writes: (() => void)[] = [];
   #cancelWrite: (() => void) | null = null;
   #cancelStarts: (() => void) | null = null;
@@ -104,12 +116,12 @@ export class Monitors {
     this.#reports = new PollReports(options.member, modules);
   }
 
-  /** By the name of the monitor, for those that run. */
+  /** The counters of each running monitor, by name. */
   get counters(): ReadonlyMap<string, MonitorCounters> {
     return new Map([...this.#states].map(([name, { counters }]) => [name, counters]));
   }
 
-  /** The running monitors, by name. */
+  /** Returns a report for each running monitor. */
   reports(): readonly MonitorReport[] {
     return [...this.#states].map(([name, { counters, dropped, problems, shared, type }]) => {
       const problem = [...problems.values()].find((each) => each !== null) ?? null;
@@ -117,7 +129,7 @@ export class Monitors {
     });
   }
 
-  /** Runs exactly these monitors from now on; an empty list pauses all. */
+  /** Starts and stops monitors so that exactly these run. An empty list stops all. */
   apply(monitors: readonly Monitor[]): void {
     this.#writeAll();
     this.#cancelStarts?.();
@@ -180,7 +192,7 @@ export class Monitors {
       },
       error: (error: unknown) => {
         this.#modules.logger.error('monitor cannot run', { monitor: name, problem: String(error) });
-        // The error may quote the settings.
+        // The error is not passed on to the state, because it may quote secret settings.
         const problem = `cannot run: see the log of ${this.#options.member}`;
         state.problems.set(key, problem);
         this.#reports.note(key, { monitor: name, part, problem }, false);
@@ -211,7 +223,7 @@ export class Monitors {
     else this.#cancelWrite ??= this.#modules.clock.after(GATHER.ms, () => this.#writeAll());
   }
 
-  /** What is offered in one turn of the event loop shares an entry. */
+  /** Passes all pending readings to the node in one turn of the event loop, so that they share a log entry. */
   #writeAll(): void {
     this.#cancelWrite?.();
     this.#cancelWrite = null;
@@ -255,8 +267,8 @@ export class Monitors {
   }
 
   /**
-   * Both are observed, because two Graphites may have the same series; the warning is for a
-   * possible mistake.
+   * Warns if another monitor reports a series with the same name, which may be a mistake. The readings of both are
+   * still used, because two Graphite servers may have the same series.
    */
   #noteShared({ name }: Monitor, state: MonitorState, readings: readonly Reading[]): void {
     const shared = this.#owners.take(name, readings);
@@ -284,7 +296,9 @@ interface ValidatedReadings {
   readonly faults: readonly Fault[];
 }
 
-/** The valid readings of a poll, with `tag` in their normalized names; the others are faults. */
+/**
+ * Splits the readings of a poll into valid readings and faults. Appends `tag` to each name, and normalizes the name.
+ */
 function validated({ readings, faults = [] }: PollResult, tag: string): ValidatedReadings {
   const valid: Reading[] = [];
   const more: Fault[] = [];
@@ -314,7 +328,10 @@ function tasksOf(monitor: Monitor, member: string): readonly Task[] {
   return ruleGroups.map((group) => task(group.id, { ...monitor, ruleGroups: [group] }));
 }
 
-/** The rate at which each task starts within its interval, and within the time for all. */
+/**
+ * Returns how many tasks must start per millisecond so that each starts within its interval and within
+ * `STARTS.withinMs`.
+ */
 function startsPerMs(tasks: readonly Task[]): number {
   return tasks.reduce((sum, { monitor }) => {
     const { intervalMs } = monitor.ruleGroups?.[0] ?? monitor;
@@ -322,12 +339,12 @@ function startsPerMs(tasks: readonly Task[]): number {
   }, 0);
 }
 
-/** A task is restarted when its settings differ. */
+/** Whether a running task can continue. If its settings differ, it is restarted. */
 function isSame(running: Monitor, wanted: Monitor | undefined): boolean {
   return wanted === running || isDeepStrictEqual(wanted, running);
 }
 
-/** Replaces the characters that a value of a tag or a carbon line cannot have. */
+/** Returns the tag `;member=NAME`. Characters that are invalid in a tag value or a carbon line are replaced. */
 function memberTag(member: string): string {
   return `;member=${member.replace(/^~|[;\s\p{C}]/gu, '_')}`;
 }

@@ -1,8 +1,8 @@
 /**
- * Brings the results of this member's polls into the state, so that every member can show them.
+ * Proposes the results of this member's polls to the log, so that every member can show them.
  *
- * Promise: nothing is proposed while the state agrees with the last results. A report that was lost is repeated, and a
- * problem whose text changes with each poll is reported only every few seconds.
+ * Nothing is proposed while the state already has the same results. A failed proposal is retried. If only the message
+ * of a problem changes, it is reported at most every few seconds.
  */
 
 import {
@@ -22,17 +22,20 @@ export interface PollReportsModules {
   readonly node: Pick<NodeHandle, 'propose' | 'time' | 'view'>;
 }
 
-/** Monitors that fail together share a command. */
+/** Results are collected for this long, so that monitors that fail together share one command. */
 const GATHER_MS = 100;
 const RETRY_MS = 1_000;
 const TEXT_EVERY_MS = 5_000;
-/** How old the time of the last poll may get, where the log has no readings under the monitor's name. */
+/**
+ * How often an unchanged result is reported to refresh the time of the last poll. This is needed only for a monitor
+ * that logs no readings under its own name.
+ */
 const TIME_EVERY_MS = 30_000;
 
 export class PollReports {
   readonly #member: string;
   readonly #modules: PollReportsModules;
-  /** By the key of the running monitor or rule group, like the next. */
+  /** The results that wait to be proposed. All three maps are keyed by task: a monitor or a rule group. */
   readonly #waiting = new Map<string, ReportedPoll>();
   readonly #reportedAtMs = new Map<string, number>();
   #inFlight = new Map<string, ReportedPoll>();
@@ -43,7 +46,10 @@ export class PollReports {
     this.#modules = modules;
   }
 
-  /** `isObserved`: the poll has readings under the name of its monitor, by which the fold knows its time. */
+  /**
+   * Records the result of a poll. `isObserved` is true if the poll logs readings under the monitor's name, from which
+   * the fold learns the time of the poll.
+   */
   note(key: string, poll: ReportedPoll, isObserved: boolean): void {
     const result = { ...poll, problem: poll.problem === null ? null : storable(poll.problem) };
     if (!this.#isDue(key, result, isObserved)) return void this.#waiting.delete(key);
@@ -51,7 +57,7 @@ export class PollReports {
     this.#reportAfter(GATHER_MS);
   }
 
-  /** The monitor has stopped here, and another member may know better. */
+  /** Discards the pending results of a task that has stopped on this member. Another member may have newer results. */
   forget(key: string): void {
     this.#waiting.delete(key);
     this.#inFlight.delete(key);

@@ -1,10 +1,9 @@
 /**
- * The schedule of a polling monitor, and the result of a poll.
+ * Schedules the polls of a monitor, with timeouts and retries, for any type of target.
  *
- * Promise: one poll in each interval, never two at a time, each with a result within its interval,
- * including retries, unless the process stood still; the polls of monitors that start together spread over time. Clock and random
- * numbers are parameters, so that a test can simulate a day quickly. It does not depend on the
- * target.
+ * There is one poll in each interval, and never two at a time. Each poll, including its retries, has a result within
+ * its interval, unless the process was stalled. Monitors that start together drift apart through jitter. The clock and
+ * the random numbers are injected, so that a test can simulate a day quickly.
  */
 
 import {
@@ -28,33 +27,31 @@ import type { DropReason } from './ingest-counters.ts';
 /** A series name, its value, and the time of the point in seconds since 1970 if the source has one. */
 export type Reading = readonly [name: string, value: number, seconds?: number];
 
-/**
- * The result of a poll. A failed poll has readings, too: a target that is down is an observation.
- */
+/** The result of a poll. A failed poll may have readings too, such as `<name>.up` with the value 0. */
 export interface PollResult {
-  /** The points of one series follow each other, oldest first. */
+  /** The readings of one series are adjacent, oldest first. */
   readonly readings: readonly Reading[];
-  /** The error of the whole poll as a message, or null. */
+  /** The error message if the whole poll failed, otherwise null. */
   readonly problem: string | null;
   /** The invalid parts of an answer; they are not among the readings. */
   readonly faults?: readonly Fault[];
-  /** What is probably wrong with the settings although the poll succeeded; logged once. */
+  /** A likely mistake in the settings, noticed although the poll succeeded. It is logged once. */
   readonly warning?: string;
-  /** Existing series without a current reading. */
+  /** The names of series that exist but have no current reading. */
   readonly mentions?: readonly string[];
 }
 
-/** Readings of an answer that cannot be evaluated, for one reason. */
+/** The readings of an answer that were dropped for one reason. */
 export interface Fault {
   readonly reason: DropReason;
   readonly count: number;
-  /** The first of them, for messages; each begins with the name of its series. */
+  /** The first few of those readings, for log messages. Each begins with the name of its series. */
   readonly sample: string;
 }
 
 export interface PollingOptions {
   readonly intervalMs: number;
-  /** For each try. */
+  /** The timeout of each attempt within a poll. */
   readonly timeoutMs: number;
 }
 
@@ -64,9 +61,8 @@ export interface PollingModules {
 }
 
 /**
- * Polls until it is unsubscribed. `attempt` is one try; after a failure it is repeated while
- * another try fits into the interval. `onFailure` creates the result of a poll when every try
- * failed.
+ * Returns an observable that polls until it is unsubscribed. `attempt` makes one attempt. A failed attempt is retried
+ * if another fits into the interval. If all attempts fail, `onFailure` creates the result of the poll.
  */
 export function polling(
   options: PollingOptions,
@@ -84,7 +80,7 @@ export function polling(
     };
     const planNext = (): void => {
       const jitter = 1 + JITTER * (2 * random.next() - 1);
-      // The scheduler's clock may be set while a poll runs; that must not stop the monitor.
+      // The duration is clamped, so that a jump of the scheduler's clock during a poll cannot stall the monitor.
       const tookMs = Math.min(Math.max(scheduler.now() - startedMs, 0), intervalMs);
       waitMs = Math.max(0, intervalMs * jitter - tookMs);
     };
@@ -98,7 +94,7 @@ export function polling(
   });
 }
 
-/** One request as an observable: to unsubscribe aborts the request. */
+/** Wraps one request as an observable. Unsubscribing aborts the request. */
 export function abortable<T>(request: (signal: AbortSignal) => Promise<T>): Observable<T> {
   return new Observable((subscriber) => {
     const controller = new AbortController();
@@ -113,7 +109,7 @@ export function abortable<T>(request: (signal: AbortSignal) => Promise<T>): Obse
   });
 }
 
-/** Without a reason, each poll would make an exception with a stack trace. */
+/** A shared abort reason. Without it, each poll would create an exception with a stack trace. */
 const UNSUBSCRIBED = new DOMException('the poll has ended', 'AbortError');
 
 function tries(
@@ -134,7 +130,7 @@ function tries(
         scheduler,
         with: () => throwError(() => new Error(`no answer within ${timeoutMs} ms`)),
       }),
-      // The process stood still, so the failure says nothing about the target.
+      // The process was stalled, so the failure says nothing about the target. The poll ends without a result.
       catchError((error: unknown) =>
         scheduler.now() - triedMs > timeoutMs + STALL_MS ? EMPTY : throwError(() => error),
       ),
@@ -150,25 +146,25 @@ function tries(
   });
 }
 
-/** A try that fails this much after its time limit has no result. */
+/** If an attempt fails this long after its timeout, the process must have been stalled. */
 const STALL_MS = 2_000;
 
-/** A new monitor polls soon, but a thousand monitors do not poll in the same millisecond. */
+/** The first poll happens after a random delay of up to this long, so that a thousand monitors do not poll at once. */
 const FIRST_POLL_MS_MAX = 1_000;
 
-/** The largest random part of the interval by which a wait is shorter or longer. */
+/** Each interval is randomly shortened or lengthened by up to this fraction. */
 const JITTER = 0.05;
 
 /**
- * Enough to ignore a lost packet or a restart behind a load balancer; use `for` for longer
- * failures.
+ * Enough retries to ride out a lost packet or a restart behind a load balancer. To tolerate longer failures, users set
+ * `for` on the check.
  */
 const RETRIES_MAX = 2;
 
-/** The first wait is one to two of these, the second two to four. */
+/** The first retry waits one to two times this long, and the second retry two to four times. */
 const BACKOFF_MS = 250;
 
-/** A failed try that has readings nevertheless, such as the status of an unhealthy answer. */
+/** A failed attempt that still has readings, such as the status of an unhealthy response. */
 export class FailedPoll extends Error {
   readonly readings: readonly Reading[];
 

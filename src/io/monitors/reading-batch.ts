@@ -1,8 +1,9 @@
 /**
- * Collects readings into `observe` commands: as many as fit, or those of a few milliseconds.
+ * Collects readings into `observe` commands. A command is passed to the node when it is full, or after a few
+ * milliseconds.
  *
- * Promise: each reading is offered to the node once, or counted as dropped. A reading costs only
- * three array writes here.
+ * Each reading is either offered to the node exactly once or counted as dropped. Adding a reading costs only three
+ * array writes.
  */
 
 import { NO_TIME, timesField, type Observe } from '../../commands/observe.ts';
@@ -13,9 +14,9 @@ import { loggedTime, NOW_SECONDS } from '../lib/time/point-time.ts';
 import type { Reading } from './polling.ts';
 
 export interface ReadingBatchOptions {
-  /** The source in the command. */
+  /** The name of the source, as stored in the command. */
   readonly source: string;
-  /** The source polls: a point replaces the earlier point of the same series and time. */
+  /** True if the source polls. A point then replaces an earlier point with the same series and time. */
   readonly isPoll?: boolean;
 }
 
@@ -29,13 +30,13 @@ export class ReadingBatch {
   readonly #source: string;
   readonly #isPoll: boolean;
   readonly #modules: ReadingBatchModules;
-  /** The arrays grow when needed, because there may be thousands of small sources. */
+  /** The arrays start small and grow on demand, because there may be thousands of small sources. */
   #ids = new Int32Array(READINGS_MIN);
   #values = new Float64Array(READINGS_MIN);
   /** The time of each point in seconds since 1970. */
   #seconds = new Float64Array(READINGS_MIN);
   #count = 0;
-  /** Positions of new names in the command: a repeated name has one position. */
+  /** The index of each new series name in the command's `names`. A repeated name is listed once. */
   readonly #positions = new Map<string, number>();
   #nameLength = 0;
   #cancelFlush: (() => void) | null = null;
@@ -51,8 +52,8 @@ export class ReadingBatch {
   }
 
   /**
-   * Call this before looking up ids in one turn of the event loop: it first hands over readings
-   * with ids of an earlier generation of series. Returns the current generation.
+   * Returns the current generation of series. If it has changed, first flushes the readings whose ids belong to the old
+   * generation. Call this before looking up ids, in the same turn of the event loop.
    */
   renew(): number {
     const generation = this.#modules.ingest.seriesGeneration();
@@ -63,7 +64,7 @@ export class ReadingBatch {
     return generation;
   }
 
-  /** Adds a reading of the series with this id, or with the position `-1 - i` of a new name. */
+  /** Adds a reading. `id` is the id of its series, or `-1 - i` for the new name at index `i`. */
   add(id: number, value: number, seconds: number): void {
     this.#ids[this.#count] = id;
     this.#values[this.#count] = value;
@@ -73,7 +74,7 @@ export class ReadingBatch {
     if (this.#count === this.#ids.length) this.#growOrFlush();
   }
 
-  /** Adds a reading of a series by its name; returns its id, or -1 when it has none yet. */
+  /** Adds a reading by the name of its series. Returns the id of the series, or -1 if it has none yet. */
   addNamed(name: string, value: number, seconds: number): number {
     const id = this.#idOf(name);
     this.add(id >= 0 ? id : -1 - this.#placeOf(name), value, seconds);
@@ -81,8 +82,10 @@ export class ReadingBatch {
   }
 
   /**
-   * Adds readings in which the points of one series follow each other. Up to {@link READINGS_MAX} points of a series stay
-   * in one command, because only the last polled point of a series in a command can begin a breach of a plain check.
+   * Adds readings in which the points of each series are adjacent.
+   *
+   * Up to {@link READINGS_MAX} points of one series are kept in the same command. This matters because, within a
+   * command, only the last polled point of a series can start a breach of a plain check.
    */
   addBySeries(readings: readonly Reading[]): void {
     let seriesEnd = 0;
@@ -95,7 +98,7 @@ export class ReadingBatch {
     }
   }
 
-  /** Hands over the collected readings. */
+  /** Offers the collected readings to the node. */
   flush(): void {
     this.#cancelFlush?.();
     this.#cancelFlush = null;
@@ -107,8 +110,8 @@ export class ReadingBatch {
   }
 
   /**
-   * Makes a series known without a reading, so that checks for missing readings start. Returns its
-   * id, or -1 when it has none yet.
+   * Registers a series without a reading, so that checks can report it as missing. Returns its id, or -1 if it has none
+   * yet.
    */
   mention(name: string): number {
     const id = this.#idOf(name);
@@ -119,7 +122,10 @@ export class ReadingBatch {
     return id;
   }
 
-  /** A name of this command keeps its position: a reading with its id would be proposed before the earlier ones. */
+  /**
+   * Returns the id of a series, or -1. A name that this command already lists stays a name even if it has an id by now.
+   * Otherwise a later reading with the id would be proposed before the earlier readings with the name.
+   */
   #idOf(name: string): number {
     this.renew();
     const id = this.#modules.ingest.seriesId(name);
@@ -180,7 +186,10 @@ interface Columns {
 
 type CommandColumns = Pick<Observe, 'ids' | 'values' | 'times' | 'replaces'>;
 
-/** Converts seconds in place. Most points have the same time as the point before them. */
+/**
+ * Converts a column of epoch seconds to log times, in place. The last conversion is reused, because most points have
+ * the same time as the point before.
+ */
 function toLoggedTimes(column: Float64Array): Float64Array {
   let lastSeconds = NOW_SECONDS;
   let lastTime = NO_TIME;
@@ -200,8 +209,8 @@ function pushedColumns({ ids, times, values }: Columns): CommandColumns {
 }
 
 /**
- * Sorts polled points by time, so that a check with several inputs gets them step by step. Readings without a time
- * come last.
+ * Sorts polled points by time, so that a check with several inputs gets all points of one Graphite step together.
+ * Readings without a time come last.
  */
 function polledColumns({ ids, times, values }: Columns): CommandColumns {
   if (times.every((time) => time === NO_TIME)) return { ids, values };
@@ -216,16 +225,23 @@ function polledColumns({ ids, times, values }: Columns): CommandColumns {
   };
 }
 
-/** Readings in one command: enough to spread its cost, and an eighth of the limit. */
+/**
+ * The maximum number of readings in one command. It is enough to amortize the cost of a command, and an eighth of the
+ * log's limit.
+ */
 export const READINGS_MAX = 8_192;
 const READINGS_MIN = 32;
 
-/** Characters of new names in one command: with 3 bytes each they stay far below a batch's bytes. */
+/**
+ * The maximum number of characters in the new names of one command. Even at 3 bytes each, they stay far below the size
+ * limit of a batch.
+ */
 const NAMES_LENGTH_MAX = 1024 * 1024;
 
 /**
- * How long a reading may wait for further readings, after a command with few and with many of them. The delay is longer
- * after many, because each command costs a cluster messages and often an entry, however few readings it has.
+ * How long a reading may wait for more readings. `many` applies after a command with at least {@link MANY_READINGS}
+ * readings. Under load it pays to wait longer, because each command costs the cluster messages and often a log entry,
+ * however small it is.
  */
 const DELAY_MS = { few: 5, many: 15 } as const;
 const MANY_READINGS = 512;

@@ -11,7 +11,7 @@ import type { MonitorType } from './monitor-type.ts';
 import { prometheusMonitor } from './prometheus/prometheus-monitor.ts';
 import { tcpMonitor } from './tcp/tcp-monitor.ts';
 
-/** Messages list the types in this order. */
+/** Error messages list the types in this order. */
 export const MONITOR_TYPES: Readonly<Record<Monitor['type'], MonitorType>> = {
   http: httpMonitor,
   graphite: graphiteMonitor,

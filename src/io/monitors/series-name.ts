@@ -1,17 +1,16 @@
 /**
- * The valid names of series, and the normalized form of a name with tags.
+ * Validates and normalizes series names.
  *
- * Promise: `cpu;host=a;dc=b` and `cpu;dc=b;host=a` are the same series, as is
- * `cpu{host="a",dc="b"}`, and so are `n2..a.b` and `n2.a.b`.
- * The rules for tags are Graphite's ("Graphite Tag Support", section Carbon); a tag twice
- * is refused because Graphite would silently keep either.
+ * `cpu;host=a;dc=b`, `cpu;dc=b;host=a` and `cpu{host="a",dc="b"}` are the same series, and so are `n2..a.b` and
+ * `n2.a.b`. Tags follow Graphite's rules ("Graphite Tag Support", section Carbon). A name with the same tag twice is
+ * rejected, because Graphite would silently keep one of the two.
  */
 
 import { LIMITS } from '../../commands/limits.ts';
 import { withPlainDots } from '../../commands/series-path.ts';
 import { compareStrings } from '../../projections/store/compare-strings.ts';
 
-/** The name with plain dots and its tags sorted by key, or null for an invalid name. */
+/** Returns the name without redundant dots and with its tags sorted by key, or null if the name is invalid. */
 export function normalSeriesName(name: string): string | null {
   if (!isPrintable(name)) return null;
   const plain = withPlainDots(withCarbonTags(name));
@@ -25,8 +24,8 @@ export function normalSeriesName(name: string): string | null {
 }
 
 /**
- * The name of a series from a monitor: a series name, or an expression over several (a target, an
- * alias), which is used unchanged.
+ * Like {@link normalSeriesName}, for a name that a monitor reports. Such a name may also be a Graphite function call or
+ * an alias, which is accepted even if it does not parse as a tagged name.
  */
 export function monitorSeriesName(name: string): string | null {
   const normal = normalSeriesName(name);
@@ -35,10 +34,10 @@ export function monitorSeriesName(name: string): string | null {
   return isPrintable(name) && plain !== '' && !plain.startsWith(';') ? plain : null;
 }
 
-/** One tag of OpenMetrics, whose value may have escaped quotes and backslashes. */
+/** Matches one tag in OpenMetrics syntax. Its value may contain escaped quotes and backslashes. */
 const QUOTED_TAG = /([^=;]+)="((?:\\["\\]|[^"\\;])+)"(?:,|$)/gy;
 
-/** `cpu{host="a"}` as `cpu;host=a`. Carbon reads both, and keeps any other name with braces as it is. */
+/** Converts `cpu{host="a"}` to `cpu;host=a`, as carbon does. Any other name with braces is returned unchanged. */
 function withCarbonTags(name: string): string {
   const [, path, tags] = (name.endsWith('"}') && /^([^{;]+)\{([^{]+)\}$/.exec(name)) || [];
   if (path === undefined || tags === undefined) return name;
@@ -48,7 +47,7 @@ function withCarbonTags(name: string): string {
   return [path, ...texts].join(';');
 }
 
-/** Whether a name can be stored and shown unchanged: non-empty text without control characters. */
+/** Whether a name can be stored and shown unchanged: it is not empty or too long, and has no unprintable character. */
 function isPrintable(name: string): boolean {
   return name !== '' && name.length <= LIMITS.seriesName && !UNPRINTABLE.test(name);
 }
@@ -56,7 +55,7 @@ function isPrintable(name: string): boolean {
 /** Control, format, private-use and line-separator characters, and lone surrogates. */
 const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Co}\p{Cs}\p{Zl}\p{Zp}]/u;
 
-/** A key of ASCII without `!`, `^` and `=`, and a value that does not start with `~`. */
+/** A valid tag has an ASCII key without `!`, `^` or `=`, and a value that does not start with `~`. */
 const TAG = /^[^=!^\P{ASCII}]+=[^~]/u;
 
 function tagKey(tag: string): string {

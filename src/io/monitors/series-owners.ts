@@ -1,21 +1,21 @@
 /**
- * Which monitor reported a series first, so that the log can warn of two monitors with series of
- * one name: a check would alternate between them.
+ * Remembers which monitor reported each series first, so that the node can warn when two monitors report the same name.
+ * A check would alternate between their values.
  *
- * Promise: memory is bounded; names above the limit are forgotten, without another effect.
+ * When too many names are known, all are forgotten. That only delays the warning.
  */
 
 import type { Reading } from './polling.ts';
 
-/** More series than a node is designed to poll. */
+/** The maximum number of names to remember, which is more than a node is designed to poll. */
 const NAMES_MAX = 200_000;
 
 export class SeriesOwners {
   readonly #owners = new Map<string, string>();
 
   /**
-   * Records the monitor of these readings; returns the first series that another monitor has
-   * reported before.
+   * Records `monitor` as the owner of the new series in `readings`. Returns the first series that another monitor
+   * already owns, or null.
    */
   take(
     monitor: string,
@@ -34,7 +34,7 @@ export class SeriesOwners {
     return shared;
   }
 
-  /** The monitors have stopped: releases their series. */
+  /** Forgets the series of monitors that have stopped. */
   forget(monitors: ReadonlySet<string>): void {
     if (monitors.size === 0) return;
     for (const [series, owner] of this.#owners) {

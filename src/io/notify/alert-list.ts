@@ -1,12 +1,12 @@
 /**
- * A compact list of the alerts of a notification, which ends a message that had to be cut:
+ * Builds the compact list of alerts that is appended to a message which had to be truncated:
  *
  *     Message cut. It is about 41 alerts:
  *     - PodCrashLooping (40): web-1, web-2
  *     - NodeDown (1 resolved)
  *     - 38 left out
  *
- * Promise: every alert name comes before the labels of any alert, and firing alerts come first.
+ * If space is short, alert names take priority over label values, and firing alerts over resolved alerts.
  */
 
 import { labelValue } from '../../commands/labels.ts';
@@ -16,16 +16,16 @@ import { counted } from '../lib/text/counted.ts';
 import type { NotificationTexts } from './notification-texts.ts';
 import type { KeyValues } from '../template/data.ts';
 
-/** Lines of a list, and alerts whose labels it shows: more fit into no message. */
+/** The maximum number of lines in the list, and of alerts whose labels it shows. No message has space for more. */
 const LISTED_MAX = 2_000;
 
-/** Characters of one name or label value. */
+/** An alert name or label value is truncated to this many characters. */
 const VALUE_MAX = 100;
 
-/** Labels that say best which of several alerts of one name is meant. */
+/** The labels that are tried first to tell apart alerts with the same name. */
 const IDENTIFYING = ['pod', 'instance', 'host', 'node', 'series'];
 
-/** The alerts of one name and status. */
+/** One line of the list: the alerts with the same name and status. */
 interface Line {
   readonly name: string;
   readonly resolved: boolean;
@@ -35,7 +35,10 @@ interface Line {
 
 type Size = (text: string) => number;
 
-/** The list, starting with an empty line; at most `max` by `size`, and empty if nothing fits. */
+/**
+ * Returns the list, which starts with an empty line. Its length, as measured by `size`, is at most `max`. Returns the
+ * empty string if not even the heading fits.
+ */
 export function alertList(
   { alerts, data }: Pick<NotificationTexts, 'alerts' | 'data'>,
   max: number,
@@ -62,7 +65,7 @@ export function alertList(
   return heading + text + ending(length - count);
 }
 
-/** The distinct alert names, up to {@link LISTED_MAX}. */
+/** Returns the distinct alert names, at most {@link LISTED_MAX}. */
 export function alertNames(alerts: readonly NotifiedAlert[]): string[] {
   const names = new Set<string>();
   for (const alert of alerts) {
@@ -94,7 +97,7 @@ function linesOf(alerts: readonly NotifiedAlert[]): Line[] {
   });
 }
 
-/** A label whose value differs in all of them, or null. */
+/** Returns the name of a label that has a different value in each of the label sets, or null if there is none. */
 function identifyingLabel(labels: readonly KeyValues[]): string | null {
   const names = [...IDENTIFYING, ...Object.keys(labels[0] ?? {})];
   const differs = (name: string): boolean =>
@@ -102,7 +105,9 @@ function identifyingLabel(labels: readonly KeyValues[]): string | null {
   return names.find(differs) ?? null;
 }
 
-/** The lines that fit, and the number of alerts that they identify. */
+/**
+ * Formats as many lines and label values as fit into `max`. `count` is the number of alerts that the result identifies.
+ */
 function listed(
   lines: readonly Line[],
   valuesOf: (line: Line) => readonly string[],
@@ -134,7 +139,7 @@ function titleOf({ name, count, resolved }: Line): string {
   return `\n- ${shown(name) || 'without a name'}${number}`;
 }
 
-/** A value on one line, which opens no tag and mentions nobody in any markup. */
+/** Shortens a value to one line, and breaks up anything that a chat service would read as a tag or a mention. */
 function shown(value: string): string {
   const start = value
     .slice(0, VALUE_MAX)

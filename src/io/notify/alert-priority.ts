@@ -1,10 +1,13 @@
-/** Which alerts of a group a message shows when it cannot show all. Pure. */
+/** Decides which alerts of a group a message shows if it cannot show all. */
 
 import { labelValue } from '../../commands/labels.ts';
 import type { NotifiedAlert } from '../../projections/state.ts';
 import type { Steps } from '../../projections/store/steps.ts';
 
-/** First one alert of each name, then the others; in each part, firing ones before resolved ones. */
+/**
+ * Orders alerts by priority: first one alert of each alert name, then the rest. In both parts, firing alerts come
+ * before resolved alerts.
+ */
 export function* byPriority(alerts: readonly NotifiedAlert[]): Steps<readonly NotifiedAlert[]> {
   const names = new Set<string>();
   const [named, others]: [NotifiedAlert[], NotifiedAlert[]] = [[], []];

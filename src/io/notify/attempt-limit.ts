@@ -1,9 +1,9 @@
 /**
- * The time limit of an attempt over HTTP: an attempt must end, or its group waits for ever.
+ * The timeout of an attempt to notify over HTTP. Without one, a hanging receiver would block its group for ever.
  *
- * Promise: a `timeout` of the receiver limits all requests of the attempt together, as in
- * Alertmanager. Without one, each answer has its own limit, which begins once the connection is open
- * and is longer for a receiver that has exceeded it: a slow one must not get copies without end.
+ * If the integration has a `timeout`, it limits all requests of the attempt together, as in Alertmanager. Otherwise
+ * each request has its own timeout, which starts once the connection is open. That timeout is longer for a receiver
+ * that has exceeded it before, so that a slow receiver does not get endless duplicates.
  */
 
 import type { Canceller } from '../lib/cancellation.ts';
@@ -25,7 +25,10 @@ export class AttemptLimit {
   readonly #ends: Canceller;
   #cancel: (() => void) | null = null;
 
-  /** Starts at once, for the files and the token. `timeoutMs` is 0 without a `timeout`. */
+  /**
+   * The timeout starts at once, so that it covers reading files and fetching a token. `timeoutMs` is 0 if no `timeout`
+   * is configured.
+   */
   constructor(timeoutMs: number, integration: string, clock: Clock, ends: Canceller) {
     this.#timeoutMs = timeoutMs;
     this.#integration = integration;
@@ -34,7 +37,7 @@ export class AttemptLimit {
     this.#start();
   }
 
-  /** Limits one request, which calls `confirm` when its connection is open. */
+  /** Runs one request under the timeout. `request` calls the `confirm` that it is given once its connection is open. */
   async during<T>(confirm: Confirm, request: (confirm: Confirm) => Promise<T>): Promise<T> {
     if (this.#timeoutMs > 0) {
       this.#start();

@@ -1,37 +1,41 @@
 /**
- * The memory for bodies that list all alerts of a group. They are outside of the heap, and can be many
- * times as large as the state, which has the annotations of a check only once.
+ * Limits the total memory of notification bodies that list all alerts of a group.
  *
- * Promise: all such bodies together keep one limit, apart from the start of each.
+ * Such bodies live outside the heap. They can be many times as large as the state, because the state holds a check's
+ * annotations once and a body repeats them for each alert. The first {@link UNCOUNTED_BYTES} of each body do not count
+ * towards the limit.
  */
 
 import { getHeapStatistics } from 'node:v8';
 
-/** Bytes of each body that are not counted, so that large bodies for a slow receiver cannot truncate ordinary ones. */
+/**
+ * Each body may always have this size. Otherwise large bodies for a slow receiver could cause ordinary bodies to be
+ * truncated.
+ */
 const UNCOUNTED_BYTES = 512 * 1024;
-/** Well under the largest buffer. */
+/** The upper bound of the limit, well under the largest possible buffer. */
 const BYTES_MAX = 2 * 1024 ** 3;
 
-/** The part of one attempt. */
+/** One attempt's share of the memory for bodies. */
 export interface BodyReservation {
-  /** Notes that the body has this size now; returns whether it may grow. */
+  /** Records the current size of the body, and returns whether it may grow further. */
   readonly mayGrow: (bytes: number) => boolean;
-  /** Notes the number of alerts that did not fit. */
+  /** Records the number of alerts that did not fit into the body. */
   readonly omit?: (count: number) => void;
 }
 
-/** A preview shows only the start of a body. */
+/** The reservation for a preview, which shows only the start of a body. */
 export const PREVIEW_ROOM: BodyReservation = { mayGrow: (bytes) => bytes <= UNCOUNTED_BYTES };
 
 export class BodyMemory {
   #free: number;
 
-  /** By default half as much as the heap; `bytesMax` lowers that. */
+  /** The limit is half of the heap limit, or `bytesMax` if that is lower. */
   constructor(bytesMax = Infinity) {
     this.#free = Math.min(bytesMax, BYTES_MAX, getHeapStatistics().heap_size_limit / 2);
   }
 
-  /** What `attempt` takes is free again when it ends. */
+  /** Runs `attempt` with a reservation, and releases the reserved memory when the attempt ends. */
   async during<Result>(attempt: (room: BodyReservation) => Promise<Result>): Promise<Result> {
     let taken = 0;
     const mayGrow = (bytes: number): boolean => {

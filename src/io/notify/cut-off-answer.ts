@@ -1,14 +1,16 @@
-/** What a 2xx means whose body was not read whole, from a service that also refuses with a 2xx. */
+/**
+ * Classifies a 2xx response whose body was not read completely, for services that also report errors with a 2xx status.
+ */
 
 import { UNREADABLE_STATUS } from '../../commands/delivery.ts';
 import type { HttpAnswer, Judgement } from './http-integration.ts';
 
-/** Characters that no refusal reaches: a longer body is the echo of a message that was posted. */
+/** No error response is this long. A longer body must be the echo of a message that was posted successfully. */
 const REFUSAL_LENGTH_MAX = 4_096;
 
 /**
- * `success` matches the start of a body that reports success. Without such evidence the outcome is
- * that of an unreadable response, of which the fold limits the copies.
+ * Returns `delivered` if the body is too long for an error, or if its start matches `success`. Otherwise the outcome is
+ * `unknown`, with the status for an unreadable response, for which the fold limits the number of retries.
  */
 export function judgeCutOff({ body, status }: HttpAnswer, success: RegExp): Judgement {
   if (body.length > REFUSAL_LENGTH_MAX || success.test(body)) return { result: 'delivered' };

@@ -1,7 +1,7 @@
 /**
- * Fields of an incident, made to fit a service that refuses the whole request for one of them.
+ * Adjusts the fields of a notification for services that reject the whole request if one field is invalid.
  *
- * Promise: what fits is not changed; each change is noted in `texts.adjustments`.
+ * A valid field is not changed. Each change is recorded in `texts.adjustments`.
  */
 
 import { alertNames } from './alert-list.ts';
@@ -10,7 +10,10 @@ import { cutText, lostNames, type TextLimit } from './text-limits.ts';
 
 type Texts = Pick<NotificationTexts, 'adjustments' | 'alerts' | 'data'>;
 
-/** For a field that must not be blank: `instead`, or the status and the names of the alerts. */
+/**
+ * Returns `text` unless it is blank. A blank text is replaced by `instead` or, without that, by the status and the
+ * alert names.
+ */
 export function unlessBlank(texts: Texts, field: string, text: string, instead?: string): string {
   if (text.trim() !== '') return text;
   texts.adjustments.add(`empty ${field} replaced`);
@@ -20,7 +23,7 @@ export function unlessBlank(texts: Texts, field: string, text: string, instead?:
 
 const CONTROLS = /[\p{Cc}\p{Zl}\p{Zp}]+/gu;
 
-/** Without line breaks and other control characters. */
+/** Replaces line breaks and other control characters with spaces. */
 export function onOneLine(texts: Texts, field: string, text: string): string {
   const line = text.replace(CONTROLS, ' ');
   if (line === text) return text;
@@ -28,7 +31,10 @@ export function onOneLine(texts: Texts, field: string, text: string): string {
   return line.trim();
 }
 
-/** One of the words, in any case and with blanks around it; undefined if the text is none of them. */
+/**
+ * Returns the entry of `words` that equals `text`, ignoring case and surrounding whitespace, or undefined if there is
+ * none.
+ */
 export function wordOf(
   texts: Texts,
   field: string,
@@ -41,7 +47,7 @@ export function wordOf(
   return word;
 }
 
-/** A title, cut as Alertmanager cuts it; the alert names that this loses follow, in up to half of it. */
+/** Truncates a title as Alertmanager does. Alert names that would be lost are appended, in up to half of the limit. */
 export function cutTitle(texts: Texts, field: string, text: string, limit: TextLimit): string {
   const cut = cutText(texts, field, text, limit);
   if (cut === text || lostNames(texts, text, cut).length === 0) return cut;

@@ -1,26 +1,29 @@
 /**
- * JSON in the bytes that Go writes, so that a receiver gets what Alertmanager sends: `<`, `>` and `&`
- * escaped, the keys of a map in the order of their bytes, one line break at the end.
+ * Writes JSON byte for byte as Go does, so that a receiver gets what Alertmanager would send. `<`, `>` and `&` are
+ * escaped, the keys of a map are sorted, and the document ends with a line break.
  *
- * An object is a struct of Go: its keys are in the order of the source, and one whose value is undefined
- * is left out. A `Map` or a result of {@link goMap} is a map of Go, whose keys are sorted.
+ * A plain object stands for a Go struct: its keys keep their order, and a key with the value undefined is omitted. A
+ * `Map` or a result of {@link goMap} stands for a Go map, whose keys are sorted.
  */
 
 import { byCodePoint } from '../../commands/labels.ts';
 import type { Steps } from '../../projections/store/steps.ts';
 
-/** The document with its line break. Pure. */
+/** Returns the JSON document, including the final line break. */
 export function goJson(value: unknown): string {
   return `${valueText(value)}\n`;
 }
 
-/** Characters that are collected before they are encoded. */
+/** How many characters are collected before they are encoded into a buffer. */
 const PIECE_LENGTH = 64 * 1024;
 
 /**
- * The bytes of a struct with a long list between other members, in steps. The whole is never one
- * text: escapes can make it six times as large as its values, which may not fit into the heap.
- * The list ends early when `mayGrow` refuses its bytes so far; `after` gets the number of its items.
+ * Encodes a struct that has the members of `before`, then a long list, then the members that `after` returns. Yields
+ * after each item.
+ *
+ * The document is never held as one string, because escapes can make it six times as large as its values, and it may
+ * not fit into the heap. The list ends early if `mayGrow` returns false. `after` gets the number of items that were
+ * written.
  */
 export function* goJsonWithList(
   before: object,
@@ -56,7 +59,7 @@ function* joined(pieces: readonly Buffer[]): Steps<Buffer> {
   return whole;
 }
 
-/** The value, or undefined where Go leaves out a key with `omitempty`. */
+/** Returns the value, or undefined if Go's `omitempty` would omit it. */
 export function unlessEmpty<T>(value: T): T | undefined {
   const isEmpty =
     value === '' ||
@@ -68,7 +71,7 @@ export function unlessEmpty<T>(value: T): T | undefined {
   return isEmpty ? undefined : value;
 }
 
-/** RFC 3339 in UTC without zeros at the end of a second; epoch 0 is Go's zero time. */
+/** Formats a time as Go does: RFC 3339 in UTC, without trailing zeros in the fraction. 0 becomes Go's zero time. */
 export function goTime(atMs: number): string {
   if (atMs === 0) return '0001-01-01T00:00:00Z';
   const text = new Date(atMs).toISOString();
@@ -85,7 +88,7 @@ class GoMap {
   }
 }
 
-/** A map of Go with the own entries of an object. */
+/** Wraps an object so that it is written as a Go map, with sorted keys. */
 export function goMap(members: Members): object {
   return new GoMap(members);
 }
@@ -102,7 +105,7 @@ function valueText(value: unknown): string {
 
 function mapText(members: Members): string {
   const keys = Object.keys(members);
-  // Labels come in this order, and a sort allocates even then.
+  // Check the order first: labels are already sorted, and `sort` would allocate anyway.
   const isInOrder = keys.every((key, i) => i === 0 || byCodePoint(keys[i - 1] as string, key) < 0);
   return objectText(members, isInOrder ? keys : keys.sort(byCodePoint));
 }
@@ -124,6 +127,6 @@ function stringText(text: string): string {
   });
 }
 
-/** Nearly all names and values: printable ASCII without what is escaped. */
+/** Matches a string that needs no escaping. This is the fast path for nearly all names and values. */
 const PLAIN = /^[ !#-%'-;=?-[\]-~]*$/;
 const ESCAPED = /[<>&\u2028\u2029]/g;

@@ -1,7 +1,8 @@
 /**
- * What messages show of the alerts and channels of Hosted Graphite's API.
+ * Adjusts notifications about alerts and channels that were created through the Hosted Graphite API.
  *
- * Promise: a message has the user's names for metrics, and never the names of the series that monitors make for them.
+ * Such an alert is implemented by a monitor with internal series names. A message shows the user's own metric name in
+ * their place.
  */
 
 import { annotationsFrom, labelPairs, labelValue, type Labels } from '../../commands/labels.ts';
@@ -11,14 +12,14 @@ import type { Steps } from '../../projections/store/steps.ts';
 import { MESSAGE_TEXT, RELEASED_MESSAGE_TEXT } from '../lib/channel-texts.ts';
 import { alertTexts } from '../template/alert-texts.ts';
 
-/** The stored settings of an integration, with today's text if an earlier release made them for a channel. */
+/** Replaces the message template that an earlier release stored in a channel's settings with the current template. */
 export function withCurrentText(settings: string): string {
   return settings.replace(JSON.stringify(RELEASED_MESSAGE_TEXT), () =>
     JSON.stringify(MESSAGE_TEXT),
   );
 }
 
-/** A series that the monitor of an alert has polled, or the `up` of that monitor. */
+/** Matches the internal name of a series that an alert's monitor has polled, or of that monitor's `up` series. */
 const MONITOR_SERIES = /^hg(?:\.[\w-]+\.[a-z]\.[^.]+|-[\w-]+-[a-z]\.up)$/;
 
 export function isOfHostedGraphite({ annotations, labels }: NotifiedAlert): boolean {
@@ -29,7 +30,10 @@ export function isOfHostedGraphite({ annotations, labels }: NotifiedAlert): bool
   );
 }
 
-/** The notification with the user's metric in each label `series` that names a series of a monitor, and without ids. */
+/**
+ * Returns the notification with each internal name in a `series` label replaced by the user's metric name, and without
+ * the annotation that holds the alert's id.
+ */
 export function* withUsersNames(notification: Notification): Steps<Notification> {
   const alerts: NotifiedAlert[] = [];
   let { groupLabels } = notification;
@@ -39,7 +43,7 @@ export function* withUsersNames(notification: Notification): Steps<Notification>
       alerts.push(alert);
       continue;
     }
-    // Annotations read the label, so they are rendered before it changes.
+    // Annotations may refer to the `series` label, so render them before the label changes.
     const texts = alertTexts(alert);
     const series = labelValue(alert.labels, 'series');
     const name = MONITOR_SERIES.test(series) ? (texts['metric'] ?? series) : series;

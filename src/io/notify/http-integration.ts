@@ -1,13 +1,15 @@
 /**
- * An integration that sends HTTP requests, nearly always one POST. The integration builds the
- * request and evaluates the response; this module does the rest: the files of its settings, the
- * time limit, connecting, the confirmation of leadership before the first byte (ADR 15), and the
- * outcome of a request without a response.
+ * The common base of all integrations that notify over HTTP, usually with one POST.
  *
- * Promise: never rejects. `delivered`: the receiver accepted it. `retry`: the receiver did not
- * accept it, or no byte of the request was sent. `rejected`: every further attempt would fail as
- * well. `unknown`: the request was sent and no readable response came, so that only the receiver
- * knows. No detail holds a secret.
+ * An integration builds the request and classifies the response. This module reads the files that the settings name,
+ * applies the timeout, connects, confirms leadership before the first byte (ADR 15), and handles requests that get no
+ * response.
+ *
+ * An attempt has one of these results, and its detail never contains a secret:
+ * - `delivered`: the receiver accepted the notification.
+ * - `retry`: the receiver did not accept it this time, or no byte was sent.
+ * - `rejected`: every further attempt would fail too.
+ * - `unknown`: the request was sent and no readable response came, so only the receiver knows whether it arrived.
  */
 
 import { UNREADABLE_DETAIL, UNREADABLE_STATUS } from '../../commands/delivery.ts';
@@ -38,29 +40,37 @@ import { alertsInWords, renderedMessage, type Reading } from './readable-message
 import { secretsOfUrl } from './redaction.ts';
 import { secretsInMaps } from '../schema/secret-names.ts';
 
-/** What the settings of each of them have. */
+/** The settings that every HTTP integration has. */
 export interface HttpIntegrationSettings {
-  /** 0 for the limits of {@link AttemptLimit}. */
+  /** The configured `timeout`. With 0, the defaults of {@link AttemptLimit} apply. */
   readonly timeout_ms: number;
   readonly http_config: HttpConfig;
 }
 
 /** One request, as the integration builds it. */
 export interface HttpMessage {
-  /** Unless given, that of the integration. Its user and password are sent as basic authorization. */
+  /** Defaults to the integration's URL. A user and password in it are sent as basic authentication. */
   readonly url?: URL;
-  /** `POST` unless given. */
+  /** Defaults to `POST`. */
   readonly method?: 'GET' | 'POST' | 'PUT';
-  /** Names in lower case. The User-Agent is added. */
+  /** The headers, with lower-case names. The User-Agent is added automatically. */
   readonly headers: Headers;
   readonly body: Uint8Array | null;
-  /** Secrets of the headers and the body, which no detail may show and no other host may get. */
+  /**
+   * The secrets in the headers and the body. They are redacted from details, and never follow a redirect to another
+   * host.
+   */
   readonly secrets?: readonly string[];
-  /** Whether it is only a query: it notifies nobody, so it may always be repeated. */
+  /** True if the request only reads from the receiver. It notifies nobody, so it is always safe to repeat. */
   readonly isQuestion?: boolean;
-  /** What its reader sees, where `reading` cannot find that in the body. */
+  /**
+   * The title and text that a person will see, for previews. Set it if `extractReadable` cannot find them in the body.
+   */
   readonly readable?: ReadableMessage;
-  /** What to send in its place, in the same attempt, after this answer; null if nothing else can help. */
+  /**
+   * Given the response to this request, returns another request to send in the same attempt, such as a shorter message.
+   * Returns null to keep the response.
+   */
   readonly instead?: (answer: HttpAnswer) => HttpMessage | null | Promise<HttpMessage | null>;
 }
 
@@ -69,19 +79,19 @@ export interface HttpAnswer {
   readonly status: number;
   /** The start of the body, without secrets and control characters. */
   readonly detail: string;
-  /** The body as it came; it may quote secrets. */
+  /** The body as received. It may quote secrets. */
   readonly body: string;
   /** Whether all of the body was read. */
   readonly isWhole: boolean;
-  /** By names in lower case. */
+  /** The values of each header, by lower-case name. */
   readonly headers: ReadonlyMap<string, readonly string[]>;
-  /** Present when the receiver has said by a 303 that it took the request. */
+  /** Set if the receiver confirmed the request with a 303 redirect. */
   readonly isTaken?: true;
 }
 
 export type Verdict = DeliveryResult['result'];
 
-/** What a response means. Without a `detail` the response itself is the detail. */
+/** An integration's classification of a response. If `detail` is absent, the start of the response body is used. */
 export type Judgement = Pick<DeliveryResult, 'result' | 'receipt'> &
   Partial<Pick<DeliveryResult, 'detail' | 'status' | 'retryAfterMs'>>;
 
@@ -89,11 +99,11 @@ interface HttpReceiver<Settings extends HttpIntegrationSettings> {
   readonly schema: IntegrationSchema<Settings>;
   readonly repeatability: Repeatability;
   /**
-   * Where to send, read for every attempt; without texts when the receiver is probed. Throws
-   * {@link UnusableSetting}, {@link UnsendableText}, `TemplateError` and {@link KnownWhenSent}.
+   * Returns the receiver's URL. It is called for every attempt, and without `texts` for a probe. Throws {@link
+   * UnusableSetting}, {@link UnsendableText}, `TemplateError` or {@link KnownWhenSent}.
    */
   readonly url: (settings: Settings, texts?: NotificationTexts) => Promise<URL>;
-  /** For previews; unless given, they describe the alerts. */
+  /** Finds the title and text in a request body, for previews. If absent, a preview describes the alerts instead. */
   readonly reading?: Reading;
 }
 
@@ -101,8 +111,8 @@ export interface HttpIntegration<
   Settings extends HttpIntegrationSettings,
 > extends HttpReceiver<Settings> {
   /**
-   * What to send, built for every attempt. Of several requests each is sent after the one before was
-   * delivered. Throws {@link UnusableSetting} and {@link TemplateError}.
+   * Builds the request, for every attempt. If it returns several, each is sent only after the previous one was
+   * delivered. Throws {@link UnusableSetting} or {@link TemplateError}.
    */
   readonly message: (
     delivery: Delivery,
@@ -110,30 +120,36 @@ export interface HttpIntegration<
     texts: NotificationTexts,
     room: BodyReservation,
   ) => HttpMessage | readonly HttpMessage[] | Promise<HttpMessage | readonly HttpMessage[]>;
-  /** What a response means; {@link judgeByStatus} for most receivers. */
+  /** Classifies a response. Most integrations use {@link judgeByStatus}. */
   readonly judge: (answer: HttpAnswer, settings: Settings) => Verdict | Judgement;
-  /** Present if the service only queues a message, so that a 303 does not mean `delivered`. */
+  /** Set if the service only queues a message. A 303 then means `accepted`, not `delivered`. */
   readonly onlyAccepts?: true;
 }
 
-/** The URL of a receiver depends on the notification. */
+/** Thrown during a probe if the receiver's URL depends on the notification, so that there is no address to probe. */
 export class KnownWhenSent extends Error {}
 
-/** Sends one request. Rejects when there is no response, which ends the attempt with its result. */
+/** Sends one request and resolves to the response. If there is no response it rejects, and that ends the attempt. */
 export type Ask = (message: HttpMessage) => Promise<HttpAnswer>;
 
-/** For a receiver that is asked before it is notified, or that needs a token first. */
+/**
+ * An integration that needs several dependent requests for one notification, for example to search first or to fetch a
+ * token.
+ */
 export interface HttpDialogue<
   Settings extends HttpIntegrationSettings,
 > extends HttpReceiver<Settings> {
-  /** The requests of one attempt, and what the last response means. Throws as `message` does. */
+  /**
+   * Sends the requests of one attempt through `ask`, and classifies the last response. Throws the same errors as
+   * `message` of {@link HttpIntegration}.
+   */
   readonly converse: (
     ask: Ask,
     delivery: Delivery,
     settings: Settings,
     context: AttemptContext,
   ) => Promise<Judgement>;
-  /** The request that has the message, without asking the receiver. */
+  /** Builds the request that carries the message, for a preview, without contacting the receiver. */
   readonly preview: HttpIntegration<Settings>['message'];
 }
 
@@ -196,7 +212,8 @@ export function httpDialogue<Settings extends HttpIntegrationSettings>(
       return messages.map(({ body, readable, secrets = [], url = home }) =>
         renderedMessage(
           { body, url },
-          // Not those of its own URL, which for Pushover has the whole message.
+          // Redact the secrets of the configured URL, not of the request's URL: for Pushover that contains the whole
+          // message.
           [...secretsOfUrl(home), ...secrets, ...secretsInMaps(settings)],
           (at) => readable ?? definition.reading?.(at, texts) ?? alertsInWords(texts),
         ),
@@ -206,7 +223,8 @@ export function httpDialogue<Settings extends HttpIntegrationSettings>(
       try {
         return await canConnect(await definition.url(settings), settings, context, signal);
       } catch (error) {
-        // There is no evidence that the receiver cannot be reached.
+        // If the URL is known only when sending, there is no evidence that the receiver is unreachable, so the probe
+        // succeeds.
         return error instanceof KnownWhenSent;
       }
     },
@@ -214,7 +232,7 @@ export function httpDialogue<Settings extends HttpIntegrationSettings>(
 }
 
 interface HttpAttempt {
-  /** Names the receiver whose answer times are remembered. */
+  /** The key under which a slow receiver is remembered, to give it a longer timeout. */
   readonly integration: string;
   readonly settings: HttpIntegrationSettings;
   readonly confirm: Delivery['confirm'];
@@ -222,7 +240,7 @@ interface HttpAttempt {
   readonly converse: (ask: Ask) => Promise<Judgement>;
 }
 
-/** The requests of one attempt at one receiver. Rejects with a `TemplateError` alone. */
+/** Runs one attempt against one receiver. Rejects only with a `TemplateError`; every other failure becomes a result. */
 export async function attemptOverHttp(
   attempt: HttpAttempt,
   context: IntegrationContext,
@@ -236,7 +254,8 @@ export async function attemptOverHttp(
     const url = await attempt.url();
     let http = await logIn(settings.http_config, context, ends);
     if (namesFile(settings.http_config)) await turnToRender();
-    // A large body can take longer to make than the receiver has to answer, at each attempt.
+    // Pause the timeout while the body is built. Building a large body can take longer than the timeout, and every
+    // attempt would then fail.
     limit.stop();
     const send = (message: HttpMessage): Promise<Posted> =>
       limit.during(attempt.confirm, (confirm) =>
@@ -245,7 +264,7 @@ export async function attemptOverHttp(
     const ask: Ask = async (message) => {
       last = await send(message);
       if (last.kind === 'answered' && last.status === UNAUTHORIZED && http.forgetToken) {
-        // The token may have been revoked before its time.
+        // The token may have been revoked before it expired. Fetch a new one and try once more.
         http.forgetToken();
         http = await logIn(settings.http_config, context, ends);
         last = await send(message);
@@ -263,7 +282,7 @@ export async function attemptOverHttp(
     if (error instanceof Unanswered) {
       return { ...error.result, ...connectedBy(last, signal) };
     }
-    // No byte of the request that failed was sent: `post` never rejects.
+    // `post` never rejects, so this error occurred before any byte of the failed request was sent.
     const why = error instanceof UnusableSetting ? error.message : problemOf(error);
     const connected = last !== undefined && isConnected(last);
     return { ...result('retry', 0, `cannot be sent: ${why}`), connected };
@@ -273,7 +292,10 @@ export async function attemptOverHttp(
   }
 }
 
-/** Connects as for a notification, with the files that are read for it. Never rejects. */
+/**
+ * Resolves to whether a connection can be opened with the same TLS and proxy settings as for a notification. Never
+ * rejects.
+ */
 export async function canConnect(
   url: URL,
   settings: HttpIntegrationSettings,
@@ -290,13 +312,13 @@ export async function canConnect(
   }
 }
 
-/** 2xx is delivered; 429 and 5xx are worth another attempt; all others are final. */
+/** The usual classification: 2xx is `delivered`, 429 and 5xx are `retry`, and any other status is `rejected`. */
 export function judgeByStatus({ status, isTaken }: HttpAnswer): Verdict {
   if (isTaken === true || (status >= 200 && status < 300)) return 'delivered';
   return status === 429 || status >= 500 ? 'retry' : 'rejected';
 }
 
-/** The URL of a setting or of the file that it names. Throws {@link UnusableSetting}. */
+/** Returns the URL from a setting, or from the file that its `_file` variant names. Throws {@link UnusableSetting}. */
 export async function readUrl(
   setting: string,
   inline: string | undefined,
@@ -339,13 +361,16 @@ function requestOf(
   };
 }
 
-/** The user and password of a URL, which precede those of `http_config`, as in Alertmanager. */
+/**
+ * Returns the basic authentication header for the user and password in a URL. As in Alertmanager, it overrides the
+ * credentials of `http_config`.
+ */
 function authorizationOf(url: URL): { readonly authorization?: string } {
   const pair = credentialsOf(url);
   return pair === null ? {} : { authorization: basicAuthorization(...pair) };
 }
 
-/** The end of an attempt whose request has no response. */
+/** Thrown by `ask` when a request gets no readable response. It carries the result of the attempt. */
 class Unanswered extends Error {
   readonly result: DeliveryResult;
 
@@ -382,7 +407,10 @@ function judgedResult(judgement: Judgement, last: Posted | undefined): DeliveryR
   return { status, detail, retryAfterMs, ...judgement };
 }
 
-/** An attempt that is cancelled while it connects does not show whether it could connect. */
+/**
+ * Returns the `connected` field of a result. It is omitted if the attempt was cancelled while connecting, because that
+ * says nothing about whether the receiver is reachable.
+ */
 function connectedBy(
   last: Posted | undefined,
   signal: Cancellation,

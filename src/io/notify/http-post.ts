@@ -1,9 +1,10 @@
 /**
- * One request to a receiver, nearly always a POST, and its outcome.
+ * Sends one request to a receiver, nearly always a POST, and returns its outcome.
  *
- * Promise: `sent` is false only when no byte of the request was sent, so that the receiver cannot
- * have accepted it. A redirect is followed when it keeps the method (307, 308) or points to the
- * result (303); after 301 and 302 a POST would become a GET, and the notification would be lost.
+ * `sent` is false only if no byte of the request was sent, so that the receiver cannot have accepted it.
+ *
+ * A redirect is followed if it keeps the method (307, 308) or points to the result (303). After 301 or 302 a POST would
+ * become a GET and the notification would be lost, so these are not followed.
  */
 
 import type { Cancellation } from '../ports/cancellation.ts';
@@ -21,37 +22,38 @@ export interface Post {
   readonly method: 'GET' | 'POST' | 'PUT';
   readonly body: Uint8Array | null;
   readonly headers: Headers;
-  /** Only for the host of `url`. */
+  /** Headers with credentials, which only the host of `url` may receive. */
   readonly privateHeaders: Headers;
   /** Whether `headers` or `body` may hold a credential, such as the key of an API. */
   readonly holdsSecret: boolean;
   readonly followRedirects: boolean;
-  /** Whether it is only a query, whose answer is needed whole. */
+  /** True if the request only reads from the receiver. The whole response is then awaited. */
   readonly isQuestion: boolean;
-  /** Texts that no detail may show. */
+  /** Strings that must be redacted from details. */
   readonly secrets: readonly string[];
   readonly confirm: () => Promise<Confirmation>;
 }
 
 export type Posted =
-  /** There was a response; `detail` is the start of its body, without secrets and control characters. */
+  /** The receiver responded. `detail` is the start of the body, without secrets and control characters. */
   | {
       readonly kind: 'answered';
       readonly status: number;
       readonly detail: string;
-      /** The body as it came, with secrets if it has any, up to {@link ANSWER_BYTES}. */
+      /** The body as received, up to {@link ANSWER_BYTES}. It may quote secrets. */
       readonly body: string;
-      /** By names in lower case. */
+      /** The values of each header, by lower-case name. */
       readonly headers: ReadonlyMap<string, readonly string[]>;
-      /** Present when the receiver has said by a 303 that it took the request. */
+      /** Set if the receiver confirmed the request with a 303 redirect. */
       readonly isTaken?: true;
       /** Whether all of the body was read. */
       readonly isWhole: boolean;
-      /** The Retry-After of the receiver; undefined without one. */
+      /** The delay that the `Retry-After` header asks for, or undefined without that header. */
       readonly retryAfterMs: number | undefined;
     }
   /**
-   * The receiver may have accepted it, and its response is not HTTP; `detail` is the start of that.
+   * The response is not HTTP, so the receiver may or may not have accepted the request. `detail` is the start of the
+   * response.
    */
   | { readonly kind: 'unreadable'; readonly detail: string }
   | {
@@ -62,7 +64,7 @@ export type Posted =
       readonly problem: string;
     };
 
-/** Sends it. Never rejects. */
+/** Sends the request and follows redirects. Never rejects. */
 export async function post(
   sent: Post,
   { route }: Pick<HttpSettings, 'route'>,
@@ -94,14 +96,14 @@ export async function post(
   if (seeOther >= 0 && method !== 'GET' && !isQuestion) {
     return afterSeeOther(redirects.slice(seeOther), posted, sent, modules);
   }
-  // A receiver that redirects was reached, whatever the next connection does.
+  // A receiver that sent a redirect was reachable, even if the connection to the redirect's target failed.
   if (posted.kind === 'unanswered') return { ...posted, connected: true };
   return refusal === null ? posted : { ...posted, detail: blankOut(refusal, secrets) };
 }
 
 /**
- * A 303 says that the request was handled, whatever the page behind it does, and a repeat would be a
- * duplicate. Only a login proxy says it without having passed the request on.
+ * Returns the outcome after a 303 redirect. A 303 means that the request was handled, even if the page behind it fails,
+ * so a retry would be a duplicate. The exception is a login proxy, which sends a 303 without passing the request on.
  */
 function afterSeeOther(
   redirects: readonly Redirect[],
@@ -123,7 +125,10 @@ function afterSeeOther(
 
 const LOGIN_PATH = /\/(?:log[-_]?[io]n|sign[-_]?in|sso|auth|authorize|oauth2?)(?:[/.]|$)/i;
 
-/** By its name, unless the receiver has such a name too, or because it is told to return to `home`. */
+/**
+ * Whether a redirect seems to lead to a login page. Either its path looks like a login path while the path of `home`,
+ * the receiver's URL, does not, or one of its parameters is a return address to `home`.
+ */
 function isLoginPage({ pathname, searchParams }: URL, home: URL): boolean {
   const isHome = (value: string): boolean =>
     /^(?:https?:)?\//.test(value) && URL.parse(value, home.href)?.pathname === home.pathname;
@@ -134,7 +139,10 @@ function isLoginPage({ pathname, searchParams }: URL, home: URL): boolean {
 /** Characters kept of a response body: enough to see what the receiver rejects. */
 const DETAIL_LENGTH_MAX = 512;
 
-/** What is read of an answer. Some receivers repeat the message in it, escaped and more than once. */
+/**
+ * How much of a response is read. The limit grows with the request, because some receivers echo the message, escaped
+ * and more than once.
+ */
 const ANSWER_BYTES = { least: 1024 * 1024, perByteSent: 8, most: 8 * 1024 * 1024 };
 
 const SEE_OTHER = 303;
@@ -142,7 +150,10 @@ const SEE_OTHER = 303;
 /** Characters kept of data that is not an HTTP response. */
 const UNREADABLE_LENGTH_MAX = 80;
 
-/** How long a response may take once its status is known: the rest is only shown in logs. */
+/**
+ * How long to wait for the rest of a response once its status is known. The rest usually only goes into the outcome's
+ * detail.
+ */
 const REST_MS_MAX = 2_000;
 
 const decoder = new TextDecoder();
@@ -185,10 +196,10 @@ function answerOf(
   };
 }
 
-/** The start of a body, without secrets and control characters. */
+/** Returns the start of a body, without secrets and control characters. */
 function detailOf(body: string, isWhole: boolean, secrets: readonly string[]): string {
   if (body === '') return '';
-  // Only the start is looked through, and a secret that begins in it ends in the margin.
+  // Redact only the start of the body, plus a margin that is long enough to contain any secret that begins within it.
   const start = body.slice(0, detailMargin(secrets));
   const isCut = !isWhole || start.length < body.length;
   const safe = isCut ? blankOutCut(start, secrets) : blankOut(start, secrets);

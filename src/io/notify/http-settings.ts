@@ -1,8 +1,8 @@
 /**
- * The secrets of an integration's settings, and the errors that end an attempt before it sends.
+ * Reads the secrets in an integration's settings, and defines the errors that end an attempt before it sends.
  *
- * Promise: whoever has read a file waits for a turn to render. The files of many notifications
- * arrive at once, and their texts are rendered next.
+ * After reading a file, each function waits for `turnToRender`. Otherwise the file reads of many notifications would
+ * finish at once, and rendering all their templates would block the event loop.
  */
 
 import * as files from '../lib/secret-files.ts';
@@ -10,10 +10,10 @@ import { turnToRender } from '../lib/long-work.ts';
 
 export { UnusableSetting } from '../lib/secret-files.ts';
 
-/** A notification that no attempt can send, because of what a template made of its data. */
+/** Thrown if a template renders something that no attempt could send, such as an invalid address. */
 export class UnsendableText extends Error {}
 
-/** A secret of the settings, or the content of the file that they name for it; empty without either. */
+/** Returns the content of `file` if a file is named, otherwise `inline`. Returns the empty string if neither is set. */
 export async function readSecret(
   setting: string,
   inline: string | undefined,

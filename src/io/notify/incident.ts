@@ -1,20 +1,19 @@
-/** What identifies an incident at a receiver, and the mark of a possible duplicate in a message. */
+/** Helpers against duplicates at a receiver: the key of an incident, and the marker for a possible duplicate. */
 
 import { createHash } from 'node:crypto';
 import type { Notification } from '../../projections/state.ts';
 
 /**
- * 64 hexadecimal digits, equal for all notifications of a group: the key under which PagerDuty,
- * Opsgenie and others merge them. Alertmanager uses the same, so that an incident that it opened is
- * resolved by this program.
+ * Returns the key under which PagerDuty, Opsgenie and others merge the notifications of a group, as 64 hex digits.
+ * Alertmanager computes the same key, so Tocsin can resolve an incident that Alertmanager opened.
  */
 export function incidentKey({ groupText }: Pick<Notification, 'groupText'>): string {
   return createHash('sha256').update(groupText).digest('hex');
 }
 
 /**
- * A title or text for a receiver that shows every message that it gets: marked where the same
- * notification may have arrived before.
+ * Prefixes `text` with `[possible duplicate]` if the same notification may have arrived before. Use it for receivers
+ * that do not deduplicate.
  */
 export function markedText({ uncertain }: Pick<Notification, 'uncertain'>, text: string): string {
   return uncertain ? `[possible duplicate] ${text}` : text;

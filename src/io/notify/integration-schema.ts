@@ -1,9 +1,10 @@
 /**
- * Makes the schema of an integration out of its keys, so that a `schema.ts` lists only what is its own.
+ * Builds the schema of an integration type from its keys, so that each `schema.ts` lists only the keys that are
+ * specific to it. `send_resolved`, `timeout` and `http_config` are added here.
  *
- * Promise: what a file has and what is stored use the same schemas, key by key. The command stores all
- * defaults, so that every build sends the same; `send_resolved`, `timeout` and `http_config` are read
- * for all. Stored settings of a build that did not have a key get the default of that key.
+ * The schema for the file and the schema for the stored settings are derived from the same keys. The log stores all
+ * defaults, so that every build sends the same request. If settings were stored by a build that lacked a key, that key
+ * gets its default.
  */
 
 import { z } from 'zod';
@@ -27,21 +28,24 @@ import { httpConfig, type HttpConfig } from '../schema/http-config.ts';
 import { good, type Parsed } from '../lib/parsed.ts';
 import type { SettingsWarning, IntegrationSchema } from './integration.ts';
 
-/** A text that stays as it is: a secret, a name of a file, a word. All other texts are templates. */
+/**
+ * An optional string that is used as it is, such as a secret or a file name. All other strings in an integration are
+ * templates.
+ */
 export const plainText = maybe(text(LIMITS.labelValue));
 
-/** What the keys of a file are read as; a key that is not in the file is undefined. */
+/** The values of the keys as read from the file. A key that the file omits is undefined. */
 export type Given<S extends Shape> = { readonly [K in keyof S]: z.infer<S[K]> };
 
-/** What is stored: the keys with a default always have a value. */
+/** The stored settings. A key with a default always has a value. */
 export type SettingsOf<S extends Shape, D, H extends boolean = true> = {
   readonly [K in keyof S]: K extends keyof D ? NonNullable<z.infer<S[K]>> : z.infer<S[K]>;
 } & (H extends true ? HttpKeys : unknown);
 
 interface HttpKeys {
-  /** 0 for the limit of all integrations. */
+  /** The configured `timeout`, or 0 for the default. */
   readonly timeout_ms: number;
-  /** `{}` when neither the receiver nor `global` has one. */
+  /** The item's `http_config`, or else the one in `global`, or else `{}`. */
   readonly http_config: HttpConfig;
 }
 
@@ -50,23 +54,28 @@ export interface SchemaDefinition<
   D extends Partial<Given<S>>,
   H extends boolean = true,
 > {
-  /** `slack` for `slack_configs`. The log has this name: it is permanent. */
+  /** The name of the type, such as `slack` for `slack_configs`. It is stored in the log, so it must never change. */
   readonly type: string;
   /** The default for `send_resolved`. */
   readonly sendResolved: boolean;
-  /** Keys with parts that are no templates; those with a {@link plainText} are known. */
+  /**
+   * Further keys whose strings are not templates. Keys with the schema {@link plainText} are detected automatically.
+   */
   readonly plainKeys?: readonly string[];
-  /** The keys of an item, each optional; their names in the log are permanent. */
+  /** The schema of each key, all of them optional. The names are stored in the log, so they must never change. */
   readonly keys: S;
-  /** What a key is when the file does not have it. */
+  /** The values of keys that the file omits. */
   readonly defaults: D;
   /** False for a type that is not sent by HTTP and has no `http_config`. */
   readonly isHttp?: H;
   /** Whether it has the key `timeout`. */
   readonly hasTimeout?: boolean;
-  /** Refuses keys that contradict each other, with `refuse` of `schema/fields.ts`. */
+  /** Validates the keys together. It reports problems with `refuse` from `schema/fields.ts`. */
   readonly check?: (given: Given<S> & CommonKeys, context: z.core.$RefinementCtx) => void;
-  /** What `global` has for keys that the file left out; the refusal when nothing has a key that is needed. */
+  /**
+   * Returns the values that `global` provides for keys that the item omits, or an error if a required key is set in
+   * neither.
+   */
   readonly fromGlobal?: (
     given: Given<S> & CommonKeys,
     global: GlobalSettings,
@@ -116,7 +125,7 @@ export function integrationSchema<
             if (!inherited.ok) return inherited;
             const isInherited = (key: string): boolean =>
               (inherited.value as Readonly<Record<string, unknown>>)[key] !== undefined;
-            // An empty text is a text, but where `global` has another: there Go takes it for none.
+            // An empty string overrides a default, but not a value from `global`. In that case Go treats it as absent.
             const own = Object.keys(keys)
               .map((key) => [key, given[key]] as const)
               .filter(([key, value]) => !(value === '' && isInherited(key)));
@@ -158,18 +167,18 @@ function defined(entries: readonly (readonly [string, unknown])[]): Record<strin
   return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
 }
 
-/** Whether one of some settings has a text; an empty one is none, as in Go. */
+/** Whether at least one of the settings is set. As in Go, an empty string counts as absent. */
 export function isGiven(...settings: readonly (string | undefined)[]): boolean {
   return settings.some((setting) => (setting ?? '') !== '');
 }
 
-/** The keys of a type that is reached under one secret URL. */
+/** The keys of an integration type whose only credential is a secret URL. */
 export const webhookUrlKeys = {
   webhook_url: secret(maybe(url)),
   webhook_url_file: plainText,
 };
 
-/** Refuses both of {@link webhookUrlKeys}, and neither. */
+/** Requires exactly one of the two {@link webhookUrlKeys}. */
 export function checkWebhookUrl(
   given: Given<typeof webhookUrlKeys>,
   context: z.core.$RefinementCtx,

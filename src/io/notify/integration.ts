@@ -1,6 +1,6 @@
 /**
- * What an integration is: its schema, what may be repeated, and how to send. `registry.ts` lists
- * all of them.
+ * The interface of an integration type: its schema, how its receiver handles duplicates, and how to send. `registry.ts`
+ * lists all types.
  */
 
 import type { z } from 'zod';
@@ -25,11 +25,11 @@ import type { NotificationTexts } from './notification-texts.ts';
 
 /** One item of `<type>_configs`, as the schema reads it from a file. */
 export interface ReadIntegration<Settings> {
-  /** Undefined when the file does not have it. */
+  /** The value of `send_resolved`, or undefined if the file omits it. */
   readonly sendResolved: boolean | undefined;
   /**
-   * What the configuration command stores, with all defaults, as JSON with sorted keys; or why it is
-   * refused, because neither the item nor `global` has what is needed.
+   * Returns the settings to store in the log, with all defaults and the values inherited from `global`. Returns an
+   * error if a required key is set in neither the item nor `global`.
    */
   readonly settings: (global: GlobalSettings) => Parsed<Settings>;
 }
@@ -41,39 +41,39 @@ export interface SettingsWarning {
 
 /** The settings of one type, in the file and as they are stored. */
 export interface IntegrationSchema<Settings> {
-  /** `webhook` for `webhook_configs`. The log has this name: it is permanent. */
+  /**
+   * The name of the type, such as `webhook` for `webhook_configs`. It is stored in the log, so it must never change.
+   */
   readonly type: string;
-  /** `send_resolved` of an item that does not have it, as in Alertmanager. */
+  /** The default of `send_resolved`, as in Alertmanager. */
   readonly sendResolved: boolean;
-  /** Keys whose texts are no templates, beside `http_config`. */
+  /** The keys whose strings are not templates. `http_config` never contains templates, and is not listed. */
   readonly plainKeys: readonly string[];
-  /** A warning about settings that are valid, for example because their service is being shut down; or null. */
+  /** Returns a warning about valid settings, for example that their service is being shut down, or null. */
   warning?(settings: Settings): SettingsWarning | null;
   /** Reads one item of `<type>_configs`. */
   readonly item: z.ZodType<ReadIntegration<Settings>>;
-  /** Reads what this build, or one before or after it, has stored. */
+  /** Reads the settings from the log, whether this build or an earlier or later build stored them. */
   readonly stored: z.ZodType<Settings>;
 }
 
 /**
- * What a receiver does with a repeated notification, which is possible after an attempt with an
- * unknown outcome.
+ * How a receiver handles a duplicate notification, which can occur after an attempt with an unknown outcome.
  *
- * - `freely`: the receiver merges it by what it is about, such as PagerDuty by its `dedup_key`.
- * - `same-id`: every attempt carries the same id, by which the receiver can recognise it.
- * - `marked`: the receiver shows it again, so that the notification itself says that it may be a
- *   duplicate.
+ * - `freely`: the receiver merges notifications about the same group, as PagerDuty does by `dedup_key`.
+ * - `same-id`: every attempt carries the same id, by which the receiver can recognise a duplicate.
+ * - `marked`: the receiver shows the duplicate, so the notification itself says that it may be one.
  */
 export type Repeatability = 'freely' | 'same-id' | 'marked';
 
-/** What each integration is given by the process. */
+/** What the process provides to every integration. */
 export interface IntegrationContext {
   /** The version of this build, for the User-Agent. */
   readonly version: string;
   readonly clock: Clock;
-  /** For the times in templates. */
+  /** The time zones that templates use. */
   readonly zones: Zones;
-  /** Where connections wait for the next notification; without it each has one of its own. */
+  /** The pool of idle connections. Without it, each notification opens a new connection. */
   readonly connections?: KeptConnections<Line>;
   /** Called with the number of alerts that did not fit in a body. */
   readonly onOmitted?: (count: number) => void;
@@ -89,14 +89,18 @@ export interface AttemptContext extends IntegrationContext {
 export interface Integration<Settings> {
   readonly schema: IntegrationSchema<Settings>;
   readonly repeatability: Repeatability;
-  /** Whether a program reads the labels, which must then be the labels that silences and the API have. */
+  /**
+   * Whether a program reads the labels of the notification. If so, they are sent as stored, so that they match silences
+   * and the API. Otherwise internal series names are replaced with the user's names.
+   */
   sendsStoredLabels?(settings: Settings): boolean;
   /** Loads the packages that only this type needs, so that its first notification does not wait for them. */
   preload?(): Promise<unknown>;
   /**
-   * One attempt. Rejects with a `TemplateError` of `texts.exact` alone: any other fault is a result. It
-   * calls `delivery.confirm` after it has connected, and writes the first byte only while the
-   * confirmation is fresh (ADR 15).
+   * Makes one attempt to send. Rejects only with a `TemplateError` from `texts.exact`; every other failure is a result.
+   *
+   * It must call `delivery.confirm` after connecting, and may write the first byte only while that confirmation is
+   * fresh (ADR 15).
    */
   send(
     delivery: Delivery,
@@ -104,22 +108,22 @@ export interface Integration<Settings> {
     context: AttemptContext,
     signal: Cancellation,
   ): Promise<DeliveryResult>;
-  /** Whether a connection to the receiver can be made, without a request. Never rejects. */
+  /** Resolves to whether a connection to the receiver can be opened. Sends no request, and never rejects. */
   probe(settings: Settings, context: IntegrationContext, signal: Cancellation): Promise<boolean>;
-  /** What `send` would send, without secrets. */
+  /** Returns what `send` would send, with secrets redacted, for a preview. */
   render?(
     delivery: Delivery,
     settings: Settings,
     context: AttemptContext,
   ): Promise<readonly RenderedMessage[]>;
-  /** See the port. Never rejects. */
+  /** See `poll` of the `Notifier` port. Never rejects. */
   poll?(
     message: AcceptedMessage,
     settings: Settings,
     context: IntegrationContext,
     signal: Cancellation,
   ): Promise<MessageStatus>;
-  /** See the port. Neither rejects. */
+  /** See `forward` and `post` of the `Notifier` port. Neither rejects. */
   forward?(
     settings: Settings,
     alerts: Forwarding,

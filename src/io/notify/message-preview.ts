@@ -1,8 +1,7 @@
 /**
- * A preview of a notification: the message as its receiver gets it.
+ * Renders a preview of a notification: the message as its receiver gets it. Nothing is sent, and no secret is shown.
  *
- * Promise: nothing is sent, and no secret is shown. Removed data of a notification is replaced by
- * the present state of its alerts, and the answer says so.
+ * If the state no longer holds the alerts as they were notified, their current state is used, and the preview says so.
  */
 
 import { integrationKey } from '../../commands/config.ts';
@@ -22,7 +21,7 @@ export interface PreviewOptions {
   /** The id of the notification. */
   readonly id: string;
   readonly clusterId: string;
-  /** Where the configuration names none. */
+  /** The external URL to use if the configuration sets none. */
   readonly externalUrl: string;
 }
 
@@ -33,15 +32,15 @@ export interface PreviewModules {
 
 interface MessagePreview {
   readonly messages: readonly RenderedMessage[];
-  /** False when it is made of the alerts as they are now, not as they were notified. */
+  /** False if the preview is built from the alerts as they are now, and not as they were notified. */
   readonly isExact: boolean;
-  /** Alerts of the notification that are forgotten. */
+  /** The number of the notification's alerts that the state no longer holds. */
   readonly missing: number;
-  /** Why there is no message; null when there is one. */
+  /** Why no message could be rendered, or null if one was. */
   readonly problem: string | null;
 }
 
-/** Null where there is no such notification. Never rejects. */
+/** Returns the preview, or null if there is no notification with this id. Never rejects. */
 export async function previewMessage(
   { clusterId, externalUrl, id }: PreviewOptions,
   { notifiers, state }: PreviewModules,
@@ -93,7 +92,10 @@ function unknown(problem: string): MessagePreview {
   return { messages: [], isExact: false, missing: 0, problem };
 }
 
-/** A notification that has ended names its alerts and no longer holds them. */
+/**
+ * Looks up the alerts of a finished notification in the current state. Such a notification keeps only their
+ * fingerprints.
+ */
 function* alertsNow(
   state: State,
   { firing, resolved }: Notification,

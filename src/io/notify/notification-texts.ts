@@ -1,8 +1,8 @@
 /**
- * The texts of a notification: the templates of its receiver, rendered with its data.
+ * Renders the templates of an integration's settings with the data of one notification.
  *
- * Promise: all renderings of a notification share one budget (`TEMPLATE_LIMITS`). A template that fails
- * does not prevent the notification: its text is replaced, and the outcome has the reason.
+ * All templates of a notification share one budget for execution and output (`TEMPLATE_LIMITS`). A failing template
+ * does not prevent the notification: its output is replaced, and the outcome gives the reason.
  */
 
 import type { Notification, NotifiedAlert } from '../../projections/state.ts';
@@ -32,31 +32,31 @@ import { DEFAULTS } from '../template/defaults.ts';
 import { templatesOf } from './template-set.ts';
 
 export interface NotificationTexts {
-  /** What the templates are about. */
+  /** The data about the whole group that templates can read. */
   readonly data: GroupData;
   readonly alerts: readonly NotifiedAlert[];
   /**
-   * Renders a text such as `{{ template "slack.default.title" . }}`. One that fails gives `instead`: a
-   * line that names the group and the fault, unless given.
+   * Renders a template such as `{{ template "slack.default.title" . }}`. If it fails, returns `instead` or, without
+   * that, a line that names the group and the error.
    */
   readonly text: (template: string, instead?: string) => string;
-  /** The same for HTML: each value is escaped for the place where it stands. */
+  /** Like `text`, but for HTML: each value is escaped according to its context. */
   readonly html: (template: string, instead?: string) => string;
   /**
-   * Renders a text without a possible replacement, such as a URL or a key. Throws {@link
-   * TemplateError}, which ends the notification.
+   * Renders a template for which no replacement would work, such as a URL or a key. If it fails, throws {@link
+   * TemplateError}, and the notification is rejected.
    */
   readonly exact: (template: string) => string;
   /** See `urgency.ts`. */
   readonly isUrgent: boolean;
   readonly keepsPriority: boolean;
-  /** The reasons for replaced texts, so far. */
+  /** The errors of the templates that have failed so far. */
   readonly faults: readonly string[];
-  /** What was cut or defaulted to fit the service, such as "subject cut"; the outcome lists it. */
+  /** Notes on what was truncated or replaced to fit the service, such as "subject cut". The outcome lists them. */
   readonly adjustments: Set<string>;
 }
 
-/** Alerts of a text that takes too long with all of them. */
+/** If a template exceeds its budget with all alerts of the group, it is rendered again with only this many. */
 const SHOWN_MAX = 200;
 
 export interface TextsModules {
@@ -69,7 +69,10 @@ type Described = Pick<
   'ackUrl' | 'definedLabels' | 'externalUrl' | 'notification' | 'routeLabels' | 'templates'
 >;
 
-/** The texts of a notification that may be about thousands of alerts. */
+/**
+ * Like {@link notificationTexts}, but yields to the event loop while it prepares the data, because a group may have
+ * thousands of alerts.
+ */
 export async function preparedTexts(
   delivery: Described,
   modules: TextsModules,
@@ -80,7 +83,7 @@ export async function preparedTexts(
   return notificationTexts(delivery, modules, data);
 }
 
-/** `group` is the data of the notification. */
+/** Returns the renderers for a notification. Pass `group` if its template data has already been computed. */
 export function notificationTexts(
   delivery: Described,
   { clock, zones }: TextsModules,
@@ -95,7 +98,7 @@ export function notificationTexts(
   const data = Tocsin === undefined ? labelled : { ...labelled, Tocsin };
   const { RouteLabels } = data;
   const context = { ...outside, routeLabel: (name: string): string => RouteLabels[name] ?? '' };
-  /** The allowance of the text that is being rendered. */
+  /** The share of the budget for the template that is being rendered. */
   let own: Allowance | undefined;
   const spend = (steps: number): void => void (own && (own.used += steps));
   const rendered = (template: string, steps: number, render: (context: RenderContext) => string) =>
@@ -105,14 +108,14 @@ export function notificationTexts(
     });
   let made: GoValue = null;
   const dot = (): GoValue => {
-    // It is not kept while the attempt waits, so that only one of all attempts holds its memory.
+    // Drop the template data as soon as the attempt awaits anything. So only one attempt at a time holds this memory.
     if (made === null) queueMicrotask(() => (made = null));
     return (made ??= templateValue(data, notification.alerts, spend));
   };
   let stepsLeft: number = TEMPLATE_LIMITS.notificationSteps;
   const render = (type: 'text' | 'html', template: string): string => {
     const value = template.includes('{{') ? dot() : null;
-    // A title is still rendered after a slow text has taken all steps.
+    // Every template gets a minimum budget, so that a title still renders after a slow body has used up the rest.
     const steps = Math.max(TEMPLATE_LIMITS.shortSteps, Math.floor(stepsLeft));
     try {
       return rendered(template, steps, (each) => templatesOf(files)[type](template, value, each));
@@ -135,7 +138,7 @@ export function notificationTexts(
       }
     };
   let someAlerts: GoValue = null;
-  /** A group of thousands of alerts: shows some of them, with one of each name. */
+  /** Renders a template with only {@link SHOWN_MAX} alerts of a large group, preferring one of each alert name. */
   const shortened = (type: 'text' | 'html', template: string): string => {
     if (someAlerts === null) queueMicrotask(() => (someAlerts = null));
     const some = (someAlerts ??= valueOfSome(notification, data, spend));
@@ -169,7 +172,7 @@ export function notificationTexts(
   };
 }
 
-/** The dot of a template that shows {@link SHOWN_MAX} alerts of a notification. */
+/** Returns the template's dot (its root value) with only {@link SHOWN_MAX} of the notification's alerts. */
 function valueOfSome(
   notification: Notification,
   { ExternalURL, RouteLabels, Tocsin }: GroupData,
@@ -182,7 +185,10 @@ function valueOfSome(
   return templateValue(data, shown, spend);
 }
 
-/** As in Alertmanager, labels do not know the reason of the notification, and one that fails is left out. */
+/**
+ * Renders the route labels and adds them to `data`. As in Alertmanager, their templates see `unknown` as the
+ * notification reason, and a label whose template fails is left out.
+ */
 function withRouteLabels(
   data: GroupData,
   { definedLabels = [], notification, routeLabels = [], templates }: Described,
@@ -201,7 +207,8 @@ function withRouteLabels(
   );
   const defined = new Set(definedLabels);
   const render = routeLabelRenderer(RouteLabels, dot, (name) => ({
-    // A template file may hold a secret, which the author of a definition must not be able to print.
+    // A route label defined through the API may use only the default templates. A template file may hold a secret,
+    // which an API user must not be able to print.
     templates: defined.has(name) ? DEFAULTS : templatesOf(templates),
     context: { ...context, allowance: defined.has(name) ? ofDefinition : ofFile },
   }));
@@ -218,7 +225,7 @@ function withRouteLabels(
   return { ...data, RouteLabels: labelsObject(rendered) };
 }
 
-/** Characters of the title, and of the fault, in the line that replaces a failed text. */
+/** In the line that replaces a failed template, the title and the error are each truncated to this length. */
 const SUMMARY_PART_MAX = 1_024;
 
 const SUMMARY = '{{ template "__title" . }}';

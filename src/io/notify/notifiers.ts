@@ -1,8 +1,8 @@
 /**
- * The integrations of this build as the `Notifier` port, by type.
+ * Adapts each integration type of this build to the `Notifier` port.
  *
- * Promise: stored settings are parsed here alone. After `close` nothing is sent any more, and what
- * was being sent has its result. The notifiers of a shadow never open a socket or a file.
+ * This is the only place that parses the stored settings of integrations. Once `close` has resolved, every attempt has
+ * its result, and nothing more is sent. The notifiers of a shadow cluster never send or probe.
  */
 
 import type { Config } from '../../commands/config.ts';
@@ -29,9 +29,9 @@ import { withSortedAlerts } from './template-data.ts';
 import { prepareTemplates } from './template-set.ts';
 
 export interface NotifiersOptions extends Pick<IntegrationContext, 'version'> {
-  /** Whether everything is withheld. */
+  /** True for a shadow cluster, which decides on notifications but sends none. */
   readonly isShadow?: boolean;
-  /** See {@link BodyMemory}. */
+  /** Lowers the memory limit for notification bodies. See {@link BodyMemory}. */
   readonly bodyBytesMax?: number;
 }
 export type NotifiersModules = Pick<IntegrationContext, 'clock' | 'zones' | 'onOmitted'>;
@@ -40,7 +40,7 @@ export interface Notifiers {
   readonly byType: ReadonlyMap<string, Notifier>;
   /** Starts to load the packages that the integrations of these receivers need. */
   preload(receivers: Config['receivers']): void;
-  /** Aborts what is being sent and waits for the results. */
+  /** Aborts all attempts in progress, and waits for their results. */
   close(): Promise<void>;
 }
 
@@ -119,7 +119,7 @@ export function createNotifiers(
   };
 }
 
-/** An integration whose settings are still the text that the configuration command stored. */
+/** Wraps an integration as a `Notifier`, which receives the settings as the JSON string that the log stores. */
 export function notifierOf<Settings>(
   integration: Integration<Settings>,
   context: IntegrationContext,
@@ -170,7 +170,7 @@ export function notifierOf<Settings>(
         });
         return withFaults(withAdjustments(result, texts), texts);
       } catch (error) {
-        // Another attempt would render the same.
+        // Reject without a retry, because another attempt would fail in the same way.
         if (error instanceof TemplateError) return rejected(`cannot be rendered: ${error.message}`);
         throw error;
       }
@@ -200,7 +200,9 @@ async function inOrder(delivery: Delivery): Promise<Delivery> {
   return { ...delivery, notification: await inParts(withSortedAlerts(delivery.notification)) };
 }
 
-/** The sent text differs from the configured one, so the outcome names the reason. */
+/**
+ * Adds the first template error to the outcome's detail, to explain why the message differs from the configured one.
+ */
 function withFaults(result: DeliveryResult, { faults }: NotificationTexts): DeliveryResult {
   const [first] = faults;
   if (first === undefined) return result;
@@ -217,13 +219,13 @@ function rejected(detail: string): DeliveryResult {
   return { result: 'rejected', status: 0, detail };
 }
 
-/** Null for settings that this build cannot read. */
+/** Parsed settings, or null if this build cannot read them. */
 type Parsed<Settings> = { readonly value: Settings } | null;
 
-/** Settings of receivers that are kept parsed; with more, all are parsed again. */
+/** The capacity of the cache of parsed settings, for each type. A full cache is cleared. */
 const PARSED_MAX = 1_024;
 
-/** The settings of one type, each parsed once. */
+/** Caches the parsed settings of one integration type, by their JSON string. */
 class ParsedSettings<Settings> {
   readonly #schema: IntegrationSchema<Settings>;
   readonly #known = new Map<string, Parsed<Settings>>();
@@ -250,7 +252,7 @@ class ParsedSettings<Settings> {
   }
 }
 
-/** Counts as delivered, so that a shadow decides next what it would decide if it had notified. */
+/** A shadow's result counts as delivered, so that its next decision is the same as if it had really notified. */
 const WITHHELD: DeliveryResult = {
   result: 'delivered',
   status: 0,
@@ -268,7 +270,7 @@ function withholding(notifier: Notifier): Notifier {
     type: notifier.type,
     render: async (delivery) => (await notifier.render?.(delivery)) ?? null,
     probe: () => Promise.resolve(true),
-    // A node that is no longer the leader does not decide for the shadow either.
+    // A shadow also confirms leadership, so that a deposed leader records no delivery.
     send: async ({ confirm }) => ((await confirm()).isFresh() ? WITHHELD : NOT_CONFIRMED),
   };
 }

@@ -1,9 +1,12 @@
-/** Parts of a message that a receiver can do without. */
+/** Renders the optional fields of a message. */
 
 import { unlessEmpty } from './go-json.ts';
 import type { NotificationTexts } from './notification-texts.ts';
 
-/** Renders such a part: undefined when it is empty, and when its template fails. */
+/**
+ * Renders an optional field. Returns undefined if the field is not set, if it renders as empty, or if its template
+ * fails.
+ */
 export type OptionalText = (template: string | undefined) => string | undefined;
 
 export function optionalText({ text }: Pick<NotificationTexts, 'text'>): OptionalText {

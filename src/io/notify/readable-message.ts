@@ -1,19 +1,25 @@
-/** A request as a preview shows it: what its reader sees, and the body. Neither has a secret. */
+/**
+ * Turns a request into a preview: the title and text that a person would see, and the raw body. Secrets are redacted
+ * from both.
+ */
 
 import type { ReadableMessage, RenderedMessage } from '../ports/notifier.ts';
 import type { NotificationTexts } from './notification-texts.ts';
 import { blankOut, blankOutCut } from './redaction.ts';
 
-/** Characters of a text that people are shown. */
+/** A preview shows at most this many characters of each text. */
 const SHOWN_MAX = 64 * 1024;
 
-/** Bytes of a body that are read for people: more than {@link SHOWN_MAX} characters take. */
+/** How much of a body is decoded for a preview. It is enough for {@link SHOWN_MAX} characters in UTF-8. */
 const READ_BYTES_MAX = 4 * SHOWN_MAX;
 
-/** The texts at paths of a request such as `embeds.0.title`, on lines of their own; `*` is each item of a list. */
+/**
+ * Returns the strings at the given paths in a request body, one per line. A path looks like `embeds.0.title`, and `*`
+ * matches every item.
+ */
 export type TextsAt = (...paths: readonly string[]) => string;
 
-/** Finds what the reader of a request sees. */
+/** Extracts the title and text that a person would see from a request. */
 export type Reading = (at: TextsAt, texts: NotificationTexts) => ReadableMessage;
 
 export function renderedMessage(
@@ -28,7 +34,7 @@ export function renderedMessage(
     ).toWellFormed();
   const raw = Buffer.from(body?.subarray(0, READ_BYTES_MAX) ?? []).toString();
   const json = parsed(raw);
-  // Pushover has its message in the URL.
+  // Pushover's message is in the query of the URL, and its body is empty.
   const fields = json ?? Object.fromEntries(new URLSearchParams(raw || url.search));
   const { text, title } = read((...paths) =>
     paths.flatMap((path) => textsAt(fields, path.split('.'))).join('\n'),
@@ -55,7 +61,7 @@ function textsAt(value: unknown, [key, ...rest]: readonly string[]): readonly st
   return inner.flatMap((each) => textsAt(each, rest));
 }
 
-/** For a request that has data in place of a text: its alerts in words. */
+/** Describes the alerts with the default templates. Previews use it for a request that carries data and no text. */
 export function alertsInWords({ text }: NotificationTexts): ReadableMessage {
   return {
     title: text('{{ template "__title" . }}'),
@@ -63,7 +69,10 @@ export function alertsInWords({ text }: NotificationTexts): ReadableMessage {
   };
 }
 
-/** For a request that has its title and its text at fixed paths; an empty path for no title. */
+/**
+ * Returns an extractor for a request whose title and text are at fixed paths. Pass an empty `title` if there is no
+ * title.
+ */
 export function readingOf(title: string, ...text: readonly string[]): Reading {
   return (at) => ({ title: at(title), text: at(...text) });
 }

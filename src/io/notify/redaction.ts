@@ -1,53 +1,66 @@
 /**
- * Keeps secrets out of what is stored and shown about an attempt. The body of an error response
- * often quotes the request, and the path of a webhook is a password in effect.
+ * Redacts secrets from the details that are stored and shown for an attempt. An error response often quotes the
+ * request, and the path of a webhook is effectively a password.
  *
- * Promise: a secret is found in each form in which a response may quote it: in other cases of letters,
- * percent-encoded, escaped for JSON or HTML, more than once and in part, in base64 with any text
- * before it, in hexadecimal, and broken over lines. The text is decoded step by step, each
- * character with its offset in the original, where matches are blanked.
+ * A secret is found in every form in which a response may quote it:
+ * - in upper or lower case, or broken across lines;
+ * - percent-encoded or escaped for JSON or HTML, even partly or several times over;
+ * - in hexadecimal, or in base64 at any alignment.
+ *
+ * To do so, the text is unescaped one layer at a time. Each character remembers its offset in the original, where the
+ * matches are blanked.
  */
 
 export { secretsOfUrl } from '../http-client/url-secrets.ts';
 
-/** The text with a star for each character of a secret, so that its length does not change. */
+/** Returns the text with each character of a secret replaced by a star, so that the length does not change. */
 export function blankOut(text: string, secrets: readonly string[]): string {
   return blanked(text, secrets, false);
 }
 
-/** The same for a text that was cut, perhaps in the middle of a secret. */
+/** Like {@link blankOut}, for a truncated text. It also blanks the start of a secret at the very end. */
 export function blankOutCut(text: string, secrets: readonly string[]): string {
   return blanked(text, secrets, true);
 }
 
-/** How much longer than what is shown a text must be, so that no secret in it is cut. */
+/**
+ * Returns how many characters beyond the part that will be shown must be searched, so that a secret that straddles the
+ * end of that part is found.
+ */
 export function redactionMargin(secrets: readonly string[]): number {
   const longest = Math.max(0, ...secrets.map((secret) => secret.length));
   return Math.min(MARGIN_MAX, EXPANSION_MAX * longest);
 }
 
-/** On one line, without control characters: they could forge a line or drive a terminal. */
+/** Returns the text on one line and without control characters, which could forge a log line or control a terminal. */
 export function printable(text: string): string {
   return text.replace(/[\p{C}\p{Z}\s]+/gu, ' ').trim();
 }
 
-/** Shorter ones are part of many words; blanking them would hide the words and show the secret. */
+/**
+ * A shorter secret is not redacted. It would occur in many ordinary words, and the gaps in those words would reveal it.
+ */
 const SECRET_LENGTH_MIN = 4;
 
-/** Characters that one may become: `\\u0061` with a line break behind it, escaped again. */
+/**
+ * The most characters that one character of a secret can expand to, for example `\\u0061` plus an escaped line break.
+ */
 const EXPANSION_MAX = 12;
 
-/** A longer secret is found by its beginning. */
+/** The upper bound of the margin. A secret that extends beyond it is still recognized by its start. */
 const MARGIN_MAX = 64 * 1024;
 
-/** A URL in JSON in HTML is escaped three times. */
+/** How many layers are searched: the original and three levels of unescaping, as for a URL in JSON in HTML. */
 const STEPS = 4;
 
-/** The ways in which a character is written as several, and a line broken where there is no line. */
+/**
+ * Matches one escape sequence of URLs, JSON or HTML, or an inserted line break (`<br>`, or the soft break of
+ * quoted-printable).
+ */
 const ESCAPE =
   /(?:%[0-9a-f]{2})+|\\u[0-9a-f]{4}|\\x[0-9a-f]{2}|\\[^ux]|&(?:#\d{1,7}|#x[0-9a-f]{1,6}|[a-z]{2,6});|<br *\/?>|=\r?\n/giu;
 
-/** Half of one, at the end of a text that was cut. */
+/** Matches an incomplete escape sequence at the end of a truncated text. */
 const CUT_ESCAPE =
   /(?:%[c-f][0-9a-f](?:%[89ab][0-9a-f]){0,2})?(?:%[0-9a-f]?|\\(?:u[0-9a-f]{0,3}|x[0-9a-f]?)?|&[#a-z0-9]{0,8}|<[br /]{0,4})?$/i;
 
@@ -71,17 +84,20 @@ const JSON_ESCAPES: Readonly<Record<string, string>> = {
   f: '\f',
 };
 
-/** A text with the position of each of its characters in the original. */
+/** A decoded text. Its character `i` comes from the range `from[i]` to `to[i]` of the original. */
 interface Traced {
   readonly text: string;
   readonly from: readonly number[];
   readonly to: readonly number[];
 }
 
-/** What to look for. */
+/** One encoded form of a secret to search for. */
 interface Form {
   readonly text: string;
-  /** Whether the character before it depends on the secret in part, as in base64. */
+  /**
+   * True if the character before the match also encodes some bits of the secret, as in base64, and must be blanked too.
+   * `isOpenAfter` says the same about the character after it.
+   */
   readonly isOpenBefore: boolean;
   readonly isOpenAfter: boolean;
 }
@@ -104,7 +120,9 @@ function blanked(original: string, secrets: readonly string[], isCut: boolean): 
   return text.replace(/[\s\S]/g, (character, at: number) => (isBlank[at] === 1 ? '*' : character));
 }
 
-/** The secrets, and what base64 and hexadecimal make of them, in lower case and without blanks. */
+/**
+ * Returns the forms to search for: each secret, and its hex and base64 encodings, in lower case and without whitespace.
+ */
 function formsOf(secrets: readonly string[]): readonly Form[] {
   const forms = new Map<string, Form>();
   for (const secret of secrets) {
@@ -123,7 +141,10 @@ function formsOf(secrets: readonly string[]): readonly Form[] {
   return [...forms.values()];
 }
 
-/** The characters that depend on nothing but the secret when so many bytes stand before it. */
+/**
+ * Returns the base64 characters that depend only on the secret, if `before` bytes precede it in a group of three. The
+ * result has both the standard and the URL-safe alphabet.
+ */
 function inBase64(bytes: Buffer, before: number): readonly Form[] {
   const text = Buffer.concat([Buffer.alloc(before), bytes])
     .toString('base64')
@@ -140,7 +161,7 @@ function mark(traced: Traced, form: Form, isCut: boolean, isBlank: Uint8Array): 
   const blank = (at: number, end: number, isOpenAfter: boolean): void => {
     const first = form.isOpenBefore ? Math.max(0, at - 1) : at;
     const last = isOpenAfter ? Math.min(text.length - 1, end) : end - 1;
-    // With what breaks it up.
+    // Blank the whole range in the original, including any line breaks within the match.
     isBlank.fill(1, from[first], to[last]);
   };
   const { length } = form.text;
@@ -155,7 +176,7 @@ function mark(traced: Traced, form: Form, isCut: boolean, isBlank: Uint8Array): 
   }
 }
 
-/** In lower case, on one line and without blanks. */
+/** Removes all whitespace and converts to lower case. */
 function withoutBreaks({ text, from, to }: Traced): Traced {
   const kept = [...text.matchAll(/\S/g)].map(({ index }) => index);
   return {
@@ -165,11 +186,11 @@ function withoutBreaks({ text, from, to }: Traced): Traced {
   };
 }
 
-/** One step back: what was escaped last is undone. */
+/** Undoes one layer of escaping. */
 function unescaped({ text, from, to }: Traced): Traced {
   let plain = '';
   const [plainFrom, plainTo]: [number[], number[]] = [[], []];
-  /** Makes `meaning` of the characters between two positions. */
+  /** Appends `meaning` as the decoded form of the characters from `at` to `end`. */
   const put = (meaning: string, at: number, end: number): void => {
     plain += meaning;
     for (let i = 0; i < meaning.length; i++) {
@@ -197,7 +218,10 @@ function shifted([meaning, at, end]: Piece, by: number): Piece {
   return [meaning, at + by, end + by];
 }
 
-/** Each character of a run of `%41`; where it is no UTF-8, each byte as one. */
+/**
+ * Decodes a run of percent escapes, and calls `put` for each character. If the bytes are not UTF-8, each byte is one
+ * character.
+ */
 function percentDecoded(escape: string, put: (...piece: Piece) => void): void {
   const bytes = Buffer.from(escape.replaceAll('%', ''), 'hex');
   const text = bytes.toString();
@@ -227,7 +251,7 @@ function entityOf(name: string): string | undefined {
   return code <= 0x10_ffff ? String.fromCodePoint(code) : undefined;
 }
 
-/** ASCII alone, so that no character changes its length. */
+/** Converts only ASCII letters to lower case, so that the length of the text cannot change. */
 function lowered(text: string): string {
   return text.replace(/[A-Z]/g, (letter) => letter.toLowerCase());
 }

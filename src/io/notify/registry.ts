@@ -1,6 +1,6 @@
 /**
- * The integrations of this build. The configuration reader takes their schemas from here, and
- * `notifiers.ts` their senders.
+ * Lists the integration types of this build. The configuration reader takes their schemas from here, and `notifiers.ts`
+ * sends with them.
  */
 
 import type { Integration } from './integration.ts';

@@ -1,12 +1,13 @@
-/** A message that is sent again, smaller, when the service refuses it for its size. */
+/** Retries a message at smaller sizes if the service rejects it as too large. */
 
 import type { HttpAnswer, HttpMessage } from './http-integration.ts';
 
 const CONTENT_TOO_LARGE = 413;
 
 /**
- * The message of the first of `sizes`, and after each refusal that of the next size that changes
- * it. `isTooLarge` recognises the service's own refusal; a proxy in front of it answers 413.
+ * Returns the message for the first of `sizes`. Each time it is rejected as too large, the next size that actually
+ * changes the body is sent. `isTooLarge` recognises the service's own error. Status 413, as from a proxy, always
+ * counts.
  */
 export function smallerIfRefused(
   sizes: readonly [number, ...number[]],

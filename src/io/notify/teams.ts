@@ -1,4 +1,6 @@
-/** What the connectors and the workflows of Microsoft Teams share: the size of a card, and the answers. */
+/**
+ * Code shared by the two Microsoft Teams integrations: fitting a card into the size limit, and classifying responses.
+ */
 
 import { goJson } from './go-json.ts';
 import {
@@ -13,8 +15,8 @@ import { cutTitle } from './fitted-fields.ts';
 import { cutMessage, fits } from './text-limits.ts';
 
 /**
- * Bytes of a request, and what is tried after a refusal. Teams takes 28,672 bytes of what it makes
- * of a card, which has been seen to be 18 % larger, and a workflow drops a larger one after its 202.
+ * The request sizes to try in turn, in bytes. Teams allows 28,672 bytes for its internal form of a card, which has been
+ * seen to be 18 % larger than the request. A workflow responds with 202 and then silently drops a larger card.
  */
 const SIZES = [24_000, 12_000, 6_000] as const;
 
@@ -54,7 +56,7 @@ export function teamsMessage(
   );
 }
 
-/** Quotes and backslashes count twice, for a card that is escaped again on its way. */
+/** Measures JSON as if it were escaped once more on its way, so that quotes and backslashes count twice. */
 function sizeOfJson(json: string): number {
   return Buffer.byteLength(JSON.stringify(json));
 }
@@ -67,13 +69,16 @@ const PRECONDITION_FAILED = 412;
 
 export function judgeTeams(answer: HttpAnswer): Verdict {
   const status = statusOf(answer);
-  // Microsoft asks for another attempt after this one, too.
+  // Microsoft asks clients to retry after a 412 too.
   return status === PRECONDITION_FAILED ? 'retry' : judgeByStatus({ ...answer, status });
 }
 
-/** A connector answers 200 and tells in the text what happened. */
+/**
+ * Returns the effective status of a response. A connector responds with 200 even on failure, and reports the real
+ * result in the body.
+ */
 function statusOf({ status, body }: HttpAnswer): number {
-  // A relay may echo the card, with whatever the alerts say.
+  // Do not search a JSON body for error messages. A relay may echo the card, whose alerts could contain the same words.
   if (status >= 300 || body.trimStart().startsWith('{')) return status;
   const inner = /returned HTTP error ([45]\d\d)/.exec(body)?.[1];
   if (inner !== undefined) return Number(inner);

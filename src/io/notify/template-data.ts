@@ -1,10 +1,9 @@
 /**
- * The data of a notification for templates and payloads: `template.Data` of Alertmanager 0.34, with
- * Go's names, since templates of users name these fields.
+ * Builds the data that templates and payloads see for a notification. It is `template.Data` of Alertmanager 0.34, with
+ * Go's field names, because users' templates refer to them. All integrations use it.
  *
- * Promise: all integrations describe a notification in the same way. Unknown values have Go's zero
- * value. An alert is described only when it is needed, because the descriptions of a group can be
- * many times as large as its state.
+ * An unknown value is Go's zero value. An alert's fields are computed only when they are read, because the data of a
+ * whole group can be many times as large as its state.
  */
 
 import { byAlertLabels } from '../../projections/alerts/alert-order.ts';
@@ -26,16 +25,19 @@ import {
 import type { OnCallData } from '../template/on-call-data.ts';
 import type { GoValue } from '../template/values.ts';
 
-/** What is said about the alerts of a notification together. */
+/** The template data about the group as a whole, without the list of alerts. */
 export type GroupData = Omit<TemplateData, 'Alerts'>;
 
-/** The notification with its alerts in the order of messages. The state has them as they were decided. */
+/**
+ * Returns the notification with its alerts sorted as messages list them. The state keeps them in the order of the
+ * decision.
+ */
 export function* withSortedAlerts(notification: Notification): Steps<Notification> {
   const alerts = yield* sorted(notification.alerts, (a, b) => byAlertLabels(a.labels, b.labels));
   return { ...notification, alerts };
 }
 
-/** The data of a notification that shows `alerts` of it: all unless given. */
+/** Returns the group data of a notification. Pass `alerts` if the message shows only some of its alerts. */
 export function templateData(
   notification: Notification,
   externalUrl: string,
@@ -44,7 +46,7 @@ export function templateData(
   return finished(templateDataInSteps(notification, externalUrl, alerts));
 }
 
-/** The same in steps, for groups of thousands. */
+/** Like {@link templateData}, but yields, because a group may have thousands of alerts. */
 export function* templateDataInSteps(
   notification: Notification,
   externalUrl: string,
@@ -57,13 +59,13 @@ export function* templateDataInSteps(
     GroupLabels: labelsObject(notification.groupLabels),
     CommonLabels: yield* inCommon(alerts, ({ labels }) => labelsObject(labels)),
     CommonAnnotations: yield* inCommon(alerts, alertTexts),
-    // They are templates, so `notificationTexts` fills them in.
+    // Route labels are templates themselves, so `notificationTexts` renders them later.
     RouteLabels: {},
     ExternalURL: externalUrl,
   };
 }
 
-/** Undefined for a notification that is as in Alertmanager. */
+/** Returns the data for `.Tocsin` in templates, or undefined if the notification uses no on-call feature. */
 export function onCallData(
   { onCall }: Notification,
   ackURL: string | undefined,
@@ -104,8 +106,11 @@ function statusOf({ resolved }: NotifiedAlert): AlertStatus {
 }
 
 /**
- * Only the alert of a check has a value, and its source is this cluster. A forwarded alert that links to its page on a
- * shard gets its page here too, because only here does a silence or an acknowledgement stop its notifications.
+ * Returns the generator URL of an alert.
+ *
+ * The alert of a check, which is the only kind with a value, links to its page on this cluster. So does a forwarded
+ * alert that links to its page on a shard, because only a silence or an acknowledgement on this cluster stops its
+ * notifications.
  */
 function sourceOf(
   { fingerprint, generatorUrl, value }: NotifiedAlert,
@@ -115,12 +120,15 @@ function sourceOf(
   return isOwn ? alertLink(externalUrl, fingerprint) : generatorUrl;
 }
 
-/** The end of a firing alert is a guess of its sender. */
+/** Returns 0 for a firing alert, because its `endsAt` is only its sender's estimate. */
 function endOf({ endsAt, resolved }: NotifiedAlert): number {
   return resolved ? endsAt : 0;
 }
 
-/** The dot of templates. Labels and annotations cost steps when they are first read. */
+/**
+ * Returns the dot (the root value) of templates. Labels and annotations are charged to the template's budget, through
+ * `spend`, when they are first read.
+ */
 export function templateValue(
   data: GroupData,
   alerts: readonly NotifiedAlert[],
@@ -132,10 +140,10 @@ export function templateValue(
   );
 }
 
-/** Steps to make a map, and one more for each name and value. */
+/** The cost of building a map, in units of the template's budget. Each name and each value costs one more. */
 const MAP_STEPS = 4;
 
-/** The fields of {@link alertData}, each made when a template reads it. */
+/** The same fields as {@link alertData} returns, but each is computed only when a template reads it. */
 class AlertFields {
   readonly #alert: NotifiedAlert;
   readonly #externalUrl: string;
@@ -180,7 +188,7 @@ class AlertFields {
   }
 }
 
-/** The entries that are equal in all alerts. */
+/** Returns the labels or annotations that have the same value in all alerts. */
 function* inCommon(
   alerts: readonly NotifiedAlert[],
   of: (alert: NotifiedAlert) => KeyValues,
@@ -197,7 +205,7 @@ function* inCommon(
   return labelsObject(names.flatMap((name) => [name, first[name] as string]));
 }
 
-/** As Go's `regexp.QuoteMeta`. */
+/** Escapes a receiver's name like Go's `regexp.QuoteMeta`, as Alertmanager does. */
 function quoted(receiver: string): string {
   return receiver.replace(/[\\.+*?()|[\]{}^$]/g, '\\$&');
 }

@@ -1,9 +1,9 @@
 /**
- * The templates of the applied configuration, parsed once, with the default ones behind them.
+ * Parses and caches the template files of the applied configuration. The default templates apply unless a file
+ * redefines them.
  *
- * Promise: {@link prepareTemplates} yields between files, so that a large set does not block the
- * event loop. A file with a fault is left out: configurations with one are refused, but an earlier
- * build took them.
+ * A file with a syntax error is skipped. This build rejects such a configuration, but an earlier build may have stored
+ * one in the log.
  */
 
 import type { TemplateFile } from '../../commands/config.ts';
@@ -19,7 +19,9 @@ type Definitions = ReadonlyMap<string, Definition>;
 const byFile = new WeakMap<TemplateFile, Definitions>();
 const byFiles = new WeakMap<readonly TemplateFile[], Templates>();
 
-/** Parses what is not parsed yet, one file in a turn. */
+/**
+ * Parses the files that are not cached yet. Yields after each file, so that a large set does not block the event loop.
+ */
 export async function prepareTemplates(
   files: readonly TemplateFile[] = [],
   clock: Pick<Clock, 'after'>,

@@ -1,9 +1,9 @@
 /**
- * Trees of templates, such as the `details` of PagerDuty: each text is rendered, and what comes out is
- * read as YAML, so that `{{ .Alerts | len }}` is a number and `toJson` gives an object.
+ * Renders trees of templates, such as PagerDuty's `details`. Each string is rendered, and the output is parsed as YAML.
+ * So `{{ .Alerts | len }}` becomes a number, and `toJson` gives an object.
  *
- * Promise: a rendered text that is no YAML stays text. The size of the parsed text is limited,
- * because it contains untrusted labels and annotations.
+ * Output that is not valid YAML stays a string. So does output that is too large or complex to parse safely, since it
+ * contains untrusted labels and annotations.
  */
 
 import {
@@ -15,26 +15,26 @@ import {
 } from 'yaml';
 import type { TextTree } from '../schema/fields.ts';
 
-/** A longer text stays text, unless it is JSON. */
+/** Longer output stays a string, unless it is JSON. */
 const YAML_LENGTH_MAX = 64 * 1024;
 
-/** So does a text with more characters of syntax: each may cost a node or an error of the parser. */
+/** Output with more YAML syntax characters also stays a string, because each may cost the parser a node or an error. */
 const MARKS_MAX = 1_024;
 const MARK = /[-?:,[\]{}#&*!|>'"%@`\\\t\r\n]/g;
 
-/** Collections that begin on one line, such as `- - - a`: each is a level, and levels take stack. */
+/** The maximum nesting depth, as in `- - - a` or `[[[a]]]`. Deeper nesting could overflow the stack. */
 const LEVELS_MAX = 100;
 
 const OPTIONS: ParseOptions & SchemaOptions & DocumentOptions & ToJSOptions = {
   logLevel: 'error',
-  // Each error would copy its line.
+  // A pretty error would copy its source line, which is slow if there are many errors.
   prettyErrors: false,
   maxAliasCount: 100,
   intAsBigInt: true,
   mapAsMap: true,
   schema: 'yaml-1.1',
   customTags: (tags) => [
-    // Dates, binary data and numbers such as 12:30 stay text, as where Go reads a value of no given type.
+    // Dates, binary data and numbers such as 12:30 stay strings, as when Go parses YAML into an untyped value.
     ...tags.filter(
       (tag) =>
         typeof tag === 'string' ||
@@ -45,8 +45,8 @@ const OPTIONS: ParseOptions & SchemaOptions & DocumentOptions & ToJSOptions = {
 };
 
 /**
- * The values of a map with its texts rendered; the keys of the map itself stay as they are. Throws what `text`
- * throws.
+ * Renders each value of a map. The map's own keys are not rendered, but the keys of nested maps are. Throws whatever
+ * `text` throws.
  */
 export function renderedTrees(
   trees: Readonly<Record<string, TextTree>>,
@@ -55,7 +55,7 @@ export function renderedTrees(
   return new Map(Object.entries(trees).map(([key, tree]) => [key, renderedTree(tree, text)]));
 }
 
-/** One value, rendered. */
+/** Renders one tree. Maps in it become `Map`s. */
 export function renderedTree(tree: TextTree, text: (template: string) => string): unknown {
   if (tree === null) return null;
   if (typeof tree === 'string') return valueOf(text(tree));
@@ -66,15 +66,16 @@ export function renderedTree(tree: TextTree, text: (template: string) => string)
   );
 }
 
-/** The value that the text is in YAML 1.1, or the text itself. */
+/** Parses rendered output as YAML 1.1. Returns the string itself if that fails or is unsafe. */
 function valueOf(text: string): unknown {
   if (text === '') return null;
-  // JSON is YAML, and read faster; its large numbers are left to the reader that keeps their digits.
+  // JSON is a subset of YAML, and much faster to parse. JSON with very large numbers goes to the YAML parser, which
+  // keeps all digits.
   if (/^\s*[[{]/.test(text) && !/[:,[]\s*-?\d{16}/.test(text)) {
     try {
       return withMaps(JSON.parse(text));
     } catch {
-      // Most of what begins like this and is no JSON is YAML.
+      // Not JSON. It is probably YAML, which is tried below.
     }
   }
   if (text.length > YAML_LENGTH_MAX || isTooDeep(text)) return text;
@@ -96,9 +97,9 @@ function isTooDeep(text: string): boolean {
   return text.split('\n').some((line) => (line.match(/[-?:](?=\s)/g) ?? []).length > LEVELS_MAX);
 }
 
-/** Objects as maps, without the keys that are no text: YAML 1.1 reads `y` as true. */
+/** Converts objects to `Map`s. Keys that are not strings are dropped, such as `y`, which YAML 1.1 reads as true. */
 function withMaps(value: unknown, level = 0): unknown {
-  // JSON may have any depth, and an alias of YAML may refer to its own collection.
+  // The depth must be checked here too: JSON may be nested to any depth, and a YAML alias can form a cycle.
   if (level > LEVELS_MAX) throw new RangeError(`it has over ${LEVELS_MAX} levels`);
   if (Array.isArray(value)) return value.map((each) => withMaps(each, level + 1));
   if (typeof value !== 'object' || value === null) return value;

@@ -1,9 +1,8 @@
 /**
- * Sends a marked test to the integrations of a receiver, without the log and the groups: nothing of
- * it is stored, and there are no further attempts.
+ * Sends a test notification to each integration of a receiver. It bypasses the log and the groups, so nothing is stored
+ * and nothing is retried.
  *
- * Promise: an integration with `send_resolved` is also notified of the end of the test, so that no
- * incident stays open.
+ * An integration with `send_resolved` also gets a resolved notification, so that the test leaves no incident open.
  */
 
 import { integrationKey, type Integration, type Receiver } from '../../commands/config.ts';
@@ -20,7 +19,7 @@ export interface TestOptions {
   readonly receiver: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly clusterId: string;
-  /** Where the configuration names none. */
+  /** The external URL to use if the configuration sets none. */
   readonly externalUrl: string;
   readonly node: string;
 }
@@ -38,13 +37,13 @@ export interface Sent extends Pick<DeliveryResult, 'status' | 'detail'> {
   readonly tookMs: number;
 }
 
-/** How long one integration may take for one message. */
+/** The timeout for one test message to one integration. */
 const SEND_MS_MAX = 30_000;
 
 /** How often, and how far apart, the status of an accepted message is polled. */
 const POLLS = { countMax: 15, pauseMs: 1_000 };
 
-/** Null where the applied configuration has no such receiver. Never rejects. */
+/** Returns the result of each message, or null if the applied configuration has no such receiver. Never rejects. */
 export async function sendTest(
   options: TestOptions,
   modules: TestModules,
@@ -90,7 +89,9 @@ async function testIntegration(
 
 type Result = Pick<Sent, 'detail' | 'result' | 'status'>;
 
-/** Sends a message. If a service only accepts it, waits a little for its end. */
+/**
+ * Sends a message. If the service only queues it, polls its status for a short while to learn whether it was delivered.
+ */
 async function sendAndFollow(
   notifier: Notifier,
   delivery: Delivery,
@@ -133,7 +134,7 @@ async function within(
 interface TestedIntegration {
   readonly key: string;
   readonly integration: Integration;
-  /** Epoch milliseconds. */
+  /** When the test alert started, in epoch milliseconds. */
   readonly since: number;
 }
 
@@ -193,7 +194,7 @@ function deliveryOf(
     sender: command && senderName(command.config, clusterId),
     templates: command?.templates,
     ...routeLabelsOf(command, notification),
-    // Any member sends a test, not only the leader.
+    // No leadership is needed, because any member may send a test.
     confirm: () => Promise.resolve({ isFresh: () => true }),
   };
 }

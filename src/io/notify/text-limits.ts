@@ -1,8 +1,8 @@
 /**
- * Texts cut to what a service takes, in the unit that the service counts.
+ * Truncates strings to a service's limit, measured in the unit that the service counts.
  *
- * Promise: no code point is cut, and the work depends on the limit, not on the length of the text.
- * Each cut is noted in `texts.adjustments`. The link that acknowledges stays whole wherever it fits.
+ * A code point is never split, and the acknowledgement link stays whole if it fits at all. The work depends on the
+ * limit, not on the length of the string. Each truncation is recorded in `texts.adjustments`.
  */
 
 import { alertList, alertNames } from './alert-list.ts';
@@ -11,55 +11,58 @@ import type { NotificationTexts } from './notification-texts.ts';
 
 export interface TextLimit {
   readonly max: number;
-  /** The size of a text: the sum of those of its code points, each at least 1. */
+  /** Measures a string. The result must be the sum of the sizes of its code points, each of which is at least 1. */
   readonly size: (text: string) => number;
 }
 
-/** Code points. */
+/** A limit in code points, which Go calls runes. */
 export function inRunes(max: number): TextLimit {
   return { max, size: (text) => Array.from(text).length };
 }
 
-/** Units of UTF-16, the length of a string in JavaScript. */
+/** A limit in UTF-16 code units, the length of a string in JavaScript. */
 export function inUnits(max: number): TextLimit {
   return { max, size: (text) => text.length };
 }
 
-/** Bytes of UTF-8. */
+/** A limit in bytes of UTF-8. */
 export function inBytes(max: number): TextLimit {
   return { max, size: (text) => Buffer.byteLength(text) };
 }
 
-/** Bytes within a JSON string, with Go's escapes: for a limit on the whole request. */
+/** A limit in bytes after escaping as a JSON string, as Go does. Use it if the service limits the whole request. */
 export function inJsonBytes(max: number): TextLimit {
   return { max, size: (text) => Buffer.byteLength(goJson(text)) - '""\n'.length };
 }
 
 export function fits(text: string, { max, size }: TextLimit): boolean {
-  // A code point has at most two UTF-16 units.
+  // The first test avoids measuring a huge string. It is safe because a code point has at most two UTF-16 units.
   return text.length <= 2 * max && size(text) <= max;
 }
 
 type Texts = Pick<NotificationTexts, 'adjustments' | 'alerts' | 'data'>;
 
-/** A title or another short field, with an ellipsis where Alertmanager has one. */
+/**
+ * Truncates a title or another short field, and ends it with an ellipsis as Alertmanager does. If that would cut the
+ * acknowledgement link, the link is moved to the end.
+ */
 export function cutText(texts: Texts, field: string, text: string, limit: TextLimit): string {
   if (fits(text, limit)) return text;
   texts.adjustments.add(`${field} cut`);
   const cut = truncate(text, limit);
   const link = texts.data.Tocsin?.ackURL;
   const at = link === undefined ? -1 : text.indexOf(link);
-  // An ellipsis right behind the link would be read as a part of it.
+  // The link counts as intact only if it does not touch the ellipsis, which would be read as a part of it.
   if (link === undefined || at < 0 || at + link.length < cut.length - ELLIPSIS.length) return cut;
   const { max, size } = limit;
   const ending = size(` ${link}`) <= max ? ` ${link}` : '';
   return truncate(text.slice(0, at), { max: max - size(ending), size }) + ending;
 }
 
-/** The share of a cut message that the list of its alerts may take. */
+/** The fraction of a truncated message that the list of its alerts may take. */
 const LIST_SHARE = 0.75;
 
-/** The text that describes the alerts: its start, then a list of them on lines of its own. */
+/** Truncates the body of a message, and appends a compact list of the alerts. */
 export function cutMessage(texts: Texts, field: string, text: string, limit: TextLimit): string {
   if (fits(text, limit)) return text;
   const { max, size } = limit;
@@ -73,8 +76,8 @@ export function cutMessage(texts: Texts, field: string, text: string, limit: Tex
 }
 
 /**
- * A message that Alertmanager cuts to the same limit: its bytes, unless they lose an alert name
- * that the whole text has.
+ * Truncates a message exactly as Alertmanager would. If that loses an alert name that the full text has, uses {@link
+ * cutMessage} instead.
  */
 export function cutAsAlertmanager(
   texts: Texts,
@@ -87,13 +90,13 @@ export function cutAsAlertmanager(
   return cutMessage(texts, field, text, limit);
 }
 
-/** The alert names that are in a text and not in what is left of it. */
+/** Returns the alert names that occur in `text` but not in its truncated form, `cut`. */
 export function lostNames({ alerts }: Texts, text: string, cut: string): readonly string[] {
   const isInText = (name: string): boolean => text.length > SEARCHED_MAX || text.includes(name);
   return alertNames(alerts).filter((name) => !cut.includes(name) && isInText(name));
 }
 
-/** A longer text is not searched for the names of its alerts, and counts as having them all. */
+/** A longer text is not searched for alert names, and is assumed to contain them all. */
 const SEARCHED_MAX = 64 * 1024;
 
 const ELLIPSIS = '…';
@@ -101,7 +104,7 @@ const ELLIPSIS = '…';
 function truncate(text: string, { max, size }: TextLimit): string {
   const room = max - size(ELLIPSIS);
   if (room < 0) return '';
-  // Bisects the length: a size is cheaper for a long text than for each of its code points.
+  // Binary search for the length that fits. Measuring a few long strings is cheaper than measuring each code point.
   let [kept, tooLong] = [0, Math.min(text.length, 2 * room + 2)];
   while (tooLong - kept > 1) {
     const middle = (kept + tooLong) >>> 1;
@@ -111,7 +114,7 @@ function truncate(text: string, { max, size }: TextLimit): string {
   return startOf(text, kept) + ELLIPSIS;
 }
 
-/** The first `length` UTF-16 units, without half a surrogate pair. */
+/** Returns the first `length` UTF-16 units, or one fewer if that would split a surrogate pair. */
 function startOf(text: string, length: number): string {
   const isInPair = (text.codePointAt(length - 1) ?? 0) > 0xff_ff;
   return text.slice(0, isInPair ? length - 1 : length);

@@ -181,8 +181,8 @@ export function secret<T>(schema: z.ZodType<T>): z.ZodType<T> {
 }
 
 /**
- * A leaf: text, in quotes or not, that `read` turns into a value. `stored` is the type of that value
- * in JSON, and `written` is its type in the file; both are text unless given.
+ * A scalar, quoted or not, whose string `read` converts to a value. `stored` is the type of that value in the log's
+ * JSON, and `written` is its JSON Schema in the file. Both default to a string.
  */
 export function leaf<T>(
   read: (text: string, scalar: Scalar) => Parsed<T>,

@@ -1,9 +1,9 @@
 /**
- * Parses carbon's plaintext protocol from the bytes of one sender: `name value [time]\n`.
+ * Parses carbon's plaintext protocol, `name value [time]\n`, from the bytes of one sender.
  *
- * Promise: the same bytes give the same readings however they are cut into chunks; memory is one
- * line; an invalid line does not affect other lines. A known name never becomes a string: see
- * {@link SeriesTable}. A reading keeps its time, and is dropped if it arrives too late (docs/adr/0014).
+ * The readings do not depend on how the bytes are split into chunks. At most one line is buffered, and an invalid line
+ * does not affect other lines. No string is created for the name of a known series; see {@link SeriesTable}. A reading
+ * keeps its own timestamp, and is dropped if it arrives too late (docs/adr/0014).
  */
 
 import type { Shard } from '../../../commands/config.ts';
@@ -18,7 +18,9 @@ import { normalSeriesName } from '../series-name.ts';
 import type { PrefixCutter } from './metric-prefix.ts';
 import { bytesOf, type Bytes, type SeriesTable } from './series-table.ts';
 
-/** Bytes of a line without its newline: twice the longest name, far above what collectors send. */
+/**
+ * The maximum length of a line without its newline. It is twice the longest name, and far above what collectors send.
+ */
 export const LINE_BYTES_MAX = 8 * 1024;
 
 export interface CarbonLinesModules {
@@ -31,9 +33,9 @@ export interface CarbonLinesModules {
 }
 
 export interface CarbonLinesOptions {
-  /** Readings whose own time is further back than this are late; 0 for no limit. */
+  /** A reading whose timestamp is older than this is dropped as late. 0 means no limit. */
   readonly lateAfterMs: number;
-  /** The address of the sender of a stream, without its port. */
+  /** The IP address of the sender of a stream, for log lines. */
   readonly host?: string | undefined;
 }
 
@@ -46,16 +48,16 @@ export class CarbonLines {
   readonly #prefix: PrefixCutter | undefined;
   readonly #shard: CarbonLinesModules['shard'];
   readonly #cursor: Cursor = { at: 0 };
-  /** The start of an incomplete line, with space for the newline. */
+  /** Buffers a line that is split across chunks. The extra byte is for the newline. */
   readonly #pending = bytesOf(Buffer.alloc(LINE_BYTES_MAX + 1));
   #pendingLength = 0;
-  /** True in the rest of a line that was too long. */
+  /** True while the rest of an overlong line is being discarded. */
   #skipping = false;
-  /** The number of lines in the last received bytes that are no reading of a series with an id. */
+  /** The number of slow lines in the current chunk. See {@link read}. */
   #slow = 0;
-  /** The time of the last received bytes. */
+  /** Readings from before this time, in epoch seconds, are late. It is updated for each chunk. */
   #lateBefore = -Infinity;
-  /** Who sent the last received bytes. */
+  /** The IP address of the sender of the current chunk. */
   #host: string | undefined;
 
   constructor({ host, lateAfterMs }: CarbonLinesOptions, modules: CarbonLinesModules) {
@@ -70,8 +72,8 @@ export class CarbonLines {
   }
 
   /**
-   * Reads the next bytes of a stream. Returns how many of their lines took long: readings of series
-   * without an id, and lines that are no reading.
+   * Parses the next chunk of a stream. Returns the number of slow lines in it, from which the caller estimates the work
+   * done. A line is slow if it is invalid, or if its series has no id in the table yet.
    */
   read(chunk: Buffer): number {
     this.#begin();
@@ -82,13 +84,16 @@ export class CarbonLines {
     return this.#slow;
   }
 
-  /** As {@link read}, for a datagram: it is complete, so its last line needs no newline. */
+  /** Like {@link read}, but for a datagram. A datagram is complete, so its last line needs no newline. */
   readDatagram(datagram: Buffer, host?: string): number {
     this.#host = host;
     return this.read(datagram) + this.read(LINE_END);
   }
 
-  /** As {@link read}, for one whole line whose name has spaces and ends at `nameEnd`. Only a pickle frame can carry such a name. */
+  /**
+   * Like {@link read}, but for one whole line whose name contains spaces and ends at `nameEnd`. Only a pickle frame can
+   * carry such a name.
+   */
   readSpacedName(line: Buffer, nameEnd: number): number {
     this.#begin();
     const cursor = this.#cursor;
@@ -106,7 +111,7 @@ export class CarbonLines {
     return 1;
   }
 
-  /** Counts the lines of a datagram that cannot wait to be read. */
+  /** Counts the lines of a datagram as dropped. Call it when there is no capacity to queue the datagram. */
   dropDatagram(datagram: Buffer): void {
     let count = 0;
     let before = NEWLINE;
@@ -123,18 +128,20 @@ export class CarbonLines {
     );
   }
 
-  /** The sender has closed the stream in order, so its last line needs no newline. */
+  /** Call it when the sender has closed the stream cleanly. The last line then needs no newline. */
   end(): void {
     this.read(LINE_END);
   }
 
-  /** The stream has broken. An incomplete line is not a reading, because its number may be cut. */
+  /**
+   * Call it when the stream has broken. An incomplete last line is dropped, because digits of its value may be missing.
+   */
   abort(): void {
     if (this.#pendingLength > 0) this.#drop('cut-off', this.#pending.bytes, 0, this.#pendingLength);
     this.#pendingLength = 0;
   }
 
-  /** Dropped input as the log may show it. */
+  /** Returns a sample of dropped input with the secret metric prefix removed, so that it can be logged. */
   shown(sample: string): string {
     return this.#prefix?.hidden(sample) ?? sample;
   }
@@ -146,7 +153,10 @@ export class CarbonLines {
     if (this.#prefix?.renew() === true) this.#table.clear();
   }
 
-  /** Completes the pending line from a chunk; returns the offset after it. */
+  /**
+   * Completes and parses the buffered line. Returns the offset in `chunk` after that line, or 0 if `chunk` has no
+   * newline.
+   */
   #finishLine(chunk: Buffer): number {
     const newline = chunk.indexOf(NEWLINE);
     if (newline < 0) return 0;
@@ -177,8 +187,11 @@ export class CarbonLines {
   }
 
   /**
-   * Reads whole lines; the byte before `end` is a newline, which every loop below stops at. V8 inlines only so much, so
-   * a line with single spaces makes no call for its blanks.
+   * Parses the whole lines from `start` to `end`. The byte before `end` must be a newline, because every loop below
+   * stops at one.
+   *
+   * This is the hot loop, and V8 limits how much it inlines. So fields that are separated by a single space take a path
+   * that does not call `skipBlanks`.
    */
   #readLines(text: Bytes, start: number, end: number): void {
     const { bytes } = text;
@@ -208,9 +221,10 @@ export class CarbonLines {
   }
 
   /**
-   * Handles the first readings of a series, until the node has assigned an id and the table has it.
-   * A late reading has no value, but still makes the series known, because a check for missing
-   * readings may need it.
+   * Handles a reading whose name is not in the table, which is the case until the node has assigned the series an id.
+   *
+   * `value` is null for a late reading. Such a reading still registers the series, so that a check can report it as
+   * missing.
    */
   #takeUnknown(
     bytes: Buffer,
@@ -234,7 +248,7 @@ export class CarbonLines {
     }
     const id =
       value === null ? this.#batch.mention(name) : this.#batch.addNamed(name, value, seconds);
-    // In the table, the name `a 1` would match the beginning of the line `a 1 -1`.
+    // A name with a space stays out of the table, or the name `a 1` would match the start of the line `a 1 -1`.
     if (id >= 0 && !spelling.includes(SPACE)) this.#table.add(spelling, id);
   }
 
@@ -249,7 +263,10 @@ export class CarbonLines {
     );
   }
 
-  /** Skips a line that is not a reading, and reports the reason unless the line is empty. */
+  /**
+   * Skips a line that is not a valid reading, and counts it as dropped unless it is empty. If the line begins with a
+   * byte order mark, only the mark is skipped.
+   */
   #refuse(bytes: Buffer, lineAt: number, value: number): void {
     this.#slow++;
     if (hasMarkAt(bytes, lineAt)) {
@@ -267,7 +284,8 @@ export class CarbonLines {
 
   #drop(reason: DropReason, bytes: Buffer, start: number, end: number): void {
     this.#ingestCounters.receive(1);
-    // Latin-1 shows every byte: characters outside ASCII look odd, but nothing is lost or guessed.
+    // Decode the sample as Latin-1, which shows every byte. Non-ASCII characters look odd, but nothing is lost or
+    // guessed.
     this.#ingestCounters.drop(
       reason,
       CARBON,
@@ -278,17 +296,17 @@ export class CarbonLines {
   }
 }
 
-/** The source of the readings. */
+/** The source name under which carbon readings are logged and counted. */
 export const CARBON = 'carbon';
 
 const NEWLINE = 0x0a;
 const SPACE = 0x20;
 const LINE_END = Buffer.of(NEWLINE);
 
-/** A line whose value is one of the words for NaN or infinity. */
+/** Matches a line whose value is a word for NaN or infinity. */
 const NOT_FINITE = /^\s*\S+\s+[+-]?(?:nan|inf|infinity)(?:\s+\S+)?\s*$/i;
 
-/** Tab, vertical tab, form feed, carriage return and space. */
+/** Whether a byte is a space, tab, vertical tab, form feed or carriage return. */
 function isBlank(byte: number): boolean {
   return byte === SPACE || (byte > NEWLINE && byte <= 0x0d) || byte === 0x09;
 }
@@ -302,8 +320,8 @@ function skipBlanks(bytes: Buffer, cursor: Cursor): void {
 }
 
 /**
- * Reads the third field, if there is one, and skips the blanks around it. Returns seconds since
- * 1970, or NaN for an invalid time. A missing time means now, and so do -1 and `N`.
+ * Reads the optional timestamp of a line and skips the blanks around it. Returns epoch seconds, or NaN for an invalid
+ * timestamp. A missing timestamp, -1 and `N` all mean now.
  */
 function readTime(bytes: Buffer, cursor: Cursor): number {
   const valueEnd = cursor.at;
@@ -323,10 +341,10 @@ function readTime(bytes: Buffer, cursor: Cursor): number {
 
 const LETTER_N = 0x4e;
 
-/** It removes a byte order mark, which begins each file that a sender copies to the connection. */
+/** This decoder also removes a byte order mark, which appears if a sender copies a file to the connection. */
 const utf8 = new TextDecoder('utf-8', { fatal: true });
 
-/** The text of a name, or the empty text, which names nothing, when it is not UTF-8. */
+/** Decodes a series name. Returns the empty string, which is not a valid name, if the bytes are not UTF-8. */
 function decoded(bytes: Buffer): string {
   try {
     return utf8.decode(bytes);

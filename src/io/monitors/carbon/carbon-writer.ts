@@ -1,8 +1,8 @@
 /**
  * Sends readings to a carbon listener as plaintext lines over TCP.
  *
- * Promise: it never fails and has no queue: readings that cannot be sent are lost, and the next
- * ones try a new connection. It is for samples that are repeated regularly.
+ * It never throws and never retries: readings that cannot be sent are lost, and the next write opens a new connection.
+ * Use it only for samples that are repeated regularly.
  */
 
 import net, { type Socket } from 'node:net';
@@ -31,7 +31,7 @@ export class CarbonWriter {
 
   write(readings: readonly Reading[]): void {
     const socket = this.#socket ?? this.#connect();
-    // Sends nothing to a listener that does not read, so that the buffer is bounded.
+    // If the listener does not read, drop the readings, so that the socket's buffer stays bounded.
     if (readings.length === 0 || socket.writableLength > WAITING_BYTES_MAX) return;
     const seconds = Math.floor(this.#modules.clock.now() / 1_000);
     socket.write(readings.map(([name, value]) => `${name} ${value} ${seconds}\n`).join(''));
@@ -50,12 +50,12 @@ export class CarbonWriter {
     socket.on('close', () => {
       if (this.#socket === socket) this.#socket = null;
     });
-    // Carbon does not answer, but the end of a socket is noticed only if it is read.
+    // Carbon sends no reply, but Node.js notices that a socket was closed only if it is read.
     socket.resume();
     this.#socket = socket;
     return socket;
   }
 }
 
-/** Some thousand lines. */
+/** The most bytes that may wait in the socket's buffer, about a thousand lines. */
 const WAITING_BYTES_MAX = 64 * 1024;

@@ -1,9 +1,11 @@
 /**
- * Listens for carbon's plaintext protocol, over TCP and UDP on one address, and for its pickle protocol on another.
+ * Listens for carbon's plaintext protocol over TCP and UDP on one address, and for its pickle protocol on another.
+ * {@link CarbonLines} parses the lines.
  *
- * Promise: a sender cannot use more than a few megabytes or keep others out with an unused connection, and
- * gets no answer: readings that the node cannot accept are dropped and counted. Input waits while the node starts, and a
- * stop first reads what has arrived. {@link CarbonLines} parses the lines.
+ * Guarantees:
+ * - One sender cannot use more than a few megabytes, or lock other senders out by holding idle connections.
+ * - Senders get no reply. Readings that the node cannot accept are dropped and counted.
+ * - Input is held while the node starts, and a shutdown first reads what has already arrived.
  */
 
 import dgram, { type Socket as UdpSocket } from 'node:dgram';
@@ -31,16 +33,19 @@ export interface CarbonOptions {
   readonly host: string;
   /** 0 chooses a port that is free for both TCP and UDP. */
   readonly port: number;
-  /** The most concurrent senders of both protocols; each costs a file descriptor, 8 KiB, and 128 KiB more while it is paused. */
+  /**
+   * The maximum number of TCP connections, for both protocols together. Each costs a file descriptor and 8 KiB, and
+   * another 128 KiB while it is paused.
+   */
   readonly connectionsMax?: number;
   /**
-   * After this long without a byte a connection may be closed, but only when no further one would
-   * fit: most senders notice a close by losing their next line.
+   * A connection that has been idle this long may be closed, but only at the connection limit. Most senders lose their
+   * next line when their connection is closed.
    */
   readonly idleMs?: number;
-  /** Lowers the number of unread bytes from which senders are slowed down. */
+  /** Senders are paused once this many bytes wait to be parsed. It can only lower the built-in limit. */
   readonly waitingBytesMax?: number;
-  /** Readings whose own time is further back than this are late; 0, the default, for no limit. */
+  /** A reading whose timestamp is older than this is dropped as late. The default, 0, means no limit. */
   readonly lateAfterMs?: number;
 }
 
@@ -49,19 +54,19 @@ export interface CarbonModules {
   readonly ingest: Ingest;
   readonly ingestCounters: IngestCounters;
   readonly logger: Logger;
-  /** The prefix that is cut from names now. */
+  /** Returns the currently configured prefix that is removed from series names. */
   readonly metricPrefix?: () => MetricPrefix | undefined;
   readonly shard?: () => Shard | undefined;
-  /** Input waits unread until this is true for the first time. */
+  /** Input is held unparsed until this returns true for the first time. */
   readonly canEvaluate?: () => boolean;
 }
 
 export interface CarbonListener {
-  /** `HOST:PORT`, with the chosen port. */
+  /** The bound address as `HOST:PORT`, with the actual port. */
   readonly address: string;
-  /** Also listens for the pickle protocol, with the same limits. Call it once at most. */
+  /** Starts to listen for the pickle protocol too, within the same limits. Call it at most once. */
   listenPickle(at: Pick<CarbonOptions, 'host' | 'port'>): Promise<PickleStarted>;
-  /** Reads what has arrived, closes all sockets, and hands over the readings. */
+  /** Reads what has arrived, closes all sockets, and passes the remaining readings to the node. */
   stop(): Promise<void>;
 }
 
@@ -75,7 +80,7 @@ export type CarbonStarted = { readonly ok: true; readonly listener: CarbonListen
 
 type PickleStarted = { readonly ok: true; readonly address: string } | Refusal;
 
-/** Starts to listen. An error has the system's code, such as `EADDRINUSE`. */
+/** Starts to listen. If that fails, the result has the system's error code, such as `EADDRINUSE`. */
 export async function listenCarbon(
   options: CarbonOptions,
   modules: CarbonModules,
@@ -87,7 +92,8 @@ export async function listenCarbon(
     table: new SeriesTable(),
     batch: new ReadingBatch({ source: CARBON }, modules),
     ingestCounters: modules.ingestCounters,
-    // A line that arrived in time does not become late by waiting for the node.
+    // Use the time at which the line arrived, so that a line does not become late while it waits for the node to
+    // start.
     clock: { now: () => clock.now() - turns.heldMs },
     ...(modules.shard && { shard: modules.shard }),
     ...(modules.metricPrefix && { prefix: new PrefixCutter(modules.metricPrefix) }),
@@ -135,29 +141,33 @@ export async function listenCarbon(
 }
 
 /**
- * How long a stop goes on taking the datagrams and the connections that wait in the kernel, and how long it then reads the
- * connections and waits for a node that is still starting.
+ * The time limits of the phases of a shutdown: receiving the datagrams that wait in the kernel, accepting the
+ * connections that wait there, and reading the connections. The last phase includes waiting for a node that is still
+ * starting.
  */
 const STOP_MS_MAX = { datagrams: 500, accepting: 10_000, reading: 3_000 } as const;
 
 const SERVER_OPTIONS = { keepAlive: true, noDelay: true } as const;
 
-/** Some connections for each of a few hundred machines; their unfinished lines take 32 MiB. */
+/**
+ * The default connection limit: several connections for each of a few hundred machines. Their line buffers take 32 MiB
+ * in all.
+ */
 export const CARBON_CONNECTIONS_MAX = 4_096;
 
-/** Ten times the slowest usual interval of a sender, which is a minute. */
+/** Ten times the longest interval at which senders usually write, which is one minute. */
 const IDLE_MS = 600_000;
 
-/** How many ports to try, when any port is allowed, until one is free for UDP, too. */
+/** With port 0, how many ports to try until one is free for UDP as well as TCP. */
 const PORT_TRIES_MAX = 10;
 
 /**
- * The receive buffer for a burst of datagrams while the process is busy; the system may grant less.
- * As many bytes may wait in the process.
+ * The size of the kernel's receive buffer, which absorbs a burst of datagrams while the process is busy. The system may
+ * grant less. The same number of bytes may be queued in the process.
  */
 const UDP_BUFFER_BYTES = 4 * 1024 * 1024;
 
-/** Refused connections are logged together, so that many of them do not write many log lines. */
+/** Refused connections are counted for this long, and then logged in one line. */
 const SHOW_AFTER_MS = 1_000;
 
 interface Readers extends CarbonLinesModules {
@@ -166,7 +176,7 @@ interface Readers extends CarbonLinesModules {
 
 type Bound = { readonly ok: true; readonly server: Server; readonly udp: UdpSocket } | Refusal;
 
-/** Binds TCP first and UDP to the port that it got. */
+/** Binds TCP, and then UDP on the same port. */
 async function bindBoth({ host, port }: CarbonOptions): Promise<Bound> {
   let refusal: Bound = refusalOf(host, port, 'TCP', {});
   for (let tries = 0; tries < (port === 0 ? PORT_TRIES_MAX : 1); tries++) {
@@ -207,7 +217,7 @@ function refusalOf(host: string, port: number, protocol: string, error: unknown)
   return { ok: false, code, message };
 }
 
-/** Reads one connection in one of the protocols. */
+/** The functions that parse one sender's connection, in either protocol. */
 interface Sender {
   readonly stream: CarbonStream;
   readonly decode: (chunk: Buffer) => Buffer;
@@ -252,14 +262,14 @@ interface Senders {
   readonly accept: (server: Server, senderOf: (socket: Socket) => Sender) => void;
 }
 
-/** The connections of all servers have one limit. */
+/** Accepts and serves TCP connections. The plaintext and pickle servers share one connection limit. */
 function senders(
   { connectionsMax = CARBON_CONNECTIONS_MAX, idleMs = IDLE_MS }: CarbonOptions,
   { turns }: Readers,
   { clock, logger }: CarbonModules,
 ): Senders {
   const connections = new Set<Socket>();
-  // The longest idle comes first.
+  // The connections that have been idle for `idleMs`, longest idle first.
   const idle = new Set<Socket>();
   const keepOneFree = (): void => {
     const [longest] = idle;
@@ -290,10 +300,11 @@ function senders(
       idle.delete(socket);
       turns.add(stream, piecesOf(decode(chunk)), read);
     });
-    // A reset that arrives together with data is reported as an end; an empty write fails after it.
-    // A sender that closes because this node stops may be in the middle of a line: the write fails then too.
+    // Probe whether the close was clean. Node.js reports a reset that arrives together with data as a normal end, but
+    // an empty write then fails. The write also fails during this node's shutdown, when the sender may have closed in
+    // the middle of a line.
     socket.on('end', () => socket.write(''));
-    // Many senders end with a reset; `close` follows in any case.
+    // Many senders end their connection with a reset, so this is logged only at debug level. `close` always follows.
     socket.on('error', ({ message }) => logger.debug('carbon connection broke', { message }));
     socket.on('close', (hadError) => {
       connections.delete(socket);
@@ -323,7 +334,7 @@ function readDatagrams(
   { logger }: CarbonModules,
 ): void {
   const lines = new CarbonLines(linesOptions(options), readers);
-  // Node.js cannot pause a UDP socket, and its senders would not notice.
+  // Node.js cannot pause a UDP socket, and UDP senders would not slow down anyway.
   const stream = new CarbonStream('UDP', { pause: () => undefined, resume: () => undefined });
   udp.setRecvBufferSize(UDP_BUFFER_BYTES);
   udp.on('message', (datagram, { address }) => {

@@ -1,13 +1,12 @@
 /**
- * Parses a decimal number from bytes, without creating a string.
+ * Parses a decimal number from bytes, usually without creating a string.
  *
- * Promise: an accepted number has exactly the value that `Number` returns (minus zero becomes
- * zero). The grammar is a decimal with an optional sign, fraction and exponent; hexadecimal,
- * underscores and words are not numbers here, although JavaScript or Python would read some of
- * them.
+ * The result is exactly what `Number` returns, except that minus zero becomes zero. A number may have a sign, a
+ * fraction and an exponent. Hexadecimal, underscores and words are not accepted, although JavaScript or Python accept
+ * some of them.
  */
 
-/** A position in the bytes that readers move forward. */
+/** An offset into a buffer, which each parsing function advances. */
 export interface Cursor {
   at: number;
 }
@@ -61,16 +60,16 @@ const POINT = 0x2e;
 const UPPER_E = 0x45;
 const LOWER_E = 0x65;
 
-/** A double holds every integer of this many digits, so that collecting them loses nothing. */
+/** A double holds every integer of this many digits exactly, so accumulating the digits causes no rounding. */
 const DIGITS_MAX = 15;
 
 /**
- * The powers of ten that a double holds exactly. An exact integer divided by one of them is
- * rounded once, which is what reading the text correctly means (Clinger 1990, the fast case).
+ * The powers of ten that a double holds exactly. Dividing an exact integer by one of them rounds only once, and so
+ * gives the correctly rounded value (the fast path of Clinger 1990).
  */
 const POWERS = Float64Array.from({ length: 23 }, (_, i) => Number(`1e${i}`));
 
-/** The end of an exponent whose `e` is at `at`, or `at` when no digit follows it. */
+/** Returns the end of the exponent whose `e` is at `at`, or `at` itself if no digit follows the `e`. */
 function exponentEnd(bytes: Buffer, at: number): number {
   let end = at + 1;
   if (bytes[end] === PLUS || bytes[end] === MINUS) end++;
@@ -83,7 +82,7 @@ function isDigit(byte: number | undefined): boolean {
   return byte !== undefined && byte >= ZERO && byte <= NINE;
 }
 
-/** Uses `Number` for numbers that are too long for the exact case. */
+/** Falls back to `Number` for a number with an exponent or too many digits for the fast path. */
 function readSlowly(bytes: Buffer, cursor: Cursor, end: number): number {
   const text = bytes.toString('latin1', cursor.at, end);
   cursor.at = end;

@@ -1,29 +1,33 @@
 /**
- * `metric_prefix`: the API key that senders of Hosted Graphite put in front of each name.
+ * Removes `metric_prefix` from series names. The prefix is the API key that senders for Hosted Graphite put in front of
+ * each name.
  *
- * Promise: only names that the series table does not know come here, so a known series costs nothing more. A name
- * without the prefix stays as it is, and no sample in the log shows the prefix.
+ * A name without the prefix is unchanged, and no log line shows the prefix. Only names that are not in the series table
+ * pass through here, so a known series costs nothing extra.
  */
 
 import type { MetricPrefix } from '../../../commands/config.ts';
 import { keyHashOf } from '../../lib/key-hash.ts';
 
-/** More than a log line shows of a sample. */
+/** How many characters of a sample are redacted and kept. A log line shows fewer. */
 const SEARCHED_LENGTH = 256;
-/** A shorter start of the prefix is a common word. */
+/** A truncated prefix is redacted only from this length on, because a shorter one could be a common word. */
 const PART_LENGTH_MIN = 6;
 
 export class PrefixCutter {
   readonly #configured: () => MetricPrefix | undefined;
   #prefix: MetricPrefix | undefined;
-  /** The configuration has only a hash; the first name that has the prefix gives its text. */
+  /**
+   * The prefix itself, or null while it is unknown. The configuration holds only its hash, so it is learned from the
+   * first name that has it.
+   */
   #text: string | null = null;
 
   constructor(configured: () => MetricPrefix | undefined) {
     this.#configured = configured;
   }
 
-  /** Follows a reload. Returns whether the prefix has changed. */
+  /** Picks up a changed prefix after a reload. Returns whether the prefix has changed. */
   renew(): boolean {
     const prefix = this.#configured();
     if (prefix?.hash === this.#prefix?.hash) return false;
@@ -34,13 +38,13 @@ export class PrefixCutter {
   cut(name: string): string {
     if (this.#prefix === undefined) return name;
     const { length } = this.#prefix;
-    // Names are read without the dots at their start.
+    // Leading dots are not a part of a name.
     const start = name.startsWith('.') ? name.search(/[^.]|$/) : 0;
     const hasPrefix = name[start + length] === '.' && this.#isAt(name, start, this.#prefix);
     return hasPrefix ? name.slice(start + length + 1) : name;
   }
 
-  /** The start of a dropped line, without the prefix wherever it stands. */
+  /** Returns the start of a dropped line, with every occurrence of the prefix replaced by `<secret>`. */
   hidden(sample: string): string {
     const prefix = this.#configured();
     if (prefix === undefined) return sample;

@@ -1,34 +1,41 @@
 /**
- * Reads carbon's pickle protocol from the bytes of one sender: frames of a 4-byte length and a list of
- * `(name, (time, value))`. Each item becomes a line for {@link CarbonLines}, so both protocols have the same rules.
+ * Parses carbon's pickle protocol from the bytes of one sender. Each frame is a 4-byte length and a pickled list of
+ * `(name, (time, value))`. Each item is converted to a line for {@link CarbonLines}, so both protocols follow the same
+ * rules.
  *
- * Promise: the same bytes give the same readings however they are cut into chunks. A bad frame drops only itself, and so
- * does a bad item. Each call takes a short time, and the memory of all senders together is bounded.
+ * The readings do not depend on how the bytes are split into chunks. An invalid frame or item does not affect the
+ * others. Each call returns quickly, and the memory of all senders together is bounded.
  */
 
 import type { DropReason, IngestCounters } from '../ingest-counters.ts';
 import { CARBON, LINE_BYTES_MAX, type CarbonLines } from './carbon-lines.ts';
 import { unpickle, type Pickled } from './pickle.ts';
 
-/** As in carbon. */
+/** The maximum size of a frame, as in carbon. A larger frame closes the connection. */
 export const FRAME_BYTES_MAX = 1024 * 1024;
-/** The memo lets a frame repeat a long name for two bytes. */
+/**
+ * The maximum size of the lines that one frame expands to. Through pickle's memo, a frame can repeat a long name with
+ * two bytes.
+ */
 const FRAME_LINES_BYTES_MAX = 32 * FRAME_BYTES_MAX;
-/** Of all senders; as much as their unfinished lines may take. */
+/** The maximum size of the partly received frames of all senders together. Beyond it, the oldest frame is dropped. */
 const UNFINISHED_BYTES_MAX = 32 * FRAME_BYTES_MAX;
 
 const HEAD_BYTES = 4;
 const STEP_BYTES = 8_192;
-/** What a time, a value and the blanks of a line count as. */
+/** The estimated length of a line without its name: the time, the value and the blanks. */
 const ITEM_BYTES = 32;
-/** A step costs as much as so many slow lines. */
+/** The cost of the work between two yields, in slow lines. See {@link CarbonLines.read}. */
 const STEP_COST = 32;
 
-/** What all senders share. Only {@link PickleFrames} uses its fields. */
+/** The state that all pickle senders share. Only {@link PickleFrames} uses its fields. */
 export class PickleWork {
-  /** One frame is decoded at a time, by whichever sender has its turn: its values take many times its bytes. */
+  /**
+   * The frame that is being decoded. Only one is decoded at a time, because its values take many times its size in
+   * memory. Any sender's `read` continues this job.
+   */
   job: { readonly owner: PickleFrames; readonly steps: Iterator<number, number> } | null = null;
-  /** The senders with a part of a frame, the oldest first, and the bytes that they hold. */
+  /** The senders that hold a partly received frame, oldest first. `bytes` is the total size of their buffers. */
   readonly unfinished = new Set<PickleFrames>();
   bytes = 0;
 }
@@ -37,7 +44,7 @@ export interface PickleFramesModules {
   readonly work: PickleWork;
   readonly lines: Pick<CarbonLines, 'read' | 'readSpacedName' | 'shown'>;
   readonly ingestCounters: IngestCounters;
-  /** The address of the sender, without its port. */
+  /** The IP address of the sender. */
   readonly host: string | undefined;
   readonly close: () => void;
 }
@@ -46,14 +53,16 @@ const EMPTY = Buffer.alloc(0);
 
 export class PickleFrames {
   readonly #modules: PickleFramesModules;
-  /** How much of the present chunk is read. */
+  /** The offset in the current chunk up to which it has been read. */
   #at = 0;
   #isUnfinished = false;
   #isClosed = false;
-  /** The bytes of the head that are read, and the length that they give. */
+  /** How many bytes of the frame's length header have been read, and the length that they encode. */
   #headBytes = 0;
   #length = 0;
-  /** The bytes of the frame that are read; `#body` has them, or is null if the frame is skipped. */
+  /**
+   * How many bytes of the frame's body have been read. `#body` holds them, or is null if the frame is being discarded.
+   */
   #bodyBytes = 0;
   #body: Buffer | null = EMPTY;
 
@@ -66,7 +75,7 @@ export class PickleFrames {
     return this.#isUnfinished;
   }
 
-  /** Reads some of the next bytes of the stream. Returns its cost as a number of slow lines. */
+  /** Does a bounded amount of work on `chunk`. Returns the cost of that work as a number of slow lines. */
   read(chunk: Buffer): number {
     const { work } = this.#modules;
     let cost = 0;
@@ -84,7 +93,7 @@ export class PickleFrames {
     return cost;
   }
 
-  /** The stream has ended. */
+  /** Call it when the stream has ended. A partly received frame is dropped. */
   end(): void {
     if (this.#headBytes > 0 && this.#body !== null) {
       this.#drop('bad-pickle', 'the connection ended within a frame');
@@ -96,7 +105,7 @@ export class PickleFrames {
     return this.#modules.work.job?.owner === this || (this.#at < chunk.length && !this.#isClosed);
   }
 
-  /** Reads up to the end of a frame, which then becomes the job. */
+  /** Consumes `chunk` up to the end of the current frame. A complete frame becomes the shared decoding job. */
   #take(chunk: Buffer): void {
     for (; this.#headBytes < HEAD_BYTES; this.#headBytes++) {
       if (this.#at === chunk.length) return;
@@ -123,7 +132,7 @@ export class PickleFrames {
     this.#modules.close();
   }
 
-  /** The buffer grows with the bytes that arrive, so that a length alone reserves nothing. */
+  /** Appends to the frame's buffer. The buffer grows as bytes arrive, so a length header alone reserves no memory. */
   #keep(part: Buffer): void {
     const { work } = this.#modules;
     if (this.#body === null || part.length === 0) return;
@@ -149,7 +158,7 @@ export class PickleFrames {
     this.#body = null;
   }
 
-  /** Yields and returns numbers of slow lines. */
+  /** Decodes a frame and passes its items on as lines. Each yielded value, and the result, is a cost in slow lines. */
   *#readFrame(frame: Buffer): Generator<number, number> {
     const parser = unpickle(frame);
     let parsed = parser.next();
@@ -185,11 +194,14 @@ export class PickleFrames {
       [bytes, slow] = [0, 0];
     }
     readText();
-    // A short frame may hold many long lines, too.
+    // Also charge for the lines since the last yield, because even a short frame can expand to many long lines.
     return slow + Math.floor((STEP_COST * bytes) / STEP_BYTES);
   }
 
-  /** Empty for an item that is dropped here, because its line would mean something else. */
+  /**
+   * Returns the plaintext line for an item. If no line can represent the item, counts it as dropped and returns the
+   * empty string.
+   */
   #lineOf(reading: Reading | null): string {
     if (reading === null) {
       this.#drop('bad-point', 'an item of a frame is not (name, (time, value))');
@@ -205,7 +217,10 @@ export class PickleFrames {
     return '';
   }
 
-  /** A frame counts as one reading, because its items are not known. Returns its cost. */
+  /**
+   * Counts one dropped reading, and returns its cost. A dropped frame also counts as one, because its number of items
+   * is unknown.
+   */
   #drop(reason: DropReason, sample: string): number {
     const { host, ingestCounters, lines } = this.#modules;
     ingestCounters.receive(1);
@@ -227,7 +242,7 @@ function readingOf(item: Pickled): Reading | null {
   return { name, time: point[0], value: point[1] };
 }
 
-/** About the length of its line. */
+/** Estimates the length of the line for a reading. */
 function lineBytesOf(reading: Reading | null): number {
   if (reading === null) return ITEM_BYTES;
   return ITEM_BYTES + reading.name.length + lengthOf(reading.time) + lengthOf(reading.value);
@@ -237,13 +252,19 @@ function lengthOf(value: Pickled | undefined): number {
   return typeof value === 'string' ? value.length : 0;
 }
 
-/** Bytes without a control character, and not only spaces. Carbon stores a pickled name with its spaces. */
+/**
+ * A valid pickled name has no control character, and is not only spaces. It may contain spaces, because carbon keeps
+ * them.
+ */
 const NAME = /^ *[!-\xff][ -\xff]*$/;
 
-/** Bytes without a blank or a newline. */
+/** A valid time or value has no blank and no newline. */
 const FIELD = /^[!-\xff]+$/;
 
-/** Python allows blanks around a number in a text. */
+/**
+ * Returns a time or a value as a field of a line, or null if that is not possible. A string is trimmed, because Python
+ * allows blanks around a number.
+ */
 function fieldOf(value: Pickled | undefined): string | null {
   if (typeof value === 'number') return String(value);
   const text = typeof value === 'string' ? value.trim() : '';

@@ -1,11 +1,17 @@
-/** The numbers and texts of a pickle that need decoding. A text has one character for each byte. */
+/** Decodes the numbers and strings of a pickle. A decoded string has one character for each byte. */
 
 import { LINE_BYTES_MAX } from './carbon-lines.ts';
 
-/** An escape has at most 10 characters, so a longer text fits no line, decoded or not. */
+/**
+ * A longer string is not decoded. An escape has at most 10 characters, so the result would be too long for a line
+ * anyway.
+ */
 const ESCAPED_LENGTH_MAX = 10 * LINE_BYTES_MAX;
 
-/** A little-endian integer in two's complement, of any size; beyond the range of a double, an infinity. */
+/**
+ * Decodes a little-endian two's complement integer of any size. Returns an infinity if it exceeds the range of a
+ * double.
+ */
 export function pickledInteger(bytes: Buffer): number {
   if (bytes.length >= 1 && bytes.length <= 6) return bytes.readIntLE(0, bytes.length);
   const isNegative = (bytes.at(-1) ?? 0) >= 0x80;
@@ -16,7 +22,10 @@ export function pickledInteger(bytes: Buffer): number {
   return Number(BigInt(`0x0${digits}`) - (isNegative ? 1n << BigInt(8 * length) : 0n));
 }
 
-/** A number of protocol 0, or null. Booleans are `00` and `01` there, and a long integer ends in `L`. */
+/**
+ * Parses a number of pickle protocol 0, or returns null. In that protocol, booleans are `00` and `01`, and a long
+ * integer ends in `L`.
+ */
 export function pickledNumber(line: string, isFloat: boolean): number | null {
   if (!isFloat) return /^[+-]?\d+L?$/.test(line) ? Number(line.replace('L', '')) : null;
   if (/^[+-]?nan$/i.test(line)) return NaN;
@@ -37,7 +46,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   v: '\v',
 };
 
-/** The bytes of a literal of Python 2, or null without its quotes. */
+/** Decodes a quoted string literal of Python 2. Returns null if the quotes are missing. */
 export function quotedText(line: string): string | null {
   if (line.length < 2 || !/^['"]/.test(line) || line.at(-1) !== line[0]) return null;
   if (line.length > ESCAPED_LENGTH_MAX) return line;
@@ -48,7 +57,10 @@ export function quotedText(line: string): string | null {
   });
 }
 
-/** The UTF-8 of a text in Python's `raw-unicode-escape`: Latin-1, with `\u` and `\U` for other characters. */
+/**
+ * Converts a string in Python's `raw-unicode-escape` encoding to UTF-8. That encoding is Latin-1, with `\u` and `\U`
+ * escapes for other characters.
+ */
 export function unicodeText(line: string): string {
   if (line.length > ESCAPED_LENGTH_MAX || !/[\\\x80-\xff]/.test(line)) return line;
   const text = line.replace(/\\(?:\\|u[\da-fA-F]{4}|U[\da-fA-F]{8})/g, (escape) => {
@@ -56,6 +68,6 @@ export function unicodeText(line: string): string {
     const point = parseInt(escape.slice(2), 16);
     return point <= 0x10ffff ? String.fromCodePoint(point) : '\ud800';
   });
-  // No UTF-8 has this byte, so the text is no name.
+  // For invalid Unicode, return a byte that never occurs in UTF-8, so that the name is rejected later.
   return text.isWellFormed() ? Buffer.from(text).toString('latin1') : '\xff';
 }

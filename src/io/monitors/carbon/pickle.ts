@@ -1,31 +1,40 @@
 /**
- * Reads the data in a Python pickle of protocol 0 to 5.
+ * Parses the data in a Python pickle of protocol 0 to 5.
  *
- * Promise: it knows only the opcodes of data and of the memo, so nothing is imported, built or called. Time and memory
- * are linear in the input: nothing recurses, and a value that is used twice is not copied. So the result may have cycles.
+ * Only the opcodes for data and for the memo are supported, so a pickle cannot import, construct or call anything. Time
+ * and memory are linear in the input: nothing recurses, and a value that is referenced twice is shared. The result may
+ * therefore contain cycles.
  */
 
 import { pickledInteger, pickledNumber, quotedText, unicodeText } from './pickle-values.ts';
 
 /**
- * Texts and bytes are both strings with one character for each byte of UTF-8. Booleans are 0 and 1, tuples are arrays,
- * and a symbol stands for None, a dictionary or a set.
+ * A parsed value. Python's strings and bytes both become strings with one character for each byte of UTF-8. Booleans
+ * become 0 and 1, and tuples become arrays. A symbol stands for None, a dictionary or a set.
  */
 export type Pickled = number | string | symbol | Pickled[];
 
-/** Not an Error, whose stack would cost more than a small frame does. */
+/**
+ * An invalid pickle. It is not an Error, because capturing a stack trace would cost more than parsing a small frame.
+ */
 export interface BadPickle {
   readonly problem: string;
 }
 
-/** Sequences, entries of the memo, and items of a list or the stack. A megabyte of the shortest readings has 260,000 of each. */
+/**
+ * The limit on each of: the number of sequences, the entries of the memo, the items of a list, and the items on the
+ * stack. A megabyte of the shortest readings needs 260,000.
+ */
 const OBJECTS_MAX = 300_000;
 const TOO_MANY = `makes over ${OBJECTS_MAX} values`;
 const STEP_BYTES = 8_192;
 
 const [NONE, DICT, SET, FROZEN_SET] = [Symbol(), Symbol(), Symbol(), Symbol()];
 
-/** Yields after each few thousand bytes. As in Python, what follows the end of the pickle is ignored. */
+/**
+ * Parses a pickle, and yields after every few thousand bytes. As in Python, bytes after the end of the pickle are
+ * ignored.
+ */
 export function* unpickle(bytes: Buffer): Generator<void, { readonly value: Pickled } | BadPickle> {
   const machine = new Machine(bytes);
   while (machine.runSome()) yield;
@@ -36,21 +45,24 @@ class Machine {
   result: { readonly value: Pickled } | BadPickle | null = null;
   readonly #bytes: Buffer;
   readonly #stack: Pickled[] = [];
-  /** The heights of the stack at the open marks. */
+  /** The height of the stack at each open MARK. */
   readonly #marks: number[] = [];
   readonly #memo = new Map<number, Pickled>();
   readonly #lists = new Set<Pickled>();
   #sequences = 0;
   #at = 0;
   #opcodeAt = 0;
-  /** A long value is followed by empty steps, so that steps measure the work. */
+  /**
+   * The offset at which to yield next. After a long value, the next calls of `runSome` do nothing, so the number of
+   * yields stays proportional to the bytes.
+   */
   #stepEnd = 0;
 
   constructor(bytes: Buffer) {
     this.#bytes = bytes;
   }
 
-  /** Returns whether more is left. */
+  /** Executes the opcodes in the next {@link STEP_BYTES} bytes. Returns whether more input remains. */
   runSome(): boolean {
     this.#stepEnd += STEP_BYTES;
     const end = Math.min(this.#stepEnd, this.#bytes.length);
@@ -65,7 +77,7 @@ class Machine {
     return this.result === null && this.#at < this.#bytes.length;
   }
 
-  /** The value of an opcode that pushes a number, a text or None; undefined for others. */
+  /** Reads the value of an opcode that pushes a number, a string or None. Returns undefined for any other opcode. */
   #scalar(opcode: number): Pickled | undefined {
     switch (opcode) {
       case 0x4b: // BININT1
@@ -160,7 +172,7 @@ class Machine {
     }
   }
 
-  /** Dictionaries and sets are data, but never a reading, so their items are not kept. */
+  /** Handles dictionaries and sets. They are valid data but never a reading, so their items are discarded. */
   #operateOnOthers(opcode: number): unknown {
     switch (opcode) {
       case 0x7d: // EMPTY_DICT
@@ -182,7 +194,7 @@ class Machine {
     }
   }
 
-  /** Ends the run after this opcode. */
+  /** Records the first problem, which stops the machine after the current opcode. Returns a dummy value. */
   #fail(why: string): symbol {
     const opcode = this.#bytes.toString('hex', this.#opcodeAt, this.#opcodeAt + 1);
     this.result ??= { problem: `opcode 0x${opcode} at byte ${this.#opcodeAt} ${why}` };
@@ -195,7 +207,7 @@ class Machine {
     return this.result === null;
   }
 
-  /** Little-endian. */
+  /** Reads an unsigned little-endian integer of `count` bytes. */
   #unsigned(count: number): number {
     if (!this.#skip(count)) return 0;
     let value = 0;
@@ -203,7 +215,7 @@ class Machine {
     return value;
   }
 
-  /** The bytes after their length. */
+  /** Reads a length of `lengthBytes` bytes, and then a string of that length. */
   #counted(lengthBytes: number): string {
     const length = this.#unsigned(lengthBytes);
     return this.#skip(length) ? this.#bytes.toString('latin1', this.#at - length, this.#at) : '';

@@ -1,27 +1,33 @@
 /**
- * Reads what carbon senders have sent, a bounded amount in each turn of the event loop.
+ * Schedules the parsing of carbon input, so that each turn of the event loop does a bounded amount of work.
  *
- * Node.js delivers up to 2 MiB of each connection before other events of the process, thousands of senders may write at
- * the same moment, and an unknown name costs as much as a hundred readings of known series.
+ * Without this, the loop could stall: Node.js delivers up to 2 MiB per connection before it handles other events,
+ * thousands of senders may write at once, and an unknown name costs as much as a hundred readings of known series.
  *
- * Promise: the bytes of a stream are read in order, and all of them before its end. Other events run after some
- * milliseconds, however many streams there are. One that sends little does not wait for those that send much, except that a
- * new connection comes after all that has arrived from its host: it may have later readings of the same series.
- * Until the node can evaluate readings, all bytes are held, under the same limits.
+ * Guarantees:
+ * - The bytes of a stream are parsed in order, and before the end of the stream is reported.
+ * - Other events run after a few milliseconds, however many streams there are.
+ * - A stream that sends little does not wait for streams that send much.
+ * - The exception is a new connection. It waits for everything queued from its host, because it may carry later
+ *   readings of the same series.
+ * - Until the node can evaluate readings, all bytes are held, within the same limits.
  */
 
 import type { Clock } from '../../ports/system.ts';
 
-/** Reads bytes; returns how many of their lines took long. */
+/** Parses bytes, and returns the number of slow lines among them. See `CarbonLines.read`. */
 export type ReadLines = (bytes: Buffer) => number;
 
-/** A connection, or the UDP socket. Only {@link ReadingTurns} changes its fields. */
+/** The scheduling state of one TCP connection or of the UDP socket. Only {@link ReadingTurns} changes its fields. */
 export class CarbonStream {
   readonly host: string;
   readonly socket: { pause(): unknown; resume(): unknown };
-  /** While it is unfinished, it gets the same piece again: the last bytes of a frame can start much work. */
+  /**
+   * While `isUnfinished` is true, the parser is given the same piece again. The last bytes of a pickle frame can start
+   * more work than fits into one call.
+   */
   readonly reader: { readonly isUnfinished: boolean };
-  /** Where its pieces wait, and their bytes. */
+  /** The backlog in which this stream's pieces wait. `bytes` is their total size. */
   backlog: Backlog | null = null;
   bytes = 0;
   isNew = true;
@@ -35,19 +41,25 @@ export class CarbonStream {
   }
 }
 
-/** A few hundred lines. */
+/** Input is queued and parsed in pieces of this size, a few hundred lines. */
 const PIECE_BYTES = 8_192;
-/** A piece takes memory and time, however short it is: a datagram may be empty. */
+/** A shorter piece counts as this size, because even an empty datagram takes memory and time. */
 const PIECE_BYTES_MIN = 256;
-/** What each of the two queues may cost in one turn, in bytes of known series. */
+/** The budget of each of the two queues for one turn. The unit is the cost of one byte of a known series' line. */
 const TURN_COST = 1024 * 1024;
 const SLOW_LINE_COST = TURN_COST / 256;
-/** Streams are paused from so many waiting bytes on. Not sooner, because bytes in the kernel are not ordered. */
+/**
+ * A stream is paused once this many bytes wait, for that stream or for all streams. Pausing sooner would leave bytes in
+ * the kernel, where their order across connections is lost.
+ */
 const WAITING_BYTES = { each: 2 * 1024 * 1024, all: 16 * 1024 * 1024 } as const;
-/** Ended streams that wait. For each further one, as much is read at once as a paused stream may bring. */
+/**
+ * The maximum number of ended streams with queued pieces. Beyond it, when another stream ends, {@link PIECES_OF_PAUSED}
+ * pieces are parsed at once, which is as much as a paused stream can add.
+ */
 const ENDED_MAX = 4_096;
 const PIECES_OF_PAUSED = 16;
-/** How often the node is asked whether it can evaluate the bytes that are held. */
+/** While input is held, how often to check whether the node can evaluate readings. */
 const HELD_LOOK_MS = 10;
 
 interface Piece {
@@ -55,29 +67,37 @@ interface Piece {
   readonly bytes: Buffer;
   readonly size: number;
   readonly read: ReadLines;
-  /** When it arrived, in monotonic milliseconds; null unless it was held. */
+  /**
+   * When the piece arrived, in monotonic milliseconds, if it was held because the node was starting. Otherwise null.
+   */
   readonly heldSinceMs: number | null;
 }
 
-/** What is not read yet of one stream, or of several of one host. It is never empty. */
+/** The unparsed pieces of one stream, or of several streams from one host. An empty backlog is removed. */
 interface Backlog {
   readonly host: string;
   readonly pieces: Piece[];
 }
 
 interface Queue {
-  /** The first one is read until the turn is over, and then waits for all others. */
+  /** Served round robin: a backlog that is not finished when the turn ends moves to the back. */
   readonly backlogs: Set<Backlog>;
-  /** Since the last pause, which may be many turns ago: so a quiet process needs no timer. */
+  /**
+   * The budget used since the last forced yield. It is reset only when the budget runs out, so an idle process needs no
+   * timer.
+   */
   cost: number;
 }
 
 export class ReadingTurns {
   readonly #clock: Pick<Clock, 'after' | 'monotonicMs'>;
-  /** Null once it has been true. */
+  /** Set to null once it has returned true. */
   #canEvaluate: (() => boolean) | null;
   #heldMs = 0;
-  /** Backlogs that have never had more than one piece, and the others. */
+  /**
+   * Two queues with separate budgets. `#short` has the backlogs that never held more than one piece, and `#long` has
+   * all others.
+   */
   readonly #short: Queue = { backlogs: new Set(), cost: 0 };
   readonly #long: Queue = { backlogs: new Set(), cost: 0 };
   readonly #byHost = new Map<string, Set<Backlog>>();
@@ -101,12 +121,12 @@ export class ReadingTurns {
     return this.#bytes > 0 && this.#mustHold();
   }
 
-  /** For how long the piece that is being read was held. */
+  /** How long the piece that is being parsed was held while the node started. */
   get heldMs(): number {
     return this.#heldMs;
   }
 
-  /** Reads the pieces, each in one step. */
+  /** Queues the pieces, and parses as many as the current turn allows. Pauses the stream if too many bytes wait. */
   add(stream: CarbonStream, pieces: readonly Buffer[], read: ReadLines): void {
     if (pieces.length === 0) return;
     if (stream.isNew) stream.backlog = this.#joined(stream.host);
@@ -129,7 +149,7 @@ export class ReadingTurns {
     stream.socket.pause();
   }
 
-  /** The stream adds nothing more; `onEnd` is called after its last piece. */
+  /** Marks the stream as ended. `onEnd` is called once its last piece has been parsed. */
   end(stream: CarbonStream, onEnd: () => void): void {
     const { backlog } = stream;
     if (backlog === null) return onEnd();
@@ -138,7 +158,7 @@ export class ReadingTurns {
     for (let i = Math.min(PIECES_OF_PAUSED, backlog.pieces.length); i > 0; i--) this.#read(backlog);
   }
 
-  /** Reads all that waits, without pauses. */
+  /** Parses everything that is queued, without yielding. */
   finish(): void {
     for (const backlog of [...this.#short.backlogs, ...this.#long.backlogs]) {
       while (backlog.pieces.length > 0) this.#read(backlog);
@@ -152,7 +172,7 @@ export class ReadingTurns {
     return backlog;
   }
 
-  /** Makes one backlog of all that a host has; null if it has none. */
+  /** Merges all backlogs of a host into one and returns it. Returns null if the host has none. */
   #joined(host: string): Backlog | null {
     const [first = null, ...others] = this.#byHost.get(host) ?? [];
     for (const other of others) {
@@ -201,7 +221,7 @@ export class ReadingTurns {
     }
   }
 
-  /** Reads the first piece, and returns its cost. */
+  /** Parses the first piece of a backlog, and returns the cost. */
   #read(backlog: Backlog): number {
     const { bytes, heldSinceMs, read, size, stream } = backlog.pieces[0] as Piece;
     this.#heldMs = heldSinceMs === null ? 0 : this.#clock.monotonicMs() - heldSinceMs;
@@ -228,7 +248,7 @@ export class ReadingTurns {
   }
 }
 
-/** A chunk of a stream in pieces that each take a short time. */
+/** Splits a chunk into pieces that are each quick to parse. */
 export function piecesOf(chunk: Buffer): readonly Buffer[] {
   const pieces: Buffer[] = [];
   for (let at = 0; at < chunk.length; at += PIECE_BYTES) {

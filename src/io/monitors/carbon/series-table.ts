@@ -1,16 +1,17 @@
 /**
- * The ids of known series by the bytes of their names, so that a reading of a known series does not
- * create a string.
+ * A hash table from the bytes of a series name to the series' id, so that a reading of a known series creates no
+ * string.
  *
- * Promise: a result is correct (every byte is compared) and memory is bounded; a name that is
- * missing here is only slower. It does not parse lines or tags: two spellings of one name may both
- * be here with the same id. When series were forgotten, their ids may belong to others: then each
- * name is looked up once more.
+ * The table is a bounded cache: a name that is missing from it only takes a slower path. A hit is always correct,
+ * because every byte is compared. Names are not normalized, so two spellings of one name may both be here with the same
+ * id.
+ *
+ * When the node forgets series, it may reuse their ids. The table is then cleared.
  */
 
 import type { Cursor } from './decimal.ts';
 
-/** Bytes, and the same bytes as a view that reads four of them at once. */
+/** A buffer, and a view of the same bytes for reading several at once. */
 export interface Bytes {
   readonly bytes: Buffer;
   readonly view: DataView;
@@ -22,11 +23,11 @@ export function bytesOf(bytes: Buffer): Bytes {
 
 export interface SeriesTableOptions {
   /**
-   * The most names. Two million take about 150 MB, and are twice the number that a node is designed
+   * The maximum number of names. The default of two million takes about 150 MB, and is twice what a node is designed
    * for.
    */
   readonly namesMax: number;
-  /** The most bytes of names, so that two million names of 4 KiB cannot take 8 GB. */
+  /** The maximum total size of the names. Without it, two million names of 4 KiB would take 8 GB. */
   readonly bytesMax: number;
 }
 
@@ -36,16 +37,19 @@ export class SeriesTable {
   readonly #options: SeriesTableOptions;
   /** The generation of series to which the ids belong. */
   #generation = 0;
-  /** Records of id, length and name, consecutively in order of insertion. */
+  /** The records, back to back in order of insertion. Each has an id, the length of the name, and the name. */
   #records = bytesOf(Buffer.alloc(32 * 1024));
   #recordsEnd = 0;
   #size = 0;
-  /** Open addressing: the hash of a name, and the position of its record plus one; 0 is free. */
+  /**
+   * Open addressing. Each slot has two numbers: the hash of a name, and the offset of its record plus one. 0 marks a
+   * free slot.
+   */
   #slots = new Int32Array(2_048);
   #slotMask = 1_023;
   /**
-   * The record after the one found last, which is checked first, because senders usually repeat
-   * their order.
+   * The offset of the record after the last hit. It is tried first, because senders usually send their series in the
+   * same order each time.
    */
   #guess = 0;
 
@@ -58,7 +62,7 @@ export class SeriesTable {
     return this.#size;
   }
 
-  /** Forgets all ids if they belong to another generation of series. */
+  /** Clears the table if the generation of series has changed, because ids may have been reused. */
   renew(generation: number): void {
     if (generation === this.#generation) return;
     this.#generation = generation;
@@ -73,8 +77,8 @@ export class SeriesTable {
   }
 
   /**
-   * The id of the name at the cursor, or -1; either way the cursor moves to the name's end. A
-   * name ends before the first byte that is a blank or a control character; there must be one.
+   * Returns the id of the name at the cursor, or -1 if it is unknown. Either way, moves the cursor to the end of the
+   * name. A name ends at a blank or a control character, and the buffer must contain one.
    */
   find(text: Bytes, cursor: Cursor): number {
     const start = cursor.at;
@@ -94,7 +98,7 @@ export class SeriesTable {
     return this.#probe(text, start, cursor.at - start, hash);
   }
 
-  /** Remembers a name that {@link find} did not know. Does nothing when the table is full. */
+  /** Adds a name that {@link find} did not know. Does nothing if the table is full. */
   add(name: Buffer, id: number): void {
     const record = this.#recordsEnd;
     const end = record + HEAD + name.length;
@@ -108,7 +112,7 @@ export class SeriesTable {
     this.#occupy(hashOf(name), record + 1);
   }
 
-  /** The length of a record's name; 0 where there is no record. */
+  /** Returns the length of a record's name, or 0 if the table is empty. */
   #lengthAt(record: number): number {
     return this.#size === 0 ? 0 : this.#records.view.getInt32(record + 4);
   }
@@ -137,8 +141,8 @@ export class SeriesTable {
   }
 
   /**
-   * Puts a record in the first free slot. Names with too many hash collisions, which a sender may
-   * craft, are left out.
+   * Puts a record into the first free slot. After too many collisions, which a sender could craft, the name is left
+   * out.
    */
   #occupy(hash: number, recordPlusOne: number): void {
     let at = firstSlot(hash) & this.#slotMask;
@@ -208,14 +212,16 @@ function hashOf(name: Buffer): number {
   return name.reduce((hash, byte) => Math.imul(hash ^ byte, HASH_PRIME), HASH_SEED);
 }
 
-/** FNV mixes its high bits best, so they are combined with the low ones that select the slot. */
+/** Folds the high bits of the hash, which FNV mixes best, into the low bits, which select the slot. */
 function firstSlot(hash: number): number {
   return hash ^ (hash >>> 15);
 }
 
 /**
- * Compares eight bytes at a time as floats. Only zeros are equal floats with different bytes, and a name has no zero byte.
- * NaN differs from itself, so single bytes decide where floats differ.
+ * Compares two byte ranges, eight bytes at a time as floats.
+ *
+ * Floats that are equal have equal bytes, except for 0 and -0, and a name has no zero byte. Floats that differ may
+ * still have equal bytes (NaN), so single bytes are compared from there on.
  */
 function sameBytes(
   name: DataView,

@@ -1,29 +1,33 @@
 /**
- * The waits with which the carbon ports stop. Carbon has no acknowledgements: a sender takes a line for delivered once the
- * kernel has it, and closing a socket discards what the process has not read yet.
+ * Drains the carbon ports at shutdown.
  *
- * Promise: each wait ends with its signal at the latest.
+ * Carbon has no acknowledgements: a sender considers a line delivered once the kernel has it. Closing a socket would
+ * discard the lines that the process has not read yet. Each function here stops waiting when its `timeout` signal is
+ * aborted.
  */
 
 import type { Socket } from 'node:net';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 
-/** A connection that has brought nothing for this time has no more lines under way. */
+/** A connection that has been silent this long is assumed to have no more lines in transit. */
 const QUIET_MS = 100;
 const LOOK_MS = 5;
 
-/** The connections that the kernel keeps for a port until the process accepts them. */
+/** The listen backlog: how many connections the kernel queues for a port until the process accepts them. */
 export const BACKLOG = 511;
 
 /**
- * Waits for a turn of the event loop in which `arrivals` does not rise: then the kernel has no connection or datagram left.
- * Node.js may accept only one connection in a turn, so after {@link BACKLOG} turns it has every connection that waited at the beginning.
+ * Waits for a turn of the event loop in which the count `arrivals` does not rise. The kernel then has no queued
+ * connection or datagram.
+ *
+ * It waits at most {@link BACKLOG} turns. Even if Node.js accepts only one connection per turn, it has then accepted
+ * every connection that was queued at the start.
  */
 export async function untilNothingArrives(
   arrivals: () => number,
   timeout: AbortSignal,
 ): Promise<void> {
-  // The present turn may have polled its sockets already.
+  // Skip the current turn, which may already have polled the sockets.
   await setImmediate();
   for (let turn = 0; turn <= BACKLOG; turn++) {
     const before = arrivals();
@@ -32,16 +36,17 @@ export async function untilNothingArrives(
   }
 }
 
-/** Waits until `holds` is true. */
+/** Polls until `holds` returns true, or until the timeout. */
 export async function until(holds: () => boolean, timeout: AbortSignal): Promise<void> {
   while (!holds() && !timeout.aborted) await sleep(LOOK_MS);
 }
 
 /**
- * Asks each sender to close its connection, and reads on until the sender closes it or falls quiet.
+ * Half-closes each connection, and keeps reading until the sender closes it or stops sending.
  *
- * A sender that never reads, such as carbon-c-relay, does not see that request. It gets a reset, so that its next write
- * fails and it keeps the line. After an orderly close that write would succeed, and the line would be lost.
+ * A sender that never reads, such as carbon-c-relay, does not notice the half-close. Its connection is reset, so that
+ * its next write fails and it keeps the line for a retry. After a normal close that write would succeed, and the line
+ * would be lost.
  */
 export async function closeWhenRead(
   sockets: Iterable<Socket>,
@@ -56,7 +61,7 @@ export async function closeWhenRead(
   );
   while (open.size > 0) {
     await sleep(LOOK_MS);
-    // Timers run before the sockets are polled.
+    // Timers run before the sockets are polled, so wait for the poll too.
     await setImmediate();
     for (const [socket, seen] of open) {
       const isQuiet = socket.bytesRead === seen.bytesRead && !socket.isPaused();
@@ -73,7 +78,7 @@ export async function closeWhenRead(
 function reset(socket: Socket): void {
   // Node.js buffers some bytes of a paused connection. Reading them emits them as `data`.
   socket.read();
-  // Node.js cannot reset a connection before it has sent the end of its own side.
+  // After `end()`, Node.js cannot reset a connection until the FIN has been sent.
   if (socket.writableFinished) socket.resetAndDestroy();
   else socket.destroy();
 }

@@ -1,11 +1,14 @@
 /**
- * Polls Graphite's render API: it observes each new point of the series that its targets return, with
- * the time of the point. `<name>.up` is whether Graphite answered.
+ * The `graphite` monitor. It polls Graphite's render API, and reports each new point of the returned series with the
+ * point's own time. The series `<name>.up` says whether Graphite answered.
  *
- * Promise: a point is observed again only when its value has changed; a failed poll changes
- * only `<name>.up`; an invalid part of an answer is reported and does not affect the rest. A series
- * has the name that Graphite returns, with sorted tags. Of several series with one name only the
- * first is observed: otherwise their check would start and end with each poll.
+ * Guarantees:
+ * - A point is reported again only if its value has changed.
+ * - A failed poll changes only `<name>.up`.
+ * - An invalid part of an answer is counted and logged, and does not affect the rest.
+ * - A series has the name that Graphite returns, with sorted tags.
+ * - If several series have the same name, only the first is reported. Otherwise their alert could fire and resolve at
+ *   every poll.
  */
 
 import { map, type Observable } from 'rxjs';
@@ -26,14 +29,14 @@ import { longestBucketMs, spanMsOf } from './spans.ts';
 
 export const graphiteMonitor: MonitorType = { schema: graphiteSchema, run };
 
-/** Far more than the difference of clocks, and than the delay of a slow carbon. */
+/** The default age from which a point is late. It far exceeds clock skew and the delay of a slow carbon. */
 const LATE_AFTER_MS = 30 * 60_000;
 
 function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> {
   const { clock, conditionsOf, lateAfterMs, userAgent } = context;
   const settings = storedSettings.parse(JSON.parse(monitor.settings));
   const send = async (signal: AbortSignal): Promise<HttpAnswer> => {
-    // A reload may change it.
+    // Read for each poll, because a reload may change `graphite_url`.
     const url =
       settings.url || context.node.view().state.config?.command.config.hostedGraphite?.graphiteUrl;
     if (url === undefined) throw new Error('has no url, and hosted_graphite has no graphite_url');
@@ -78,24 +81,22 @@ function renamed(rendered: Rendered, prefix: string | undefined): Rendered {
 const NO_POINTS =
   'Graphite returns no points to evaluate: check the targets, and that from spans three steps or more';
 
-/** The length of a window such as `-5min`; 0 for any other form. */
+/** Returns the length in milliseconds of a relative `from` such as `-5min`, or 0 for any other form. */
 function windowMsOf(from: string): number {
   return spanMsOf(/^(?:now)?-(.*)$/.exec(from)?.[1] ?? '');
 }
 
-/** The longest window over a series among the checks; 0 if no check has a window over it. */
+/** Returns the longest window that any check has over this series, or 0 if none has one. */
 function longestWindowMs(state: State, series: string): number {
   return expressionChecksOf(state)
     .feedsOf(series)
     .reduce((longestMs, [{ formula }]) => Math.max(longestMs, formula.windowMs), 0);
 }
 
-/**
- * An answer of this size has some 10,000 series; a larger one would block the process for too long.
- */
+/** The maximum size of an answer, about 10,000 series. Parsing a larger answer would block the process for too long. */
 const ANSWER_BYTES_MAX = 16 * 1024 * 1024;
 
-/** Web servers take a request line of 8 KiB; a longer query is sent as a form. */
+/** A longer query is sent as a POST form, because web servers limit the request line to 8 KiB. */
 const QUERY_LENGTH_MAX = 4_096;
 
 function renderPoll(settings: z.infer<typeof storedSettings>, userAgent: string): HttpPoll {
@@ -103,9 +104,9 @@ function renderPoll(settings: z.infer<typeof storedSettings>, userAgent: string)
   url.pathname = `${url.pathname.replace(/\/+$/, '')}/render`;
   const query = new URLSearchParams({ from: settings.from, format: 'json' });
   for (const target of settings.targets) query.append('target', target);
-  // Graphite-web otherwise repeats an answer for up to a minute.
+  // Without `noCache`, Graphite-web returns a cached answer for up to a minute.
   if (!url.searchParams.has('noCache')) query.set('noCache', '1');
-  // The parameters of the URL stay as they are written, because a proxy may check their signature.
+  // Keep the URL's own parameters exactly as written, because a proxy may verify a signature over them.
   const given = url.search
     .slice(1)
     .split('&')
@@ -122,9 +123,7 @@ function renderPoll(settings: z.infer<typeof storedSettings>, userAgent: string)
   };
 }
 
-/**
- * Checks an answer. Throws an error with a message for users when it is not an answer of Graphite.
- */
+/** Parses Graphite's answer. Throws an error with a message for users if it is not a complete render result. */
 function renderedOf({ status, body, isBroken, refusal }: HttpAnswer): Rendered {
   if (status !== 200)
     throw new Error(`answered ${status}${refusal === null ? '' : `: ${refusal}`}`);

@@ -1,10 +1,11 @@
 /**
- * Returns the points of Graphite's answers that are new or have changed their value, oldest first; and
- * each invalid part of an answer, once. The time of a point is the start of its step, not the time of
- * its last change. revised-points.ts has the rule for a breach that the newest point does not show.
+ * Compares each answer of Graphite with the previous one. Returns the points that are new or have a changed value,
+ * oldest first, and reports each invalid point once.
  *
- * Promise: series do not affect each other. Memory is bounded by the size of the answers, also when
- * series appear and disappear.
+ * The time of a point is the start of its step, not the time of its last change. revised-points.ts handles a breach
+ * that only an older point shows.
+ *
+ * Series do not affect each other. Memory is bounded by the size of the answers, even if series come and go.
  */
 
 import type { Condition } from '../../../commands/config.ts';
@@ -25,64 +26,75 @@ import {
 import { monitorSeriesName } from '../series-name.ts';
 
 export interface NewestPointsOptions {
-  /** A name that the monitor uses for its own series, and that no other series may have. */
+  /** The name of the monitor's own series, `<name>.up`. A series from Graphite with this name is dropped. */
   readonly ownName: string;
   readonly intervalMs: number;
-  /** Points whose time is further back are late, unless their series has steps that are as long. */
+  /**
+   * A point older than this is late. The limit is raised for a series with long steps, and for a long poll interval.
+   */
   readonly lateAfterMs: number;
-  /** How far back the answers reach; 0 if that is not known. */
+  /** How far back each answer reaches, or 0 if that is unknown. */
   readonly windowMs: number;
-  /** Whether a point counts only after its step has ended. */
+  /** Whether a point is ignored until its step has ended. */
   readonly skipsOpenStep: boolean;
-  /** The conditions of the checks that watch a series. */
+  /** Returns the conditions of the checks that watch a series. */
   readonly conditionsOf: (series: string) => readonly Condition[];
-  /** The step to assume for a series with a single point; 0 if that is not known. */
+  /** The step to assume for a series with a single point, or 0 if that is unknown. */
   readonly bucketMs: number;
-  /** How much of its past a series needs at its first poll, to fill the windows of checks. */
+  /** Returns how much history a series needs at its first poll, to fill the windows of its checks. */
   readonly pastMsOf: (series: string) => number;
-  /** Whether the log takes the times of points. Until then a poll gives only one reading of a series. */
+  /**
+   * Returns whether the cluster's reducer version logs the times of points. If not, a poll gives only one reading per
+   * series.
+   */
   readonly logsTimes: () => boolean;
 }
 
-/** The points that one poll gives of all its series, each of which has an equal share. */
+/** The maximum number of points that one poll reports. Each series gets an equal share. */
 const POINTS_PER_POLL_MAX = 200_000;
 
 export interface Taken {
   readonly readings: readonly Reading[];
   readonly faults: readonly Fault[];
-  /** Series whose newest point is late. */
+  /** The names of the series whose newest point is late. They exist, but get no reading. */
   readonly mentions: readonly string[];
-  /** Whether no series has a point to judge, new or not. */
+  /** True if no series has any point with a value, whether new or already reported. */
   readonly isEmpty: boolean;
 }
 
-/** The times of the newest points of a name that were observed or counted, in seconds. */
+/**
+ * What has been reported for one series name. `observed` is the time of its newest reported point, and `bad` is the
+ * time of its newest invalid point, both in epoch seconds.
+ */
 interface Seen {
   observed: number;
-  /** The value that was observed last; NaN after an older point was judged in place of the newest. */
+  /**
+   * The value that was reported last. NaN if an older point was evaluated in place of the newest, so that the newest is
+   * reported again.
+   */
   value: number;
-  /** Points that wait for the next poll, because they follow a breach that would otherwise end at once. */
+  /** Points that are held until the next poll, because they would end a breach in the same poll that starts it. */
   held: readonly GoodPoint[];
   bad: number;
-  /** A point of another series with the same name. */
+  /** The time of the newest point that was dropped because another series has the same name. */
   duplicate: number;
 }
 
-/** A series in the present answer. */
+/** A series in the current answer. */
 interface Polled {
   readonly name: string;
   readonly rendered: RenderedSeries;
-  /** Its points with a value, oldest first. */
+  /** The points that have a valid value, oldest first. */
   readonly points: readonly GoodPoint[];
   readonly newest: GoodPoint;
-  /** In milliseconds; 0 for a single point. */
+  /** The step of the series in milliseconds, or 0 if it has a single point. */
   readonly step: number;
 }
 
-/** A series in the answer before. */
+/** A series in the previous answer. */
 interface Earlier {
   readonly points: PackedPoints;
-  /** The time of its last point, with a value or without. */
+  /** The time of its last point in epoch seconds, whether or not that point has a value. */
   readonly lastSeconds: number;
 }
 
@@ -113,7 +125,8 @@ export class NewestPoints {
       const newest = points.at(-1);
       if (name !== null && !inAnswer.has(name)) {
         const lastSeconds = rendered.points.at(-1)?.seconds ?? NaN;
-        // The answer of a replica that is behind must not make known points new again.
+        // If a lagging Graphite replica answered, keep the previous points. Otherwise they would look new again in the
+        // next answer.
         const isBehind = (newest?.seconds ?? -Infinity) < seen.observed;
         const known = isBehind ? this.#earlier.get(name) : undefined;
         current.set(name, known ?? { points: packed(points), lastSeconds });
@@ -135,7 +148,7 @@ export class NewestPoints {
         continue;
       }
       inAnswer.set(name, newest);
-      // The answer of a replica that is behind has nothing new.
+      // An answer from a lagging Graphite replica has nothing new.
       if (newest.seconds < seen.observed) continue;
       const due = this.#duePoints({ name, rendered, points, newest, step }, seen, nowMs);
       if (due === 'late') {
@@ -153,7 +166,10 @@ export class NewestPoints {
     return { readings, mentions, faults: faults.all, isEmpty };
   }
 
-  /** The points to observe of a series, oldest first. Plain checks take the last of them as the present value. */
+  /**
+   * Returns the points of a series to report, oldest first, or `late` if its newest point is new but too old. Plain
+   * checks use the last returned point as the current value.
+   */
   #duePoints(polled: Polled, seen: Seen, nowMs: number): readonly GoodPoint[] | 'late' {
     const { name, newest, step } = polled;
     const { held, observed, value } = seen;
@@ -161,7 +177,8 @@ export class NewestPoints {
     const isNew = newest.seconds > observed || hasChanged;
     [seen.observed, seen.value, seen.held] = [newest.seconds, newest.value, []];
     const lateBefore = this.#lateBefore(step || this.#options.bucketMs, nowMs);
-    // The only point of an answer may be a long bucket. While its value changes, it is still being filled.
+    // A single point may be a long bucket with an old start time. As long as its value changes, it is still being
+    // filled, and so is not late.
     const isFilling = step === 0 && hasChanged;
     if (newest.seconds < lateBefore && !isFilling) return isNew ? 'late' : [];
 
@@ -171,34 +188,41 @@ export class NewestPoints {
       recent.length === 0
         ? undefined
         : missedBreach(recent, newest.value, this.#options.conditionsOf(name));
-    // With the newest point in the same poll, the alert would start and end at one instant, and notify nobody.
+    // Defer the newest point to the next poll. In the same poll, the alert would fire and resolve at one instant, and
+    // notify nobody.
     if (missed !== undefined) seen.value = NaN;
     if (!this.#options.logsTimes())
       return missed === undefined ? (isNew ? [newest] : []) : [missed];
 
     const older = revisions ?? this.#unseenPast(polled, observed);
     if (older.length === 0 && held.length === 0) return isNew ? [newest] : [];
-    // The newest point is given again after older points, so that no older point stands for the present.
+    // After older points, report the newest point again. Otherwise an older point would count as the current value.
     const due = merged(held, older, [newest]);
     if (missed === undefined) return due;
     seen.held = due.filter(({ seconds }) => seconds > missed.seconds);
     return due.filter(({ seconds }) => seconds <= missed.seconds);
   }
 
-  /** The points before the newest point, for a series that cannot be compared with the answer before. */
+  /**
+   * Returns the unreported points before the newest one, for a series that cannot be compared with the previous answer.
+   * At the first poll, these are the points that the windows of checks need.
+   */
   #unseenPast({ name, newest, points, step }: Polled, observed: number): readonly GoodPoint[] {
     if (points.length === 1) return [];
     let after = observed;
     if (observed === -Infinity) {
       const pastMs = this.#options.pastMsOf(name);
       if (pastMs === 0) return [];
-      // One more step shows that the window is full.
+      // Go back one extra step, so that the check can tell that its window is full.
       after = newest.seconds - (pastMs + step) / 1_000;
     }
     return points.filter(({ seconds }) => seconds > after && seconds < newest.seconds);
   }
 
-  /** The points before the newest point that differ from the answer before; null if the answers cannot be compared. */
+  /**
+   * Returns the points before the newest one that differ from the previous answer. Returns null if the two answers
+   * cannot be compared.
+   */
   #revisions(
     { name, newest, points, rendered }: Polled,
     nowMs: number,
@@ -207,12 +231,14 @@ export class NewestPoints {
     if (earlier === undefined) return null;
     const { points: all } = rendered;
     const { windowMs } = this.#options;
-    // Steps that are aligned to the start of the window have other times in each answer.
+    // If Graphite aligns steps to the start of the requested range, the points have different times in each answer, and
+    // cannot be compared.
     const { lastSeconds } = earlier;
     const firstSeconds = all[0]?.seconds ?? NaN;
     const isPast = lastSeconds < firstSeconds;
     if (!isPast && !all.some(({ seconds }) => seconds === lastSeconds)) return null;
-    // The first bucket loses values as the window moves on; it counts only as it closes.
+    // The first bucket loses values as the requested range moves on, so its changes are ignored. The exception is a
+    // bucket that was the newest in the previous answer, and has just closed.
     const isCut =
       firstSeconds < (nowMs - windowMs) / 1_000 && firstSeconds !== earlier.points.at(-2);
     const cutSeconds = isCut ? firstSeconds : NaN;
@@ -222,8 +248,9 @@ export class NewestPoints {
   }
 
   /**
-   * A series with one point a day is not late after an hour, nor is a point that the monitor did
-   * not poll in the meantime.
+   * Returns the time before which a point is late. The limit is at least three steps, so that a daily series is not
+   * late after an hour. It is also at least two poll intervals, so that a point is not late just because no poll
+   * fetched it sooner.
    */
   #lateBefore(step: number, nowMs: number): number {
     const { intervalMs, lateAfterMs } = this.#options;
@@ -245,7 +272,7 @@ export class NewestPoints {
     return seen;
   }
 
-  /** Only series of this answer still exist. */
+  /** Once too many names are remembered, forgets every name that is not in the current answer. */
   #forgetAllBut(series: readonly RenderedSeries[]): void {
     if (this.#seen.size <= NAMES_MAX) return;
     const current = new Set(series.map(({ target }) => monitorSeriesName(target)));
@@ -255,13 +282,16 @@ export class NewestPoints {
   }
 }
 
-/** The stored prefix of an invalid name, which may be as long as an answer. */
+/** How much of an invalid name is remembered. The name itself may be as long as the whole answer. */
 const BAD_NAME_LENGTH_MAX = 256;
 
-/** Ten times what one answer can hold. */
+/** The number of remembered names from which old ones are forgotten: ten times what one answer can hold. */
 const NAMES_MAX = 100_000;
 
-/** The points with a value from before a time, oldest first; an invalid value counts as a fault once. */
+/**
+ * Returns the points with a valid value and a time earlier than `before`, oldest first. Adds each invalid point to
+ * `faults`, unless an earlier poll has counted it.
+ */
 function goodPoints(
   rendered: RenderedSeries,
   before: number,
@@ -278,7 +308,7 @@ function goodPoints(
       points.push(point as GoodPoint);
       continue;
     }
-    // A point without a time looks the same in the next answer: it counts each time.
+    // A point without a valid time cannot be recognized in the next answer, so it is counted each time.
     if (seconds <= seen.bad) continue;
     if (seconds > newestBad) newestBad = seconds;
     faults.add(reason, `${rendered.target} ${describe(value)} ${seconds}`);
@@ -288,8 +318,10 @@ function goodPoints(
 }
 
 /**
- * The time from which points belong to a step that has not ended. Graphite's last point is that of
- * the open step, also when its clock is a little behind ours; other servers may end with an old one.
+ * Returns the time from which points belong to a step that has not ended, or Infinity if there is no such point.
+ *
+ * Graphite's last point is always the open step, even if its clock is slightly behind this node's. Other servers may
+ * end their answer with an old point, whose step has ended.
  */
 function openFrom({ points }: RenderedSeries, step: number, nowMs: number): number {
   const last = points.at(-1)?.seconds ?? Infinity;
@@ -305,7 +337,8 @@ function faultOf({ value, seconds }: RawPoint): DropReason | null {
 }
 
 /**
- * The shortest distance of two points, which Graphite returns in equal steps; 0 for a single point.
+ * Returns the step of a series in milliseconds, which is the shortest distance between two points. Returns 0 for a
+ * single point.
  */
 function stepMs({ points }: RenderedSeries): number {
   let step = Infinity;
@@ -342,6 +375,6 @@ class Faults {
   }
 }
 
-/** Enough to show a common cause. */
+/** The number of samples that are kept for each reason, enough to show a common cause. */
 const SAMPLES_MAX = 5;
 const SAMPLE_LENGTH_MAX = 200;

@@ -1,13 +1,12 @@
 /**
- * Reads the JSON of Graphite's render API, as existing versions of Graphite write it.
- *
- * Promise: an invalid series or point does not affect the others.
+ * Parses the JSON of Graphite's render API, including the quirks of existing servers. An invalid series or point does
+ * not affect the others.
  */
 
 import { isUtf8 } from 'node:buffer';
 import { toUtf8 } from '../../lib/text/text.ts';
 
-/** A point as received: any JSON value as its value, and its time in seconds or NaN. */
+/** A point as received. `value` may be any JSON value, and `seconds` is NaN if the time is invalid. */
 export interface RawPoint {
   readonly value: unknown;
   readonly seconds: number;
@@ -20,11 +19,11 @@ export interface RenderedSeries {
 
 export interface Rendered {
   readonly series: readonly RenderedSeries[];
-  /** Items of the answer that are not series, as text for messages. */
+  /** Descriptions of the items in the answer that are not series, for log messages. */
   readonly odd: readonly string[];
 }
 
-/** Null when the whole answer is invalid: not a JSON list, or a list without any series. */
+/** Parses an answer. Returns null if it is not a JSON list, or if it has items and none of them is a series. */
 export function readRendered(bytes: Buffer): Rendered | null {
   const utf8 = toUtf8(bytes);
   if (!utf8.ok) return null;
@@ -44,18 +43,17 @@ export function readRendered(bytes: Buffer): Rendered | null {
   return series.length === 0 && odd.length > 0 ? null : { series, odd };
 }
 
-/** The replacement character of decoded text for bytes that are not UTF-8. */
+/** The character that replaces invalid UTF-8 in a decoded string. */
 const REPLACEMENT = '\ufffd';
 
-/** A list without any point does not contain datapoints. */
+/** Whether `datapoints` is an empty list, or a list with at least one item that looks like a point. */
 function isSeriesOfPoints(datapoints: unknown): datapoints is readonly unknown[] {
   if (!Array.isArray(datapoints)) return false;
   return datapoints.length === 0 || datapoints.some((point) => Array.isArray(point));
 }
 
 function pointOf(point: unknown): RawPoint {
-  // A null in the place of a point is not a point; a null in the place of a value is a point
-  // without a value.
+  // A point that is null is invalid, whereas `[null, time]` is a valid point without a value.
   if (!Array.isArray(point)) return { value: point ?? 'null', seconds: NaN };
   const [value, seconds] = point as readonly unknown[];
   const isTime = typeof seconds === 'number' && Number.isFinite(seconds);
@@ -63,9 +61,10 @@ function pointOf(point: unknown): RawPoint {
 }
 
 /**
- * Reads JSON, and what servers write although it is not JSON. Graphite before 1.1 writes `Infinity` and `NaN`,
- * carbonapi writes `inf`, and Metrictank and older versions of VictoriaMetrics write `+Inf`. carbonapi also quotes
- * names as Go does.
+ * Parses JSON, and the invalid JSON that some servers write. Returns null if both fail.
+ *
+ * Graphite before 1.1 writes `Infinity` and `NaN`, carbonapi writes `inf`, and Metrictank and older versions of
+ * VictoriaMetrics write `+Inf`. carbonapi also uses Go's escapes in names.
  */
 function parsedJson(text: string): unknown {
   try {
@@ -79,7 +78,10 @@ function parsedJson(text: string): unknown {
   }
 }
 
-/** A string or one of the words. Strings are matched so that the words in them stay unchanged. */
+/**
+ * Matches a JSON string, or a bare word such as `NaN`. Strings are matched so that such a word inside a string stays
+ * unchanged.
+ */
 const STRING_OR_WORD = /"(?:[^"\\]|\\[^]?)*"?|[+-]?\b(?:inf(?:inity)?|nan|none)\b/gi;
 
 function asJson(found: string): string {

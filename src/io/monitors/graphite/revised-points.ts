@@ -1,10 +1,9 @@
 /**
- * Points of Graphite that got or changed their value behind the newest one: a bucket that was
- * filled after the last poll, or the late line of a host.
+ * Finds "revisions": points before the newest one that gained or changed their value since the last poll. This happens
+ * when a bucket is filled after a poll, or when a host sends a line late.
  *
- * Promise: a breach that only such a point shows is found, unless the point would end a breach of the
- * newest point. The poll then ends with that point, so that the alert lasts until the next poll and
- * is notified (docs/adr/0014).
+ * If only a revised point shows a breach, the poll ends with that point. The alert then lasts until the next poll, and
+ * is notified (docs/adr/0014). This is not done if the revised point would end a breach that the newest point shows.
  */
 
 import type { Condition } from '../../../commands/config.ts';
@@ -15,7 +14,7 @@ export interface GoodPoint {
   readonly seconds: number;
 }
 
-/** The points with a value of one series in one answer, oldest first: time, value, time, value. */
+/** The valued points of one series in one answer, oldest first, flattened to time, value, time, value. */
 export type PackedPoints = Float64Array;
 
 export function packed(points: readonly GoodPoint[]): PackedPoints {
@@ -28,11 +27,11 @@ export function packed(points: readonly GoodPoint[]): PackedPoints {
 }
 
 export interface Revision extends GoodPoint {
-  /** The value at the same time in the answer before; NaN, which is no breach, if it had none. */
+  /** The value that this point had in the previous answer. NaN if it had none, which never counts as a breach. */
   readonly before: number;
 }
 
-/** The points, oldest first, that the answer before had with another value or not at all. */
+/** Returns the points that were missing from the previous answer or had another value in it, oldest first. */
 export function revisionsOf(points: readonly GoodPoint[], earlier: PackedPoints): Revision[] {
   const revisions: Revision[] = [];
   let at = 0;
@@ -44,7 +43,10 @@ export function revisionsOf(points: readonly GoodPoint[], earlier: PackedPoints)
   return revisions;
 }
 
-/** The latest revision that is in a breach which neither its value before nor the newest value shows. */
+/**
+ * Returns the latest revision that breaches a condition which neither its previous value nor the newest value breaches.
+ * A revision that would end a breach of the newest value is skipped.
+ */
 export function missedBreach(
   revisions: readonly Revision[],
   newest: number,
@@ -61,7 +63,7 @@ export function missedBreach(
   );
 }
 
-/** The points of all lists, oldest first. Of several points with one time, the point of the last list counts. */
+/** Merges lists of points, oldest first. If several points have the same time, the point from the last list wins. */
 export function merged(...lists: readonly (readonly GoodPoint[])[]): readonly GoodPoint[] {
   const byTime = new Map<number, GoodPoint>();
   for (const list of lists) for (const point of list) byTime.set(point.seconds, point);

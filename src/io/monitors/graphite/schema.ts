@@ -22,13 +22,13 @@ const graphiteFields = fields({
 });
 
 export const storedSettings = z.object({
-  /** The URL of Graphite-web, without `/render`; empty for `graphite_url` of `hosted_graphite`. */
+  /** The URL of Graphite-web, without `/render`. If empty, `graphite_url` of `hosted_graphite` is used. */
   url: z.string(),
   targets: z.array(z.string()).readonly(),
-  /** Start of the window, in Graphite's syntax. */
+  /** The start of the range that each poll requests, in Graphite's syntax, such as `-5min`. */
   from: z.string(),
   skip_open_step: z.boolean().default(false),
-  /** Each name follows it, encoded as one part. */
+  /** If set, each series is named with this prefix, followed by Graphite's name encoded as one path segment. */
   series_prefix: z.string().optional(),
   http_config: storedHttpConfig,
 });

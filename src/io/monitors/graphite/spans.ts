@@ -1,6 +1,6 @@
-/** Spans of time in Graphite's syntax: in `from`, and in targets that ask for buckets. */
+/** Parses durations in Graphite's syntax, which occur in `from` and in the bucket sizes of targets. */
 
-/** Graphite knows a unit by its first letters. */
+/** Graphite recognizes a unit by its first letters. */
 const UNIT_SECONDS = {
   s: 1,
   min: 60,
@@ -11,14 +11,17 @@ const UNIT_SECONDS = {
   y: 31_536_000,
 } as const;
 
-/** The milliseconds of a span such as `5min`; 0 for any other text. */
+/** Returns the milliseconds of a duration such as `5min`, or 0 for any other string. */
 export function spanMsOf(span: string): number {
   const [, count, unit] = /^(\d+)(s|min|h|d|w|mon|y)[a-z]*$/.exec(span) ?? [];
   if (unit === undefined) return 0;
   return Number(count) * UNIT_SECONDS[unit as keyof typeof UNIT_SECONDS] * 1_000;
 }
 
-/** The longest span in the targets that call `summarize`, `smartSummarize` or `hitcount`; 0 without such a target. */
+/**
+ * Returns the longest duration in the targets that call `summarize`, `smartSummarize` or `hitcount`, or 0 if there is
+ * none.
+ */
 export function longestBucketMs(targets: readonly string[]): number {
   return targets
     .filter((target) => /\b(?:summarize|smartSummarize|hitcount)\s*\(/.test(target))

@@ -1,4 +1,4 @@
-/** Settings of Graphite monitors, and of checks on their targets, that are valid and have no effect. */
+/** Warns of settings that are valid but have no effect, in Graphite monitors and in the checks on their targets. */
 
 import { globMatches, parseGlob } from '../../../projections/match/glob.ts';
 import type { CheckedSeries, Report } from '../monitor-type.ts';
@@ -13,14 +13,16 @@ export function warnOfQuery(query: URLSearchParams, from: string, report: Report
   }
 }
 
-/** Functions that name their result by the text of their call, or of one call for each series. */
+/** The functions whose result Graphite names after the text of the call, so that a check can match it by that text. */
 const KEEPS_ITS_TEXT =
   /^(?:(?:sum|average|min|max|diff|divide|count|multiply)Series|scale|offset|absolute|integral|derivative|nonNegativeDerivative|perSecond)$/;
 
 const ALIAS_HINT =
   'name the target with alias(TARGET, "my.name") or aliasByNode, and write that name here';
 
-/** Warns of checks whose `series` is a call of a function, which Graphite may name otherwise. */
+/**
+ * Warns of a check whose `series` is a function call from a target, if Graphite may give the result a different name.
+ */
 export function warnOfExpressions(
   targets: readonly string[],
   checks: readonly CheckedSeries[],

@@ -1,10 +1,10 @@
 /**
- * Samples the machine on which the node runs, so that a first start has real data:
- * `host.load1`, `host.uptime_seconds`, and in percent `host.cpu.used_percent`,
- * `host.memory.used_percent` and `host.disk.used_percent` (the disk of the working directory).
+ * The `host` monitor. It samples the machine on which the node runs, so that a new user has real data at once. It does
+ * not replace a real collector.
  *
- * It does not replace a real collector. With `demo` it adds the artificial series `demo.wave`: a
- * triangle from 0 to 100 and back every 40 seconds, which makes an alert fire and resolve.
+ * The series are `host.load1`, `host.uptime_seconds`, `host.cpu.used_percent`, `host.memory.used_percent` and
+ * `host.disk.used_percent` (for the disk of the working directory). With `demo` it adds `demo.wave`, which goes from 0
+ * to 100 and back every 40 seconds, so that an alert fires and resolves.
  */
 
 import { statfs } from 'node:fs/promises';
@@ -48,14 +48,16 @@ function machine(): readonly Reading[] {
   ];
 }
 
-/** As `df` counts: blocks reserved for root count as neither used nor free. */
+/** Measures disk usage as `df` does: blocks reserved for root count as neither used nor free. */
 async function disk(): Promise<readonly Reading[]> {
   const { blocks, bfree, bavail } = await statfs(process.cwd());
   const used = blocks - bfree;
   return [['host.disk.used_percent', percent(used, used + bavail)]];
 }
 
-/** The share of processor time that was used since it was last asked; nothing the first time. */
+/**
+ * Measures the percentage of processor time that was used since the previous `read`. The first `read` returns nothing.
+ */
 class CpuMeter {
   #before: { readonly used: number; readonly all: number } | null = null;
 
@@ -66,7 +68,8 @@ class CpuMeter {
     const before = this.#before;
     this.#before = { used, all };
     if (before === null || all <= before.all) return [];
-    // Linux may count time as idle, and later as waiting for a disk, so the idle time can go back.
+    // Capped at 100, because idle time can go backwards: Linux may count time as idle and later reclassify it as I/O
+    // wait.
     return [
       ['host.cpu.used_percent', Math.min(100, percent(used - before.used, all - before.all))],
     ];

@@ -1,9 +1,11 @@
 /**
- * Watches a URL: `<name>.up` is 1 or 0, `<name>.status` the HTTP status or 0 without an answer,
- * `<name>.latency_ms` the time to the answer, if any. With `https`, `<name>.cert_days` is the time until a
- * certificate makes the request fail.
+ * The `http` monitor. It requests a URL and reports these series:
+ * - `<name>.up`: 1 or 0.
+ * - `<name>.status`: the HTTP status, or 0 if there was no response.
+ * - `<name>.latency_ms`: the response time, if there was a response.
+ * - `<name>.cert_days`, for `https`: the days until an expired certificate makes the request fail.
  *
- * Promise: every behaviour of the target is an observation, never a failure of the monitor.
+ * Whatever the target does results in readings, and never stops the monitor.
  */
 
 import type { Observable } from 'rxjs';
@@ -25,7 +27,7 @@ function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> 
     expect_status: expected,
     http_config: http,
   } = storedSettings.parse(JSON.parse(monitor.settings));
-  // A redirect to a login page or an error page must not count as healthy unasked.
+  // Redirects are not followed by default, so that a redirect to a login or error page does not count as healthy.
   const followsRedirects = http.follow_redirects ?? false;
   const poll = { url, method, userAgent, http, followsRedirects, bodyBytesMax: BODY_BYTES_MAX };
   const request = async (signal: AbortSignal): Promise<PollResult> => {
@@ -64,7 +66,7 @@ interface Answer {
   readonly latencyMs: number;
 }
 
-/** Why an answer is not healthy, or null. */
+/** Returns why a response is unhealthy, or null if it is healthy. */
 function answerProblem(
   { isBroken, refusal, status }: HttpAnswer,
   expected: readonly number[],
@@ -74,7 +76,10 @@ function answerProblem(
   return refusal === null ? `answered ${status}` : `answered ${status}: ${refusal}`;
 }
 
-/** The body is ignored, but a server that does not complete it is unhealthy. */
+/**
+ * How much of the body is read. Its content is ignored, but a body that breaks off before this size makes the target
+ * unhealthy.
+ */
 const BODY_BYTES_MAX = 64 * 1024;
 
 function isHealthy(status: number, expected: readonly number[]): boolean {

@@ -32,7 +32,7 @@ const httpFields = fields({
 export const storedSettings = z.object({
   url: z.string(),
   method: z.string(),
-  /** Statuses that count as healthy; empty for any 2xx. */
+  /** The statuses that count as healthy. If empty, any 2xx status does. */
   expect_status: z.array(z.number()).readonly(),
   http_config: storedHttpConfig,
 });

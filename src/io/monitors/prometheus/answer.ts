@@ -1,8 +1,8 @@
 /**
- * Reads the answer of `/api/v1/query`, as Prometheus and compatible servers write it.
+ * Parses the answer of `/api/v1/query` from Prometheus or a compatible server, and yields often however large the
+ * answer is.
  *
- * Promise: it works in short steps for any size, and a result with one invalid sample is invalid as a whole: a sample
- * that is left out would resolve its alert.
+ * One invalid sample makes the whole answer invalid, because dropping just that sample would resolve its alert.
  */
 
 import { RULE_ALERTS_MAX } from '../../../commands/evaluation.ts';
@@ -16,14 +16,14 @@ export type Answer =
   | {
       readonly ok: true;
       readonly samples: readonly Sample[];
-      /** Why the server has marked the samples as incomplete; null if it has not. */
+      /** The server's reason for marking the result as incomplete, or null if it is complete. */
       readonly incomplete: string | null;
     }
   | { readonly ok: false; readonly error: string };
 
 type Json = Readonly<Record<string, unknown>>;
 
-/** Null for a body that is no answer of this API. */
+/** Parses the body of a response. Returns null if it is not a valid answer of the query API. */
 export function* readAnswer(body: Buffer): Steps<Answer | null> {
   const cut = yield* withoutSamples(body);
   if (cut === null) return failed(`the result has over ${RULE_ALERTS_MAX} samples`);
@@ -39,7 +39,7 @@ export function* readAnswer(body: Buffer): Steps<Answer | null> {
   }
   if (typeof resultType !== 'string') return null;
   if (resultType !== 'vector') return failed('rule result is not a vector or scalar');
-  // Go writes an empty list as null unless it is told otherwise.
+  // Go encodes an empty list as null by default.
   if (result !== null && !Array.isArray(result)) return null;
   const samples: Sample[] = [];
   for (const item of (result ?? []) as readonly unknown[]) {
@@ -52,12 +52,15 @@ export function* readAnswer(body: Buffer): Steps<Answer | null> {
   return { ok: true, samples, incomplete };
 }
 
-/** Remarks about the query, and the line with which Prometheus cuts a long list of them. */
+/**
+ * Matches the harmless warnings: PromQL's remarks about the query, and the line with which Prometheus truncates a long
+ * list of remarks.
+ */
 const REMARK = /^(?:PromQL (?:info|warning)|\d+ more (?:\w+ )?annotations omitted)/;
 
 /**
- * The first warning that is no remark of PromQL. Thanos, Mimir and the remote read of Prometheus pass on the errors of
- * their stores as warnings in any words, so only the harmless warnings can be recognized.
+ * Returns the first warning that may mean incomplete data, or null. Thanos, Mimir and Prometheus' remote read report
+ * storage errors as warnings with arbitrary wording. So every warning counts unless it is known to be harmless.
  */
 function storageWarning(warnings: unknown): string | null {
   const texts = [warnings ?? []]
@@ -70,20 +73,23 @@ function failed(error: string): Answer {
   return { ok: false, error };
 }
 
-/** Samples are objects in `{"data": {"result": [`. */
+/** The nesting depth of a sample in `{"data": {"result": [{…}]}}`. */
 const SAMPLE_DEPTH = 4;
 const BYTES_PER_STEP = 65_536;
-/** Objects of that depth may also be statistics. */
+/** The maximum number of objects at that depth. The margin is for statistics, which have the same depth. */
 const OBJECTS_MAX = RULE_ALERTS_MAX + 1_000;
 const [QUOTE, BACKSLASH, OPEN_LIST, CLOSE_LIST, OPEN_MAP, CLOSE_MAP] = Buffer.from('"\\[]{}');
 
 interface Cut {
-  /** The JSON with the position in `ranges` in the place of each sample. */
+  /** The JSON of the answer, with each sample replaced by its index in `ranges`. */
   readonly envelope: string;
   readonly ranges: readonly (readonly [start: number, end: number])[];
 }
 
-/** One `JSON.parse` of a large answer would hold the event loop. Null if it has too many samples. */
+/**
+ * Finds the byte range of each sample, so that samples can be parsed one by one. A single `JSON.parse` of a large
+ * answer would block the event loop. Returns null if there are too many samples.
+ */
 function* withoutSamples(body: Buffer): Steps<Cut | null> {
   const ranges: [number, number][] = [];
   let envelope = '';
@@ -135,7 +141,7 @@ function floatOf(text: unknown): number | null {
   return Number.isNaN(value) && text !== 'NaN' ? null : value;
 }
 
-/** By the first number of a bucket. */
+/** The brackets of a histogram bucket, by the bucket's first number, which says which bounds are inclusive. */
 const BRACKETS = ['(]', '[)', '()', '[]'] as const;
 
 function histogramOf({ buckets, count, sum }: Json): Histogram {

@@ -1,4 +1,7 @@
-/** One rule at one replica, as that Prometheus would evaluate it: the query, `limit`, and the templates with their queries. */
+/**
+ * Evaluates one Prometheus rule against one replica, as that Prometheus would: runs the query, applies `limit`, and
+ * expands the templates, which may run further queries.
+ */
 
 import type { Labels } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
@@ -19,12 +22,12 @@ import type { Queried } from './replica.ts';
 
 export interface RuleEvaluation {
   readonly group: RuleGroup;
-  /** On the wall clock. */
+  /** The time of the evaluation on the wall clock, in epoch milliseconds. */
   readonly timeMs: number;
   readonly externalLabels: Labels;
-  /** For `$externalURL`; null for the URL that answered. */
+  /** The value of `$externalURL` in templates. If null, the URL of the replica that answered is used. */
   readonly externalUrl: string | null;
-  /** Since when a rule has a label set, on the wall clock. */
+  /** Returns the wall-clock time since which a rule has been returning this label set, or undefined if it is new. */
   readonly activeAtOf: (rule: string, fingerprint: string) => number | undefined;
   readonly clock: Clock;
 }
@@ -35,15 +38,15 @@ export interface QueriedReplica {
 }
 
 export interface ReplicaResult extends Pick<RuleOutcome, 'alerts' | 'generatorUrl'> {
-  /** Whether a query of a template failed, so that an annotation shows its error. */
+  /** True if a query in a template failed, so that an annotation contains an error message. */
   readonly hasFailedText: boolean;
 }
 
-/** What a replica gives for a rule. */
+/** The result of evaluating one rule against one replica. */
 export interface Evaluated {
-  /** A text is an error. */
+  /** The alerts, or an error message. */
   readonly result: ReplicaResult | string;
-  /** The alerts in its answer, if the error is that the answer is incomplete. */
+  /** Set if the error is that the answer is incomplete. It holds the alerts that the partial answer does contain. */
   readonly incomplete?: ReplicaResult['alerts'];
 }
 
@@ -67,7 +70,7 @@ export async function evaluateRule(
   return { result: queried.error, ...(typeof seen === 'object' && { incomplete: seen.alerts }) };
 }
 
-/** The alerts of a rule, or its error. */
+/** Returns the alerts for the samples of a rule, or an error message. */
 async function alertsOf(
   rule: AlertingRule,
   samples: readonly Sample[],
@@ -94,7 +97,8 @@ async function alertsOf(
     if ('error' in stop) return stop.error;
     // As in Prometheus, `query_offset` does not apply to the queries of templates.
     const answer = await query(stop.query, timeMs);
-    // Otherwise the error would become the value of a label, and so resolve the alert.
+    // If a label uses a query, the whole rule fails. Otherwise the error would become the label's value, and the
+    // existing alert would resolve.
     if (!answer.ok && answer.isBadQuery !== true && isInLabel(rule)) return answer.error;
     hasFailedText ||= !answer.ok;
     if (!answer.ok) answers.set(stop.query, answer.error);

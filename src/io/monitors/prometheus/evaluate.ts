@@ -1,8 +1,9 @@
 /**
- * The evaluations of one rule group: every replica is asked for the rules, one after the other and with one time.
+ * Evaluates one Prometheus rule group. All replicas are queried in parallel. Each gets the rules one after the other,
+ * with the same evaluation time.
  *
- * Promise: a slow replica delays neither the results of the others, beyond a short wait, nor the next evaluation. What
- * it answers before the next evaluation still counts.
+ * A slow replica delays the results of the others only by a short wait, and never delays the next evaluation. Its
+ * answers still count if they arrive before the next evaluation.
  */
 
 import type { ReplicaStatus } from '../../../commands/evaluation.ts';
@@ -16,7 +17,7 @@ import { mergedOutcome, type Reply } from './merge.ts';
 import type { Queried, Replica } from './replica.ts';
 
 export interface GroupEvaluation extends RuleEvaluation {
-  /** In log time. */
+  /** The time of the evaluation in log time. */
   readonly at: number;
   /** When the next evaluation is due, on the monotonic clock. */
   readonly nextMs: number;
@@ -25,30 +26,42 @@ export interface GroupEvaluation extends RuleEvaluation {
   readonly signal: AbortSignal;
 }
 
-/** A replica that has passed the interval gets no further query after so many in a row had no answer. */
+/**
+ * After this many unanswered queries in a row, a replica that has used up the interval gets no further query in this
+ * evaluation.
+ */
 const UNANSWERED_MAX = 3;
-/** When one replica has finished, the others have this long, or a quarter of the interval, to be in the same log entry. */
+/**
+ * Once one replica has finished, the others get this long to make it into the same log entry, but at most a quarter of
+ * the interval.
+ */
 const WAIT_MS_MAX = SECOND_MS;
 
 /** The work of one replica in one evaluation. */
 interface Run {
   readonly replica: Replica;
   readonly controller: AbortController;
-  /** By the id of the rule. */
+  /** The replica's replies so far, by rule id. */
   readonly replies: Map<string, Reply>;
   isAnswered: boolean;
 }
 
 export class GroupEvaluator {
   readonly #replicas: readonly Replica[];
-  /** The position of the rule with which a replica begins after it was interrupted, so that each rule gets its turn. */
+  /**
+   * For a replica that was interrupted, the index of the rule with which it begins the next evaluation. Otherwise a
+   * slow replica would never reach the last rules.
+   */
   readonly #resumesAt = new Map<Replica, number>();
 
   constructor(replicas: readonly Replica[]) {
     this.#replicas = replicas;
   }
 
-  /** Gives each rule in one outcome, and again in a second one if a slow replica adds a result. */
+  /**
+   * Yields the outcome of the group. If a replica is slow, the first outcome has the rules that already have a result,
+   * and a second outcome has the remaining rules and any rule to which that replica added a result.
+   */
   async *evaluate(evaluation: GroupEvaluation): AsyncGenerator<GroupOutcome> {
     const { at, clock, group, nextMs, signal } = evaluation;
     const runs = this.#replicas.map((replica): Run => {
@@ -67,7 +80,7 @@ export class GroupEvaluator {
         return;
       }
       const early = new Map(group.rules.map((rule) => [rule, resultCount(rule)]));
-      // A rule has not failed while some replica may still give a result.
+      // A rule without a result is left out for now. It has not failed while some replica may still answer.
       const decided = group.rules.filter((rule) => early.get(rule) !== 0);
       yield await outcomeOf(at, decided, runs, evaluation);
       if (!(await endsWithin(all, clock, Math.max(0, nextMs - clock.monotonicMs())))) interrupt();
@@ -75,7 +88,7 @@ export class GroupEvaluator {
       const late = group.rules.filter(
         (rule) => early.get(rule) === 0 || early.get(rule) !== resultCount(rule),
       );
-      // The fold takes only an evaluation that is newer than the last.
+      // `at + 1`, because the fold accepts only an evaluation that is newer than the previous one.
       if (late.length > 0) yield await outcomeOf(at + 1, late, runs, evaluation);
     } finally {
       signal.removeEventListener('abort', interrupt);
@@ -83,7 +96,7 @@ export class GroupEvaluator {
     }
   }
 
-  /** Resolves to whether the replica gave any result. */
+  /** Evaluates the group's rules against one replica. Resolves to whether any rule got a result. */
   async #run(run: Run, evaluation: GroupEvaluation): Promise<boolean> {
     const { clock, group } = evaluation;
     const { controller, replica, replies } = run;
@@ -109,7 +122,8 @@ export class GroupEvaluator {
       if (!controller.signal.aborted)
         replies.set(rule.id, { ...evaluated, replica: replica.id, tookMs });
       else {
-        // The first rule has had the whole interval.
+        // Resume at the interrupted rule. If that was the first rule, it has had the whole interval, so resume at the
+        // next.
         this.#resumesAt.set(replica, (first + Math.max(1, i)) % group.rules.length);
         break;
       }

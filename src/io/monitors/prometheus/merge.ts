@@ -1,4 +1,6 @@
-/** The outcome of a rule from what each replica has given: every alert that some replica has. */
+/**
+ * Merges the replicas' replies for a Prometheus rule into one outcome, which has every alert that any replica returned.
+ */
 
 import { RULE_ALERTS_MAX, type ReplicaStatus } from '../../../commands/evaluation.ts';
 import { LIMITS } from '../../../commands/limits.ts';
@@ -8,13 +10,16 @@ import type { Steps } from '../../../projections/store/steps.ts';
 import { cutText } from '../../lib/text/cut-labels.ts';
 import type { Evaluated, ReplicaResult } from './evaluate-rule.ts';
 
-/** What one replica has given for one rule. */
+/** The reply of one replica for one rule. */
 export interface Reply extends Evaluated {
   readonly replica: string;
   readonly tookMs: number;
 }
 
-/** `replies` are in the order of the URLs, and `before` is the status of the replicas before this evaluation. */
+/**
+ * Returns the outcome of a rule. It is an error if no replica gave a result. `replies` are in the order of the URLs,
+ * and `before` is the status of the replicas before this evaluation.
+ */
 export function* mergedOutcome(
   rule: string,
   replies: readonly Reply[],
@@ -50,7 +55,10 @@ export function* mergedOutcome(
   return { ...outcome, replicas, stillSeen, replicaErrors };
 }
 
-/** An alert has the value and the annotations of the first replica that has it and could expand its templates. */
+/**
+ * Returns the alerts of all replicas. Each takes its value and annotations from the first replica that has it,
+ * preferring replicas whose template queries all succeeded.
+ */
 function* union(
   results: readonly (ReplicaResult & Pick<Reply, 'replica'>)[],
 ): Steps<ReadonlyMap<string, RuleAlert>> {

@@ -1,9 +1,11 @@
 /**
- * Evaluates the groups of Prometheus rule files and records each evaluation in the log. `<name>.up` is whether some URL
- * answered, `<name>.failing_rules` the number of rules with an error, both over all groups of the monitor.
+ * The `prometheus` monitor. It evaluates the groups of Prometheus rule files, and records each evaluation in the log.
  *
- * Promise: while a group has pending alerts its evaluations are whole intervals apart, whichever member makes them, so
- * `for` ends on time.
+ * It also reports two series over all its groups: `<name>.up` says whether any URL answered, and `<name>.failing_rules`
+ * is the number of rules with an error.
+ *
+ * While a group has pending alerts, its evaluations are a whole number of intervals apart, whichever member runs them.
+ * So a rule's `for` ends on time.
  */
 
 import { merge, Observable } from 'rxjs';
@@ -70,7 +72,10 @@ async function runGroup(
   const slots = slotsOf(group);
   const started = { at: node.time().at, lastAt: lastIn(node.view().state) };
   const groupCount = groupsOf(node.view().state, monitor.name).length;
-  /** By the id of the rule. Before the state can hold them, a member that takes over counts failures from zero. */
+  /**
+   * The status of the replicas, by rule id. It is used only under a reducer version whose state does not hold it. A
+   * member that takes over the group then counts failures from zero.
+   */
   const remembered = new Map<string, readonly ReplicaStatus[]>();
   let triedAt = 0;
   while (!signal.aborted) {
@@ -84,7 +89,8 @@ async function runGroup(
     const isFirst = lastAt === started.lastAt && now.at - firstAt <= LATE_MS_MAX;
     const at = isFirst ? firstAt : nextEvaluationAt(own, lastAt, now.at);
     if (at > now.at) {
-      // Log time can step, and another member may evaluate meanwhile.
+      // Sleep only briefly and then recompute, because log time can jump and another member may evaluate the group
+      // meanwhile.
       await sleep(clock, Math.min(at - now.at, LATE_MS_MAX / 2), signal);
       continue;
     }
@@ -120,7 +126,10 @@ async function runGroup(
   }
 }
 
-/** A group that was last evaluated outside its slots, as at its start, moves to them once no alert is pending. */
+/**
+ * Returns the slots for a group whose last evaluation was outside its regular slots, as happens at its start. While an
+ * alert is pending, the group keeps the phase of that evaluation. Afterwards it returns to its regular slots.
+ */
 function* slotsAfter(state: State, group: RuleGroup, lastAt: number): Steps<Slots> {
   const { intervalMs, rules } = group;
   for (const { id } of rules) {
@@ -137,18 +146,21 @@ function groupsOf({ config }: State, monitor: string): readonly RuleGroup[] {
 }
 
 interface Recorded extends Pick<GroupOutcome, 'at' | 'isAnswered'> {
-  /** By the id of the rule; null for a rule with a result. */
+  /** The error of each rule, by rule id. Null for a rule that has a result. */
   readonly errors: ReadonlyMap<string, string | null>;
 }
 
-/** Other groups of the monitor may run on other members, so their results are taken from the state. */
+/**
+ * Returns the monitor's own readings after an evaluation of `group`. Its other groups may run on other members, so
+ * their results are read from the state.
+ */
 function resultOf(name: string, group: RuleGroup, outcome: Recorded, state: State): PollResult {
   const others = groupsOf(state, name).filter(({ id }) => id !== group.id);
   const isUp =
     outcome.isAnswered ||
     others.some(({ id, intervalMs }) => {
       const status = groupStatus(state, id);
-      // The answer to a slow group says nothing about the present.
+      // Only a recent answer counts. The last answer to a group with a long interval says nothing about the present.
       const sinceAt = outcome.at - 2 * Math.min(intervalMs, group.intervalMs);
       return status !== undefined && status.isAnswered && status.evaluatedAt > sinceAt;
     });
@@ -169,7 +181,7 @@ function resultOf(name: string, group: RuleGroup, outcome: Recorded, state: Stat
   };
 }
 
-/** Names the first replica that fails while another gives results. */
+/** Returns a message about the first replica that fails while another gives results, or null if there is none. */
 function replicaProblem(
   group: RuleGroup,
   outcomes: readonly RuleOutcome[],

@@ -1,7 +1,8 @@
 /**
- * Appends an evaluation to the log.
+ * Appends the evaluation of a Prometheus rule group to the log.
  *
- * Promise: at a limit of the state only new label sets are left out, so that alerts still end and free capacity.
+ * If the state is at a limit, only new label sets are left out. Existing alerts can then still resolve and free
+ * capacity.
  */
 
 import { activeSets, groupStatus } from '../../../projections/prometheus/views.ts';
@@ -16,10 +17,10 @@ import {
   type RuleOutcome,
 } from '../../../projections/prometheus/changes.ts';
 
-/** The next evaluation makes up for one that is lost. */
+/** How often to try to record one evaluation. If all attempts fail, the next evaluation makes up for it. */
 const TRIES = 3;
 
-/** Gives the outcome with an error for each rule whose result is not in the log, or not all of it. */
+/** Records the outcome, and returns it with an error added to each rule whose result did not fully reach the log. */
 export async function record(
   outcome: GroupOutcome,
   { clock, node }: MonitorContext,
@@ -37,7 +38,8 @@ export async function record(
       break;
     }
     const { state } = node.view();
-    // The fold ignores a difference to a state that was outdated on this member.
+    // Verify that the evaluation took effect. The commands hold the difference to this member's state, and the fold
+    // ignores them if that state was outdated.
     if (code === null && (groupStatus(state, outcome.group)?.evaluatedAt ?? 0) >= outcome.at) {
       const isCut = ({ alerts }: RuleOutcome, i: number): boolean =>
         alerts.size !== sent.rules[i]?.alerts.size;

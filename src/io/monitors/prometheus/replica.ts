@@ -1,8 +1,8 @@
 /**
- * Sends the instant queries of one rule group to one URL of a monitor.
+ * Sends the instant queries of one rule group to one replica, that is, one URL of a `prometheus` monitor.
  *
- * Promise: a query never rejects, and its error names the host but neither path nor credentials. An answer that the
- * server marks as incomplete is an error, unless the group allows it.
+ * A query never rejects, and its error names the host but never the path or credentials. An answer that the server
+ * marks as incomplete is an error, unless the group allows partial responses.
  */
 
 import type { RuleGroup } from '../../../commands/rule-groups.ts';
@@ -21,21 +21,24 @@ export type Queried =
       readonly ok: false;
       readonly error: string;
       readonly isAnswered: boolean;
-      /** True if the query itself is at fault, so that it fails at any time. */
+      /** True if the query itself is invalid, so that retrying cannot help. */
       readonly isBadQuery?: boolean;
       /** The samples of an incomplete answer. */
       readonly samples?: readonly Sample[];
     };
 
 const ANSWER_BYTES_MAX = 16 * 1024 * 1024;
-/** Web servers take a request line of 8 KiB; a longer query is sent as a form. */
+/** A longer query is sent as a POST form, because web servers limit the request line to 8 KiB. */
 const QUERY_LENGTH_MAX = 4_096;
-/** The default of `--query.timeout` in Prometheus. */
+/**
+ * The upper bound of the default timeout, which is the group's interval. It equals the default of `--query.timeout` in
+ * Prometheus.
+ */
 const DEFAULT_TIMEOUT_MS_MAX = 2 * MINUTE_MS;
 
 type Modules = Pick<MonitorContext, 'clock' | 'userAgent'>;
 
-/** In the order of the URLs. */
+/** Returns one replica for each URL of the settings, in the same order. */
 export function replicasOf(
   settings: Settings,
   group: RuleGroup,
@@ -50,7 +53,7 @@ export function replicasOf(
 export class Replica {
   readonly id: string;
   readonly host: string;
-  /** The URL without credentials, query and last slash. */
+  /** The URL without credentials, query and trailing slash. */
   readonly link: string;
   readonly #url: URL;
   readonly #group: RuleGroup;
@@ -72,7 +75,7 @@ export class Replica {
     this.#modules = modules;
   }
 
-  /** `timeMs` is a time of the wall clock. */
+  /** Runs an instant query at `timeMs`, which is wall-clock time in epoch milliseconds. */
   async query(expression: string, timeMs: number, signal: AbortSignal): Promise<Queried> {
     if (signal.aborted) return unanswered(`${this.host}: no answer before the next evaluation`);
     const answer = await this.#send(this.#formOf(expression, timeMs), signal);
@@ -84,7 +87,7 @@ export class Replica {
     const form = new URLSearchParams(params);
     form.set('query', expression);
     form.set('time', String(timeMs / 1_000));
-    // Thanos reads the first and VictoriaMetrics the second; other servers ignore both.
+    // Thanos reads `partial_response`, and VictoriaMetrics reads `deny_partial_response`. Other servers ignore both.
     const wishes = { partial_response: allowsPartial, deny_partial_response: !allowsPartial };
     for (const [name, wish] of Object.entries(wishes)) {
       if (!form.has(name) && !this.#url.searchParams.has(name)) form.set(name, String(wish));
@@ -92,7 +95,7 @@ export class Replica {
     return form;
   }
 
-  /** The answer, or why there is none. */
+  /** Resolves to the response, or to an error message if there is none. */
   async #send(form: URLSearchParams, signal: AbortSignal): Promise<HttpAnswer | string> {
     const { timeout } = this.#settings;
     const timeoutMs = timeout ?? Math.min(this.#group.intervalMs, DEFAULT_TIMEOUT_MS_MAX);
@@ -116,7 +119,7 @@ export class Replica {
     url.pathname = `${pathOf(url)}/api/v1/query`;
     const query = form.toString();
     const isForm = query.length > QUERY_LENGTH_MAX;
-    // The parameters of the URL stay as they are written, such as Thanos' `dedup`.
+    // Keep the URL's own parameters as written, such as `dedup` for Thanos.
     if (!isForm) url.search = url.search === '' ? query : `${url.search}&${query}`;
     return {
       url: url.href,

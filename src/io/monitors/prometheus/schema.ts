@@ -36,10 +36,16 @@ type Given = z.infer<typeof prometheusFields>;
 export const storedSettings = z.object({
   url: z.array(z.string()).readonly(),
   rule_files: z.array(z.string()).readonly(),
-  /** A list, because a label named like `log_file` must not be taken for the path of a file. */
+  /**
+   * Stored as a flat list of names and values. In a map, a label named like `log_file` would be mistaken for a file
+   * setting.
+   */
   external_labels: z.array(z.string()).readonly(),
   http_config: storedHttpConfig,
-  /** In milliseconds. Without it each group has its own, and `timeoutMs` of the monitor serves only earlier releases. */
+  /**
+   * The query timeout in milliseconds. If absent, each group derives one from its interval. The monitor's `timeoutMs`
+   * is stored only for earlier releases.
+   */
   timeout: z.number().optional(),
 });
 

@@ -9,14 +9,14 @@ import type { MonitorSchema } from '../monitor-type.ts';
 
 const ADDRESS = /^(?:\[([\da-f:.]+(?:%[\w.-]+)?)\]|([\p{L}\p{N}_.-]{1,253})):(\d{1,5})$/iu;
 
-/** The parts of `HOST:PORT`; null for any other text. */
+/** Splits `HOST:PORT`. Returns null if the string has another form. */
 export function endpointOf(text: string): { readonly host: string; readonly port: number } | null {
   const [, ipv6, name, digits] = ADDRESS.exec(text) ?? [];
   const [host, port] = [ipv6 ?? name, Number(digits)];
   return host !== undefined && port >= 1 && port <= 65_535 ? { host, port } : null;
 }
 
-// The message does not quote the text, which may be a URL with a password.
+// The error message does not quote the value, which may be a URL with a password.
 const address = leaf((text) =>
   endpointOf(text) === null
     ? bad(

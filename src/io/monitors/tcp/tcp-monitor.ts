@@ -1,9 +1,11 @@
 /**
- * Watches a TCP port: `<name>.up` is 1 or 0, and `<name>.latency_ms` the time to a connection, if any. With TLS that
- * includes the handshake, and `<name>.cert_days` is the time until a certificate makes the handshake fail.
+ * The `tcp` monitor. It connects to a port, sends no data, closes the socket, and reports these series:
+ * - `<name>.up`: 1 or 0.
+ * - `<name>.latency_ms`: the time to connect, including any TLS handshake, if the connection succeeded.
+ * - `<name>.cert_days`, with TLS: the days until an expired certificate makes the handshake fail.
  *
- * Promise: a certificate that fails verification makes `up` 0 and still gives `cert_days`, which is negative after the
- * end. No data is sent, and no socket outlasts its poll.
+ * A certificate that fails verification makes `up` 0, and still gives `cert_days`, which is negative once it has
+ * expired.
  */
 
 import type { Socket } from 'node:net';
@@ -28,11 +30,11 @@ interface Target extends z.infer<typeof storedSettings> {
 }
 
 interface Probed {
-  /** Null without a connection. A handshake that ends with a refused certificate counts as a connection. */
+  /** Null if no connection was made. A handshake that ends with a rejected certificate counts as a connection. */
   readonly latencyMs: number | null;
-  /** Empty without a handshake. */
+  /** The certificates that the server presented. Empty if there was no handshake. */
   readonly servers: readonly ServerCertificates[];
-  /** Safe for logs; null if the target is up. */
+  /** Why the target is down, or null if it is up. The message contains no secret. */
   readonly problem: string | null;
 }
 
@@ -57,7 +59,7 @@ function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> 
   }));
 }
 
-/** Rejects only if a file of the settings cannot be used. */
+/** Connects to the target once. Rejects only if a file that `tls_config` names cannot be used. */
 async function probe(target: Target, clock: Clock, signal: AbortSignal): Promise<Probed> {
   // Files are read for each poll, so that a renewed certificate needs no reload.
   const settings = target.tls ? await readTls(target.tls_config) : null;

@@ -1,6 +1,5 @@
 /**
- * Sends notifications to a webhook of Discord, which shows every message that it gets, so that a possible
- * repeat is marked.
+ * Sends notifications to a Discord webhook. Discord does not deduplicate messages, so a possible duplicate is marked.
  */
 
 import { goJson, unlessEmpty } from '../go-json.ts';
@@ -26,14 +25,14 @@ export const discord = httpIntegration({
   reading: readingOf('embeds.0.title', 'content', 'embeds.0.description'),
   url: async (settings) => {
     const url = await readUrl('webhook_url', settings.webhook_url, settings.webhook_url_file);
-    // Without it Discord answers 204 also for a message that it does not save.
+    // Without `wait`, Discord responds with 204 even if it does not save the message.
     url.searchParams.set('wait', 'true');
     return url;
   },
   message: ({ notification }, settings, texts) => {
     const title = markedText(notification, texts.text(settings.title));
     const text = texts.text(settings.message);
-    // Discord refuses an embed that shows nothing.
+    // Discord rejects an embed that has no visible content.
     const description = title.trim() === '' ? unlessBlank(texts, 'message', text) : text;
     const embed = {
       title: cutTitle(texts, 'title', title, LIMITS.title),
@@ -55,7 +54,8 @@ export const discord = httpIntegration({
         username: unlessEmpty(cutText(texts, 'username', settings.username ?? '', LIMITS.username)),
         avatar_url: unlessEmpty(settings.avatar_url),
       }),
-      // Discord does not publish all the names that it refuses.
+      // Discord rejects some usernames without documenting which. In that case, send again without the username and
+      // avatar.
       instead: ({ status, body }) => {
         if (status !== 400 || !/username|avatar_url/i.test(body)) return null;
         texts.adjustments.add('refused username and avatar_url left out');

@@ -1,9 +1,8 @@
 /**
- * Sends notifications as mails.
+ * Sends notifications by email.
  *
- * Every attempt of a notification is the same mail with the same Message-ID, which many mail servers deliver
- * once. A refused mail is tried again, as in Alertmanager, because the cause usually is a setting
- * of the server.
+ * Every attempt of a notification sends the same mail with the same Message-ID, which many mail servers deliver only
+ * once. As in Alertmanager, a rejected mail is retried, because the cause is usually a setting of the server.
  */
 
 import { TemplateError } from '../../template/errors.ts';
@@ -16,7 +15,7 @@ import { sendToRest } from './recipients.ts';
 import { emailSchema } from './schema.ts';
 import { openSession, sendMail, type SmtpServer } from './smtp.ts';
 
-/** The port at which TLS begins at once unless the settings say otherwise. */
+/** The port on which TLS is used from the first byte, without STARTTLS, unless `force_implicit_tls` says otherwise. */
 const SMTPS_PORT = 465;
 
 export const email: Integration<EmailSettings> = {
@@ -77,7 +76,7 @@ async function serverOf(settings: EmailSettings): Promise<SmtpServer> {
   };
 }
 
-/** Ports by the names that `/etc/services` gives them. */
+/** The port numbers of the service names in `/etc/services` that a `smarthost` may use. */
 const SERVICES: Readonly<Record<string, number>> = {
   smtp: 25,
   smtps: SMTPS_PORT,

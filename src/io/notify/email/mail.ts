@@ -1,8 +1,8 @@
 /**
- * The mail of a notification: its headers, its parts and its recipients.
+ * Composes the email for a notification: its headers, its parts and its recipients.
  *
- * Promise: every attempt of a notification has the same Message-ID, by which a mail server
- * recognises a repeated mail. Headers have no line breaks, whatever a label contains.
+ * Every attempt of a notification has the same Message-ID, by which a mail server recognises a duplicate. A label
+ * cannot inject a line break into a header.
  */
 
 import { createHash } from 'node:crypto';
@@ -21,15 +21,18 @@ const ADDRESS_HEADERS = ['From', 'Sender', 'To', 'Cc', 'Bcc', 'Reply-To'];
 export type EmailSettings = ReturnType<typeof emailSchema.stored.parse>;
 
 export interface Mail {
-  /** One address. */
+  /** The envelope sender, exactly one address. */
   readonly from: string;
-  /** At least one address. */
+  /** The envelope recipients, at least one. */
   readonly to: readonly string[];
   /** The whole message with its headers. */
   readonly bytes: Buffer;
 }
 
-/** Throws {@link UnsendableText} for addresses that are none, and `TemplateError`. */
+/**
+ * Composes the mail. Throws {@link UnsendableText} if `from` or `to` is not a valid address, and `TemplateError` if
+ * either cannot be rendered.
+ */
 export async function composeMail(
   delivery: Delivery,
   settings: EmailSettings,
@@ -50,7 +53,7 @@ export async function composeMail(
       ([name, value]) => [name.toLowerCase(), value] as const,
     ),
   ]);
-  /** The value of a header that has a place of its own. */
+  /** Removes a header that needs special handling from `headers`, and returns its rendered value. */
   const taken = (name: string): string | undefined => {
     const template = headers.get(name);
     headers.delete(name);
@@ -60,7 +63,8 @@ export async function composeMail(
   const named = ADDRESS_HEADERS.map(
     (name) => [name, taken(name.toLowerCase()) ?? usual[name] ?? ''] as const,
   ).filter(([, value]) => value.trim() !== '');
-  // The composer would drop what is no address, such as `To: Ops Team`, and every Bcc.
+  // These headers are written by hand, because nodemailer would drop every Bcc, and any value that is not an address,
+  // such as `To: Ops Team`.
   const asGiven = named.filter(
     ([name, value]) => name === 'Bcc' || addressesIn(nodemailer, value) === null,
   );
@@ -80,7 +84,7 @@ export async function composeMail(
     },
     textEncoding: 'quoted-printable',
     newline: '\r\n',
-    // Texts of a notification must not be able to name a file or a URL to read.
+    // The content of a notification must not be able to make nodemailer read a file or a URL.
     disableFileAccess: true,
     disableUrlAccess: true,
   });
@@ -89,7 +93,10 @@ export async function composeMail(
   return { from, to: addressesOf(nodemailer, 'to', toText), bytes };
 }
 
-/** The default mail with a link also has it as text, for pagers and watches that show no HTML. */
+/**
+ * Renders the HTML part and the text part. If the default HTML has an acknowledgement link, a text part with that link
+ * is added for pagers and watches that cannot show HTML.
+ */
 function partsOf(
   settings: EmailSettings,
   { data, html, text }: NotificationTexts,
@@ -106,7 +113,7 @@ function headerLine({ encodeWords, foldLines }: Nodemailer, name: string, value:
   return `${foldLines(`${name}: ${encodeWords(oneLine, 'Q', 52)}`)}\r\n`;
 }
 
-/** The readable content of the mail: its subject, and its text or the text of its HTML. */
+/** Returns the mail for a preview: its subject, and its text part or else the text of its HTML. */
 export function readableMail(settings: EmailSettings, texts: NotificationTexts): RenderedMessage {
   const subject = Object.entries(settings.headers ?? {}).find(([name]) => /^subject$/i.test(name));
   const { htmlPart, textPart } = partsOf(settings, texts);
@@ -119,7 +126,7 @@ export function readableMail(settings: EmailSettings, texts: NotificationTexts):
   };
 }
 
-/** The HTML as plain text. */
+/** Converts HTML to plain text. */
 function textOfHtml(html: string): string {
   return html
     .replaceAll(/<(style|script|head)\b[^]*?<\/\1>/gi, '')
@@ -150,7 +157,7 @@ function addressesOf(nodemailer: Nodemailer, setting: string, text: string): rea
   throw new UnsendableText(`${setting}: is not an address such as team@example.com`);
 }
 
-/** Null unless the text is a list of addresses. */
+/** Returns the addresses in a string, or null if it is not a list of addresses. */
 function addressesIn({ addressparser }: Nodemailer, text: string): readonly string[] | null {
   const addresses = addressparser(text, { flatten: true }).map(({ address }) => address);
   const isList = addresses.every((address) => /^[^\s@]+@[^\s@]+$/.test(address));
@@ -163,8 +170,8 @@ function messageId({ idempotencyKey }: Delivery, from: string): string {
 }
 
 /**
- * A message that does not exist, and that all mails of an incident answer, so that mail programs show them
- * together; with `daily`, those of one day in UTC.
+ * Returns the Message-ID of an imaginary mail to which all mails of a group reply, so that mail clients show them as
+ * one thread. With `thread_by_date: daily`, each UTC day has its own thread. Returns null if threading is off.
  */
 function threadOf({ notification }: Delivery, { threading }: EmailSettings): string | null {
   if (threading?.enabled !== true) return null;

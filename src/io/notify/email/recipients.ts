@@ -1,9 +1,11 @@
 /**
- * Who still needs a mail that the server has accepted for only some of its recipients.
+ * Tracks which recipients still need a mail that the server has accepted for only some of them.
  *
- * Promise: a recipient who is told "later" (4xx) is tried again, and the others get no copy from this
- * process. One who is deferred for an hour counts as refused, so that the notification ends. The
- * memory is that of the process: another leader sends all one more copy, with the same Message-ID.
+ * A recipient that the server deferred (4xx) is retried, and the other recipients get no duplicate. A recipient that
+ * has been deferred for an hour counts as rejected, so that the notification can finish.
+ *
+ * The progress is kept only in this process. A new leader sends the mail to all recipients again, with the same
+ * Message-ID.
  */
 
 import { TemporaryValues } from '../../lib/temporary-values.ts';
@@ -11,16 +13,16 @@ import type { DeliveryResult } from '../../ports/notifier.ts';
 import type { Clock } from '../../ports/system.ts';
 import type { Refusal, Sent } from './smtp.ts';
 
-/** In the detail of an outcome, before the addresses that do not get the mail. */
+/** In the detail of an outcome, this precedes the addresses that will not get the mail. */
 export const REFUSED_DETAIL = 'refused for ';
 
-/** Greylisting takes some minutes. */
+/** How long a deferred recipient is retried. Greylisting usually takes a few minutes. */
 const DEFERRED_MS_MAX = 60 * 60_000;
 
-/** After so long without a further try, the hour of an address begins again. */
+/** If an address is not retried for this long, its deferral is forgotten, and its hour starts again. */
 const DEFERRAL_KEPT_MS = 10 * 60_000;
 
-/** The limit on remembered partly sent mails, and on deferred addresses. */
+/** The capacity of each of the two caches below. */
 const KEPT_MAX = 16_384;
 
 interface Progress {
@@ -28,9 +30,9 @@ interface Progress {
   readonly refused: readonly Refusal[];
 }
 
-/** By idempotency key. */
+/** The progress of each partly sent mail, by idempotency key. */
 const progress = new TemporaryValues<Progress>(KEPT_MAX);
-/** By integration and address. */
+/** When each recipient was first deferred, by integration and address. */
 const deferredSince = new TemporaryValues<number>(KEPT_MAX);
 
 export interface Addressed {
@@ -39,7 +41,10 @@ export interface Addressed {
   readonly to: readonly string[];
 }
 
-/** Sends to those who do not have it yet. */
+/**
+ * Sends the mail to the recipients that have neither accepted nor rejected it yet, and returns the result for the whole
+ * notification.
+ */
 export async function sendToRest(
   { idempotencyKey: key, integration, to }: Addressed,
   clock: Clock,
@@ -64,8 +69,8 @@ export async function sendToRest(
   }
   progress.keep(key, { accepted: all, refused }, clock.now() + DEFERRED_MS_MAX);
   const detail = [`deferred for ${textOf(deferred)}`, ...lost, 'the others have it'].join('; ');
-  // Not `retry`, which says that nobody has it: the next decision would have another key, and those
-  // who have the mail would not be told when its alerts end.
+  // The result is `unknown` because `retry` would mean that nobody has the mail. The next decision would then get
+  // another idempotency key, and the recipients who do have the mail would not be notified when its alerts resolve.
   return { result: 'unknown', status: first.status, detail, connected: true };
 }
 

@@ -1,10 +1,12 @@
 /**
- * One SMTP session for one mail.
+ * Sends one mail in one SMTP session.
  *
- * Promise: never rejects, and leaves no socket behind. `unknown` only when the server got the whole
- * message and did not answer: an incomplete message is discarded (RFC 5321, 4.1.1.4). Leadership is
- * confirmed after the login, right before the first command about the mail, and again when the
- * server waits for the message, if that took long.
+ * Guarantees:
+ * - `sendMail` never rejects, and leaves no socket open.
+ * - The result is `unknown` only if the server received the whole message and did not reply. A server discards an
+ *   incomplete message (RFC 5321, 4.1.1.4).
+ * - Leadership is confirmed after the login, just before the first command about the mail. It is confirmed again before
+ *   the message is sent, if the first confirmation has expired.
  */
 
 import type SMTPConnection from 'nodemailer/lib/smtp-connection';
@@ -25,9 +27,9 @@ import { loadNodemailer } from './nodemailer.ts';
 export interface SmtpServer {
   readonly host: string;
   readonly port: number;
-  /** Whether TLS begins at once, and not after STARTTLS. */
+  /** True if TLS is used from the first byte, and false if it starts with STARTTLS. */
   readonly isImplicitTls: boolean;
-  /** Whether a server without STARTTLS is refused. */
+  /** Whether to give up if the server does not offer STARTTLS. */
   readonly requireTls: boolean;
   readonly tls: TlsSettings;
   /** The name of this client in EHLO. */
@@ -37,11 +39,11 @@ export interface SmtpServer {
 
 export interface SmtpLogin {
   readonly user: string;
-  /** For PLAIN and LOGIN; empty without one. */
+  /** The password for the PLAIN and LOGIN methods, or empty. */
   readonly password: string;
-  /** For CRAM-MD5; empty without one. */
+  /** The secret for the CRAM-MD5 method, or empty. */
   readonly secret: string;
-  /** For PLAIN: the authorization identity; nearly always empty. */
+  /** The authorization identity for the PLAIN method. It is nearly always empty. */
   readonly identity: string;
 }
 
@@ -52,27 +54,30 @@ export interface Refusal {
   readonly answer: string;
 }
 
-/** The end of a session. Both lists are empty unless the fate of each recipient is known. */
+/** The result of a session. Both lists are empty unless the outcome for every recipient is known. */
 export interface Sent {
   readonly result: DeliveryResult;
   readonly accepted: readonly string[];
   readonly refusals: readonly Refusal[];
 }
 
-/** For all that comes before the message; mail servers delay unknown senders on purpose. */
+/**
+ * The timeout for everything before the message itself. It is generous, because mail servers delay unknown clients on
+ * purpose.
+ */
 const PRELUDE_MS_MAX = 30_000;
 const timeout = new AdaptiveTimeout({ longMs: 120_000, remembersMs: 24 * 60 * 60_000 });
 
 /**
- * For the whole session, within the five minutes of an attempt. A server may scan the message for
- * minutes before it answers, and to give up then makes a duplicate (RFC 5321, 4.5.3.2.6).
+ * The timeout for the whole session, which fits into the five minutes that an attempt may take. A server may scan a
+ * message for minutes before it replies, and giving up then would cause a duplicate (RFC 5321, 4.5.3.2.6).
  */
 const SESSION_MS_MAX = 280_000;
 
-/** The most bytes of a server's answer. */
+/** How many characters of a server's reply are kept in the detail of an outcome. */
 const DETAIL_LENGTH_MAX = 512;
 
-/** Connects and says hello. Rejects with a reason that names no secret. */
+/** Connects and completes the SMTP greeting. If that fails, rejects with an error that contains no secret. */
 export async function openSession(
   { host, port, isImplicitTls, requireTls, tls, hello, login }: SmtpServer,
   clock: Clock,
@@ -81,12 +86,12 @@ export async function openSession(
   const nodemailer = await loadNodemailer();
   const usesTls = isImplicitTls || requireTls;
   const options: ConnectionOptions = usesTls ? await tlsOptionsFor(host, tls) : {};
-  // Nodemailer itself would ask DNS before the hosts file.
+  // Open the socket here, because nodemailer would query DNS before it reads the hosts file.
   const socket = await connectTcp({ host, port }, clock, signal).catch((error: unknown) => {
     throw signal.aborted ? error : new Error(`cannot reach ${host}:${port}: ${problemOf(error)}`);
   });
   const connection = new nodemailer.SMTPConnection({
-    // Nodemailer sends this name in the handshake unless it is an address.
+    // Nodemailer sends this name for SNI, unless it is an IP address.
     host: options.host ?? host,
     port,
     connection: socket,
@@ -101,13 +106,14 @@ export async function openSession(
     socketCloseTimeout: 0,
     customAuth: { PLAIN: (context) => context.sendCommand(plainCommand(login)).then(accepted) },
   });
-  // Nothing waits for an error between two steps; the next step finds the connection closed.
+  // Ignore errors between two commands, when nothing is listening for them. The next command finds the connection
+  // closed.
   connection.on('error', () => undefined).once('end', () => socket.destroy());
   await settled(connection, signal, (done) => connection.connect(done));
   return connection;
 }
 
-/** What nodemailer says of a sent mail, and in its errors. */
+/** The fields that nodemailer sets on the result of a send, and on its errors. */
 interface Report {
   readonly response?: string | undefined;
   readonly responseCode?: number | undefined;
@@ -183,7 +189,10 @@ function retry(detail: string, connected: boolean): DeliveryResult {
   return { result: 'retry', status: 0, detail, connected };
 }
 
-/** The message as a stream that begins when the server waits for it. */
+/**
+ * The message as a stream. Nodemailer reads it when the server is ready for the data, and leadership is checked at that
+ * moment.
+ */
 class Message extends Readable {
   readonly #bytes: Buffer;
   readonly #confirm: () => Promise<Confirmation>;
@@ -197,7 +206,7 @@ class Message extends Readable {
     this.#onEnd = onEnd;
   }
 
-  /** Whether this process leads now. */
+  /** Resolves to whether this node still leads. Gets a new confirmation if the last one has expired. */
   async confirmed(): Promise<boolean> {
     if (this.#confirmation?.isFresh() !== true) this.#confirmation = await this.#confirm();
     return this.#confirmation.isFresh();
@@ -219,7 +228,7 @@ class Message extends Readable {
   }
 }
 
-/** With the first method of the server's list for which there are credentials. */
+/** Authenticates with the first method that the server offers and for which credentials are configured. */
 async function logIn(
   connection: SMTPConnection,
   { host }: SmtpServer,
@@ -227,7 +236,7 @@ async function logIn(
   signal: Cancellation,
 ): Promise<void> {
   const [, list] = /^250[ -]AUTH[ =](.*)$/im.exec(connection.lastServerResponse || '') ?? [];
-  // A server that offers no login takes mails without one.
+  // If the server offers no authentication, send without it.
   if (list === undefined) return;
   const { user, password, secret } = login;
   const method = list
@@ -263,7 +272,10 @@ function codeOf(response: string): number {
   return Number(/^\d{3}/.exec(response)?.[0] ?? 0);
 }
 
-/** The result of one step, which also ends with an error of the connection and with the signal. */
+/**
+ * Runs one nodemailer operation as a promise. It also rejects if the connection fails or ends, or if `signal` is
+ * aborted.
+ */
 function settled<T>(
   connection: SMTPConnection,
   signal: Cancellation,
@@ -275,7 +287,7 @@ function settled<T>(
       reject(error);
     };
     const onAbort = (): void => {
-      // Before the end of the connection, which would look as if the server had closed it.
+      // Reject before closing, or the error would say that the server closed the connection.
       onError(signal.reason);
       connection.close();
     };

@@ -1,8 +1,8 @@
 /**
- * Forwarded alerts as bodies of `POST /api/v2/alerts`.
+ * Encodes forwarded alerts as bodies for `POST /api/v2/alerts`.
  *
- * Promise: labels are unchanged and annotations are final. The end of a firing alert counts from the moment at which a
- * body is made, so a later try never carries an end that has passed.
+ * Labels are sent unchanged, and annotations are sent fully rendered. `endsAt` of a firing alert is computed each time
+ * a body is built, so a retry never sends an `endsAt` that has already passed.
  */
 
 import { withMark, withSender, withVia } from '../../../commands/senders.ts';
@@ -12,14 +12,17 @@ import { alertLink } from '../../lib/alert-link.ts';
 import type { ForwardedAlert, Forwarding } from '../../ports/notifier.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 
-/** Characters of a body, unless one alert has more. The usual limit of a reverse proxy is 1 MiB. */
+/** The maximum number of characters in a body, unless a single alert is larger. Reverse proxies usually allow 1 MiB. */
 const BODY_LENGTH_MAX = 300_000;
-/** A target would cut the marks off a much longer URL. */
+/**
+ * A longer generator URL is replaced. The target would truncate a much longer URL, and lose the marks that are appended
+ * to it.
+ */
 const URL_LENGTH_MAX = 32_768;
 
 export type Origin = Omit<Forwarding, 'confirm'>;
 
-/** The parts of an alert that may be changed if a target refuses them. */
+/** The parts of an alert that may be simplified if the target rejects the alert. */
 export interface Details {
   readonly annotations: Readonly<Record<string, string>>;
   readonly generatorURL: string;
@@ -65,13 +68,17 @@ export function bodyOf(batch: Batch, now: number): Uint8Array {
 }
 
 function jsonOf({ alert, json }: EncodedAlert, now: number): string {
-  // The times of a pushed alert are by its client's clock, and a target refuses an end before the start.
+  // The times of a pushed alert come from its sender's clock. They are clamped, because a target rejects an alert that
+  // ends before it starts.
   const endsAt = alert.resolved ? Math.min(alert.endsAt, now) : now + alert.livesMs;
   const time = (at: number): string => new Date(at).toISOString();
   return `${json},"startsAt":"${time(Math.min(alert.startsAt, endsAt))}","endsAt":"${time(endsAt)}"}`;
 }
 
-/** The generator URL that leads to the alert's page on this cluster. It is only a path if Go cannot parse the external URL. */
+/**
+ * Returns a generator URL that links to the alert's page on this cluster. If Go cannot parse the external URL, the link
+ * is only a path.
+ */
 export function linkToSender(alert: ForwardedAlert, origin: Origin): string {
   const { fingerprint } = alert;
   const link = acceptedUrl(alertLink(origin.externalUrl, fingerprint));
@@ -94,7 +101,10 @@ function withMarks(link: string, alert: ForwardedAlert, { clusterId, sender }: O
 const GO_HOST = /^[\w.~!$&'"()*+,;=:[\]-]+$/;
 const BROKEN_ESCAPE = /%(?![0-9a-f]{2})/i;
 
-/** The URL in a form that Go can parse, or null. Alertmanager refuses a whole body for one URL that Go cannot parse. */
+/**
+ * Returns the URL in a form that Go can parse, or null. Alertmanager rejects a whole body if Go cannot parse one URL in
+ * it.
+ */
 function acceptedUrl(text: string): string | null {
   const url = text.length > URL_LENGTH_MAX ? null : URL.parse(text);
   if (url === null || !GO_HOST.test(url.host) || BROKEN_ESCAPE.test(url.href)) return null;

@@ -1,6 +1,8 @@
 /**
- * Pushes alerts over API v2 to another Tocsin or to Alertmanager. The leader's forwarder says which and when; `send` and
- * `render` serve tests of the receiver and previews.
+ * The `forward` integration, which pushes alerts over API v2 to another Tocsin or to Alertmanager.
+ *
+ * The leader's forwarder decides which alerts to push and when, and calls `forward`. `send` and `render` are used only
+ * for test notifications and previews.
  */
 
 import { senderName } from '../../../commands/senders.ts';
@@ -28,7 +30,7 @@ export const forward: Integration<ForwardSettings> = {
   render: async (delivery, { urls }, { clock, texts }) => {
     const url = urlBelow(urls[0] as string, PATH);
     const batches = await inParts(batchesOf(forwardingOf(delivery)));
-    // The URL is not part of a body, and its path is no secret.
+    // No secrets need redacting: the body does not contain the URL, and the URL's path is not secret.
     return batches.map((batch) =>
       renderedMessage({ body: bodyOf(batch, clock.now()), url }, [], () => alertsInWords(texts)),
     );
@@ -60,11 +62,11 @@ async function push(
     if (posted.result !== 'delivered') {
       if (posted.refusedAlerts === undefined) return posted;
       const replacements = await inParts(replacementsOf(batch, posted, forwarding));
-      // They go last, so that the search for a refused alert delays no other batch.
+      // Replacements go to the back of the queue, so that the search for a rejected alert delays no other batch.
       waiting.push(...replacements);
       if (replacements.length > 0) continue;
     }
-    // The first final refusal is the result, and does not hold back the other batches.
+    // The first permanent rejection becomes the result. The other batches are still sent.
     if (result.result === 'delivered') result = posted;
   }
   return result;

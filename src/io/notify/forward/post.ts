@@ -1,8 +1,8 @@
 /**
- * Posts a body to the first URL of a target that takes it.
+ * Posts a body to the URLs of a forwarding target in turn, until one accepts it. Never rejects.
  *
- * Promise: never rejects. The URL that took the last body is tried first, and one that hangs leaves time for the others.
- * The result is `rejected` only if a URL has refused the body because of its alerts, or if every URL has refused it.
+ * The URL that accepted the last body is tried first. A URL that hangs gets a short timeout, which leaves time for the
+ * others. The result is `rejected` only if a URL rejected the body because of its alerts, or if every URL rejected it.
  */
 
 import type { Cancellation } from '../../ports/cancellation.ts';
@@ -18,19 +18,27 @@ import type { IntegrationContext } from '../integration.ts';
 import type { ForwardSettings } from './schema.ts';
 
 const TIMEOUT_MS = 10_000;
-/** The time for a URL while another one is left to try. */
+/** The timeout for a URL while another URL is left to try. */
 const FAIL_OVER_MS = 3_000;
 
-/** The statuses with which a target, or a proxy or firewall in front of it, may refuse the content of a body. */
+/** The statuses with which a target, or a proxy or firewall in front of it, may reject the content of a body. */
 const BODY_REFUSALS = [400, 403, 413, 422];
-/** How Alertmanager and Tocsin begin the answer when they have left out alerts with invalid names and kept the others. */
+/**
+ * Matches the response of Alertmanager or Tocsin when it has dropped the alerts with invalid names and kept the others.
+ */
 const INVALID_NAMES = /^"?(?:invalid label set|invalid annotations|at least one label)/;
 const NO_ALERTS = Buffer.from('[]');
 
-/** The position of the URL to try first. Settings are one object while their text is the same. */
+/**
+ * The index of the URL to try first. The settings object is a stable key, because unchanged settings are parsed only
+ * once.
+ */
 const firstOf = new WeakMap<ForwardSettings, number>();
 
-/** `base` may have a path prefix, and may end in the path of API v2. */
+/**
+ * Returns the URL of `path` below `base`. `base` may have a path prefix, and a trailing `/api/v2` or `/api/v2/alerts`
+ * is ignored.
+ */
 export function urlBelow(base: string, path: string): URL {
   const url = new URL(base);
   url.pathname = `${url.pathname.replace(/(?:\/api\/v2(?:\/alerts)?)?\/*$/, '')}/${path.replace(/^\//, '')}`;
@@ -68,11 +76,12 @@ export async function postToFirst(
       result.status > 0 ? `${url.host} answers ${result.status}: ${result.detail}` : result.detail;
     failures.push({ ...result, detail });
   }
-  // Only the last URL has had the whole time, so a slow one must get that place too.
+  // Rotate the order after a total failure. Only the last URL gets the full timeout, so a slow URL must be last at some
+  // point.
   firstOf.set(settings, (first + 1) % urls.length);
   const isRefused = failures.length > 0 && failures.every(({ result }) => result === 'rejected');
   return {
-    // A copy does no harm, so an unknown outcome is simply tried again.
+    // A duplicate push is harmless, so an unknown outcome is simply retried.
     result: isRefused ? 'rejected' : 'retry',
     status: failures.find(({ status }) => status > 0)?.status ?? 0,
     detail: failures.map(({ detail }) => detail).join('; '),
@@ -98,9 +107,11 @@ async function postTo(
     if (!BODY_REFUSALS.includes(answer.status) || sent.length === NO_ALERTS.length)
       return judgement;
     if (answer.status === 400 && INVALID_NAMES.test(answer.body)) refusedAlerts = 'invalid';
-    // A proxy or a TLS port also answers 400. The alerts are the cause only if the URL takes an empty list.
+    // A proxy or a TLS port can also respond with 400. The alerts are the cause only if the same URL accepts an empty
+    // list.
     else if (judge(await post(NO_ALERTS)).result === 'delivered') refusedAlerts = 'all';
-    // The answer does not tell which alerts are invalid, so every notification with an alert in this request gets it.
+    // The response does not say which alerts are invalid, so every notification with an alert in this request gets this
+    // detail.
     const kept =
       refusedAlerts === 'invalid' ? 'only the invalid alerts of the request are lost: ' : '';
     return { ...judgement, status: answer.status, detail: kept + answer.detail };
@@ -114,7 +125,10 @@ async function postTo(
   return refusedAlerts === undefined ? result : { ...result, refusedAlerts };
 }
 
-/** API v2 confirms with an empty body or with JSON. A web page comes from another program, such as a login portal. */
+/**
+ * Classifies a response. API v2 confirms with an empty body or with JSON, so a web page must come from another program,
+ * such as a login portal.
+ */
 function judge(answer: HttpAnswer): Judgement {
   const result = judgeByStatus(answer);
   if (result !== 'delivered' || !/^\s*</.test(answer.body)) return { result };

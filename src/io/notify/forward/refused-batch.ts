@@ -1,8 +1,9 @@
 /**
- * What to send in place of a batch that a target has refused because of its alerts.
+ * Decides what to send after a target has rejected a batch because of its alerts.
  *
- * Promise: an alert is given up only if the target refuses its labels, or refuses it alone and without annotations.
- * Each replacement is a smaller batch or a simpler alert, so the number of requests is linear in the number of alerts.
+ * An alert is dropped only if the target rejects its labels, or rejects it even when it is sent alone and without
+ * annotations. Each replacement is a smaller batch or a simpler alert, so the number of requests is linear in the
+ * number of alerts.
  */
 
 import type { Steps } from '../../../projections/store/steps.ts';
@@ -17,14 +18,14 @@ import {
   type Origin,
 } from './bodies.ts';
 
-/** Characters that are kept of each annotation of an alert that the target has refused. */
+/** The length to which each annotation of a rejected alert is truncated. */
 const SHORT_ANNOTATION_LENGTH = 1_024;
 
-/** Alertmanager's statuses for an invalid name, and for a generator URL that it cannot parse. */
+/** Alertmanager responds with 400 to an invalid name, and with 422 to a generator URL that it cannot parse. */
 const BAD_REQUEST = 400;
 const UNPROCESSABLE = 422;
 
-/** The batches to send next; none if nothing else can help. */
+/** Returns the batches to send in place of the rejected `batch`, or an empty list if nothing can help. */
 export function* replacementsOf(
   batch: Batch,
   { refusedAlerts, status }: DeliveryResult,
@@ -51,7 +52,7 @@ export function* replacementsOf(
   return simpler === undefined ? [] : [[simpler]];
 }
 
-/** The details to try for a single refused alert, with the smallest loss first. */
+/** Returns the simplifications to try for a single rejected alert. The one that loses least information comes first. */
 function simplerDetails(
   { alert, details }: EncodedAlert,
   status: number,
@@ -72,7 +73,10 @@ function simplerDetails(
   ];
 }
 
-/** Alertmanager before 0.27 takes only names of ASCII letters, digits and `_`: `runbook-url` becomes `runbook_url`. */
+/**
+ * Renames annotations for Alertmanager before 0.27, which accepts only ASCII letters, digits and `_`: `runbook-url`
+ * becomes `runbook_url`.
+ */
 function withClassicNames(annotations: Details['annotations']): Details['annotations'] {
   const taken = new Set(Object.keys(annotations));
   const renamed = Object.entries(annotations).map(([name, text], position) => {

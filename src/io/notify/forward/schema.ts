@@ -4,7 +4,7 @@ import { FORWARD } from '../../../projections/notifications/forwards.ts';
 import { list, maybe, refuse, url } from '../../schema/fields.ts';
 import { integrationSchema } from '../integration-schema.ts';
 
-/** All of them are tried within the shortest lease. */
+/** The maximum number of URLs. All of them can then be tried within the shortest lease of a forwarded alert. */
 const URLS_MAX = 7;
 
 export const forwardSchema = integrationSchema({

@@ -1,6 +1,6 @@
 /**
- * Sends notifications to an alert source of incident.io, in the body of a webhook. The receiver knows an
- * incident by the key of its group.
+ * Sends notifications to an alert source of incident.io, with the same body as a webhook. The service identifies an
+ * incident by the group key.
  */
 
 import { httpIntegration, judgeByStatus, readUrl } from '../http-integration.ts';

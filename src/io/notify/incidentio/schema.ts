@@ -28,7 +28,8 @@ export const incidentioSchema = integrationSchema({
       const message = 'cannot specify alert_source_token with http_config.authorization';
       refuse(context, ['alert_source_token'], message, 'keep one of them');
     } else if (!hasToken && given.http_config !== undefined && !hasAuthorization) {
-      // Without one of its own, the http_config of `global` may log in.
+      // This applies only if the item has its own `http_config`. Otherwise the `http_config` of `global` may hold the
+      // credentials.
       const message =
         'at least one of alert_source_token, alert_source_token_file or http_config.authorization must be configured';
       refuse(context, [], message, 'add alert_source_token: TOKEN');

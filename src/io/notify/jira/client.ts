@@ -1,4 +1,4 @@
-/** The requests to Jira's REST API, and what their answers mean. */
+/** A client for the parts of Jira's REST API that the integration uses. */
 
 import { jsonObject } from '../../lib/text/json-answer.ts';
 import { goJson } from '../go-json.ts';
@@ -6,13 +6,13 @@ import { judgeByStatus, type Ask, type HttpAnswer, type Judgement } from '../htt
 
 export interface Issue {
   readonly key: string;
-  /** Empty if the answer has none. */
+  /** The numeric id of the issue, or empty if the response has none. */
   readonly id: string;
-  /** Whether its status is one of those that end an issue. */
+  /** Whether the issue's status is in Jira's category "done". */
   readonly isDone: boolean;
 }
 
-/** Ends an attempt with what the last response means. */
+/** Thrown to end an attempt early. It carries the result of the attempt. */
 export class Refused extends Error {
   readonly judgement: Judgement;
 
@@ -22,7 +22,7 @@ export class Refused extends Error {
   }
 }
 
-/** Hosts of Jira Cloud: a site, and the gateway for scoped tokens and OAuth. */
+/** Matches the hosts of Jira Cloud: a customer's site, or the gateway for scoped tokens and OAuth. */
 const CLOUD_HOST = /(?:atlassian\.net|^api\.atlassian\.com)$/;
 
 /** With these statuses a gateway or Jira itself may have failed after the issue was stored. */
@@ -31,14 +31,14 @@ const UNCERTAIN_STATUSES = [500, 502, 504];
 type Method = 'GET' | 'POST' | 'PUT';
 type Fields = ReadonlyMap<string, unknown>;
 
-/** Each method throws {@link Refused} unless its requests are accepted. */
+/** Each method throws {@link Refused} if Jira does not accept one of its requests. */
 export class JiraClient {
   readonly #ask: Ask;
   readonly #home: URL;
   readonly #type: string;
   readonly #adjustments: Set<string>;
 
-  /** `type` is `api_type`. */
+  /** `type` is the setting `api_type`. */
   constructor(ask: Ask, home: URL, type: string, adjustments: Set<string>) {
     this.#ask = ask;
     this.#home = home;
@@ -46,13 +46,17 @@ export class JiraClient {
     this.#adjustments = adjustments;
   }
 
-  /** The first issue of a search, or null. Jira Cloud reads the issue `knownId` past its index. */
+  /**
+   * Returns the first issue that a JQL query finds, or null. Jira Cloud also considers the issue `knownId` if its
+   * search index is not up to date yet.
+   */
   async find(jql: string, knownId = ''): Promise<Issue | null> {
     const query = { fields: ['status'], jql, maxResults: 2 };
     const mayBeCloud = this.#type !== 'datacenter';
     const isCloud = this.#type === 'cloud' || (mayBeCloud && CLOUD_HOST.test(this.#home.hostname));
     let answer = isCloud ? null : await this.#request('POST', this.#url('search'), query);
-    // Jira Cloud has removed that search; it may have a host name of the customer.
+    // Jira Cloud has removed the old search endpoint. It may run under a customer's own host name, and is then
+    // recognized by the 410.
     if (answer === null || (answer.status === 410 && mayBeCloud)) {
       const url = this.#url('search/jql');
       url.pathname = url.pathname.replace('/rest/api/2/', '/rest/api/3/');
@@ -63,7 +67,7 @@ export class JiraClient {
     return issueOf(Array.isArray(issues) ? issues[0] : undefined);
   }
 
-  /** The issue of a key, or null if it was deleted or does not have the label. */
+  /** Returns the issue with this key, or null if it was deleted or no longer has `label`. */
   async read(key: string, label: string): Promise<Issue | null> {
     const url = this.#url(`issue/${key}`);
     url.searchParams.set('fields', 'status,labels');
@@ -74,7 +78,7 @@ export class JiraClient {
     return Array.isArray(labels) && !labels.includes(label) ? null : issueOf(found);
   }
 
-  /** Null if the answer does not name the new issue. */
+  /** Creates an issue and returns it. Returns null if the response does not identify the new issue. */
   async create(fields: Fields): Promise<Issue | null> {
     const answer = await this.#write('POST', 'issue', fields);
     if (UNCERTAIN_STATUSES.includes(answer.status)) throw new Refused({ result: 'unknown' });
@@ -85,7 +89,7 @@ export class JiraClient {
     accepted(await this.#write('PUT', `issue/${key}`, fields));
   }
 
-  /** Moves an issue through the transition of that name. */
+  /** Moves an issue through the workflow transition called `name`. */
   async move({ key }: Issue, name: string): Promise<void> {
     const url = this.#url(`issue/${key}/transitions`);
     const answer = objectOf(await this.#request('GET', url, null));
@@ -98,7 +102,10 @@ export class JiraClient {
     accepted(await this.#request('POST', url, { transition: { id } }));
   }
 
-  /** A project may lack the priorities of the default template, or the field. */
+  /**
+   * Creates or updates an issue. If Jira rejects the priority, tries again without it: a project may lack that field,
+   * or the priorities that the default template uses.
+   */
   async #write(method: Method, path: string, fields: Fields): Promise<HttpAnswer> {
     const answer = await this.#request(method, this.#url(path), { fields });
     if (answer.status !== 400 || !fields.has('priority')) return answer;
@@ -116,7 +123,8 @@ export class JiraClient {
       body: body === null ? null : Buffer.from(goJson(body)),
       isQuestion: method === 'GET' || url.pathname.includes('/search'),
     });
-    // With an expired token Jira answers as to a stranger: a search succeeds and finds nothing.
+    // With an expired token, Jira treats the request as anonymous: a search succeeds and finds nothing. Only this
+    // header reveals the failed login.
     const login = answer.headers.get('x-seraph-loginreason')?.join() ?? '';
     const [failure] = /AUTHENTICATED_FAILED|AUTHENTICATION_DENIED/.exec(login) ?? [];
     if (failure === undefined) return answer;
@@ -158,7 +166,10 @@ function accepted(answer: HttpAnswer): HttpAnswer {
   return answer;
 }
 
-/** The answer to a query, which may always be repeated. */
+/**
+ * Parses the response to a query as a JSON object. A response that broke off is retried, because a query is always safe
+ * to repeat.
+ */
 function objectOf(answer: HttpAnswer): Readonly<Record<string, unknown>> {
   const object = jsonObject(accepted(answer).body);
   if (object !== null) return object;

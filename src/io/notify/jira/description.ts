@@ -1,15 +1,17 @@
-/** The description of an issue: text for version 2 of Jira's API, a document for version 3. Pure. */
+/**
+ * Builds the description of a Jira issue: plain text for version 2 of the API, and a structured document for version 3.
+ */
 
 import { jsonObject } from '../../lib/text/json-answer.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { cutAsAlertmanager, cutMessage, inUnits, type TextLimit } from '../text-limits.ts';
 
-/** Characters of a text, or of the JSON of a document. */
+/** Jira's limit on the characters of a description. For a document, it applies to the JSON. */
 const LENGTH_MAX = 32_767;
 
 const LINE_BREAK = { type: 'hardBreak' };
 
-/** What each line adds to the JSON of a document, beside its text. */
+/** How many characters of JSON each line adds to a document, in addition to its text. */
 const LINE_LENGTH = JSON.stringify([LINE_BREAK, textNode('')]).length;
 
 const IN_DOCUMENT: TextLimit = {
@@ -21,7 +23,10 @@ export function textDescription(text: string, texts: NotificationTexts): string 
   return cutAsAlertmanager(texts, 'description', text, inUnits(LENGTH_MAX));
 }
 
-/** A document in Atlassian Document Format. One that is too long keeps its text and loses its form. */
+/**
+ * Returns the description in Atlassian Document Format, or undefined if `text` is blank. If `text` is already such a
+ * document and fits, it is used as it is. Otherwise its plain text is sent, without formatting.
+ */
 export function documentDescription(text: string, texts: NotificationTexts): object | undefined {
   if (text.trim() === '') return undefined;
   const given = jsonObject(text);
@@ -44,7 +49,7 @@ function textNode(text: string): object {
   return { type: 'text', text };
 }
 
-/** Levels of a document that are read: each takes stack. */
+/** How deeply a document is searched for text. The limit keeps the recursion from overflowing the stack. */
 const LEVELS_MAX = 50;
 
 function textIn(node: unknown, level: number): string {

@@ -1,4 +1,4 @@
-/** The fields of an issue of Jira, as a template makes them. */
+/** Renders the fields of a Jira issue from the templates in the settings. */
 
 import type { Delivery } from '../../ports/notifier.ts';
 import { cutTitle, onOneLine, unlessBlank } from '../fitted-fields.ts';
@@ -11,15 +11,15 @@ import type { jiraSchema } from './schema.ts';
 
 export type JiraSettings = ReturnType<typeof jiraSchema.stored.parse>;
 
-/** A summary or a label. */
+/** Jira's length limit for a summary or a label. */
 const LINE = inUnits(255);
 
-/** The label by which the issue of a group is found. */
+/** Returns the Jira label by which the issue of a group is found again. */
 export function incidentLabel({ notification }: Delivery): string {
   return `ALERT{${incidentKey(notification)}}`;
 }
 
-/** The fields of a new issue, or those that are changed of one that exists. */
+/** Returns the fields to set: all of them for a new issue, and the ones that may be updated for an existing issue. */
 export function issueFields(
   delivery: Delivery,
   settings: JiraSettings,
@@ -38,7 +38,7 @@ export function issueFields(
   if (isNew || isUpdated(settings.summary)) {
     const line = onOneLine(texts, 'summary', text(templateOf(settings.summary)));
     const summary = cutTitle(texts, 'summary', unlessBlank(texts, 'summary', line), LINE);
-    // The names of alerts that were added may have line breaks, too.
+    // `cutTitle` may have appended alert names, which can also contain line breaks.
     fields.set('summary', onOneLine(texts, 'summary', summary));
   }
   if (isNew || isUpdated(settings.description)) {
@@ -51,7 +51,7 @@ export function issueFields(
   return fields;
 }
 
-/** A label is one word. */
+/** Converts a string to a Jira label, which must be one word. Returns an empty list if the string is blank. */
 function labelOf(text: string, texts: NotificationTexts): readonly string[] {
   const word = text.trim().replace(/[\s\p{Cc}]+/gu, '_');
   if (word === '') {

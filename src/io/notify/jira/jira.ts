@@ -1,9 +1,10 @@
 /**
- * Keeps one issue of Jira for each group of alerts: created when alerts fire, updated after that, and moved
- * through the transitions that the settings name.
+ * Maintains one Jira issue for each group of alerts. The issue is created when alerts fire, updated afterwards, and
+ * moved through the workflow transitions that the settings name.
  *
- * The issue is found by a label with the key of its incident. The search shows a new issue only after
- * seconds, so its key is the receipt, and after an unknown outcome no issue is created at once.
+ * The issue is found by a label that contains the group's incident key. A new issue takes seconds to appear in Jira's
+ * search. To avoid duplicates, the issue's key is stored as the receipt of the delivery, and after an unknown outcome
+ * the integration waits before it creates an issue.
  */
 
 import type { Delivery } from '../../ports/notifier.ts';
@@ -17,7 +18,10 @@ import { jiraSchema } from './schema.ts';
 
 const MINUTE_MS = 60_000;
 
-/** Most changes are in the search within seconds. A longer wait delays an issue that was never created. */
+/**
+ * How long after an unknown outcome to wait for the issue to appear in the search. Most changes appear within seconds,
+ * and a longer wait would delay an issue that was in fact never created.
+ */
 const SEARCH_LAG_MS = 30_000;
 const SEARCH_PAUSE_MS = 3_000;
 
@@ -30,7 +34,7 @@ export const jira = httpDialogue({
     'fields.description.content.*.content.*.text',
   ),
   url: (settings) => readUrl('api_url', settings.api_url, undefined),
-  // Whether the issue is created or updated depends on a search.
+  // The preview always shows the creation of an issue, because only a search could tell whether one exists.
   preview: (delivery, settings, texts) => ({
     headers: {},
     body: Buffer.from(goJson({ fields: issueFields(delivery, settings, texts, true) })),
@@ -58,11 +62,13 @@ async function keepIssue(
   const transition = (isFiring ? settings.reopen_transition : settings.resolve_transition) ?? '';
   const { id, key } = delivery.receipt?.['project'] === project ? delivery.receipt : {};
   let issue = await client.find(searchFor(delivery, settings, texts), id);
-  // The index may still list an issue that has just been closed.
+  // The search index may still list an issue that has just been closed. Without a reopen transition, a new issue is
+  // needed.
   if (isFiring && issue?.isDone === true && transition === '') issue = null;
   if (issue === null && key !== undefined) {
     const known = await client.read(key, incidentLabel(delivery));
-    // Whether a closed issue is reopened depends on conditions that only the search applies.
+    // Use the known issue only if it is open. Whether a closed issue is reopened depends on conditions that only the
+    // search applies.
     if (known?.isDone === false) issue = known;
   }
   if (issue !== null) {
@@ -87,7 +93,7 @@ function delivered(issue: Issue | null, project: string): Judgement {
   return { result: 'delivered', receipt: { key, project, ...(id === '' ? {} : { id }) } };
 }
 
-/** The query for the issue of a group. Issues that were given up are not touched again. */
+/** Returns the JQL query for the issue of a group. It excludes issues that were closed with `wont_fix_resolution`. */
 function searchFor(
   delivery: Delivery,
   settings: JiraSettings,

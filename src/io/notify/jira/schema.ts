@@ -24,7 +24,10 @@ const apiType = leaf((value) =>
     : bad(`unknown api_type "${value}"`, 'must be auto, cloud or datacenter'),
 );
 
-/** A template, or one with the word whether an issue that exists gets its text, too. */
+/**
+ * Either a template, or a map with `template` and `enable_update`, which says whether the field is also updated in an
+ * existing issue.
+ */
 const updatedField = maybe(
   valueOr(templated, fields({ template: template, enable_update: maybe(flag) })),
 );

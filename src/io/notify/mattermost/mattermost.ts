@@ -1,6 +1,6 @@
 /**
- * Sends notifications to a webhook of Mattermost, which shows every message that it gets, so that a
- * possible repeat is marked.
+ * Sends notifications to a Mattermost webhook. Mattermost does not deduplicate messages, so a possible duplicate is
+ * marked.
  */
 
 import type { Notification } from '../../../projections/state.ts';
@@ -19,7 +19,10 @@ type Attachment = NonNullable<MattermostSettings['attachments']>[number];
 
 const TEXT = inRunes(16_383);
 
-/** Code points of each text of the attachments and the card, which Mattermost limits together. */
+/**
+ * The limits to try in turn, in code points, for each string in the attachments and the card. Mattermost limits their
+ * total size, so if it rejects the full message, a shorter one is sent.
+ */
 const SIZES = [Infinity, 4_000] as const;
 
 export const mattermost = httpIntegration({
@@ -48,7 +51,7 @@ export const mattermost = httpIntegration({
   judge: judgeByStatus,
 });
 
-/** The body with each of its texts cut to `max`. */
+/** Returns a copy of the body in which every string is truncated to `max` code points. */
 function shortened(value: unknown, max: number, texts: NotificationTexts, key = ''): unknown {
   if (typeof value === 'string') {
     return (key === 'text' ? cutMessage : cutText)(texts, key, value, inRunes(max));
@@ -68,7 +71,8 @@ function messageBody(
   const { exact, text } = texts;
   const optional = optionalText(texts);
   const own = settings.attachments ?? [];
-  // With attachments of its own a message has the text above them; otherwise the text is in the only one.
+  // If the settings have `attachments`, the text appears above them. Otherwise it goes into the single generated
+  // attachment.
   const rendered = text(settings.text);
   const marked = own.length > 0 ? markedText(notification, rendered) : rendered;
   const body = cutAsAlertmanager(texts, 'text', marked, TEXT);
@@ -128,7 +132,10 @@ function propsOf({ props }: MattermostSettings, optional: OptionalText) {
   return (props?.card ?? '') === '' ? undefined : { card: optional(props?.card) };
 }
 
-/** Mattermost refuses a request for an answer, and one that is repeated, with a lower priority. */
+/**
+ * Returns the message priority. Mattermost rejects `requested_ack` unless the priority is important or urgent, and
+ * `persistent_notifications` unless it is urgent, so they are dropped in those cases.
+ */
 function priorityOf({ priority }: MattermostSettings, optional: OptionalText) {
   if ((priority?.priority ?? '') === '') return undefined;
   const wanted = optional(priority?.priority)?.toLowerCase() ?? '';

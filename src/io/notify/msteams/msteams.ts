@@ -1,6 +1,6 @@
 /**
- * Sends notifications to a connector of Microsoft Teams, as message cards. Teams shows every message that
- * it gets, so that a possible repeat is marked.
+ * Sends notifications as message cards to a Microsoft Teams connector. Teams does not deduplicate messages, so a
+ * possible duplicate is marked.
  */
 
 import { httpIntegration, readUrl } from '../http-integration.ts';

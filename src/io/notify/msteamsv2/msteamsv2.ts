@@ -1,6 +1,6 @@
 /**
- * Sends notifications to a workflow of Microsoft Teams, as adaptive cards. Teams shows every message that
- * it gets, so that a possible repeat is marked.
+ * Sends notifications as adaptive cards to a Microsoft Teams workflow. Teams does not deduplicate messages, so a
+ * possible duplicate is marked.
  */
 
 import { httpIntegration, readUrl } from '../http-integration.ts';

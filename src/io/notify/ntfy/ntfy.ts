@@ -1,6 +1,6 @@
 /**
- * Publishes notifications to a topic of ntfy, with a button that acknowledges them. ntfy shows every message that it
- * gets, so that a possible repeat is marked.
+ * Publishes notifications to an ntfy topic, with a button to acknowledge them. ntfy does not deduplicate messages, so a
+ * possible duplicate is marked.
  */
 
 import { jsonObject } from '../../lib/text/json-answer.ts';
@@ -23,24 +23,27 @@ import { ntfySchema, priorityOf, TOPIC, TOPIC_RULE } from './schema.ts';
 type NtfySettings = ReturnType<typeof ntfySchema.stored.parse>;
 
 /**
- * Bytes of a request, and what is tried on a server with a lower `message-size-limit`. From 4,096 bytes on a message
- * becomes an attachment, and older servers read no more of the JSON.
+ * The request sizes to try in turn, in bytes. The smaller ones are for a server with a lower `message-size-limit`. The
+ * first stays under 4,096, from which ntfy turns a message into an attachment and older servers stop reading the JSON.
  */
 const SIZES = [4_000, 2_000, 1_000, 500, 250, 125] as const;
 
 const LIMITS = { title: inJsonBytes(250), tags: inJsonBytes(250), click: inJsonBytes(512) };
 
-/** Bytes that the message gets even if the topic alone fills the request. */
+/** The message always gets this many bytes, even if the other fields already fill the request. */
 const MESSAGE_BYTES_MIN = 24;
 
 const DEFAULT_PRIORITY = 3;
 
-/** The code of the daily quota. Other limits pass within seconds. */
+/**
+ * ntfy's error code for an exhausted daily quota. It is not retried, unlike ntfy's other rate limits, which lift within
+ * seconds.
+ */
 const QUOTA_USED_UP = 42_908;
 
 /**
- * The codes for a request that is too long. 40014: the message was taken for an attachment, which the server does not
- * allow. 40017 and 40024: the server has read only the start of the JSON.
+ * ntfy's error codes for a request that is too long. 40014 means that the message would become an attachment, which the
+ * server forbids. 40017 and 40024 mean that the server read only the start of the JSON.
  */
 const TOO_LONG: readonly unknown[] = [40_014, 40_017, 40_024];
 
@@ -94,7 +97,10 @@ function bytesOf(head: Head): number {
   return Buffer.byteLength(goJson({ ...head, message: '' }));
 }
 
-/** Leaves a quarter of a request of `max` bytes to the message. The button is the last field to be left out. */
+/**
+ * Shortens or drops fields until a quarter of a request of `max` bytes is left for the message. The acknowledge button
+ * is dropped last.
+ */
 function fittedHead(head: Head, max: number, texts: NotificationTexts): Head {
   const leavesRoom = (each: Head): boolean => bytesOf(each) <= 0.75 * max;
   if (leavesRoom(head)) return head;
@@ -139,14 +145,17 @@ function judgeNtfy(answer: HttpAnswer): Judgement {
   return result === 'delivered' ? judgeEcho(answer) : { result };
 }
 
-/** ntfy confirms a message by echoing it. The echo has the link that acknowledges, so no detail quotes it. */
+/**
+ * Classifies a 2xx response, in which ntfy echoes the published message. The echo contains the acknowledgement link, so
+ * the detail must not quote it.
+ */
 function judgeEcho({ body, isWhole }: HttpAnswer): Judgement {
   if (!isWhole) return { result: 'unknown', detail: 'the confirmation is incomplete' };
   const { attachment, event = 'message', id, message, topic } = jsonObject(body) ?? {};
   if (event !== 'message' || typeof (id ?? topic) !== 'string') {
     return { result: 'retry', detail: 'the answer is no confirmation of ntfy; check api_url' };
   }
-  // At the URL of a topic, ntfy publishes the whole request as the text of a message.
+  // If `api_url` includes a topic, ntfy publishes the whole JSON request as the text of a message.
   if (typeof message === 'string' && message.startsWith('{"topic":')) {
     const detail =
       'published as raw JSON, without priority and button; remove the topic from api_url';

@@ -8,7 +8,7 @@ export const TOPIC_RULE = 'must be 1 to 64 letters, digits, - and _';
 
 const PRIORITIES = ['min', 'low', 'default', 'high', 'max'];
 
-/** 1 to 5, from a number or one of ntfy's names; null for any other text. */
+/** Parses a priority from 1 to 5, given as a number or as one of ntfy's names. Returns null for any other string. */
 export function priorityOf(text: string): number | null {
   const word = text.trim().toLowerCase();
   if (/^[1-5]$/.test(word)) return Number(word);
@@ -20,7 +20,8 @@ const template = maybe(templated);
 export const ntfySchema = integrationSchema({
   type: 'ntfy',
   sendResolved: true,
-  // Without access control, whoever knows the topic can read its messages and use their links.
+  // The topic is a secret: on a server without access control, anyone who knows it can read its messages and use their
+  // links.
   keys: {
     api_url: maybe(url),
     topic: secret(template),

@@ -1,9 +1,8 @@
 /**
- * Sends notifications to Opsgenie's alert API, which Jira Service Management answers, too, under another
- * `api_url`.
+ * Sends notifications to Opsgenie's alert API. Jira Service Management has the same API under another `api_url`.
  *
- * An alert has the key of its incident as alias, by which Opsgenie merges repeats, so that any attempt
- * may be repeated.
+ * Each alert has the group's incident key as its alias. Opsgenie merges alerts with the same alias, so any attempt is
+ * safe to repeat.
  */
 
 import { valueLengthFor } from '../../lib/text/cut-labels.ts';
@@ -21,19 +20,25 @@ import { opsgenieSchema } from './schema.ts';
 
 type OpsgenieSettings = ReturnType<typeof opsgenieSchema.stored.parse>;
 
-/** The limits of the Alert API. It answers 202 before it has looked at all of them. */
+/**
+ * The field limits of the alert API. They must be enforced here, because Opsgenie responds with 202 before it has
+ * checked them all.
+ */
 const LIMITS = {
   message: inRunes(130),
   description: inUnits(15_000),
   source: inUnits(100),
   note: inUnits(25_000),
   entity: inUnits(512),
-  /** A tag or an action. */
+  /** The limit for one tag or one action. */
   item: inUnits(50),
 };
 const COUNTS_MAX = { responders: 50, tags: 20, actions: 10 };
 
-/** Characters of all names and values of the details, and of a value that is cut to fit. */
+/**
+ * The limit on the total characters of the names and values in `details`. A value is not truncated below {@link
+ * DETAIL_MIN}; instead, details are dropped.
+ */
 const DETAILS_MAX = 8_000;
 const DETAIL_MIN = 100;
 
@@ -63,7 +68,8 @@ export const opsgenie = httpIntegration({
     }
     const alert = alertBody(delivery, settings, texts);
     if (!settings.update_alerts) return request('POST', '', alert);
-    // Opsgenie keeps the texts of an alert that is open, whatever is created under its alias.
+    // Creating an alert does not change an open alert with the same alias, so its message and description are updated
+    // separately.
     const { message, description } = alert;
     return [
       request('POST', '', alert),
@@ -121,7 +127,7 @@ function sourceOf({ source }: OpsgenieSettings, texts: NotificationTexts): strin
   return cutText(texts, 'source', texts.text(source), LIMITS.source);
 }
 
-/** Without one, an alert has P3. */
+/** Returns the priority, or undefined if it is empty or invalid. Opsgenie then uses P3. */
 function priorityOf({ priority }: OpsgenieSettings, texts: NotificationTexts): string | undefined {
   const wanted = texts.text(priority ?? '', '');
   const word = wordOf(texts, 'priority', wanted, PRIORITIES);
@@ -129,7 +135,10 @@ function priorityOf({ priority }: OpsgenieSettings, texts: NotificationTexts): s
   return word;
 }
 
-/** The common labels and the details of the settings; labels are left out first. */
+/**
+ * Returns the group's common labels plus the configured `details`, within Opsgenie's limit. Labels other than
+ * `alertname` are dropped first.
+ */
 function detailsOf(
   { details = {} }: OpsgenieSettings,
   texts: NotificationTexts,
@@ -167,7 +176,10 @@ interface Responder {
   readonly type?: string | undefined;
 }
 
-/** `teams` names several teams in one text. */
+/**
+ * Renders one configured responder. With the type `teams`, its name is a comma-separated list, and the result has one
+ * responder for each team.
+ */
 function responders(
   responder: NonNullable<OpsgenieSettings['responders']>[number],
   texts: NotificationTexts,

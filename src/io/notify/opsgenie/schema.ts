@@ -58,7 +58,7 @@ export const opsgenieSchema = integrationSchema({
     update_alerts: false,
   },
   check: (given, context) => exclusive(context, given, ['api_key', 'api_key_file']),
-  // Jira Service Management has the same API, and stays.
+  // No warning for Jira Service Management, which has the same API and is not being shut down.
   warning: ({ api_url: api = '' }) =>
     api.includes('/jsm/ops/')
       ? null

@@ -1,7 +1,7 @@
 /**
- * Sends notifications to PagerDuty: with a routing key as Events API v2, with a service key as v1.
+ * Sends notifications to PagerDuty. A `routing_key` selects the Events API v2, and a `service_key` selects v1.
  *
- * PagerDuty merges all events of one incident by its key, so that any attempt may be repeated.
+ * PagerDuty merges all events with the same incident key, so any attempt is safe to repeat.
  */
 
 import type { Delivery } from '../../ports/notifier.ts';
@@ -30,17 +30,20 @@ const SUMMARY = inRunes(1_024);
 
 const SEVERITIES = ['critical', 'error', 'warning', 'info'];
 
-/** Bytes of an event: PagerDuty refuses larger ones. */
+/** PagerDuty rejects a larger event. */
 const EVENT_BYTES_MAX = 512_000;
 
 const V1_URL = 'https://events.pagerduty.com/generic/2010-04-15/create_event.json';
 
-/** In an event that is too large: the list of its alerts, all details that stay, and each other text. */
+/**
+ * The limits for an event that would be too large: `LIST` for the list of its alerts, `KEPT_DETAILS_BYTES_MAX` for all
+ * remaining details, and `FIELD` for each other field.
+ */
 const LIST = inJsonBytes(200_000);
 const KEPT_DETAILS_BYTES_MAX = 100_000;
 const FIELD = inJsonBytes(4_096);
 
-/** Alertmanager's words. */
+/** The same wording as in Alertmanager. */
 const DETAILS_REMOVED =
   'Custom details have been removed because the original event exceeds the maximum size of 512KB';
 
@@ -90,7 +93,10 @@ function severityOf({ severity }: PagerdutySettings, texts: NotificationTexts): 
   return word ?? 'error';
 }
 
-/** The small details, such as the link to a runbook, and a list of the alerts in place of the others. */
+/**
+ * Shrinks the details of an event that is too large. Small details, such as a runbook link, are kept, and a list of the
+ * alerts replaces the rest.
+ */
 function fewerDetails(details: ReadonlyMap<string, unknown>, texts: NotificationTexts): unknown {
   texts.adjustments.add('large details replaced by a list of the alerts');
   const share = KEPT_DETAILS_BYTES_MAX / details.size;
@@ -107,7 +113,7 @@ function withShortTexts(texts: NotificationTexts): NotificationTexts {
   return { ...texts, text };
 }
 
-/** What fires and what is resolved, unless the settings have these keys. */
+/** The details that every event has, unless the settings override these keys. */
 const DEFAULT_DETAILS = {
   firing: '{{ .Alerts.Firing | toJson }}',
   resolved: '{{ .Alerts.Resolved | toJson }}',
@@ -173,7 +179,7 @@ function eventV1(
     incident_key: incidentKey(notification),
     event_type: isFiring ? 'trigger' : 'resolve',
     description: summaryOf(settings, texts),
-    // Alertmanager sends these two keys of version 2, too.
+    // Alertmanager sends these two v2 keys in a v1 event too.
     event_action: '',
     payload: null,
     client: isFiring ? unlessEmpty(text(settings.client, '')) : undefined,
@@ -183,13 +189,15 @@ function eventV1(
   };
 }
 
-/** An event has no text that could show the link. */
+/**
+ * Returns the acknowledgement link as one of the event's links, because an event has no body text that could show it.
+ */
 function ackLinks({ data }: NotificationTexts): readonly { href: string; text: string }[] {
   const href = data.Tocsin?.ackURL;
   return href === undefined ? [] : [{ href, text: 'Acknowledge in Tocsin' }];
 }
 
-/** Version 1 answers 403 when it gets too much at once. */
+/** API v1 responds with 403 when it rate-limits, so that status is retried. */
 function judgePagerduty(answer: HttpAnswer, settings: PagerdutySettings): Verdict {
   return isVersion1(settings) && answer.status === 403 ? 'retry' : judgeByStatus(answer);
 }

@@ -1,6 +1,6 @@
 /**
- * The pace that Pushover demands of a client, whose address it blocks otherwise: two requests at
- * once, and five seconds before a request is repeated.
+ * Enforces Pushover's rate limits: at most two concurrent requests, and five seconds before a request is repeated.
+ * Pushover blocks the IP address of a client that exceeds them.
  */
 
 import type { Cancellation } from '../../ports/cancellation.ts';
@@ -16,10 +16,13 @@ const CANCELLED: DeliveryResult = {
   detail: 'cancelled while it waited for its turn at Pushover',
 };
 
-/** All receivers of a process share the pace, as they share its address. */
+/**
+ * Wraps an integration so that its attempts obey the limits. All Pushover receivers of a process share the limits,
+ * because they share its IP address.
+ */
 export function paced<Settings>(integration: Integration<Settings>): Integration<Settings> {
   let running = 0;
-  /** Starts an attempt that waits; at most as many as the sender lets run. */
+  /** One callback for each waiting attempt. The dispatcher's concurrency limit bounds their number. */
   const waiting = new Set<() => void>();
   const takeTurn = (start: () => void): (() => void) => {
     if (running < CONCURRENT_MAX) {
@@ -39,14 +42,14 @@ export function paced<Settings>(integration: Integration<Settings>): Integration
   return {
     ...integration,
     send: async (delivery, settings, context, signal) => {
-      // An unknown outcome cannot ask for a pause, so the attempt after it waits.
+      // An `unknown` outcome cannot carry a retry delay, so the next attempt waits here instead.
       if (delivery.notification.uncertain && delivery.try > 1) {
         await waited((end) => context.clock.after(REPEAT_AFTER_MS, end), signal);
       }
       if (!(await waited(takeTurn, signal))) return CANCELLED;
       try {
         const result = await integration.send(delivery, settings, context, signal);
-        // A request that reached nobody may be repeated at once, perhaps by another member.
+        // A request that never reached Pushover needs no delay. It may be retried at once, perhaps by another member.
         if (result.result !== 'retry' || result.status === 0) return result;
         return { ...result, retryAfterMs: Math.max(REPEAT_AFTER_MS, result.retryAfterMs ?? 0) };
       } finally {
@@ -56,7 +59,10 @@ export function paced<Settings>(integration: Integration<Settings>): Integration
   };
 }
 
-/** True when `wait` calls back, false when `signal` ends the wait; `wait` returns its cancellation. */
+/**
+ * Resolves to true when `wait` calls `end`, or to false if `signal` is aborted first. `wait` returns a function that
+ * cancels the wait.
+ */
 function waited(wait: (end: () => void) => () => void, signal: Cancellation): Promise<boolean> {
   if (signal.aborted) return Promise.resolve(false);
   return new Promise((resolve) => {

@@ -1,6 +1,6 @@
 /**
- * Sends notifications to Pushover, whose URL has the whole message. Pushover shows every message that it
- * gets, so that a possible repeat is marked.
+ * Sends notifications to Pushover, with the whole message in the query of the URL. Pushover does not deduplicate
+ * messages, so a possible duplicate is marked.
  */
 
 import { jsonObject } from '../../lib/text/json-answer.ts';
@@ -30,7 +30,9 @@ const LIMITS = {
   urlTitle: inRunes(100),
 };
 
-/** The priority that repeats until it is acknowledged, and the bounds of its `retry` and `expire`. */
+/**
+ * Pushover's emergency priority, which repeats until it is acknowledged, and the limits on its `retry` and `expire`.
+ */
 const EMERGENCY = { priority: '2', retryMsMin: 30_000, expireMsMax: 10_800_000 };
 
 export const pushover = paced(
@@ -82,7 +84,7 @@ export const pushover = paced(
   }),
 );
 
-/** The priority and its times in milliseconds, within what Pushover takes. */
+/** Returns the priority, and `retry` and `expire` in milliseconds, all adjusted to what Pushover accepts. */
 function urgencyOf(
   settings: PushoverSettings,
   { adjustments, keepsPriority, text }: NotificationTexts,
@@ -102,7 +104,10 @@ function urgencyOf(
   return { priority, retry, expire };
 }
 
-/** No 4xx passes with time, and many of them block the address. */
+/**
+ * No 4xx status is retried, not even 429. Such errors do not go away by waiting, and Pushover blocks an address that
+ * causes many.
+ */
 function judgePushover(answer: HttpAnswer): Judgement {
   if (answer.status === 429) {
     return { result: 'rejected', detail: `the quota of this month is used up: ${answer.detail}` };

@@ -1,6 +1,6 @@
 /**
- * Sends notifications to Rocket.Chat as messages of a user. Rocket.Chat shows every message that it gets,
- * so that a possible repeat is marked.
+ * Sends notifications to Rocket.Chat as messages from a user. Rocket.Chat does not deduplicate messages, so a possible
+ * duplicate is marked.
  */
 
 import type { Delivery } from '../../ports/notifier.ts';
@@ -28,7 +28,9 @@ type RocketchatSettings = ReturnType<typeof rocketchatSchema.stored.parse>;
 
 const TITLE = inRunes(1_024);
 
-/** The limit of a text is the server's setting `Message_MaxAllowedSize`, by default 5,000. */
+/**
+ * The text lengths to try in turn. The real limit is the server's setting `Message_MaxAllowedSize`, 5,000 by default.
+ */
 const SIZES = [Infinity, 5_000, 1_000] as const;
 
 export const rocketchat = httpIntegration({
@@ -67,7 +69,8 @@ function messageParts(
 ) {
   const { adjustments, exact, text } = texts;
   const optional = optionalText(texts);
-  // Rocket.Chat refuses the whole message for a link that is no URL, and for an empty field.
+  // Rocket.Chat rejects the whole message if a link is not a URL or a field is empty, so such links and fields are
+  // dropped.
   const link = (key: string, template: string | undefined): string | undefined => {
     const url = optional(template);
     if (url === undefined || /^(?:https?:\/\/|data:|\/file-upload\/)/.test(url)) return url;
@@ -108,7 +111,10 @@ function messageParts(
   };
 }
 
-/** A refusal may have the status 200. `success` comes last, behind the echo of the message. */
+/**
+ * Rocket.Chat can report an error with status 200, so `success` in the body decides. That key comes after the echo of
+ * the message, so in a truncated body the echo counts as success.
+ */
 function judgeRocketchat(answer: HttpAnswer): Judgement {
   const result = judgeByStatus(answer);
   if (result !== 'delivered') return { result };

@@ -129,7 +129,7 @@ export const slackSchema = integrationSchema({
       return bad(message, 'keep the app token or http_config.authorization');
     }
     const url = hasToken ? target.app_url : target.api_url;
-    // An app may have its API elsewhere, as on GovSlack.
+    // With an app token, any host is allowed, because the API may be elsewhere, as on GovSlack.
     const canUpdate = hasToken ? url?.endsWith('/chat.postMessage') : url === POST_MESSAGE;
     if (given.update_message === true && canUpdate !== true) {
       return bad(`update_message needs the URL ${POST_MESSAGE}`, 'add an app_token, or remove it');
@@ -146,7 +146,10 @@ interface Target {
   readonly app_url?: string | undefined;
 }
 
-/** A token is used before a URL. That of `global` serves receivers that have no other way to log in. */
+/**
+ * Combines the item's token and URL with those in `global`. A token takes precedence over a webhook URL, so the global
+ * token is used only if the item has no token, `api_url` or authorization of its own.
+ */
 function targetOf(
   given: Target & { readonly http_config: HttpConfig | undefined },
   global: GlobalSettings,

@@ -1,9 +1,9 @@
 /**
- * Sends notifications to Slack: to an incoming webhook, or to `chat.postMessage` with an app token.
+ * Sends notifications to Slack, either to an incoming webhook or to `chat.postMessage` with an app token.
  *
- * With `update_message` the receipt of a message is its `ts` and `channel`, and the next notification of
- * the group changes that message, or posts a new one if it cannot be changed. An update may be repeated;
- * a new message may be shown twice, and is marked then.
+ * With `update_message`, the `ts` and `channel` of a message are stored as the receipt. The group's next notification
+ * updates that message, or posts a new one if it cannot be updated. An update is safe to repeat. A new message may
+ * appear twice, so a possible duplicate is marked.
  */
 
 import type { Delivery } from '../../ports/notifier.ts';
@@ -30,7 +30,9 @@ import { slackSchema } from './schema.ts';
 
 type SlackSettings = ReturnType<typeof slackSchema.stored.parse>;
 
-/** Slack cuts a longer `text` or `message_text` without a word, and refuses such an update. */
+/**
+ * Slack silently truncates a longer `text` or `message_text` in a new message, and rejects an update that is too long.
+ */
 const LIMITS = {
   title: inRunes(1_024),
   text: inRunes(8_000),
@@ -41,7 +43,7 @@ const LIMITS = {
   },
 } satisfies Record<string, TextLimit>;
 
-/** Errors of `chat.update` that concern the old message, so that a new one may be taken. */
+/** The errors of `chat.update` after which posting a new message may still work. */
 const NOT_UPDATABLE = new Set<unknown>([
   'message_not_found',
   'edit_window_closed',
@@ -53,7 +55,10 @@ const NOT_UPDATABLE = new Set<unknown>([
   'msg_too_long',
 ]);
 
-/** Errors that pass. After a fault of Slack the message may have been posted. */
+/**
+ * Slack's temporary errors, with the result for each. After an internal error the message may have been posted, so the
+ * result is `unknown`.
+ */
 const TRANSIENT = new Map<unknown, Verdict>([
   ['internal_error', 'unknown'],
   ['fatal_error', 'unknown'],
@@ -124,7 +129,7 @@ function slackBody(
 ) {
   const { exact, text } = texts;
   const optional = optionalText(texts);
-  // An update leaves one message, however often it is made.
+  // An update is not marked as a possible duplicate, because repeating it still leaves one message.
   const mark = (title: string): string =>
     updated === undefined ? markedText(notification, title) : title;
   const limit = updated === undefined ? LIMITS.posted : LIMITS.updated;
@@ -135,7 +140,7 @@ function slackBody(
     icon_emoji: optional(settings.icon_emoji),
     icon_url: optional(settings.icon_url),
     link_names: unlessEmpty(settings.link_names),
-    // Slack would fetch the link that acknowledges, and show its page.
+    // Otherwise Slack would fetch the acknowledgement link and show a preview of its page.
     ...(texts.data.Tocsin?.ackURL !== undefined &&
       updated === undefined && { unfurl_links: false, unfurl_media: false }),
     text: unlessEmpty(
@@ -174,7 +179,7 @@ function slackAction(
   optional: OptionalText,
 ) {
   const { confirm } = action;
-  // A link has no value to send back.
+  // A button with a URL only opens it, so it has no name, value or confirmation.
   const isLink = (action.url ?? '') !== '';
   return {
     type: optional(action.type),
@@ -195,12 +200,12 @@ function slackAction(
   };
 }
 
-/** A webhook answers `ok`; a method of the API answers JSON, with 200 for a refusal, too. */
+/** A webhook responds with `ok`. An API method responds with JSON, and uses status 200 for errors too. */
 function judgeSlack(answer: HttpAnswer, { update_message: keeps }: SlackSettings): Judgement {
   const result = judgeByStatus(answer);
   if (result !== 'delivered') return { result };
   if (answer.body.trim() === 'ok') return { result };
-  // What identifies the message comes before its echo.
+  // If the body is truncated, parse only its start: `ok`, `channel` and `ts` come before the echo of the message.
   const [start] = answer.body.split(/,\s*"(?:text|message)":/, 1);
   const body = jsonObject(answer.body) ?? (answer.isWhole ? {} : jsonObject(`${start}}`));
   if (body === null) return judgeCutOff(answer, /^\{\s*"ok":\s*true/);

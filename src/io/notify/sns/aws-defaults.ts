@@ -1,6 +1,6 @@
 /**
- * What AWS's variables and shared files say about a receiver besides credentials: its region, its
- * endpoint and its certificate authorities. The SDK's providers do not return these.
+ * Reads the defaults for an SNS receiver from AWS's environment variables and shared files: the region, the endpoint
+ * and the certificate authorities. The SDK's providers return only credentials.
  */
 
 import { homedir } from 'node:os';
@@ -9,12 +9,13 @@ import { readSecretFile, UnusableSetting } from '../../lib/secret-files.ts';
 import { turnToRender } from '../../lib/long-work.ts';
 import type { SnsSettings } from './schema.ts';
 
-/** The settings with these defaults. Throws {@link UnusableSetting} without a region. */
+/** Returns the settings with those defaults filled in. Throws {@link UnusableSetting} if no region is set anywhere. */
 export async function withAwsDefaults(settings: SnsSettings): Promise<SnsSettings> {
   const { env } = process;
   const { http_config: http, sigv4 } = settings;
   const profile = await readProfile(sigv4?.profile || env['AWS_PROFILE'] || 'default');
-  // The files of many notifications arrive at once, and their texts are rendered next.
+  // The file reads of many notifications finish at once. Take turns, so that rendering them all does not block the
+  // event loop.
   await turnToRender();
   const region =
     sigv4?.region || env['AWS_REGION'] || env['AWS_DEFAULT_REGION'] || profile.get('region');
@@ -36,7 +37,7 @@ export async function withAwsDefaults(settings: SnsSettings): Promise<SnsSetting
   } as SnsSettings;
 }
 
-/** The keys of a profile; those of the credentials file replace those of the configuration file. */
+/** Returns the keys of an AWS profile. The credentials file overrides the configuration file. */
 async function readProfile(name: string): Promise<ReadonlyMap<string, string>> {
   const files = [
     process.env['AWS_CONFIG_FILE'] || inHome('config'),
@@ -51,7 +52,7 @@ async function readProfile(name: string): Promise<ReadonlyMap<string, string>> {
       if (heading !== undefined) [section, indent] = [heading, Infinity];
       const [, blanks, key = '', value = ''] =
         /^(\s*)(\w+)\s*=\s*(.*?)(?:\s+[#;].*)?\s*$/.exec(line) ?? [];
-      // Lines that are indented under a key without a value are about one service.
+      // Skip lines that are indented under a key without a value. They are settings for a single service.
       if (section !== name || blanks === undefined || blanks.length > indent) continue;
       indent = value === '' ? blanks.length : Infinity;
       keys.set(key.toLowerCase(), value);
@@ -64,7 +65,8 @@ function inHome(file: string): string {
   try {
     return join(homedir(), '.aws', file);
   } catch {
-    // The user of a container may have no home, and a receiver with keys needs none.
+    // A container's user may have no home directory. That is not an error, because a receiver with its own keys needs
+    // no file.
     return '';
   }
 }

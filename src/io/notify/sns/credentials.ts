@@ -1,9 +1,10 @@
 /**
- * The credentials for AWS: the keys of the settings, or what the providers of the AWS SDK find. A role
- * of the settings is assumed with them. The SDK is loaded when it is first needed.
+ * Gets the AWS credentials for an SNS receiver: the keys in its settings, or else whatever the providers of the AWS SDK
+ * find. If the settings name a role, it is assumed with those credentials. The SDK is loaded on first use.
  *
- * Promise: temporary credentials are renewed shortly before they expire, and used until they expire if the renewal
- * fails. Other credentials are fetched for each attempt. The metadata services of the machine and the container get nothing of `http_config`.
+ * Temporary credentials are cached and renewed shortly before they expire. If the renewal fails, they are used until
+ * they expire. Other credentials are fetched for each attempt. `http_config` never applies to requests to the metadata
+ * service of the machine or the container.
  */
 
 import type * as providers from '@aws-sdk/credential-providers';
@@ -29,33 +30,35 @@ interface ClientConfig {
 
 export interface AwsLogin {
   readonly credentials: AwsCredentials;
-  /** Called when AWS refuses them, so that the next attempt fetches others. */
+  /** Drops the cached credentials. Call it when AWS rejects them, so that the next attempt fetches new ones. */
   readonly forget: () => void;
 }
 
-/** Before temporary credentials expire: a request takes a while, and clocks differ. */
+/** Temporary credentials are renewed this long before they expire, to allow for slow requests and clock skew. */
 const RENEWED_MS_BEFORE = 5 * 60 * 1_000;
 
 /** How long an attempt waits for a renewal before it uses the credentials that are still valid. */
 const RENEWAL_WAIT_MS = 2_000;
 
-/** For one fetch, which may be a chain of roles or a process that never ends. */
+/** The timeout for fetching credentials, which may involve a chain of roles or a `credential_process` that hangs. */
 const FETCH_MS_MAX = 20_000;
 
-/** For one request to the endpoint of a container's role. */
+/** The timeout for one request to a container's credentials endpoint. */
 const CONTAINER_MS_MAX = 4_000;
 
-/** Without it the SDK writes to the console, and the log of a node is JSON. */
+/** A silent logger. Without it the SDK writes plain text to the console, in the middle of the node's JSON log. */
 const logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
 
 function ignore(): void {}
 
 const temporary = new TemporaryValues<Identity>();
 
-/** Attempts share a fetch that is under way; there is at most one for each receiver. */
+/** The fetches in progress, so that concurrent attempts with the same settings share one. */
 const fetching = new Map<string, Promise<Identity>>();
 
-/** `settings` have a region. Throws {@link UnusableSetting} when there are no credentials. */
+/**
+ * Returns the credentials for `settings`, which must have a region. Throws {@link UnusableSetting} if there are none.
+ */
 export async function awsLogin(settings: SnsSettings, clock: Clock): Promise<AwsLogin> {
   const { sigv4, http_config: http } = settings;
   const { access_key: accessKeyId = '', secret_key: secretAccessKey = '' } = sigv4 ?? {};
@@ -74,7 +77,8 @@ export async function awsLogin(settings: SnsSettings, clock: Clock): Promise<Aws
     accessKeyId === ''
       ? kept(ownKey, (sdk, client) => ownIdentity(sdk, client, profile, region))
       : Promise.resolve({ accessKeyId, secretAccessKey });
-  // The credentials of a role stay valid when the credentials that assumed the role have expired.
+  // The role's credentials are cached separately, because they stay valid after the credentials that assumed the role
+  // have expired.
   const assume = async (sdk: Sdk, client: ClientConfig): Promise<Identity> =>
     sdk.fromTemporaryCredentials({
       masterCredentials: await own(),
@@ -98,12 +102,15 @@ export async function awsLogin(settings: SnsSettings, clock: Clock): Promise<Aws
 }
 
 function loadSdk(): Promise<Sdk> {
-  // It warns on stderr of Node.js lines that its later versions will not support.
+  // Otherwise the SDK warns on stderr that its future versions will drop support for this version of Node.js.
   process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
   return import('@aws-sdk/credential-providers');
 }
 
-/** In Go's order, which has the variables before `AWS_PROFILE`, and after a profile of the settings. */
+/**
+ * Searches for credentials in the order of Go's SDK. A profile in the settings takes precedence over the environment
+ * variables, which take precedence over `AWS_PROFILE`.
+ */
 async function ownIdentity(
   sdk: Sdk,
   clientConfig: ClientConfig,
@@ -124,7 +131,7 @@ async function ownIdentity(
   try {
     return await sdk.fromIni(ofProfile)();
   } catch (error) {
-    // A faulty profile is reported, and is not replaced by the role of the machine.
+    // Report a broken profile. Only a profile without credentials falls back to the machine's role.
     if (!(error as Error).message.startsWith('Could not resolve credentials')) throw error;
     const hasWebIdentity = env['AWS_WEB_IDENTITY_TOKEN_FILE'] && env['AWS_ROLE_ARN'];
     return hasWebIdentity ? sdk.fromTokenFile(ofProfile)() : machineIdentity(sdk);
@@ -134,7 +141,10 @@ async function ownIdentity(
 const NO_CREDENTIALS =
   'sigv4: there are no credentials; add access_key and secret_key, or give this host a role';
 
-/** The role of the container or of the EC2 instance. The SDK's chain would report every fault as "no credentials". */
+/**
+ * Returns the credentials of the container's or the EC2 instance's role. The SDK's default chain is not used, because
+ * it reports every failure as "no credentials".
+ */
 async function machineIdentity(sdk: Sdk): Promise<Identity> {
   const { env } = process;
   if (env['AWS_CONTAINER_CREDENTIALS_RELATIVE_URI'] || env['AWS_CONTAINER_CREDENTIALS_FULL_URI']) {
@@ -203,12 +213,12 @@ async function fetchIdentity(
   }
 }
 
-/** Characters of a message of the SDK, which may quote an answer. */
+/** An error message of the SDK is truncated to this length, because it may quote a whole response. */
 const MESSAGE_MAX = 400;
 
 function problemText(error: unknown): string {
   const { message = '', name = '' } = error as Partial<Error>;
-  // The message has the command line and what it printed, which may hold secrets.
+  // The SDK's message contains the command line and its output, which may hold secrets.
   if (message.startsWith('Command failed')) {
     return 'sigv4: the credential_process of the profile failed; run it to see why';
   }

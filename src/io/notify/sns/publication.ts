@@ -1,8 +1,8 @@
 /**
- * The parameters of one `Publish`, within the limits of Amazon SNS. Pure.
+ * Builds the parameters of one `Publish` request, within the limits of Amazon SNS.
  *
- * A first-in-first-out topic accepts a known deduplication id for five minutes and delivers
- * nothing. So the id is that of the notification; only the message group is that of the incident.
+ * For five minutes, a FIFO topic silently drops a message whose deduplication id it has seen. So that id is derived
+ * from the notification, and only the message group id is the same for the whole incident.
  */
 
 import { createHash } from 'node:crypto';
@@ -13,20 +13,20 @@ import type { NotificationTexts } from '../notification-texts.ts';
 import { cutMessage, cutText, fits, inBytes, lostNames } from '../text-limits.ts';
 import type { SnsSettings } from './schema.ts';
 
-/** Bytes of a message with its attributes. */
+/** SNS's limit on the size of a message with its attributes. */
 const BYTES_MAX = 256 * 1024;
 const SMS = inBytes(1_600);
 const SUBJECT_MAX = 99;
 const NAME_MAX = 256;
 
-/** A queue with raw message delivery discards a message that has more. */
+/** An SQS queue with raw message delivery discards a message that has more attributes. */
 const ATTRIBUTES_MAX = 10;
 
 type Attribute = readonly [name: string, value: string];
 
 const TYPE = 'String';
 
-/** Alertmanager's mark of a message that was cut. */
+/** The attribute with which Alertmanager marks a truncated message. */
 const TRUNCATED: Attribute = ['truncated', 'true'];
 
 export function publication(
@@ -66,11 +66,11 @@ export function publication(
   };
 }
 
-/** Under 100 characters on one line; the first must not be a blank. */
+/** Fits a subject to SNS's rules: under 100 characters, on one line, and not starting with a space. */
 function subjectOf(text: string, texts: NotificationTexts): string {
   const line = onOneLine(texts, 'subject', text).trimStart();
   if (line.length <= SUBJECT_MAX) return line;
-  // Three dots keep an ASCII subject in ASCII.
+  // The ellipsis is written as three dots, so that an ASCII subject stays ASCII.
   const size = (part: string): number => withDots(part).length;
   const cut = withDots(cutTitle(texts, 'subject', line, { max: SUBJECT_MAX, size }));
   return onOneLine(texts, 'subject', cut);
@@ -80,14 +80,17 @@ function withDots(text: string): string {
   return text.replaceAll('…', '...');
 }
 
-/** Its start, as Alertmanager sends it, unless that loses an alert name. */
+/**
+ * Truncates a text to the size of an SMS as Alertmanager does. If that would lose an alert name, it ends with a list of
+ * the alerts instead.
+ */
 function smsOf(text: string, texts: NotificationTexts): string {
   if (fits(text, SMS)) return text;
   texts.adjustments.add('message cut');
   const bytes = Buffer.from(text.slice(0, SMS.max + 1)).subarray(0, SMS.max);
   const start = new TextDecoder().decode(bytes, { stream: true });
   if (lostNames(texts, text, start).length === 0) return start;
-  // One character outside of the GSM alphabet halves what each part of an SMS holds.
+  // Avoid the ellipsis: one character outside the GSM alphabet halves the capacity of each SMS segment.
   return withDots(cutMessage(texts, 'message', text, SMS));
 }
 
@@ -106,7 +109,10 @@ function attributesOf({ attributes = {} }: SnsSettings, texts: NotificationTexts
   });
 }
 
-/** Names that start with `AWS.` or `Amazon.` are reserved; those for SMS and mobile push are options. */
+/**
+ * Makes an attribute name valid. The prefixes `AWS.` and `Amazon.` are reserved and get replaced, except in `AWS.SNS.`
+ * and `AWS.MM.`, which set options for SMS and mobile push.
+ */
 function validName(name: string): string {
   return name
     .slice(0, NAME_MAX)
@@ -114,7 +120,7 @@ function validName(name: string): string {
     .replace(/^(?!AWS\.(?:SNS|MM)\.)(aws|amazon)\./i, '$1_');
 }
 
-/** Leaves at least half of the size to the message. */
+/** Truncates the attribute values so that they take at most half of the size limit. */
 function cutAttributes(given: readonly Attribute[], texts: NotificationTexts): Attribute[] {
   const share = Math.floor(BYTES_MAX / 2 / given.length) - NAME_MAX - TYPE.length;
   return given.map(([name, value]) => [name, cutText(texts, 'attribute', value, inBytes(share))]);

@@ -48,7 +48,7 @@ export const snsSchema = integrationSchema({
   check: (given, context) => {
     const targets = [given.topic_arn, given.phone_number, given.target_arn];
     const used = targets.filter((target) => (target ?? '') !== '').length;
-    // Alertmanager takes all three at once as well, which AWS refuses.
+    // All three are allowed because Alertmanager loads such a file, although AWS then rejects the request.
     if (used === 1 || used === 3) return;
     const message = 'must provide either a Target ARN, Topic ARN, or Phone Number for SNS config';
     refuse(context, [], message, "add topic_arn: 'arn:aws:sns:…'");

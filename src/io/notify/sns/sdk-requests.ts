@@ -1,6 +1,6 @@
 /**
- * Sends the requests of the AWS SDK to STS and SSO through our HTTP client, so that they follow the
- * rules of all connections. They take the receiver's proxy and TLS settings, and not its headers.
+ * Sends the AWS SDK's requests to STS and SSO through Tocsin's HTTP client, so that they behave like all other
+ * connections. They use the receiver's proxy and TLS settings, but not its headers.
  */
 
 import type { Cancellation } from '../../ports/cancellation.ts';
@@ -28,10 +28,10 @@ interface SdkResponse {
   readonly body: Uint8Array;
 }
 
-/** Credentials take some kilobytes. */
+/** The maximum size of a response. Credentials take only a few kilobytes. */
 const BODY_BYTES_MAX = 256 * 1024;
 
-/** The `requestHandler` of the SDK's clients. Throws `UnusableSetting`. */
+/** Returns the `requestHandler` for the SDK's clients. Throws `UnusableSetting`. */
 export async function sdkRequests(
   config: HttpConfig,
   clock: Clock,
@@ -54,7 +54,7 @@ export async function sdkRequests(
       }
       const { response } = exchanged;
       const text = response.body.toString();
-      // The text of a refusal becomes part of the outcome.
+      // Redact tokens from an error response, because its text ends up in the outcome's detail.
       const shown = response.status < 300 ? text : blankOut(text, tokensOf(headers, body));
       return {
         response: {

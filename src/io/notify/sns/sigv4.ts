@@ -1,4 +1,4 @@
-/** Signs a request to AWS with Signature Version 4. Pure. */
+/** Signs a request to AWS with Signature Version 4. */
 
 import { createHash, createHmac } from 'node:crypto';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
@@ -6,29 +6,31 @@ import { compareStrings } from '../../../projections/store/compare-strings.ts';
 export interface AwsCredentials {
   readonly accessKey: string;
   readonly secretKey: string;
-  /** The token of temporary credentials; empty for others. */
+  /** The session token of temporary credentials. Empty for permanent credentials. */
   readonly sessionToken: string;
 }
 
 export interface SignedRequest {
   readonly method: string;
   readonly url: URL;
-  /** Those that are signed, by their names in lower case. The host is added. */
+  /** The headers to sign, with lower-case names. `host` is signed automatically. */
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array;
 }
 
 export interface SigningScope {
   readonly region: string;
-  /** Such as `sns`. */
+  /** The name of the AWS service, such as `sns`. */
   readonly service: string;
-  /** Epoch milliseconds. AWS refuses what is off by more than a few minutes. */
+  /**
+   * The time of the request in epoch milliseconds. AWS rejects a request whose time is off by more than a few minutes.
+   */
   readonly atMs: number;
 }
 
 const ALGORITHM = 'AWS4-HMAC-SHA256';
 
-/** The headers of the request with its signature. */
+/** Returns the request's headers with the date, the session token and the signature added. */
 export function signed(
   { method, url, headers, body }: SignedRequest,
   { accessKey, secretKey, sessionToken }: AwsCredentials,
@@ -72,7 +74,7 @@ function canonicalQuery(parameters: URLSearchParams): string {
     .join('&');
 }
 
-/** Percent-encoded but for the characters that AWS leaves alone. */
+/** Percent-encodes a string as AWS requires: every character except letters, digits and `-_.~`. */
 export function awsEncoded(text: string): string {
   return encodeURIComponent(text).replace(
     /[!'()*]/g,

@@ -1,8 +1,7 @@
 /**
  * Publishes notifications to Amazon SNS: to a topic, an endpoint or a phone number.
  *
- * A first-in-first-out topic drops a repeat of a notification within five minutes. Others pass
- * every message on, so that a possible repeat is marked.
+ * Only a FIFO topic drops a duplicate, and only within five minutes. So a possible duplicate is marked.
  */
 
 import { problemOf, unlessAborted } from '../../http-client/errors.ts';
@@ -17,10 +16,10 @@ import { readingOf } from '../readable-message.ts';
 import { snsSchema, type SnsSettings } from './schema.ts';
 import { awsEncoded, signed } from './sigv4.ts';
 
-/** Errors that pass, although their status is 400: AWS's own clients repeat by the code. */
+/** The error codes that are retried although their status is 400, as AWS's own clients do. */
 const PASSING = /Throttl|^(?:RequestLimitExceeded|TooManyRequests|RequestTimeout)/;
 
-/** Errors of credentials that were valid when they were fetched. */
+/** The error codes which mean that temporary credentials are no longer valid. */
 const STALE = /^(?:ExpiredToken|InvalidClientTokenId)/;
 
 const dialogue = httpDialogue<SnsSettings & { readonly login?: AwsLogin }>({
@@ -52,7 +51,10 @@ const dialogue = httpDialogue<SnsSettings & { readonly login?: AwsLogin }>({
   },
 });
 
-/** Completes the settings from the machine's files, variables and roles before each attempt. */
+/**
+ * The `sns` integration. Before each attempt, it fills in the settings and credentials from the machine's AWS files,
+ * environment variables and roles.
+ */
 export const sns: Integration<SnsSettings> = {
   ...dialogue,
   send: async (delivery, given, context, signal) => {
@@ -83,7 +85,7 @@ function endpointOf(settings: SnsSettings, texts: NotificationTexts | undefined)
   throw new UnusableSetting('api_url: not an http or https URL');
 }
 
-/** The body of a request in AWS's query protocol, in the order of the names. */
+/** Encodes the parameters as a form for AWS's query protocol, sorted by name. */
 function formOf(query: Readonly<Record<string, string>>): string {
   const encoded = (text: string): string => awsEncoded(text.toWellFormed()).replaceAll('%20', '+');
   return Object.entries(query)

@@ -1,6 +1,12 @@
-/** The text of a message with Telegram's markup: what counts towards the limit, and what is sent without markup. Pure. */
+/**
+ * Handles Telegram's markup: estimates the visible text, which counts towards the length limit, and converts a message
+ * to plain text.
+ */
 
-/** Approximately the text that Telegram shows; an answer of Telegram corrects a low estimate. */
+/**
+ * Returns approximately the text that Telegram would show. If the estimate is too short, Telegram rejects the message,
+ * and it is resent as plain text.
+ */
 export function parsedText(source: string, mode: string): string {
   if (mode === 'HTML') return decoded(source.replace(TAG, ''));
   const markup = mode === 'MarkdownV2' ? MARKDOWN_V2 : MARKDOWN;
@@ -8,8 +14,8 @@ export function parsedText(source: string, mode: string): string {
 }
 
 /**
- * For a message without a `parse_mode`. Links keep their targets. Markdown keeps its signs, since
- * the `_` of a name cannot be told from that of italics.
+ * Converts a message to plain text, for sending without a `parse_mode`. Links keep their URLs. Markdown keeps its
+ * special characters, because the `_` in a name cannot be told from the `_` of italics.
  */
 export function plainText(source: string, mode: string): string {
   if (mode === 'HTML') {
@@ -19,18 +25,21 @@ export function plainText(source: string, mode: string): string {
   return source.replace(mode === 'MarkdownV2' ? /\\([^\w\s]|_)/g : /\\([_*`[])/g, '$1');
 }
 
-/** A text of ours, so that the mode shows it as it is. */
+/**
+ * Escapes the brackets in a string that Tocsin adds, such as `[possible duplicate]`, so that Telegram shows them
+ * literally.
+ */
 export function escaped(text: string, mode: string): string {
   if (mode === 'MarkdownV2') return text.replace(/[[\]]/g, '\\$&');
   return mode === 'Markdown' ? text.replaceAll('[', '\\[') : text;
 }
 
-/** Telegram's tags; anything else between angle brackets is text. */
+/** Matches the HTML tags that Telegram supports. Anything else between angle brackets is text. */
 const TAG =
   /<\/?(?:[abisu]|strong|em|ins|strike|del|span|code|pre|blockquote|tg-[a-z]+)(?:\s[^<>]*)?>/gi;
 const LINK = /<a href=(["'])([^"'<>]*)\1>([^<]*)<\/a>/gi;
 
-/** An escaped character, the target of a link, or a sign of a style. */
+/** Matches an escaped character, the URL of a link, or a formatting character. */
 const MARKDOWN = /\\([_*`[])|\]\([^)\]]*\)|[_*`[]/g;
 const MARKDOWN_V2 = /\\([^])|\]\([^)\]]*\)|[_*`[~|>]/g;
 

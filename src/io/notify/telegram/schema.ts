@@ -43,7 +43,7 @@ export const telegramSchema = integrationSchema({
   },
   check: (given, context) => {
     exclusive(context, given, ['bot_token', 'bot_token_file']);
-    // 0 is no chat, as where Go has no value.
+    // As in Go, a `chat_id` of 0 counts as absent.
     const hasId = (given.chat_id ?? 0) !== 0;
     const hasFile = (given.chat_id_file ?? '') !== '';
     if (hasId && hasFile) {

@@ -1,8 +1,8 @@
 /**
- * Sends notifications as messages of a Telegram bot. Telegram shows every message that it gets, so that
- * a possible repeat is marked.
+ * Sends notifications as messages from a Telegram bot. Telegram does not deduplicate messages, so a possible duplicate
+ * is marked.
  *
- * Markup is never cut: a message that is too long, or whose markup Telegram refuses, is sent as plain text.
+ * Markup is never truncated. A message that is too long, or whose markup Telegram rejects, is sent as plain text.
  */
 
 import { judgeCutOff } from '../cut-off-answer.ts';
@@ -25,25 +25,31 @@ import { telegramSchema } from './schema.ts';
 
 type TelegramSettings = ReturnType<typeof telegramSchema.stored.parse>;
 
-/** Characters of a message once its markup is parsed. */
+/** Telegram's limit on the characters of a message, after its markup is parsed. */
 const MESSAGE_MAX = 4_096;
 
-/** Characters of a rendered text that are read: markup does not make a message this much longer. */
+/**
+ * Only this many characters of a rendered template are examined. Even with markup, a longer one would not fit into a
+ * message.
+ */
 const SOURCE_MAX = 16 * MESSAGE_MAX;
 
 interface Content {
   readonly text: string;
-  /** Empty for plain text. */
+  /** The `parse_mode`, or empty for plain text. */
   readonly mode: string;
 }
 
 interface Draft extends Content {
   readonly chat: string;
-  /** 0 for none. */
+  /** The id of the forum topic, or 0 for none. */
   readonly thread: number;
 }
 
-/** Requests of one attempt after the first: for another chat, without its topic, and as plain text. */
+/**
+ * How often one attempt may resend a corrected request: once to a migrated chat, once without the topic, and once as
+ * plain text.
+ */
 const REVISIONS_MAX = 3;
 
 export const telegram = httpIntegration({
@@ -64,7 +70,7 @@ export const telegram = httpIntegration({
       url,
       headers: { 'content-type': 'application/json' },
       body: Buffer.from(goJson(goMap(bodyOf(draft, settings)))),
-      // What follows the number of the bot is the secret.
+      // A token is `BOT_ID:SECRET`, and a response may quote the secret part alone.
       secrets: [token, token.slice(token.indexOf(':') + 1)],
       instead: (answer) => {
         const next = revisions < REVISIONS_MAX ? revised(draft, answer, plain, texts) : null;
@@ -98,7 +104,10 @@ function bodyOf(
   };
 }
 
-/** What is sent first, and the plain text that fits however Telegram counts. Each begins with `mark`. */
+/**
+ * Returns the content to send first, and a function for the plain-text fallback, which fits the limit however Telegram
+ * counts characters. Both begin with `mark`.
+ */
 function contentsOf(
   { message, parse_mode: mode }: TelegramSettings,
   texts: NotificationTexts,
@@ -122,7 +131,10 @@ function contentsOf(
   return { first: isSendable ? { text: escaped(mark, mode) + source, mode } : plain(), plain };
 }
 
-/** The draft without what Telegram has refused; null for any other answer. */
+/**
+ * Returns the draft with the problem that Telegram reported corrected, or null if the response is not an error that can
+ * be corrected.
+ */
 function revised(
   draft: Draft,
   { status, body }: HttpAnswer,
@@ -146,7 +158,7 @@ function revised(
   return draft.mode === '' && content.text === draft.text ? null : { ...draft, ...content };
 }
 
-/** Alertmanager repeats whatever fails. What Telegram refuses for good is not repeated here. */
+/** Unlike Alertmanager, which retries every failure, this does not retry a permanent rejection. */
 function judgeTelegram(answer: HttpAnswer): Judgement {
   const { status, body, isWhole } = answer;
   if (jsonObject(body)?.['ok'] === true) return { result: 'delivered' };

@@ -26,7 +26,7 @@ function sid(prefix: string) {
 
 export const twilioSchema = integrationSchema({
   type: 'twilio',
-  // Each message costs money, and a call wakes somebody.
+  // Off by default, because each message costs money and may wake somebody.
   sendResolved: false,
   keys: {
     api_url: maybe(url),

@@ -1,4 +1,7 @@
-/** The text of an SMS, which is paid by the segment: 153 characters of the GSM alphabet, or else 67. Pure. */
+/**
+ * Fits a text into an SMS. An SMS is billed by the segment, which holds 153 characters of the GSM alphabet, or 67 if
+ * any other character is used.
+ */
 
 import { cutTitle } from '../fitted-fields.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
@@ -7,24 +10,30 @@ import { cutMessage, fits, type TextLimit } from '../text-limits.ts';
 /** Twilio refuses a longer body. */
 const BODY_MAX = 1_600;
 
-/** The default text has two segments, or four in UCS-2. */
+/** The length limit of the default message: two segments in the GSM alphabet, or four in UCS-2. */
 const SHORT_MAX = { gsm: 2 * 153, other: 4 * 67 };
 
-/** What the default text keeps beside a long link. */
+/**
+ * The default message keeps at least this many characters in addition to the acknowledgement link, however long the
+ * link is.
+ */
 const WORDS_MIN = 100;
 
-/** The alphabet of GSM 03.38, and those of its characters that take two places. */
+/** `GSM` matches a string in the alphabet of GSM 03.38. `DOUBLE` matches the characters of it that count twice. */
 const GSM = /^[\n\r -_a-~£¥èéùìòÇØøÅåΔΦΓΛΩΠΨΣΘΞÆæßÉ¤¡ÄÖÑÜ§¿äöñüà€]*$/;
 const DOUBLE = /[[\\\]^{|}~€]/g;
 
-/** The text of the user, within Twilio's limit. */
+/** Truncates a message from the user's own template only as far as Twilio's limit requires. */
 export function wholeSms(text: string, texts: NotificationTexts): string {
   if (text.length <= BODY_MAX) return text;
   const size = (part: string): number => withDots(part).length;
   return withDots(cutMessage(texts, 'message', text, { max: BODY_MAX, size }));
 }
 
-/** The default text. One typographic sign in an annotation would double its price. */
+/**
+ * Shortens the default message to a few segments. Typographic characters are replaced, because a single one in an
+ * annotation would double the price.
+ */
 export function shortSms(text: string, texts: NotificationTexts): string {
   const plain = withDots(text)
     .replace(/[‘’`]/g, "'")
@@ -40,7 +49,7 @@ export function shortSms(text: string, texts: NotificationTexts): string {
   return fits(plain, limit) ? plain : withDots(cutTitle(texts, 'message', plain, limit));
 }
 
-/** The GSM alphabet has no ellipsis. */
+/** Replaces the ellipsis, which the GSM alphabet lacks, with three dots. */
 function withDots(text: string): string {
   return text.replaceAll('…', '...');
 }

@@ -1,4 +1,7 @@
-/** What a call says, as TwiML inside the request, so that Twilio need not reach this program. Pure. */
+/**
+ * Builds the speech of a call as TwiML. The TwiML is sent within the request, so Twilio need not be able to reach
+ * Tocsin.
+ */
 
 import { html } from '../../template/markup.ts';
 import { cutTitle, unlessBlank } from '../fitted-fields.ts';
@@ -6,18 +9,18 @@ import type { NotificationTexts } from '../notification-texts.ts';
 import type { TextLimit } from '../text-limits.ts';
 
 /**
- * Twilio takes 4,000 characters of TwiML; a `<Say>` has at most 3,000 bytes with a voice of Polly, and 4,500 when it is
- * URL-encoded. The escaped and encoded text is the longest of these forms.
+ * One limit that satisfies all of Twilio's: 4,000 characters of TwiML, 3,000 bytes in a `<Say>` with a Polly voice, and
+ * 4,500 bytes when URL-encoded. It measures the text both escaped and encoded, which is its longest form.
  */
 const SPEECH: TextLimit = {
   max: 3_000,
   size: (text) => encodeURIComponent(html`${text}`.text).length,
 };
 
-/** Somebody who has just woken up misses the first time. */
+/** The text is read out this many times, because somebody who has just woken up misses the first. */
 const REPEATS = 3;
 
-/** Without links, and without what XML cannot hold. */
+/** Returns the text to speak, within the limit, without URLs and without characters that XML forbids. */
 export function speechOf(text: string, texts: NotificationTexts): string {
   const spoken = (some: string): string =>
     some
@@ -25,7 +28,7 @@ export function speechOf(text: string, texts: NotificationTexts): string {
       .replace(/https?:\/\/\S+/gi, '')
       .replace(/[\p{Cc}\s\ufffe\uffff]+/gu, ' ')
       .trim();
-  // A cut adds the names of alerts.
+  // Clean the text again, because truncation may append alert names.
   return spoken(cutTitle(texts, 'message', unlessBlank(texts, 'message', spoken(text)), SPEECH));
 }
 

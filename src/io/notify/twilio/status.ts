@@ -1,8 +1,11 @@
-/** What the status of an SMS or a call at Twilio means. Pure. */
+/** Interprets the status that Twilio reports for an SMS or a call. */
 
 import type { MessageStatus } from '../../ports/notifier.ts';
 
-/** Any other status is on the way. So is `sent`, which an SMS keeps for ever if its carrier gives no receipt. */
+/**
+ * Twilio's final statuses. Any other status counts as pending. That includes `sent`, which an SMS keeps for ever if the
+ * carrier gives no delivery receipt.
+ */
 const FINAL = new Map<string, MessageStatus['status']>([
   ['delivered', 'delivered'],
   ['read', 'delivered'],
@@ -15,7 +18,7 @@ const FINAL = new Map<string, MessageStatus['status']>([
   ['no-answer', 'undelivered'],
 ]);
 
-/** Null if the resource has no status. */
+/** Returns the status of Twilio's resource for a message or a call, or null if it has no valid status. */
 export function statusOf(
   sid: string,
   { error_code: code, status }: Readonly<Record<string, unknown>>,

@@ -1,6 +1,8 @@
 /**
- * Sends notifications through Twilio, as an SMS or a call. Twilio passes on every request, so that a possible repeat is
- * marked. It answers when it has queued the message; whether the phone got it is then polled.
+ * Sends notifications through Twilio, as an SMS or a call. Twilio does not deduplicate requests, so a possible
+ * duplicate is marked.
+ *
+ * Twilio responds as soon as it has queued the message. Whether it reached the phone is polled afterwards.
  */
 
 import { basicAuthorization } from '../../http-client/connection.ts';
@@ -30,10 +32,13 @@ type TwilioSettings = ReturnType<typeof twilioSchema.stored.parse>;
 const DEFAULT_SMS = '{{ template "twilio.default.message" . }}';
 const DEFAULT_SPEECH = '{{ template "twilio.default.speech" . }}';
 
-/** Too many requests at once, and a full queue of the sender. Twilio has processed neither. */
+/**
+ * Twilio's error codes for too many concurrent requests, and for a full queue of the sending number. In both cases the
+ * request was not processed.
+ */
 const TRANSIENT = new Set<unknown>([20_429, 21_611]);
 
-/** The code of the account's limit for 24 hours. */
+/** Twilio's error code for an account that has reached its 24-hour limit. */
 const QUOTA_USED_UP = 63_038;
 
 const sending = httpIntegration({
@@ -77,7 +82,7 @@ function listOf({ type }: TwilioSettings): 'Calls' | 'Messages' {
   return type === 'call' ? 'Calls' : 'Messages';
 }
 
-/** The URL of a resource of the account, such as `Messages` or `Messages/SM…`. */
+/** Returns the URL of a resource of the account, such as `Messages` or `Messages/SM…`. */
 async function urlOf(settings: TwilioSettings, resource: string): Promise<URL> {
   const url = await readUrl('api_url', settings.api_url, undefined);
   const base = url.pathname.replace(/\/+$/, '');
@@ -85,7 +90,9 @@ async function urlOf(settings: TwilioSettings, resource: string): Promise<URL> {
   return url;
 }
 
-/** Reads the resource of an SMS or a call. Twilio need not be able to reach this program. */
+/**
+ * Fetches the status of an SMS or a call. Polling, unlike a status callback, works even if Twilio cannot reach Tocsin.
+ */
 async function poll(
   { integration, receipt }: AcceptedMessage,
   settings: TwilioSettings,
@@ -113,7 +120,7 @@ async function poll(
         });
         const resource = jsonObject(answer.body) ?? {};
         if (judgeByStatus(answer) === 'delivered') found = statusOf(sid, resource);
-        // The resource has the text of the message with its link, so no detail quotes the answer.
+        // The resource contains the message with its acknowledgement link, so the detail must not quote the response.
         const code = typeof resource['code'] === 'number' ? ` and error ${resource['code']}` : '';
         return { result: 'retry', detail: `the answer has HTTP status ${answer.status}${code}` };
       },
@@ -138,7 +145,10 @@ async function loginOf(settings: TwilioSettings): Promise<readonly [user: string
   return [key ?? account, secret];
 }
 
-/** An accepted request is echoed with its link, so the outcome has only the id for Twilio's logs. */
+/**
+ * Classifies Twilio's response. A successful response echoes the message with its acknowledgement link, so the detail
+ * has only the id under which Twilio logs it.
+ */
 function judgeTwilio(answer: HttpAnswer, settings: TwilioSettings): Judgement {
   const { code, sid, status } = jsonObject(answer.body) ?? {};
   if (code === QUOTA_USED_UP) return { result: 'rejected' };

@@ -1,6 +1,6 @@
 /**
- * Sends notifications to VictorOps (Splunk On-Call), which merges them by the key of their incident, so
- * that any attempt may be repeated.
+ * Sends notifications to VictorOps (Splunk On-Call). It merges them by the group's incident key, so any attempt is safe
+ * to repeat.
  */
 
 import { jsonObject } from '../../lib/text/json-answer.ts';
@@ -22,7 +22,7 @@ import { victoropsSchema } from './schema.ts';
 
 const MESSAGE = inRunes(20_480);
 
-/** Every other field. */
+/** The limit for every field other than `state_message`. */
 const FIELD = inUnits(1_024);
 
 export const victorops = httpIntegration({
@@ -35,7 +35,7 @@ export const victorops = httpIntegration({
     const key = await readSecret('api_key', settings.api_key, settings.api_key_file);
     const url = await readUrl('api_url', settings.api_url, undefined);
     const home = url.pathname.replace(/\/?$/, '/');
-    // The setter escapes all that a path needs but the percent sign.
+    // The `pathname` setter escapes everything that needs it except the percent sign.
     url.pathname = `${home}${key}/${exact(settings.routing_key ?? '').replaceAll('%', '%25')}`;
     const own = Object.entries(settings.custom_fields ?? {}).map(([name, each]) => [
       name,
@@ -72,7 +72,7 @@ function messageType(wanted: string, { adjustments, data }: NotificationTexts): 
   return 'CRITICAL';
 }
 
-/** A refusal may have the status 200. */
+/** VictorOps can report a failure with status 200, so the body is checked too. */
 function judgeVictorops(answer: HttpAnswer): Verdict {
   const verdict = judgeByStatus(answer);
   const isFailure = jsonObject(answer.body)?.['result'] === 'failure';

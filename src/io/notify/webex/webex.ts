@@ -1,7 +1,4 @@
-/**
- * Sends notifications to a room of Webex, which shows every message that it gets, so that a possible
- * repeat is marked.
- */
+/** Sends notifications to a Webex room. Webex does not deduplicate messages, so a possible duplicate is marked. */
 
 import { goJson, unlessEmpty } from '../go-json.ts';
 import { httpIntegration, judgeByStatus, readUrl } from '../http-integration.ts';
@@ -12,13 +9,16 @@ import { cutAsAlertmanager, cutMessage, inBytes } from '../text-limits.ts';
 import { readingOf } from '../readable-message.ts';
 import { webexSchema } from './schema.ts';
 
-/** Bytes that Webex takes. */
+/** Webex's limit on the size of a message. */
 const MESSAGE_BYTES_MAX = 7_439;
 
-/** Webex also limits what it makes of a message, which only its answer tells. */
+/**
+ * The sizes to try in turn. Webex also limits the size of the rendered message, which cannot be known until it rejects
+ * one.
+ */
 const SIZES = [MESSAGE_BYTES_MAX, 3_500, 1_500] as const;
 
-/** The room is unavailable for a while. */
+/** The status with which Webex says that the room is temporarily unavailable. */
 const LOCKED = 423;
 
 export const webex = httpIntegration({

@@ -1,8 +1,8 @@
 /**
- * The bodies that a webhook channel of Hosted Graphite's API gets. That format describes one alert, so a group of
- * several alerts takes several requests.
+ * Builds the bodies for a webhook channel that was created through the Hosted Graphite API. That format describes one
+ * alert, so a group with several alerts needs several requests.
  *
- * Promise: the last body says `alerting` while any alert of the group fires.
+ * Firing alerts are sent last, so the last body says `alerting` as long as any alert of the group fires.
  */
 
 import { labelPairs, labelValue } from '../../../commands/labels.ts';
@@ -12,7 +12,10 @@ import { counted } from '../../lib/text/counted.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import { byPriority } from '../alert-priority.ts';
 
-/** Alerts of one notification that get a request. One more request counts the others. */
+/**
+ * The maximum number of alerts in one notification that get their own request. One further request gives the number of
+ * the rest.
+ */
 const REQUESTS_MAX = 1_000;
 
 interface ChannelBody {
@@ -26,7 +29,7 @@ interface ChannelBody {
   readonly info: string | null;
 }
 
-/** Each body with a key that tells it from the others of the notification. */
+/** A body, with a key that distinguishes it from the other bodies of the notification. */
 type Keyed = readonly [key: string, body: ChannelBody];
 
 export function* channelBodies(alerts: readonly NotifiedAlert[]): Steps<readonly Keyed[]> {
@@ -39,7 +42,8 @@ export function* channelBodies(alerts: readonly NotifiedAlert[]): Steps<readonly
   if (ordered.length > REQUESTS_MAX) all.push(['more', bodyOfRest(ordered.slice(REQUESTS_MAX))]);
   const subjectOf = ([, { metric, name }]: Keyed): string => JSON.stringify([name, metric]);
   const alerting = all.filter(([, { status }]) => status === 'alerting');
-  // The levels of a check have one name and one metric, which has not recovered while any level fires.
+  // All levels of a check share one name and metric. While any level fires, no body may say that this metric has
+  // recovered.
   const firing = new Set(alerting.map(subjectOf));
   return [...all.filter((each) => !firing.has(subjectOf(each))), ...alerting];
 }
@@ -63,7 +67,10 @@ function bodyOf(alert: NotifiedAlert): ChannelBody {
   };
 }
 
-/** Alerts of other checks may have any text in such an annotation. */
+/**
+ * Parses an annotation as a number, or returns null. An alert that was not created through that API may have any string
+ * there.
+ */
 function numberIn(text = ''): number | null {
   return /^-?\d/.test(text) && Number.isFinite(Number(text)) ? Number(text) : null;
 }

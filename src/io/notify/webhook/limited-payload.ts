@@ -1,8 +1,8 @@
 /**
- * The body of a webhook for a receiver that limits its size.
+ * Builds the webhook body for a receiver with a size limit.
  *
- * Promise: a body that fits is not changed. A larger one has as many alerts as fit: first one
- * of each name, and firing ones before resolved ones. `truncatedAlerts` counts the others.
+ * A body that fits is not changed. Otherwise it gets as many alerts as fit, preferring one of each alert name, and
+ * firing over resolved alerts. `truncatedAlerts` is the number of alerts left out.
  */
 
 import type { Labels } from '../../../commands/labels.ts';
@@ -15,23 +15,23 @@ import { alertData, templateDataInSteps } from '../template-data.ts';
 import { webhookPayload } from './payload.ts';
 
 export interface PayloadLimits {
-  /** 0 asks for all alerts. */
+  /** The maximum number of alerts, or 0 for no limit. */
   readonly alertsMax: number;
-  /** A body with one alert may exceed a small limit. */
+  /** The maximum size of the body. At least one alert is always sent, so a very small limit may be exceeded. */
   readonly bytesMax: number;
   readonly version: string;
 }
 
-/** The keys and times of an alert take more. */
+/** A lower bound on the size of one alert in the body: its keys and times alone take more. */
 const ALERT_BYTES_MIN = 128;
 
 /**
- * Characters of the labels, and of the annotations, of an alert in a body that is too large. Six
- * such texts fit into 512 KB when each character is escaped.
+ * In a body that is too large, the labels of each alert are truncated to this many characters in all, and so are its
+ * annotations. Six lists of this size fit into 512 KB even if every character is escaped.
  */
 const TEXT_MAX = 12 * 1024;
 
-/** Characters of a value that is cut, which ends in a mark and a hash. */
+/** A value is not truncated below this length, because it must hold the marker and the hash. */
 const VALUE_MIN = 32;
 
 export function* limitedPayload(
@@ -52,7 +52,7 @@ export function* limitedPayload(
   const short = {
     ...notification,
     groupLabels: cutValues(notification.groupLabels, adjustments),
-    // The others are only counted.
+    // The alerts after `first` are never written. They are here only so that `truncatedAlerts` counts them.
     alerts: first.concat(all.slice(first.length)),
   };
   const shortData = {
@@ -77,7 +77,7 @@ function shortened(
   externalUrl: string,
   adjustments: Set<string>,
 ): NotifiedAlert {
-  // The annotations of a check are templates, which must not be cut before they are rendered.
+  // Render the annotations first. A check's annotations are templates, and truncating a template would break it.
   const { Annotations: annotations, GeneratorURL: url } = alertData(alert, externalUrl);
   return {
     ...alert,

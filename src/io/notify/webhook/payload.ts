@@ -1,8 +1,8 @@
 /**
- * The body of a webhook, version 4, as Alertmanager 0.34 sends it.
+ * Builds the body of a webhook, version 4, as Alertmanager 0.34 sends it.
  *
- * Promise: a receiver of Alertmanager's webhooks can read this: same keys, same order, and Go's zero
- * time for an end that is not known.
+ * Any receiver of Alertmanager's webhooks can read it: it has the same keys in the same order, and Go's zero time for
+ * an unknown `endsAt`.
  */
 
 import type { Notification, NotifiedAlert } from '../../../projections/state.ts';
@@ -14,8 +14,8 @@ import type { OnCallData } from '../../template/on-call-data.ts';
 import { alertData, templateDataInSteps, type GroupData } from '../template-data.ts';
 
 /**
- * The body as JSON, in steps. `alertsMax` 0 sends all alerts that fit; the number of the others is
- * in the body. `whole` is about all of them.
+ * Returns the body as JSON, and yields while it builds it. It has at most `alertsMax` alerts, or with 0 as many as
+ * memory allows. `truncatedAlerts` counts the rest. `whole` is the group data for all alerts.
  */
 export function* webhookPayload(
   notification: Notification,
@@ -51,7 +51,10 @@ export function* webhookPayload(
   return yield* goJsonWithList(first, ['alerts', bodies], last, room.mayGrow);
 }
 
-/** A body that has only some alerts has only their acknowledgements, so that it can be made to fit. */
+/**
+ * Returns the `tocsin` object of the body. If the body has only `some` alerts, it lists only their acknowledgements, so
+ * that dropping alerts always makes it smaller.
+ */
 function onCallBody(data: OnCallData, some: readonly NotifiedAlert[] | null): OnCallData {
   const { acknowledged } = data;
   if (some === null || acknowledged === undefined) return data;

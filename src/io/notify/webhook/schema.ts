@@ -1,8 +1,8 @@
 /**
- * The settings of a webhook.
+ * The settings of `webhook_configs`.
  *
- * Promise: what a file has and what is stored use the same schemas, key by key. The stored form is
- * part of the log: its keys are permanent, and a new key needs a default.
+ * The schema for the file and the schema for the stored settings are derived from the same keys. The stored keys are
+ * part of the log, so they must never change, and a new key needs a default.
  */
 
 import { z } from 'zod';
@@ -26,22 +26,22 @@ import { httpConfig, type HttpConfig } from '../../schema/http-config.ts';
 import { good } from '../../lib/parsed.ts';
 import type { IntegrationSchema } from '../integration.ts';
 
-/** What the configuration command stores. */
+/** The settings as the log stores them. */
 export interface WebhookSettings {
   /** The configuration command stores exactly one of `url` and `url_file`. */
   readonly url?: string | undefined;
   readonly url_file?: string | undefined;
-  /** The most alerts of one request; 0 sends all alerts. */
+  /** The maximum number of alerts in one request, or 0 for no limit. */
   readonly max_alerts: number;
-  /** 0 for the limit of all integrations. */
+  /** The configured `timeout`, or 0 for the default. */
   readonly timeout_ms: number;
-  /** As in Alertmanager; `{}` when neither the receiver nor `global` has one. */
+  /** The item's `http_config`, or else the one in `global`, or else `{}`. */
   readonly http_config: HttpConfig;
-  /** What is sent instead of the body of Alertmanager: a tree of templates. */
+  /** A tree of templates that is rendered and sent in place of Alertmanager's usual body. */
   readonly payload?: TextTree | undefined;
 }
 
-/** The path of a webhook often is its password. */
+/** The URL is a secret, because the path of a webhook often serves as its password. */
 const url = secret(maybe(templatedUrl));
 const urlFile = maybe(text(LIMITS.labelValue));
 const payload = maybe(textTree);

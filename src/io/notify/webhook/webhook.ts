@@ -1,9 +1,9 @@
 /**
- * Sends notifications to a URL as Alertmanager's webhook does.
+ * Sends notifications to a URL, as Alertmanager's webhook does.
  *
- * Promise: all attempts of a notification carry one `Idempotency-Key`, and an attempt that may be a
- * duplicate has the header `Tocsin-Possible-Duplicate`. A body that is refused as too large is sent
- * again at half the size, with fewer alerts, until one is left.
+ * All attempts of a notification carry the same `Idempotency-Key`. An attempt that may be a duplicate also has the
+ * header `Tocsin-Possible-Duplicate`. If the receiver rejects a body as too large, it is resent at half the size with
+ * fewer alerts, until only one alert is left.
  */
 
 import {
@@ -27,14 +27,14 @@ import { webhookSchema, type WebhookSettings } from './schema.ts';
 
 const TOO_LARGE = 413;
 
-/** The usual limit of a reverse proxy is 1 MiB. */
+/** The maximum size of a body after a 413. Reverse proxies usually allow 1 MiB. */
 const SMALLER_BYTES_MAX = 1_000_000;
 
 const overHttp = httpIntegration({
   schema: webhookSchema,
   repeatability: 'same-id',
   reading: (at, texts) => {
-    // A `payload` usually is a message for a chat.
+    // A custom `payload` is usually a chat message, so look for the keys that chat services use.
     const text = at('text', 'message', 'content', 'body');
     return text === '' ? alertsInWords(texts) : { title: at('title'), text };
   },
@@ -58,7 +58,8 @@ const overHttp = httpIntegration({
     };
     if (payload === WEBHOOK_PAYLOAD) {
       const bodies = await inParts(channelBodies(notification.alerts));
-      // A receiver that drops duplicates by the key must keep the body of each alert.
+      // Each alert's request gets its own key. Otherwise a receiver that deduplicates by the key would keep only the
+      // first.
       const isOnly = notification.alerts.length === 1;
       return bodies.map(([key, body]) => ({
         headers: isOnly ? headers : { ...headers, 'idempotency-key': `${idempotencyKey}/${key}` },
@@ -78,7 +79,7 @@ const overHttp = httpIntegration({
         const limits = { alertsMax, bytesMax, version: '4' };
         const smaller = await inParts(limitedPayload(notification, notes, limits));
         if (smaller.length >= body.length) return null;
-        // The outcome describes the last body.
+        // The outcome should describe only the last body that was sent.
         adjustments.clear();
         for (const note of notes.adjustments) adjustments.add(note);
         return shrinking(smaller);

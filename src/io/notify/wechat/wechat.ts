@@ -1,8 +1,8 @@
 /**
- * Sends notifications as messages of a WeChat Work application, with a token that is asked for first.
- * WeChat shows every message that it gets, so that a possible repeat is marked.
+ * Sends notifications as messages from a WeChat Work application. WeChat does not deduplicate messages, so a possible
+ * duplicate is marked.
  *
- * Promise: a token is asked for again when it is old or refused, and by each process once.
+ * Each request needs an access token. A process fetches one and reuses it until it expires or is rejected.
  */
 
 import type { Delivery } from '../../ports/notifier.ts';
@@ -28,19 +28,19 @@ import { wechatSchema } from './schema.ts';
 
 type WechatSettings = ReturnType<typeof wechatSchema.stored.parse>;
 
-/** WeChat's tokens hold for two hours, unless the answer says less. */
+/** A token is valid for two hours, unless the response gives a shorter time. */
 const TOKEN_MS_MAX = 2 * 60 * 60 * 1_000;
 
-/** WeChat cuts a longer text without a word. */
+/** WeChat silently truncates a longer text. */
 const CONTENT = inBytes(2_048);
 
-/** Codes for a token that is invalid or has expired, which may happen before its time. */
+/** WeChat's error codes for an invalid or expired token. A token can expire early. */
 const DEAD_TOKEN = new Set<unknown>([40_001, 40_014, 42_001]);
 
-/** Codes for a busy system, too many calls, and too many calls at once. */
+/** WeChat's error codes for a busy system, too many calls, and too many concurrent calls. */
 const TRANSIENT = new Set<unknown>([-1, 45_009, 45_033]);
 
-/** By the URL that gives them, which has the company and its secret. */
+/** The cached tokens, by the URL of the token request, which contains the company's id and secret. */
 const tokens = new TemporaryValues<string>();
 
 export const wechat = httpDialogue({
