@@ -1,9 +1,11 @@
 /**
- * The configuration reader: the text of a file becomes a command, or a list of problems.
+ * Reads the text of a configuration file into a `config` command, or into a list of problems. It reads no other file;
+ * `readConfigFile` adds the files of templates and rules.
  *
- * Promise: a file of Alertmanager is accepted unchanged; an accepted command can be appended to the
- * log; one call reports all problems of a file, each with line, column and hint. It reads only the
- * text: the files of templates and rules are left to `readConfigFile`.
+ * Guarantees:
+ * - A valid Alertmanager file is accepted unchanged.
+ * - An accepted command fits into the log.
+ * - One call reports all problems of a file, each with its line, its column and a hint.
  */
 
 import { withoutPeople, type ApplyConfig, type Config } from '../../commands/config.ts';
@@ -43,27 +45,35 @@ import { warnOfEscalations } from './slips/escalations.ts';
 import type { TextPosition } from './files/yaml.ts';
 
 export interface ReadConfigOptions {
-  /** The path as the user wrote it, for messages and the command. */
+  /** The path of the file as the user wrote it. It appears in messages and in the command. */
   readonly file: string;
   /** The URL under which users reach the cluster. */
   readonly externalUrl?: string | null;
-  /** Label names only of letters, digits and `_`, as Alertmanager before 0.27. */
+  /** If true, label names may only have letters, digits and `_`, as in Alertmanager before 0.27. */
   readonly classicNames?: boolean;
-  /** What `location: Local` means; the zone of this machine unless given. */
+  /** The time zone that `location: Local` means. The default is the zone of this machine. */
   readonly localZone?: string;
-  /** Replaces `${NAME}` in secrets; without it the text remains. */
+  /** The variables that replace `${NAME}` in secrets. Without this option, `${NAME}` is left as it is. */
   readonly environment?: Environment;
-  /** Whether a `key_file` or `metric_prefix_file` that cannot be used is a problem. Tools without input need none. */
+  /**
+   * If true, an unusable `key_file` or `metric_prefix_file` is a problem. Tools that receive no pings or readings do
+   * not need these files.
+   */
   readonly needsKeys?: boolean;
-  /** With the present time, `readConfigFile` warns of schedules in which nobody is on call soon. */
+  /**
+   * The current time. If it is set, `readConfigFile` warns of upcoming gaps in schedules and of suspicious rotations.
+   */
   readonly now?: number;
-  /** The text is in the log already, so a part that YAML drops from an expression is only a warning. */
+  /**
+   * True if the text comes from the log, and so was accepted once. If YAML consumes a part of an expression, that is
+   * then only a warning.
+   */
   readonly isRecorded?: boolean;
-  /** Changes the sections of the file before they are read. */
+  /** Transforms the parsed sections of the file before they are read. */
   readonly prepare?: (sections: Fields) => Fields;
 }
 
-/** A pattern of template files, and its place in the file. */
+/** One item of `templates`, with its position in the file. */
 export interface TemplatePattern extends TextPosition {
   readonly pattern: string;
   readonly path: string;
@@ -74,7 +84,7 @@ export type ReadConfig =
       readonly ok: true;
       readonly command: Omit<ApplyConfig, 'kind'>;
       readonly warnings: readonly Problem[];
-      /** `3 receivers, 12 routes, 4 checks, 2 monitors, 1 inhibition rule` */
+      /** A summary such as `3 receivers, 12 routes, 4 checks, 2 monitors, 1 inhibition rule`. */
       readonly summary: string;
       readonly global: GlobalConfig['settings'];
       readonly masked: readonly MaskedSecret[];
@@ -84,7 +94,9 @@ export type ReadConfig =
       readonly prefixFile: NamedFile | null;
       readonly rulePatterns: readonly RulePattern[];
       readonly schedulePlaces: readonly SchedulePlace[];
-      /** The texts of receivers that need a template of a file. */
+      /**
+       * The settings of receivers that are templates. They are checked again once the template files have been read.
+       */
       readonly texts: readonly ReceiverText[];
     }
   | { readonly ok: false; readonly problems: readonly Problem[] };
@@ -140,7 +152,10 @@ export function readConfig(source: string, options: ReadConfigOptions): ReadConf
   };
 }
 
-/** Alertmanager ignores documents after the first. Checks or people in such a document are surely meant to count. */
+/**
+ * Returns whether later YAML documents may be ignored, as Alertmanager ignores them. They may not if they have one of
+ * Tocsin's own sections, such as `checks`, because the author surely expects that section to apply.
+ */
 function hasNoOwnSection(later: string): boolean {
   return [...later.matchAll(/^(\w+):/gm)].every(
     ([, key = '']) => !Object.hasOwn(SECTIONS, key) || Object.hasOwn(ALERTMANAGER_SECTIONS, key),
@@ -189,16 +204,16 @@ function readSections(
 }
 
 /**
- * Warns of text that Go accepts but that is probably a mistake: items of lists without a value, and
- * variables in URLs and secrets, which are not replaced. `canFill`: whether a flag would replace
- * those in secrets.
+ * Warns of values that Alertmanager accepts but that are probably mistakes: empty list items, a doubtful `location`,
+ * and `${NAME}` in a URL or a secret that was not expanded. `canFill` is true if `--config-expand-env` would expand the
+ * variables in secrets.
  */
 export function warnOfOddValues(reader: Reader, value: Value, path: Path, canFill: boolean): void {
   if (value === null) {
     if (typeof path.at(-1) !== 'number') return;
     reader.warning(path, 'an item without a value', 'remove it, or write the value');
   } else if (value instanceof Scalar) {
-    // A label can be called location, too.
+    // Check the position of the key too, because a label can also be called `location`.
     const isZone =
       path.at(-1) === 'location' && (path.length === 3 || path.at(-3) === 'time_intervals');
     if (isZone) warnOfLocation(reader, value.text, path);
@@ -230,7 +245,7 @@ function readTemplates(reader: Reader): readonly TemplatePattern[] {
   });
 }
 
-/** Why the command cannot be appended to the log, or null. The limits of the log decide. */
+/** Returns why the command exceeds a limit of the log, or null if it can be appended. */
 export function whyUnfit(command: Omit<ApplyConfig, 'kind'>): string | null {
   try {
     encodeBatch({ at: 0, commands: [{ kind: 'config', ...command }] });
@@ -264,7 +279,10 @@ export function summaryOf(config: Config): string {
   return parts.filter((part) => !part.startsWith('0 ')).join(', ');
 }
 
-/** `global` of a file that a member has accepted. Throws if this process lacks a variable that it names. */
+/**
+ * Returns the `global` settings of a file that some member has already accepted. Throws if the section names an
+ * environment variable that this process does not have.
+ */
 export function globalIn(source: string, environment: Environment): GlobalConfig['settings'] {
   const reader = new Reader(source, {
     file: '',

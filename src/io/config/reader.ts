@@ -1,8 +1,8 @@
 /**
- * The state that the sections of the file share while it is read: the parsed text, the options, and
- * the problems and warnings found so far.
+ * The `Reader` holds what the readers of all sections share: the parsed file, the options, and the problems and
+ * warnings found so far.
  *
- * Promise: reading continues after a problem, so that a file's problems are all reported at once.
+ * Reading continues after a problem, so that all problems of a file are reported at once.
  */
 
 import type { z } from 'zod';
@@ -13,21 +13,21 @@ import { byPlace, pathText, type Problem } from './problems.ts';
 import { isFields, type Fields, type Path, type Value } from '../schema/tree.ts';
 import { parseYaml, type Fault, type ParsedYaml, type TextPosition } from './files/yaml.ts';
 
-/** The most problems to report; a broken file often has the same problem many times. */
+/** The maximum number of problems that are reported. A broken file often has the same problem many times. */
 const PROBLEMS_MAX = 200;
 
 export class Reader {
   readonly file: string;
   readonly labels: LabelFields;
-  /** The sections of the file; empty when it cannot be read at all. */
+  /** The top-level sections of the file; empty if the file cannot be parsed. */
   readonly sections: Fields;
-  /** Whether it reads a definition of the API, and not a file. */
+  /** True if the input is a definition from the API, and false if it is a file. */
   readonly isDefinition: boolean;
   readonly #yaml: ParsedYaml;
   readonly #problems: Problem[] = [];
   readonly #warnings: Problem[] = [];
 
-  /** `source` is the text of a file, or sections that have no places. */
+  /** `source` is the text of a file, or sections that are already parsed. Parsed sections have no line numbers. */
   constructor(
     source: string | Fields,
     options: {
@@ -35,13 +35,16 @@ export class Reader {
       classicNames: boolean;
       emptyHint?: string;
       isDefinition?: boolean;
-      /** A rule file may be empty. */
+      /** If true, an empty file is no problem. This is set for rule files. */
       mayBeEmpty?: boolean;
-      /** Whether documents after the first, given as text, are ignored with a warning. */
+      /** Gets the text of the YAML documents after the first. If it returns true, they only cause a warning. */
       ignoresLater?: (later: string) => boolean;
-      /** The text is in the log already, perhaps from an earlier release. Its misreadings are then only warnings. */
+      /**
+       * True if the text comes from the log, where an earlier release may have accepted it. Its misreadings are then
+       * only warnings.
+       */
       isRecorded?: boolean | undefined;
-      /** Changes the sections before they are read. */
+      /** Transforms the parsed sections before they are read. */
       prepare?: (sections: Fields, reader: Reader) => Fields;
     },
   ) {
@@ -66,7 +69,10 @@ export class Reader {
     }
   }
 
-  /** Problems in the order of the text, and with them the stray characters that may be their cause. */
+  /**
+   * The problems in the order of the text. If there are any, stray characters are listed too, because they may be the
+   * cause.
+   */
   get problems(): readonly Problem[] {
     if (this.#problems.length === 0) return [];
     return [...this.#strays(), ...this.#problems].sort(byPlace).slice(0, PROBLEMS_MAX);
@@ -77,8 +83,8 @@ export class Reader {
   }
 
   /**
-   * The value as `schema` reads it, or undefined after its problems have been noted. `otherKeys` of the same map are read
-   * by the caller.
+   * Parses a value with `schema`. If the value is invalid, records its problems and returns undefined. `otherKeys` are
+   * keys of the same map that the caller reads itself; hints list them as known keys.
    */
   read<T>(
     schema: z.ZodType<T>,
@@ -92,7 +98,7 @@ export class Reader {
     return undefined;
   }
 
-  /** The items of a list that may be absent, with their positions. */
+  /** Returns the items of a list, each with its path. An absent list has no items. */
   items(value: Value | undefined, path: Path): readonly (readonly [Value, Path])[] {
     if (value === undefined || value === null) return [];
     if (Array.isArray(value))
@@ -101,7 +107,7 @@ export class Reader {
     return [];
   }
 
-  /** The same without the items that have no value, for lists in which Alertmanager takes such items. */
+  /** Like `items`, but skips empty items. It is for lists in which Alertmanager accepts empty items. */
   presentItems(value: Value | undefined, path: Path): readonly (readonly [Value, Path])[] {
     return this.items(value, path).filter(([item]) => item !== null);
   }
@@ -115,7 +121,7 @@ export class Reader {
     this.#problems.push({ file: this.file, ...place, path: pathText(path), message, hint });
   }
 
-  /** A problem inside a text, after its beginning `before`. */
+  /** Records a problem at a position inside a string. `before` is the part of the string that precedes the problem. */
   problemWithin(path: Path, before: string, message: string, hint = ''): void {
     const place = this.#yaml.locateWithin(path, before);
     this.#problems.push({ file: this.file, ...place, path: pathText(path), message, hint });
@@ -126,7 +132,10 @@ export class Reader {
     this.#warnings.push({ file: this.file, ...place, path: pathText(path), message, hint });
   }
 
-  /** Notes that a value exceeds a budget. A definition is refused. A file only gets a warning, because releases have loaded it. */
+  /**
+   * Records that a value exceeds a limit on its cost. A definition from the API is rejected. A file only gets a
+   * warning, because earlier releases accepted such files.
+   */
   overBudget(path: Path, message: string, hint: string): void {
     if (this.isDefinition) this.problem(path, message, hint);
     else this.warning(path, message, hint);
@@ -168,6 +177,6 @@ function unplaced(root: Fields): ParsedYaml {
   return { root, faults: [], misreadings: [], oddities: [], strays: [], ...places };
 }
 
-/** The smallest configuration that notifies somebody. */
+/** A hint that shows the smallest configuration that notifies somebody. */
 export const ROUTE_HINT =
   "add at least: route: {receiver: team} and receivers: [{name: team, webhook_configs: [{url: 'http://host/path'}]}]";

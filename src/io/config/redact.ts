@@ -1,10 +1,9 @@
 /**
- * The text of a configuration with its secrets replaced by `<secret>`, for `/api/v2/status` and
- * for tools.
+ * Replaces the secrets in the text of a configuration with `<secret>`, for `/api/v2/status` and for tools. Comments and
+ * layout are kept.
  *
- * Promise: no secret of the file remains, also where it is repeated: in a comment, in an anchor, in
- * a URL. Comments and layout remain. In unclear cases the function hides too much; a text that is
- * not YAML is hidden completely.
+ * No secret remains, even if it is repeated in a comment, an anchor or a URL. In doubt, too much is masked. A text that
+ * is not valid YAML is withheld completely.
  */
 
 import { isAlias, isMap, isPair, isScalar, isSeq, visit, type Scalar } from 'yaml';
@@ -27,14 +26,14 @@ export function redactSecrets(source: string): string {
   return withoutTraces(withoutRanges(source, found.replacements(source)), found.texts());
 }
 
-/** Different pairs of an anchor and a path that are followed: far more than a valid file has. */
+/** The maximum number of distinct pairs of an anchor and a path that are followed. A valid file has far fewer. */
 const ALIASES_MAX = 10_000;
 
 class SecretFinder {
   readonly #scalars = new Set<Scalar>();
-  /** Values that are no secrets, but have one in a URL. */
+  /** Values that are not secrets as a whole, but contain a URL with a secret. */
   readonly #urls = new Set<Scalar>();
-  /** The paths at which each anchor was walked. */
+  /** The pairs of an anchor and a path that have been visited. */
   readonly #walked = new Set<string>();
   readonly #words = new Set<unknown>();
   readonly #anchors = new Map<string, unknown>();
@@ -48,12 +47,12 @@ class SecretFinder {
     return [...this.#scalars].filter((scalar) => !this.#words.has(scalar)).map(scalarText);
   }
 
-  /** The text that replaces each scalar with a secret. */
+  /** Returns the replacement text for each scalar that holds a secret. */
   replacements(source: string): ReadonlyMap<Scalar, string> {
     const urls = Array.from(this.#urls, (scalar) => {
       const [text, written] = [scalarText(scalar), source.slice(...rangeOf(scalar))];
       const shown = withoutUrlSecrets(text, SECRET);
-      // Escapes or line breaks make the written form differ from the text.
+      // If escapes or line breaks make the source differ from the value, write the whole value anew as a quoted string.
       const isAsWritten = written.includes(text) && !written.endsWith('\n');
       return [
         scalar,
@@ -76,7 +75,10 @@ class SecretFinder {
     }
   }
 
-  /** A key that is no secret where its anchor stands may be a secret where an alias repeats it. */
+  /**
+   * Visits the node of an anchor again, under the path of an alias. A value that is harmless at its anchor may be a
+   * secret where the alias uses it.
+   */
   #walkAnchor(anchor: string, keys: readonly string[]): void {
     const visit = JSON.stringify([anchor, keys.filter((key) => key !== '<<')]);
     if (this.#walked.has(visit) || keys.length > DEPTH_MAX || this.#walked.size >= ALIASES_MAX)
@@ -95,7 +97,10 @@ class SecretFinder {
   }
 }
 
-/** A topic such as `alerts` is hidden only in its place: elsewhere it is a name, a label or a part of a key. */
+/**
+ * Returns whether a value is a `topic` that is an ordinary word, such as `alerts`. Such a topic is masked only at its
+ * key, because elsewhere the same word is likely a name or a label.
+ */
 export function isPlainTopic(keys: readonly string[], text: string): boolean {
   return keys.at(-1) === 'topic' && /^[a-z_-]+$/.test(text);
 }
@@ -117,14 +122,14 @@ function withoutRanges(source: string, replacements: ReadonlyMap<Scalar, string>
 
 const COMMENT = /(?<=^|\s)#.*/gm;
 const COMMENTED_SECRET = /((?:password|secret|token|credentials|key|url)\s*:[ \t]*)\S.*/i;
-/** The password ends at the last `@` before the host, and may contain further ones. */
+/** Matches the password in a URL. It ends at the last `@` before the host, and may itself contain `@`. */
 const URL_PASSWORD = /(:\/\/[^\s/:"]*:)[^\s/"]+(?=@)/g;
-/** A user without a password is a token. */
+/** Matches the user in a URL that has no password, because such a user is a token. */
 const URL_TOKEN = /(\bhttps?:\/\/)[^\s/:"?#]+(?=:?@[^\s/@"]*(?:[\s/"]|$))/gi;
 const QUERY_SECRET =
   /([?&](?:[\w-]*(?:token|key|secret|password|passwd|signature)|sig|auth|pass|pwd)=)[^&\s'"#]+/gi;
 
-/** Hides secrets that are not values of keys: secrets in comments, and repetitions of `secrets`. */
+/** Masks the secrets that are not values of secret keys: credentials in comments, and every repetition of `secrets`. */
 function withoutTraces(text: string, secrets: readonly string[]): string {
   const hidden = text.replace(COMMENT, (comment) =>
     withoutUrlSecrets(comment.replace(COMMENTED_SECRET, `$1${SECRET}`), SECRET),
@@ -132,7 +137,7 @@ function withoutTraces(text: string, secrets: readonly string[]): string {
   return new HiddenTexts(secrets.filter((secret) => secret !== SECRET)).replace(hidden, SECRET);
 }
 
-/** Puts a mask in place of the credentials of URLs and of the secrets in their queries. */
+/** Replaces the credentials in URLs, and the secrets in their query strings, with `mask`. */
 export function withoutUrlSecrets(text: string, mask: string): string {
   const patterns = text.includes('@') ? [URL_PASSWORD, URL_TOKEN, QUERY_SECRET] : [QUERY_SECRET];
   return patterns.reduce((shown, pattern) => shown.replace(pattern, `$1${mask}`), text);

@@ -1,8 +1,8 @@
 /**
- * The warning `nobody is on call`: the first gap of each schedule in the coming year.
+ * Finds the first time in the coming year at which nobody is on call in each schedule, and warns of it.
  *
- * Promise: the work does not depend on the number of shifts. Every shift has a person, so a gap can only begin where a
- * rotation ends, a time interval begins or ends, or the clocks change.
+ * The work does not depend on the number of shifts. Every shift has a person, so a gap can only begin when a rotation
+ * ends, when a time interval begins or ends, or when the clocks change.
  */
 
 import { setImmediate } from 'node:timers/promises';
@@ -14,20 +14,28 @@ import { DAY_MS, MINUTE_MS, SECOND_MS } from '../lib/time/durations.ts';
 import { localTimeIn } from '../lib/time/zone.ts';
 import type { Problem } from './problems.ts';
 
-/** A whole year, because schedules in several zones may have gaps only while the clocks of one zone have changed. */
+/**
+ * How far ahead gaps are searched. It is a whole year, because a schedule that spans several time zones may have gaps
+ * only while one zone is on daylight saving time.
+ */
 const AHEAD_MS = 366 * DAY_MS;
-/** A step is one rotation, examined at one instant. After so many steps in a file, only the next 8 weeks are searched. */
+/**
+ * The limit on the work for one file. Examining one rotation at one instant counts as 1. Beyond the limit, only the
+ * next 8 weeks are searched.
+ */
 const STEPS_MAX = 500_000;
 const AHEAD_MS_MIN = 8 * 7 * DAY_MS;
 const STEPS_PER_TURN = 500;
-/** 23:59, in minutes of the day. */
+/** 23:59, as a minute of the day. */
 const LAST_MINUTE = 1_439;
 const LOCAL_TIMES_MAX = 100_000;
 
-/** Where a schedule is in its file. */
+/** The position of a schedule in its file. */
 export type SchedulePlace = Omit<Problem, 'message' | 'hint'>;
 
-/** `places` are in the order of the schedules. */
+/**
+ * Returns a warning for each schedule that has a gap. `places` has the positions of the schedules, in the same order.
+ */
 export async function warnOfGaps(
   config: Config,
   places: readonly SchedulePlace[],
@@ -68,7 +76,11 @@ function hintFor(
   return `a change of the clocks in ${moved[0]} moves its time intervals against the time intervals in ${moved[1]}; ${hint}`;
 }
 
-/** Two zones of a schedule's time intervals: the clocks of the first zone change between two instants, unlike the clocks of the second. */
+/**
+ * Looks for a change of the clocks that explains a gap. Returns two time zones of the schedule's time intervals: a zone
+ * whose clocks changed between `from` and `to`, and a zone whose clocks did not change alike. Returns null if there is
+ * no such pair.
+ */
 function movedZones(
   config: Config,
   schedule: OnCallSchedule,
@@ -78,7 +90,7 @@ function movedZones(
   const zones = intervalsIn(config, schedule).flatMap(({ parts }) => parts.map(({ zone }) => zone));
   const change = (zone: string): number =>
     offsetAt(to, zone, timeIn) - offsetAt(from, zone, timeIn);
-  // The gap must begin soon after the change, or it has another cause.
+  // Only a change in the week before the gap counts. Otherwise the gap has another cause.
   const changed = zones.find(
     (zone) =>
       offsetAt(to, zone, timeIn) !== offsetAt(Math.max(from, to - 7 * DAY_MS), zone, timeIn),
@@ -98,14 +110,14 @@ function intervalsIn(
 class GapSearch {
   readonly #config: Config;
   readonly #timeIn: LocalTimeIn;
-  /** The first gap by the times that a schedule covers. Many schedules differ only in their people. */
+  /** Caches the first gap by the times that a schedule covers, because many schedules differ only in their people. */
   readonly #gaps = new Map<string, number | null>();
   #steps = 0;
   #nextTurnAt = STEPS_PER_TURN;
 
   constructor(config: Config, timeIn: LocalTimeIn) {
     this.#config = config;
-    // Schedules ask for the same few instants, and `Intl` is slow.
+    // Cache local times, because schedules ask for the same few instants and `Intl` is slow.
     const known = new Map<string, LocalTime>();
     this.#timeIn = (at, zone) => {
       const key = `${Math.floor(at / MINUTE_MS)} ${zone}`;
@@ -118,7 +130,7 @@ class GapSearch {
 
   async first(schedule: OnCallSchedule, from: number): Promise<number | null> {
     const times = schedule.rotations.map(({ activeIntervals, end, muteIntervals, start }) =>
-      // No zone is a day from UTC, so all earlier starts have passed.
+      // All starts that lie over a day in the past are equivalent, because no time zone is a whole day from UTC.
       [Math.max(start, from - DAY_MS), end, activeIntervals, muteIntervals],
     );
     const key = JSON.stringify([schedule.zone, times]);
@@ -144,7 +156,10 @@ class GapSearch {
     return null;
   }
 
-  /** An instant after `at`, before which a rotation that has somebody at `at` keeps having somebody. */
+  /**
+   * Returns the next instant at which a rotation must be examined again. If the rotation has somebody on call at `at`,
+   * it has somebody until that instant.
+   */
   #nextChange({ timeIntervals }: Config, rotation: Rotation, zone: string, at: number): number {
     const names = intervalsOf(rotation);
     const dayBeforeEnd = (rotation.end ?? Infinity) - DAY_MS;
@@ -164,7 +179,10 @@ class GapSearch {
     return next;
   }
 
-  /** When the clocks of a zone change between two instants that are at most a day apart; `to` if they do not. */
+  /**
+   * Returns when the clocks of a zone change between `from` and `to`, or `to` if they do not change. The two instants
+   * must be at most a day apart.
+   */
   #clockChange(zone: string, from: number, to: number): number {
     const offset = offsetAt(from, zone, this.#timeIn);
     if (offsetAt(to, zone, this.#timeIn) === offset) return to;
@@ -182,7 +200,7 @@ function intervalsOf({ activeIntervals, muteIntervals }: Rotation): readonly str
   return [...activeIntervals, ...muteIntervals];
 }
 
-/** The local time as the file would have it, and UTC. */
+/** Formats an instant as a local time, as the file would have it, followed by UTC. */
 function timeText(at: number, offset: number): string {
   const clock = (ms: number): string => new Date(ms).toISOString().slice(0, 19);
   return offset === 0 ? `${clock(at)}Z` : `${clock(at + offset)} local time (${clock(at)}Z)`;

@@ -1,8 +1,8 @@
 /**
- * Which keys of a configuration hold secrets.
+ * Decides which keys of a configuration hold secrets.
  *
- * Promise: the schemas decide for every key that they name, by the mark of `secret` in `schema/fields.ts`. Only a key that a
- * user has chosen, such as the name of a header, is judged by its name.
+ * If a schema names the key, the schema decides, through `secret()` of `schema/fields.ts`. Only a key that the user has
+ * chosen, such as the name of a header, is classified by how its name looks.
  */
 
 import { jsonSchemaOf, type JsonSchema } from '../schema/json-schema.ts';
@@ -10,22 +10,28 @@ import { SECRET_NAME } from '../schema/secret-names.ts';
 import { below } from './definitions/tree.ts';
 import { SECTIONS } from './sections.ts';
 
-/** Headers whose values are secrets. */
+/** Matches the names of headers whose values are secrets. */
 const SECRET_HEADER = /auth(?!or\b)|cookie|token|secret|key|password|signature/i;
 
-/** Maps whose values appear in alerts: a label called `key` is not a secret. */
+/**
+ * Matches the maps whose values appear in alerts, and so are never secrets. For example, a label called `key` is not a
+ * secret.
+ */
 const PUBLIC_MAPS = /^((external_)?labels|annotations|match|match_re|(source|target)_match(_re)?)$/;
 
-/** A place in the schemas. A list has the place of its items. */
+/** A node in the tree of all schemas. A list and its items share one node. */
 interface Place {
   readonly isSecret: boolean;
-  /** The keys that the schemas name here. */
+  /** The child nodes, by the keys that the schemas name at this node. */
   readonly named: ReadonlyMap<string, () => Place>;
 }
 
 let top: Place | undefined;
 
-/** Whether the value at this path of keys is a secret. The path begins with a section, and has no list positions. */
+/**
+ * Returns whether the value at a path is a secret. The path has only keys, without list indexes, and begins with a
+ * section.
+ */
 export function isSecret(path: readonly string[]): boolean {
   top ??= topPlace();
   const keys = path.filter((key) => key !== '<<');
@@ -40,10 +46,13 @@ export function isSecret(path: readonly string[]): boolean {
   return isNamed ? place.isSecret : looksSecret(keys, lastNamed);
 }
 
-/** `around` is the nearest map above the key whose keys a schema names. */
+/**
+ * Guesses from its name whether a key that no schema names holds a secret. `around` is the nearest enclosing map whose
+ * keys a schema names.
+ */
 function looksSecret(keys: readonly string[], around: Place): boolean {
   const [key = '', parent = ''] = keys.toReversed();
-  // The inputs and levels of a check may have any name, such as `tokens`.
+  // Checks have no secrets, although their inputs and levels may have names such as `tokens`.
   if (keys[0] === 'checks' || keys.slice(0, -1).some((each) => PUBLIC_MAPS.test(each)))
     return false;
   if (SECRET_NAME.test(key) || parent === 'proxy_connect_header') return true;
@@ -60,7 +69,10 @@ function topPlace(): Place {
   return placeOf([{ properties: Object.fromEntries(sections) }]);
 }
 
-/** Places are made at their first use, because routes contain routes. */
+/**
+ * Returns the node for some alternative schemas. Child nodes are created on first use, because the schema of routes is
+ * recursive.
+ */
 function placeOf(own: readonly JsonSchema[]): Place {
   const forms = [...own, ...below(own, null)];
   const keys = forms.flatMap(({ properties = {} }) => Object.keys(properties));

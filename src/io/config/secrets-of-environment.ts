@@ -1,9 +1,9 @@
 /**
- * Fills in `${NAME}` in the secrets of a configuration from the environment of the process. Pure.
+ * Replaces `${NAME}` in the secrets of a configuration with the values of environment variables. A variable that is not
+ * set is reported as a problem.
  *
- * Promise: only secrets change, so that a template keeps its `${1}`, and a variable that is not set is a
- * problem at its place. Only the settings contain the values: the text of the file keeps the names
- * of the variables.
+ * Only secrets are expanded, so a template keeps its `${1}`. The values go only into the parsed settings; the stored
+ * text of the file keeps the names of the variables.
  */
 
 import { asObject } from '../schema/fields.ts';
@@ -11,7 +11,7 @@ import { isFields, Scalar, type Fields, type Path, type Value } from '../schema/
 import type { Reader } from './reader.ts';
 import { isSecret } from './secret-keys.ts';
 
-/** The variables of a process; null leaves the configuration as it is. */
+/** The environment variables of a process. Null means that nothing is expanded. */
 export type Environment = Readonly<Record<string, string | undefined>> | null;
 
 export function withSecretsOf(

@@ -1,6 +1,6 @@
 /**
- * The keys at the top level of the configuration file, each with its schema. The reader refuses
- * other keys, and the JSON Schema for editors is made from this table.
+ * The top-level keys of the configuration file, each with its schema. The reader rejects all other keys. The JSON
+ * Schema for editors is generated from this table.
  */
 
 import { z } from 'zod';
@@ -35,7 +35,7 @@ export const ALERTMANAGER_SECTIONS = {
   templates: maybe(list(text(LIMITS.seriesName), '')),
 };
 
-/** Sections of Alertmanager that have no counterpart here. */
+/** Sections of Alertmanager that Tocsin accepts and ignores. */
 export const IGNORED_SECTIONS = { tracing: maybe(z.unknown()), event_recorder: maybe(z.unknown()) };
 
 export const SECTIONS = {

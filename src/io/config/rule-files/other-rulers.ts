@@ -1,7 +1,7 @@
 /**
- * The keys that the rulers of Thanos and Mimir, and vmalert, add to rule files.
+ * Handles the keys that Thanos, Mimir and vmalert add to Prometheus rule files.
  *
- * Promise: none of them is refused, whatever its value. Each is honoured, or ignored with a warning.
+ * None of these keys makes a file invalid, whatever its value. Each key is either honoured or ignored with a warning.
  */
 
 import { LIMITS } from '../../../commands/limits.ts';
@@ -13,7 +13,7 @@ import type { Reader } from '../reader.ts';
 const SPREAD = 'groups are spread over their interval';
 const TENANT = 'use a monitor whose url or http_config names the tenant';
 
-/** The ignored keys of each part of a file, with the hints of their warnings. */
+/** The ignored keys at each level of a rule file, each with the hint for its warning. */
 const IGNORED = {
   file: { namespace: 'the file takes the place of the namespace' },
   group: {
@@ -33,7 +33,7 @@ const IGNORED = {
 
 const HONOURED = ['eval_delay', 'evaluation_delay', 'params', 'partial_response_strategy', 'type'];
 
-/** A part of a file with only the keys that Prometheus may know. */
+/** Returns a file, group or rule without the keys of the other tools, and warns of each ignored key. */
 export function withoutOtherKeys(
   reader: Reader,
   part: keyof typeof IGNORED,
@@ -49,7 +49,10 @@ export function withoutOtherKeys(
   return kept.length === Object.keys(value).length ? value : Object.fromEntries(kept);
 }
 
-/** False for a group of vmalert whose queries are not for the API of Prometheus. */
+/**
+ * Returns whether a group's queries are PromQL. If vmalert's key `type` names another language, it warns and returns
+ * false.
+ */
 export function hasPromQl(reader: Reader, group: Value, path: Path): boolean {
   const type = isFields(group) ? scalarText(group['type']) : '';
   if (type === '' || type === 'prometheus') return true;
@@ -63,7 +66,7 @@ export function hasPromQl(reader: Reader, group: Value, path: Path): boolean {
 
 type QuerySettings = Partial<Pick<RuleGroup, 'allowsPartial' | 'params' | 'queryOffsetMs'>>;
 
-/** What the honoured keys of a group say about its queries. */
+/** Returns the query settings that the keys of the other tools give a group. */
 export function querySettingsOf(reader: Reader, group: Value, path: Path): QuerySettings {
   if (!isFields(group)) return {};
   const ignore = (key: string, hint: string): QuerySettings => {

@@ -1,8 +1,8 @@
 /**
- * The text of a Prometheus rule file as its groups of alerting rules. Source: Prometheus 3, model/rulefmt/rulefmt.go.
+ * Parses a Prometheus rule file into its groups of alerting rules, following model/rulefmt/rulefmt.go of Prometheus 3.
  *
- * Promise: what `promtool check rules` refuses is a problem with its line, and what it accepts is accepted; PromQL is
- * not parsed. What other rulers add to the format is accepted as well.
+ * It accepts and rejects the same files as `promtool check rules`, with two exceptions. PromQL is not parsed, and the
+ * keys that Thanos, Mimir and vmalert add are accepted.
  */
 
 import type { z } from 'zod';
@@ -23,7 +23,7 @@ import type { Problem } from '../problems.ts';
 import { Reader } from '../reader.ts';
 import { hasPromQl, querySettingsOf, withoutOtherKeys } from './other-rulers.ts';
 
-/** A group before it belongs to a monitor; `intervalMs` is 0 without one of its own. */
+/** A group as its file has it, before it is assigned to a monitor. `intervalMs` is 0 if the group sets no interval. */
 export interface WrittenGroup extends Omit<RuleGroup, 'id' | 'file' | 'rules'> {
   readonly rules: readonly Omit<AlertingRule, 'id'>[];
 }
@@ -34,9 +34,9 @@ export interface RuleFile {
   readonly warnings: readonly Problem[];
 }
 
-/** As for monitors: a shorter interval would measure the poller. */
+/** The shortest interval of a group, which is the same as for monitors. A shorter interval is raised to it. */
 const INTERVAL_MIN_MS = 100;
-/** Recording rules that the warning of a file names. */
+/** How many names the warning about skipped recording rules lists. */
 const NAMED_RECORDS_MAX = 5;
 
 function schemasOf({ labels }: LabelFields) {
@@ -108,7 +108,7 @@ function readGroup(reading: Reading, value: Value, path: Path): readonly Written
   }
   refuseMetricName(reader, shared, [...path, 'labels']);
   for (const [label, template] of shared) {
-    // Prometheus parses these only when it expands them.
+    // This is only a warning, because Prometheus parses the labels of a group only when it expands them.
     const fault = faultOfRuleText(template);
     if (fault !== null)
       reader.warning([...path, 'labels', label], `is not a template: ${fault.reason}`);

@@ -1,7 +1,8 @@
 /**
- * The files that `rule_files` of the `prometheus` monitors name, as the rule groups of these monitors.
+ * Reads the files that `rule_files` of the `prometheus` monitors name, and adds their rule groups to these monitors.
  *
- * Promise: the id of a rule depends on its monitor, group, name and labels, and not on its file or its neighbours.
+ * The id of a rule depends on its monitor, group, name and labels. So moving a group to another file, or adding other
+ * rules, does not change the id.
  */
 
 import { dirname, normalize } from 'node:path';
@@ -17,10 +18,12 @@ import { pathText, type Problem } from '../problems.ts';
 import type { Reader } from '../reader.ts';
 import { readRuleFile, type WrittenGroup } from './rule-file.ts';
 
-/** Rule files of a configuration; together they may be as long as the configuration itself. */
+/**
+ * The maximum number of rule files of a configuration. Their total length has the same limit as the configuration file.
+ */
 const FILES_MAX = 1_024;
 
-/** An item of `rule_files`, and its place in the configuration. */
+/** One item of `rule_files`, with its position in the configuration. */
 export interface RulePattern extends TextPosition {
   /** The name of the monitor. */
   readonly monitor: string;
@@ -28,7 +31,9 @@ export interface RulePattern extends TextPosition {
   readonly path: string;
 }
 
-/** The patterns as they are written; their problems are reported with the monitors. */
+/**
+ * Returns the items of all `rule_files`. Invalid items are skipped, because the reader of the monitors reports them.
+ */
 export function readRulePatterns(reader: Reader): readonly RulePattern[] {
   const listed = (value: unknown, path: Path) =>
     Array.isArray(value) ? reader.items(value, path) : [];
@@ -44,7 +49,7 @@ export function readRulePatterns(reader: Reader): readonly RulePattern[] {
 }
 
 export interface RuleFilesOptions {
-  /** The path of the configuration. */
+  /** The path of the configuration file. */
   readonly file: string;
   readonly classicNames?: boolean;
 }
@@ -61,7 +66,7 @@ interface Found {
   readonly warnings: Problem[];
 }
 
-/** The configuration with the rule groups of its monitors. */
+/** Reads the rule files, and returns the configuration with the rule groups of its monitors filled in. */
 export async function readRuleFiles(
   config: Config,
   patterns: readonly RulePattern[],
@@ -70,7 +75,7 @@ export async function readRuleFiles(
 ): Promise<Found & { readonly config: Config }> {
   const found: Found = { problems: [], warnings: [] };
   const groupsByPath = new Map<string, readonly WrittenGroup[]>();
-  /** The paths of each monitor, in the order of its patterns. */
+  /** The paths of the rule files by monitor name, in the order of the monitor's patterns. */
   const named = new Map<string, Set<string>>();
   let length = 0;
   for (const { monitor, pattern, ...place } of patterns) {
@@ -116,8 +121,8 @@ export async function readRuleFiles(
 const NO_FILE = 'matches no file';
 
 /**
- * The warnings that tell of rules that may have gone by mistake, which ends their alerts. `warnings` are all warnings of
- * the configuration, as lines.
+ * Returns the warnings that suggest that rules have disappeared by mistake, which would resolve their alerts.
+ * `warnings` are all warnings of the configuration, as printed lines.
  */
 export function missingRuleWarnings(
   config: Config,
@@ -140,7 +145,7 @@ async function pathsOf(
   try {
     const paths = await matchingPaths(pattern, folder);
     const hint = 'the path is relative to the directory of the configuration file';
-    // As in `promtool check config`: a file that is named without wildcards must exist.
+    // As in `promtool check config`, a file that is named without wildcards must exist.
     const findings = /[*?[]/.test(pattern) ? warnings : problems;
     if (paths.length === 0) findings.push(at(`"${pattern}" ${NO_FILE}`, hint));
     return paths.map((path) => normalize(path));
@@ -176,7 +181,10 @@ export function ruleGroupsOf(
   );
 }
 
-/** A configuration that was read from a text alone, with the rule groups that its monitors have in `recorded`. */
+/**
+ * Returns `config` with the rule groups that the monitors of the same names have in `recorded`. It is for a
+ * configuration that was read from its text alone, without its rule files.
+ */
 export function withRuleGroupsOf(config: Config, recorded: Pick<Config, 'monitors'>): Config {
   const groups = new Map(recorded.monitors.map(({ name, ruleGroups }) => [name, ruleGroups]));
   const monitors = config.monitors.map((monitor) => {
@@ -186,7 +194,10 @@ export function withRuleGroupsOf(config: Config, recorded: Pick<Config, 'monitor
   return { ...config, monitors };
 }
 
-/** The paths of the files that the monitors of the configuration `file` would read now. */
+/**
+ * Returns the paths of the rule files that the monitors' patterns match now. `file` is the path of the configuration
+ * file.
+ */
 export async function ruleFilePaths(
   { monitors }: Config,
   file: string,

@@ -1,7 +1,8 @@
 /**
- * `checks`: rules over series of readings, the part of the file that Alertmanager does not have.
+ * Reads the section `checks`, which defines alerts on series of readings. Alertmanager has no such section.
  *
- * Promise: no two checks can raise the same alert. A check that judges each reading by one threshold stays plain.
+ * Two checks that could raise the same alert are rejected. A check that only compares each reading with one threshold
+ * becomes a plain check, and any other becomes an expression check.
  */
 
 import type { Check, Config, Shard } from '../../../commands/config.ts';
@@ -18,13 +19,15 @@ import type { Reader } from '../reader.ts';
 import { checkAnnotations } from './templates.ts';
 import type { AlertSource } from './own-routes.ts';
 
-/** Labels that a check sets itself. */
+/** The labels that a check sets itself, each with the reason why the file cannot set it. */
 const OWN_LABELS: Readonly<Record<string, string>> = {
   alertname: 'it is the name of the check',
   series: 'it is the name of the series that is in breach',
 };
 
-/** Adds each check to `sources`. */
+/**
+ * Returns the plain checks and the expression checks of the file. It also appends each check to `sources`, for routing.
+ */
 export function readChecks(
   reader: Reader,
   sources: AlertSource[],
@@ -85,7 +88,10 @@ export function readChecks(
   return expressionChecks.length === 0 ? { checks } : { checks, expressionChecks };
 }
 
-/** `stale_after` alone changes no alert, because `no_data` keeps the state by default. */
+/**
+ * Returns whether a check needs none of the features of an expression check. `stale_after` alone does not count: by
+ * default `no_data` keeps the state, so stale data changes no alert.
+ */
 function isPlain(given: GivenCheck): boolean {
   const { cooldown = 0, keep_firing_for: keepFiringMs = 0, no_data: noData = 'keep' } = given;
   const hasPolicy =

@@ -1,10 +1,8 @@
 /**
- * `delivery_failures`: one receiver is notified when notifications to an integration of another one
- * fail.
+ * Reads the section `delivery_failures`, which notifies one receiver when deliveries to any integration keep failing.
  *
- * Promise: the section becomes a check and a route like any other, so that grouping, silences,
- * repeats and resolved notifications work as for other alerts. The fold gives the check its
- * readings.
+ * The section becomes an ordinary check and an ordinary route. So grouping, silences, repeats and resolutions work as
+ * for other alerts. The fold generates the readings for that check.
  */
 
 import type { Check, Config } from '../../../commands/config.ts';
@@ -31,8 +29,8 @@ export const deliveryFailuresFields = maybe(
 );
 
 /**
- * The configuration with the check and the route of the section; the same one when the file does
- * not have it.
+ * Returns the configuration with the section's check and route added. Returns it unchanged if the file has no such
+ * section.
  */
 export function withDeliveryFailures(reader: Reader, config: Config, names: Names): Config {
   const given = reader.read(deliveryFailuresFields, reader.sections[SECTION], [SECTION]);
@@ -50,7 +48,7 @@ export function withDeliveryFailures(reader: Reader, config: Config, names: Name
     reader.problem(['checks', taken, 'name'], `the name ${ALERT_NAME} is taken`, hint);
   }
   const { route } = config;
-  // The section names who is notified, so the policy of the root does not apply.
+  // The section says who is notified, so do not inherit the escalation policy of the root route.
   const { escalation: _policy, ...inherited } = route;
   const own = {
     ...inherited,
@@ -68,7 +66,10 @@ export function withDeliveryFailures(reader: Reader, config: Config, names: Name
   };
 }
 
-/** In the file, because the model has plain checks and expression checks in two lists. */
+/**
+ * Returns the index of the check in the file that has the reserved name, or -1. The model cannot give that index,
+ * because it keeps plain checks and expression checks in separate lists.
+ */
 function positionOfNamesake({ sections }: Reader): number {
   const checks = sections['checks'];
   if (!Array.isArray(checks)) return -1;

@@ -1,8 +1,6 @@
 /**
- * Reads `global`.
- *
- * Promise: `settings` has the defaults of Alertmanager for keys that the file omits, so that an
- * integration needs none of its own.
+ * Reads the section `global`. Keys that the file omits get Alertmanager's defaults here, so that the integrations need
+ * not repeat these defaults.
  */
 
 import { MINUTE_MS } from '../../lib/time/durations.ts';

@@ -1,7 +1,8 @@
 /**
- * `heartbeats`: jobs that must ping in time.
+ * Reads the section `heartbeats`, which lists the jobs that must ping in time.
  *
- * Promise: a name or a key identifies one heartbeat, and no problem or warning quotes a key.
+ * Each name and each key identifies exactly one heartbeat. No problem or warning ever quotes a key, because keys are
+ * secrets.
  */
 
 import type { z } from 'zod';
@@ -69,7 +70,10 @@ export function heartbeatFields(labels: LabelFields, localZone?: string) {
 
 type Given = z.infer<ReturnType<typeof heartbeatFields>>;
 
-/** Adds each heartbeat to `sources`. The keys of those with `key_file` are left to `withKeyFiles`. */
+/**
+ * Returns the heartbeats of the file, and appends each of them to `sources`, for routing. A key in a `key_file` is read
+ * later, by `withKeyFiles`.
+ */
 export function readHeartbeats(
   reader: Reader,
   { expressionChecks = [] }: Pick<Config, 'expressionChecks'>,
@@ -84,7 +88,8 @@ export function readHeartbeats(
       return given === undefined ? [] : [{ given, path }];
     });
   const keys = new Keys(all.map(({ given }) => ({ name: given.name, keyHash: '' })));
-  // Other checks add a series or captures to their labels.
+  // Only a check with named inputs and no captures can have the same labels as a heartbeat. Every other check adds
+  // `series` or a capture.
   const checks = new Set(
     expressionChecks
       .filter(({ inputs, isNamed }) => isNamed && !inputs.some((i) => i.pattern.includes('<')))
@@ -179,7 +184,7 @@ function readKey(reader: Reader, given: Given, path: Path, keys: Keys): string {
     const message = 'at most one of key & key_file must be configured';
     reader.problem([...path, 'key_file'], message, 'keep one of them');
   }
-  // The name of a variable is no secret. The reader warns that it was not expanded.
+  // A variable that was not expanded is not secret, so it must not work as a key. The reader warns of it elsewhere.
   if (/\$\{\w+\}/.test(given.key)) return '';
   const hash = keys.add(given.name, given.key);
   if (hash.ok) return hash.value;
@@ -187,7 +192,7 @@ function readKey(reader: Reader, given: Given, path: Path, keys: Keys): string {
   return '';
 }
 
-/** The keys that are taken. */
+/** Validates the keys of heartbeats, and remembers which keys are in use. */
 export class Keys {
   readonly #names: ReadonlySet<string>;
   readonly #nameByHash: Map<string, string>;
@@ -197,14 +202,16 @@ export class Keys {
     this.#nameByHash = new Map(heartbeats.map((each) => [each.keyHash, each.name]));
   }
 
-  /** The hash of the key of one more heartbeat. */
+  /**
+   * Registers the key of a heartbeat, and returns its hash. Returns a problem if the key is invalid or already in use.
+   */
   add(heartbeat: string, key: string): Parsed<string> {
     const { max, min } = KEY_LENGTH;
     if (key === '<secret>') return bad('is a masked secret', 'put the real key here');
     if (key.length < min || key.length > max) {
       return bad(`the key has ${key.length} characters, and needs ${min} to ${max}`, KEY_HINT);
     }
-    // A key may end with a slug, as in the URLs /ping/PING-KEY/SLUG of healthchecks.
+    // A key may end in a slug, as in the URL /ping/PING-KEY/SLUG of healthchecks. The slug does not count as secret.
     const secretPart = key.replace(/\/[\w-]+$/, '');
     if (secretPart.length < min) {
       const message = `the key has ${secretPart.length} characters before its slash, and needs ${min} there`;

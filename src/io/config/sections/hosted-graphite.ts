@@ -1,8 +1,9 @@
 /**
- * `hosted_graphite`: the API key that senders put in front of their series, and the Graphite that evaluates functions.
+ * Reads the section `hosted_graphite`. It has the API key that senders put in front of their series names, and the URL
+ * of a Graphite that evaluates functions.
  *
- * Promise: the model has only the hash and the length of the prefix, and no problem quotes it. Its file is read with the
- * configuration, so that every member cuts the same prefix.
+ * The prefix is a secret: the model has only its hash and its length, and no problem quotes it. `metric_prefix_file` is
+ * read together with the configuration, so that every member removes the same prefix.
  */
 
 import { dirname } from 'node:path';
@@ -54,7 +55,10 @@ export function readPrefixFile(reader: Reader): NamedFile | null {
   return { name: given.text, path: pathText(path), ...reader.placeOf(path) };
 }
 
-/** The configuration with the prefix of the file; without one if the file has a problem. */
+/**
+ * Returns the configuration with the prefix from `prefixFile`. If that file has a problem, the configuration is
+ * unchanged.
+ */
 export async function withPrefixFile(
   config: Config,
   prefixFile: NamedFile | null,

@@ -1,9 +1,8 @@
 /**
- * `inhibit_rules`: alerts that mute other alerts while they fire.
+ * Reads the section `inhibit_rules`, by which firing alerts mute other alerts.
  *
- * Promise: no alert is muted that the file does not mute. A rule that this build does not support
- * (several `sources` that must fire together) is left out with a warning, so that the worst result
- * is an unnecessary notification.
+ * A rule with several `sources`, which must all fire, is not supported and is left out with a warning. At worst that
+ * causes an unnecessary notification; no alert is muted that the file does not mute.
  */
 
 import type { InhibitRule } from '../../../commands/config.ts';

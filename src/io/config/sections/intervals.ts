@@ -1,8 +1,9 @@
 /**
- * `time_intervals` and the deprecated `mute_time_intervals`: named times of day, week and year.
+ * Reads the section `time_intervals` and the deprecated `mute_time_intervals`, which give names to times of the day,
+ * week and year.
  *
- * Promise: ranges are those of Alertmanager's timeinterval package: `times` without their end,
- * all others with both ends, days of the month from the end when negative.
+ * Ranges mean the same as in Alertmanager's package timeinterval. A range in `times` excludes its end, and all other
+ * ranges include both ends. A negative day of the month counts from the end of the month.
  */
 
 import { LIMITS } from '../../../commands/limits.ts';
@@ -32,7 +33,7 @@ const MONTHS = [
   'december',
 ];
 
-/** Minutes since midnight. */
+/** Parses `HH:MM` into minutes since midnight. */
 const timeOfDay = leaf((text) => {
   const [, hours, minutes] = /^([01]\d|2[0-4]):([0-5]\d)$/.exec(text) ?? [];
   const minute = Number(hours) * 60 + Number(minutes);
@@ -52,8 +53,8 @@ const times = fields({ start_time: timeOfDay, end_time: timeOfDay })
   .transform((range) => ({ from: range.start_time, to: range.end_time }));
 
 /**
- * The meaning of a range without a value in Go: Sunday for a day of the week; every other range
- * then never matches.
+ * What an empty list item means in Alertmanager. As a day of the week it is Sunday; in every other list it never
+ * matches.
  */
 const NO_RANGE: IntervalRange = { from: 0, to: 0 };
 
@@ -75,7 +76,7 @@ const daysOfMonth = rangeOf(
   (word) => (word === '0' ? null : numberIn(word, -31, 31)),
   (range) => {
     if (range.from < 0 && range.to > 0) return false;
-    // The shortest month has 28 days: a range that is reversed in it is reversed in every month.
+    // Resolve negative days against the shortest month, which has 28 days.
     const [from, to] = [range.from, range.to].map((day) => (day < 0 ? 28 + day : day));
     return (from ?? 0) <= (to ?? 0);
   },
@@ -99,7 +100,7 @@ function partFields(localZone: string | undefined) {
   }));
 }
 
-/** A part without a value has no condition. */
+/** An empty item of `time_intervals` has no condition, so it always matches. */
 const ALWAYS: IntervalPart = {
   times: [],
   weekdays: [],
@@ -109,7 +110,10 @@ const ALWAYS: IntervalPart = {
   zone: 'UTC',
 };
 
-/** `localZone` is what `location: Local` means, as an IANA name; that of this machine by default. */
+/**
+ * Returns the schema of a time interval. `localZone` is the IANA zone that `location: Local` means; the default is the
+ * zone of this machine.
+ */
 export function intervalFields(localZone?: string) {
   return fields({
     name: name(LIMITS.name),
@@ -135,7 +139,7 @@ export function readIntervals(reader: Reader, localZone?: string): readonly Time
   );
 }
 
-/** A single member or `first:last`, in any case. */
+/** Returns the schema for a single value or a range `first:last`. Case is ignored. */
 function rangeOf(
   what: string,
   example: string,

@@ -1,7 +1,7 @@
 /**
- * `location` of time intervals, schedules and heartbeats.
+ * Parses the key `location` of time intervals, schedules and heartbeats into an IANA time zone.
  *
- * Promise: a name means what it means to Go and cron on this machine, and a name that they do not know is refused.
+ * A name means the same zone as it does to Go and cron on this machine. An unknown name is rejected.
  */
 
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
@@ -14,7 +14,7 @@ import type { Reader } from '../reader.ts';
 
 const ZONE_HINT = 'write an IANA name, for example Europe/Berlin';
 
-/** The zones that people mean by an abbreviation. */
+/** The zones that people probably mean by an abbreviation. They are only used in hints. */
 const ZONES_BY_ABBREVIATION: Readonly<Record<string, string>> = {
   BST: 'Europe/London',
   'CEST MEZ MESZ': 'Europe/Berlin or Europe/Paris',
@@ -30,13 +30,17 @@ const ZONES_BY_ABBREVIATION: Readonly<Record<string, string>> = {
   'AET AEST AEDT': 'Australia/Sydney',
 };
 
-/** `localZone` is what `Local` means; the zone of this machine unless given. */
+/**
+ * Returns the schema of `location`. `localZone` is the zone that `Local` means; the default is the zone of this
+ * machine.
+ */
 export function zoneField(localZone: string | undefined) {
   let local: string | null | undefined = localZone;
   return leaf((text): Parsed<string> => {
     if (text === '') return good('UTC');
     if (text !== 'Local' && text !== 'localtime') {
-      // These folders repeat all zones, and another member may not have them.
+      // Drop the prefixes `posix/` and `right/`. These folders only repeat all zones, and another member may not have
+      // them.
       const name = text.replace(/^(?:posix|right)\//, '');
       return isZoneName(name) ? good(name) : bad(`"${text}" is not a time zone`, hintFor(text));
     }
@@ -46,7 +50,10 @@ export function zoneField(localZone: string | undefined) {
   });
 }
 
-/** Warns of a `location` that is accepted, and that the other programs of the machine or its author read differently. */
+/**
+ * Warns of a valid `location` that may surprise: a zone without daylight saving time such as `EST`, or a name whose
+ * capitalisation Alertmanager and cron would reject.
+ */
 export function warnOfLocation(reader: Reader, text: string, path: Path): void {
   if (/^[EM]ST$/i.test(text)) {
     reader.warning(path, `${text} has no daylight saving time`, hintFor(text));

@@ -1,4 +1,7 @@
-/** `monitors`: targets that members poll. Each type reads its own settings; see `monitors/registry.ts`. */
+/**
+ * Reads the section `monitors`, which lists the targets that members poll. Each type of monitor reads its own settings;
+ * see `monitors/registry.ts`.
+ */
 
 import { posix } from 'node:path';
 import type { z } from 'zod';
@@ -14,7 +17,9 @@ import { isFields, Scalar, type Path } from '../../schema/tree.ts';
 import { jsonOf } from '../files/json.ts';
 import type { Reader } from '../reader.ts';
 
-/** A shorter interval is a mistake: it would measure the poller. */
+/**
+ * The shortest polling interval. With a shorter interval, the results would reflect the poller more than the target.
+ */
 const INTERVAL_MIN_MS = 100;
 const INTERVAL_MAX_MS = DAY_MS;
 
@@ -95,7 +100,10 @@ function readMonitor(reader: Reader, given: Given, type: Monitor['type'], path: 
   return { name: given.name, type, intervalMs, timeoutMs, settings: jsonOf(located) };
 }
 
-/** The default is not stored, so that an unchanged file gives the same command. */
+/**
+ * Reads `poll_from`. The default, `leader`, is not stored, so a file without the key gives the same command as in
+ * earlier releases.
+ */
 function readPollFrom(
   reader: Reader,
   { poll_from: from }: Given,
@@ -110,7 +118,10 @@ function readPollFrom(
   return from === 'any' || from === 'all' ? { pollFrom: from } : {};
 }
 
-/** The `series` of the checks as they are written; their problems are reported with the checks. */
+/**
+ * Returns the series patterns of all checks, each with its path. Invalid values are skipped, because the reader of the
+ * checks reports them.
+ */
 function checkedSeries(reader: Reader): readonly CheckedSeries[] {
   const checks = reader.sections['checks'];
   if (!Array.isArray(checks)) return [];

@@ -1,8 +1,8 @@
 /**
- * The names that the sections of a file define, and the check of references to them.
+ * Collects the names that a file defines, and validates references to them. Receivers, people and schedules share one
+ * namespace.
  *
- * Promise: names are taken as they are written, so that a broken item is not also reported as unknown. Receivers, people
- * and schedules share one set of names.
+ * Names are taken from the raw sections. So if an item is invalid, references to it are not reported as further errors.
  */
 
 import { isFields, Scalar, type Path, type Value } from '../../schema/tree.ts';
@@ -19,7 +19,7 @@ const SECTIONS_OF = {
 
 export type NameKind = keyof typeof SECTIONS_OF;
 
-/** What a step can notify. */
+/** The kinds of name that an escalation step can notify. They share one namespace. */
 export const NOTIFIED: readonly NameKind[] = ['receiver', 'person', 'schedule'];
 
 export class Names {
@@ -27,13 +27,19 @@ export class Names {
   readonly #outside: (kind: NameKind) => readonly string[];
   readonly #byKind = new Map<NameKind, ReadonlySet<string>>();
 
-  /** `outside` gives the names that exist beside those of the text. */
+  /**
+   * `outside` returns the names that exist outside the text being read, such as those of the applied file when the API
+   * defines an item.
+   */
   constructor(reader: Reader, outside: (kind: NameKind) => readonly string[] = () => []) {
     this.#reader = reader;
     this.#outside = outside;
   }
 
-  /** Notes a problem unless something of one of these kinds has the name. `ownHint` replaces the list of known names. */
+  /**
+   * Records a problem unless an item of one of `kinds` has the name `wanted`. `ownHint` replaces the default hint,
+   * which suggests known names.
+   */
   require(kinds: readonly NameKind[], wanted: string, path: Path, ownHint?: string): void {
     if (kinds.some((kind) => this.#of(kind).has(wanted))) return;
     const what = kinds.join(', ').replace(/, (?!.*, )/, ' or ');
@@ -49,7 +55,7 @@ export class Names {
     this.#reader.problem(path, `"${wanted}" is a ${other}, not a ${what}`, hint);
   }
 
-  /** Notes a problem for each name that these kinds have twice. */
+  /** Records a problem for each name that occurs more than once among the items of `kinds`. */
   requireUnique(kinds: readonly NameKind[]): void {
     const first = new Map<string, { readonly kind: NameKind; readonly path: Path }>();
     for (const kind of kinds) {

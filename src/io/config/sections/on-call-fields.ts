@@ -1,4 +1,4 @@
-/** The schemas of the keys for on-call and for promises of delivery. None of these keys is Alertmanager's. */
+/** The schemas of the keys for on-call, fallbacks and digests. Alertmanager has none of these keys. */
 
 import type { z } from 'zod';
 import { LIMITS } from '../../../commands/limits.ts';
@@ -33,7 +33,7 @@ const periodOrZero: z.ZodType<number> = duration.superRefine((ms, context) => {
     );
 });
 
-/** The epoch milliseconds at which a clock in UTC shows this local time. */
+/** Parses a local date and time. The result is in epoch milliseconds, as if the time were in UTC. */
 const localTime = leaf(
   (text): Parsed<number> => {
     const [, date, time, seconds = ':00'] = LOCAL_TIME.exec(text) ?? [];
@@ -41,7 +41,7 @@ const localTime = leaf(
       return bad(`"${text}" is not a local date and time`, localTimeHint(text));
     const written = `${date}T${time ?? ''}${seconds}.000Z`;
     const at = Date.parse(written);
-    // The parser moves 30 February into March.
+    // `Date.parse` turns 30 February into a day in March, so check that the date is unchanged.
     if (Number.isNaN(at) || new Date(at).toISOString() !== written) {
       return bad(`"${text}" is not in the calendar`, 'check the month, the day and the hour');
     }
@@ -80,7 +80,7 @@ const rotationFields = fields({
   if (end <= start) refuse(context, ['end'], 'is not after start');
 });
 
-/** `localZone` is what `location: Local` means. */
+/** Returns the schema of a schedule. `localZone` is the zone that `location: Local` means. */
 export function scheduleFields(localZone?: string) {
   return fields({
     name: anyName,
@@ -114,7 +114,7 @@ const contract = leaf(
   { ...TEXT, enum: CONTRACTS },
 );
 
-/** The keys that receivers and people have beside those of Alertmanager. */
+/** Returns the schemas of the delivery keys that Tocsin adds to receivers and people. */
 export function promiseFields({ matchers }: LabelFields) {
   const except = matchers.superRefine(({ length }, context) => {
     if (length === 0) refuse(context, [], 'is an empty list', 'add a matcher, or remove the key');

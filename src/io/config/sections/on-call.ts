@@ -1,7 +1,5 @@
 /**
- * `schedules`, `escalations` and `ack_timeout`.
- *
- * Promise: the model of a file without these keys has none of their fields.
+ * Reads `schedules`, `escalations` and `ack_timeout`. If the file omits one of these keys, the model omits its field.
  */
 
 import type { Config } from '../../../commands/config.ts';
@@ -34,7 +32,7 @@ export function readOnCall(
   };
 }
 
-/** Of an accepted file. */
+/** Returns the position of each schedule in the file. Call it only for a valid file. */
 export function placesOfSchedules(reader: Reader): readonly SchedulePlace[] {
   return itemsOf(reader, 'schedules', SCHEDULES_MAX).map(([, path]) => ({
     file: reader.file,

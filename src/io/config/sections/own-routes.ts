@@ -1,8 +1,9 @@
 /**
- * `routes` of a check or a heartbeat: children of the root for the alerts of that definition.
+ * Reads the key `routes` of checks and heartbeats, which routes the alerts of just that check or heartbeat.
  *
- * Promise: they become ordinary routes, in front of the root's own, whose matchers also select the definition. No other
- * definition of that name has alerts that match them, and the fold keeps pushed alerts and those of rules out.
+ * These routes become ordinary children of the root route, ahead of the root's other children. Each gets extra matchers
+ * that select its check or heartbeat, and that exclude other definitions with the same name. The fold keeps pushed
+ * alerts and the alerts of Prometheus rules out of these routes.
  */
 
 import type { Route } from '../../../commands/config.ts';
@@ -12,20 +13,20 @@ import type { Path, Value } from '../../schema/tree.ts';
 import { sortedMatchers } from '../matcher-text.ts';
 import type { RouteTree } from './routes.ts';
 
-/** What raises alerts, as far as routing can tell it from others. */
+/** A check or a heartbeat, with the data that routing needs to tell its alerts from other alerts. */
 export interface AlertSource {
-  /** The labels that all its alerts have. */
+  /** The labels that all of its alerts have. */
   readonly labels: Labels;
-  /** The names of the labels that differ between its instances. */
+  /** The names of the labels whose values differ between its alerts, such as `series`. */
   readonly captures: readonly string[];
-  /** The values of `severity`, if it has levels. */
+  /** The names of its levels, which are the values of `severity`. Empty if it has no levels. */
   readonly levels: readonly string[];
-  /** Its key `routes` as it is written, and the path of the definition. */
+  /** The unparsed value of its key `routes`, and the path of the check or heartbeat in the file. */
   readonly routes: Value | undefined;
   readonly path: Path;
 }
 
-/** The root with the routes of the sources in front of its children. */
+/** Returns the root route with the routes of `sources` inserted before its children. */
 export function withOwnRoutes(tree: RouteTree, sources: readonly AlertSource[]): Route {
   const byName = new Map<string, AlertSource[]>();
   for (const source of sources) {
@@ -42,7 +43,11 @@ export function withOwnRoutes(tree: RouteTree, sources: readonly AlertSource[]):
   return own.length === 0 ? tree.root : { ...tree.root, routes: [...own, ...tree.root.routes] };
 }
 
-/** The name alone where that is enough, because the matchers are part of the keys of groups. */
+/**
+ * Returns the matchers that select the alerts of `source` among its `namesakes`. If the name is unique, only
+ * `alertname` is matched. The matchers become part of group keys, so each further label would change those keys when it
+ * is edited.
+ */
 function selectorOf(source: AlertSource, namesakes: readonly AlertSource[]): readonly Matcher[] {
   const fixed = [...labelPairs(source.labels)].map(([name, value]): Matcher => ({
     name,

@@ -1,4 +1,6 @@
-/** `deliver_within`, `fallback`, `resolved_contract` and `digest` of a receiver or a person. */
+/**
+ * Reads the delivery keys of a receiver or a person: `deliver_within`, `fallback`, `resolved_contract` and `digest`.
+ */
 
 import type { Integration, Receiver } from '../../../commands/config.ts';
 import { isForward } from '../../../projections/notifications/forwards.ts';
@@ -15,7 +17,7 @@ export interface PromiseContext {
   readonly schemas: ReturnType<typeof promiseFields>;
 }
 
-/** The receiver with the promises that `value` has. */
+/** Returns the receiver with the settings of the delivery keys in `value`. */
 export function withPromises(
   receiver: Receiver,
   value: Fields,
@@ -61,13 +63,16 @@ export function withPromises(
   };
 }
 
-/** A digest spans several groups, so it could neither close their incidents nor update their messages. */
+/**
+ * Returns whether an integration identifies its incidents or messages by group key. It cannot have a digest: a digest
+ * spans several groups, so it could not close or update any of them.
+ */
 function isKeyedByGroup({ settings, type }: Integration): boolean {
   if (type !== 'slack') return INCIDENT_TYPES.includes(type);
   return (JSON.parse(settings) as { readonly update_message: boolean }).update_message;
 }
 
-/** Notes each cycle of fallbacks once, at the first of its receivers that is reached. */
+/** Records one problem for each cycle of fallbacks, at the first receiver of the cycle that the search reaches. */
 export function refuseFallbackCycles(reader: Reader, placed: ReadonlyMap<Receiver, Path>): void {
   const byName = new Map([...placed.keys()].map((each) => [each.name, each]));
   const seen = new Set<Receiver>();

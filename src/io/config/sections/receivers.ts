@@ -1,7 +1,8 @@
 /**
- * `receivers` and `people`: their names and integrations. In the model a person is a receiver with `isPerson`.
+ * Reads the sections `receivers` and `people`, with their integrations. In the model, a person is a receiver with
+ * `isPerson`.
  *
- * Promise: every key of every type is checked, as Alertmanager 0.34 does.
+ * Every key of every integration type is validated, as in Alertmanager 0.34.
  */
 
 import { posix } from 'node:path';
@@ -37,7 +38,10 @@ export const INTEGRATION_TYPES: ReadonlySet<string> = new Set(
   INTEGRATIONS.map(({ schema }) => schema.type),
 );
 
-/** In alphabetical order, which is the order of a receiver's integrations in the log. */
+/**
+ * The schemas of all integration types. They are sorted by type, which is also the order of a receiver's integrations
+ * in the log.
+ */
 const SCHEMAS = INTEGRATIONS.map(({ schema }) => schema).toSorted((a, b) =>
   compareStrings(a.type, b.type),
 );
@@ -49,7 +53,10 @@ const KNOWN_KEYS = ['name', 'labels', ...SCHEMAS.map(({ type }) => type + SUFFIX
 
 const afterField = maybe(period);
 
-/** A whole receiver or person. `readReceivers` reads it key by key, to report the problems of all integrations. */
+/**
+ * Returns the schema of a whole receiver or person. `readReceivers` does not use it, and reads key by key to report the
+ * problems of all integrations.
+ */
 export function receiverFields(labels: LabelFields, section: 'receivers' | 'people') {
   const integrations = SCHEMAS.map(({ type, item }) => {
     const each: z.ZodType = section === 'people' ? withAfter(item) : item;
@@ -75,7 +82,7 @@ interface Context extends PromiseContext {
   readonly isPerson: boolean;
 }
 
-/** The receivers, then the people. */
+/** Returns the receivers, followed by the people. */
 export function readReceivers(
   reader: Reader,
   global: Context['global'],
@@ -126,7 +133,7 @@ function readReceiver(value: Fields, path: Path, context: Context): Receiver {
   return withPromises(receiver, value, path, context);
 }
 
-/** An item of `<type>_configs`. */
+/** One unparsed integration, which is an item of a list `<type>_configs`. */
 interface Item {
   readonly schema: IntegrationSchema<unknown>;
   readonly position: number;

@@ -1,8 +1,8 @@
 /**
- * `route`: the tree that decides which receiver is notified, with all inheritance resolved.
+ * Reads the section `route`, the tree that decides which receiver is notified, and resolves all inheritance.
  *
- * Promise: the reader refuses the same trees as Alertmanager: unknown receivers and intervals, a
- * root that does not match every alert, intervals of zero, repeated labels in `group_by`.
+ * It rejects the same trees as Alertmanager: trees with an unknown receiver or time interval, a root that does not
+ * match every alert, an interval of zero, or a repeated label in `group_by`.
  */
 
 import { z } from 'zod';
@@ -22,7 +22,10 @@ import { ROUTE_HINT, type Reader } from '../reader.ts';
 import type { Names } from './names.ts';
 import { warnOfRouteLabel } from './templates.ts';
 
-/** Each child is read on its own, so that a problem of its parent does not hide its own. */
+/**
+ * The schema of `routes` accepts any value. Each child is read separately, so that a problem of the parent does not
+ * hide the problems of its children.
+ */
 export const childRoutes = maybe(
   writtenAs(z.unknown(), () => ({ type: ['array'], items: { $ref: '#/definitions/route' } })),
 ).transform((value) => value as Value | undefined);
@@ -59,7 +62,7 @@ const DEFAULTS: Inherited = {
   repeatIntervalMs: 4 * HOUR_MS,
 };
 
-/** Where a route is in the file, and which of the inherited keys it sets itself. */
+/** The path of a route in the file, and whether the route sets its receiver and escalation itself or inherits them. */
 interface RouteInFile {
   readonly path: Path;
   readonly setsReceiver: boolean;
@@ -68,10 +71,12 @@ interface RouteInFile {
 
 export interface RouteTree {
   readonly root: Route;
-  /** The labels that routes set themselves. */
+  /** For each route that has labels, the labels that it sets itself. */
   readonly labels: ReadonlyMap<Route, Labels>;
   readonly written: ReadonlyMap<Route, RouteInFile>;
-  /** Reads further children of the root from elsewhere in the file; `adapt` gives each its final form. */
+  /**
+   * Reads further children of the root from another place in the file, such as a check. `adapt` transforms each child.
+   */
   readonly readChildren: (
     value: Value | undefined,
     path: Path,
@@ -79,7 +84,7 @@ export interface RouteTree {
   ) => readonly Route[];
 }
 
-/** The tree; undefined after its problems have been noted. */
+/** Returns the route tree, or undefined after reporting its problems to `reader`. */
 export function readRoute(reader: Reader, names: Names): RouteTree | undefined {
   const root = reader.sections['route'];
   if (root === undefined || root === null) {
@@ -105,7 +110,7 @@ export function readRoute(reader: Reader, names: Names): RouteTree | undefined {
   return { root: read, labels: routes.labels, written: routes.written, readChildren };
 }
 
-/** Children of the root that inherit nothing yet. */
+/** Reads the routes of a definition from the API. Inheritance is not resolved, because the fold does that. */
 export function readWrittenRoutes(
   reader: Reader,
   names: Names,
@@ -130,7 +135,10 @@ export function readWrittenRoutes(
   return routes.children(value, path, DEFAULTS, 0).map(written);
 }
 
-/** The labels of `tree` by the positions of their routes under `root`, which may have more children. */
+/**
+ * Returns the labels of the routes of `tree`, each with the depth-first position of its route under `root`. `root` is
+ * the final tree, which may have more children than `tree.root`.
+ */
 export function placedLabels(tree: RouteTree, root: Route): readonly RouteLabels[] {
   const below = ({ routes }: Route): readonly Route[] =>
     routes.flatMap((child) => [child, ...below(child)]);
@@ -140,7 +148,7 @@ export function placedLabels(tree: RouteTree, root: Route): readonly RouteLabels
   });
 }
 
-/** All routes of a tree, the root included. */
+/** Returns the number of routes in a tree, including the root. */
 export function countRoutes(route: Route): number {
   return route.routes.reduce((count, child) => count + countRoutes(child), 1);
 }
@@ -153,7 +161,7 @@ class RouteReader {
   readonly #fields: ReturnType<typeof routeFields>;
   readonly #givenOf: Map<Route, Given> | undefined;
 
-  /** `givenOf` gets the keys that each route sets itself. */
+  /** If `givenOf` is passed, it is filled with the keys that each route sets itself. */
   constructor(reader: Reader, names: Names, givenOf?: Map<Route, Given>) {
     this.#givenOf = givenOf;
     this.#reader = reader;

@@ -1,8 +1,8 @@
 /**
- * `shard`: the name of this cluster among those to which carbon-c-relay distributes series.
+ * Reads the section `shard`, which names this cluster among the clusters over which carbon-c-relay distributes series.
  *
- * Promise: `of` is put into the relay's order, so the order in the file does not matter. Names that the relay orders
- * ambiguously are refused.
+ * The list `of` is sorted as the relay sorts it, so its order in the file does not matter. Names for which the relay
+ * has no definite order are rejected.
  */
 
 import { SHARDS_MAX, type Config } from '../../../commands/config.ts';
@@ -15,7 +15,7 @@ import type { Reader } from '../reader.ts';
 const NUMBER = /^\d+$/;
 
 function parseName(text: string): Parsed<string> {
-  // The relay compares numbers in 32 bits.
+  // A numeric name may have at most 9 digits, because the relay compares numbers in 32 bits.
   if (/^[A-Za-z0-9][\w.-]{0,62}$/.test(text) && !/^\d{10,}$/.test(text)) return good(text);
   const hint = `write the instance of the relay's host:port=instance: up to 63 letters, digits, _, . and -, or a number of up to 9 digits`;
   return bad(`${JSON.stringify(text)} is not the name of a shard`, hint);
@@ -54,7 +54,10 @@ export function readShard(reader: Reader): Pick<Config, 'shard'> {
   return { shard: { name, of } };
 }
 
-/** The relay distributes neither polls nor pings. */
+/**
+ * Warns of monitors and heartbeats in the configuration of a shard. The relay distributes only readings, so every shard
+ * would run the same polls, and pings must be sent to the right shard.
+ */
 export function warnOfRepeatedSources(
   reader: Reader,
   { heartbeats = [], monitors, shard }: Pick<Config, 'heartbeats' | 'monitors' | 'shard'>,
@@ -78,7 +81,7 @@ export function warnOfRepeatedSources(
   }
 }
 
-/** As the relay: two numbers by value, all others by their bytes. */
+/** Compares shard names as the relay does: two numbers by value, and all other names by their bytes. */
 function compareInstances(a: string, b: string): number {
   if (NUMBER.test(a) && NUMBER.test(b)) return Number(a) - Number(b);
   return compareStrings(a, b);

@@ -1,8 +1,7 @@
 /**
- * `max_series`, `series_expiry`, `max_alerts` and `max_silences`: the limits of the state of the
- * cluster.
+ * Reads `max_series`, `series_expiry`, `max_alerts` and `max_silences`, which limit the size of the cluster's state.
  *
- * Promise: a command of a file without these keys has no limits in it, so that defaults may change.
+ * If a file has none of these keys, its command stores no limits. So a later release can change the defaults.
  */
 
 import type { Config, StateLimits } from '../../../commands/config.ts';
@@ -15,7 +14,7 @@ import type { Reader } from '../reader.ts';
 
 const ROWS_MAX = 100_000_000;
 
-/** The keys of the file, at its top level. */
+/** The schemas of these top-level keys. */
 export const LIMIT_FIELDS = {
   max_series: maybe(whole(1, LIMITS.seriesIds)),
   series_expiry: maybe(duration),
@@ -59,7 +58,7 @@ function checkExpiry(
   reader.problem(['series_expiry'], message, hint);
 }
 
-/** The longest `missing` of each check; 0 without one. */
+/** Returns the name of each check with its longest `missing` period, which is 0 if the check has none. */
 export function missingPeriodsOf({
   checks,
   expressionChecks = [],

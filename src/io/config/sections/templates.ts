@@ -1,8 +1,9 @@
 /**
- * The templates of a configuration: the texts of receivers, and the files that `templates` names.
+ * Validates the templates of a configuration: in the settings of receivers, in labels and annotations, and in the files
+ * that `templates` names.
  *
- * Promise: a syntax error is a problem with its line, and an undefined template is a warning, when
- * the configuration is read and not when a notification is sent.
+ * Mistakes are found when the configuration is read, and not only when a notification is sent. A syntax error in a
+ * receiver or a file is a problem, and a call of an undefined template is a warning.
  */
 
 import { setImmediate } from 'node:timers/promises';
@@ -22,17 +23,17 @@ import { didYouMean } from '../nearest.ts';
 import { pathText, type Problem } from '../problems.ts';
 import type { Reader } from '../reader.ts';
 
-/** A text of a receiver. */
+/** A setting of a receiver that is a template, with its position in the file. */
 export interface ReceiverText extends Pick<Problem, 'line' | 'column' | 'path'> {
   readonly text: string;
   readonly isHtml: boolean;
-  /** The templates that it uses from files. */
+  /** The templates that the text calls and does not define itself. */
   readonly calls: Survey['calls'];
 }
 
 const HTML_TEXT = /\.email_configs\[\d+\]\.html$/;
 
-/** Parses the texts of all integrations that are templates. */
+/** Parses and returns every setting of an integration that is a template. Syntax errors are reported to `reader`. */
 export function readReceiverTexts(reader: Reader): readonly ReceiverText[] {
   const texts: ReceiverText[] = [];
   const read = (value: Value, path: Path): void => {
@@ -63,7 +64,7 @@ export function readReceiverTexts(reader: Reader): readonly ReceiverText[] {
   return texts;
 }
 
-/** The items of a list that are maps; other values are reported elsewhere. */
+/** Returns the items of a list that are maps. The reader of the receivers reports all other values. */
 function itemsOf(value: Value | undefined, path: Path): readonly (readonly [Fields, Path])[] {
   if (!Array.isArray(value)) return [];
   return (value as readonly Value[]).flatMap((item, i) =>
@@ -84,7 +85,10 @@ function surveyed(reader: Reader, text: string, path: Path): Survey {
   }
 }
 
-/** A label that is no template is left out when it is rendered; earlier builds took any text. */
+/**
+ * Warns if the label of a route is not a valid template; the label is then left out of notifications. It is not an
+ * error, because earlier builds accepted any string.
+ */
 export function warnOfRouteLabel(reader: Reader, text: string, path: Path): void {
   if (!text.includes('{{')) return;
   try {
@@ -99,13 +103,16 @@ export function warnOfRouteLabel(reader: Reader, text: string, path: Path): void
   }
 }
 
-/** Renders the annotations of the check or heartbeat at `path` once, with the labels that it sets itself. */
+/**
+ * Warns of annotations that are invalid templates, and reports annotations that cost too much to render. They are
+ * rendered once, with the fixed labels of the check or heartbeat at `path`.
+ */
 export function checkAnnotations(
   reader: Reader,
   { annotations, labels }: { readonly annotations: Labels; readonly labels: Labels },
   path: Path,
 ): void {
-  // The limit on their number is reported when the command is made.
+  // Too many annotations are reported later, when the command is encoded.
   if (annotations.length > 2 * LIMITS.labelsPerAlert) return;
   const excess = firstExcess({ annotations, labels, value: 0 });
   if (excess !== null) {
@@ -126,10 +133,16 @@ export interface FoundInFiles {
   readonly warnings: readonly Problem[];
 }
 
-/** Each receiver of the API is checked against the same files. */
+/**
+ * Caches the result of parsing each template file, because every receiver from the API is checked against the same
+ * files.
+ */
 const surveyByFile = new WeakMap<TemplateFile, Survey>();
 
-/** Parses the files of templates. `file` is the configuration that has `texts`. */
+/**
+ * Parses the template files, and checks that every template that they or `texts` call is defined. `file` is the path of
+ * the configuration that `texts` come from.
+ */
 export async function checkTemplateFiles(
   files: readonly TemplateFile[],
   texts: readonly ReceiverText[],
@@ -143,8 +156,8 @@ export async function checkTemplateFiles(
       surveys.push(known);
       continue;
     }
-    // A large set takes as long as many heartbeat intervals, so the event loop gets turns in
-    // between.
+    // Yield to the event loop between files. Parsing a large set of files can take as long as many Raft heartbeat
+    // intervals.
     await setImmediate();
     try {
       const survey = surveyOf(source);
@@ -155,7 +168,7 @@ export async function checkTemplateFiles(
       problems.push({ ...error.place, path: '', message: error.reason, hint: '' });
     }
   }
-  // The definitions of a broken file are unknown.
+  // Do not look for undefined templates, because a broken file may be the one that defines them.
   if (problems.length > 0) return { problems, warnings: [] };
   const warnings = undefinedTemplates(surveys, texts, file);
   return warnings.length > 0
@@ -185,7 +198,9 @@ function undefinedTemplates(
   return [...ofTexts, ...ofFiles];
 }
 
-/** Positions of mails in which no value is safe. */
+/**
+ * Returns a problem for each HTML mail template that inserts a value at a position where it cannot be escaped safely.
+ */
 function unsafeHtml(
   surveys: readonly Survey[],
   texts: readonly ReceiverText[],

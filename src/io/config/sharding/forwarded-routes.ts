@@ -1,8 +1,9 @@
 /**
- * The `routes` of sharded checks, rewritten for the notifying cluster, which knows their alerts only by their labels.
+ * Rewrites the `routes` of checks that the shards evaluate, for use on the notifying cluster. That cluster receives
+ * their alerts as pushes, and can only recognise them by their labels.
  *
- * Promise: the matchers that select a check stay the same between releases. They are part of the keys of groups, and a
- * group with a new key is notified again.
+ * The matchers that select a check must not change between releases. They are part of group keys, and a group with a
+ * new key is notified again.
  */
 
 import type { Matcher } from '../../../commands/matchers.ts';
@@ -10,7 +11,7 @@ import { scalarText, isFields, Scalar, type Fields } from '../../schema/tree.ts'
 import type { PlacedCheck } from './placement.ts';
 import { fieldsOf, itemsOf, patternsOf } from './written.ts';
 
-/** Children for the root route, in the order of the checks. */
+/** Returns the rewritten routes as children for the root route, in the order of their checks. */
 export function forwardedRoutes(placed: readonly PlacedCheck[]): readonly Fields[] {
   const checksByName = new Map<string, Fields[]>();
   for (const { check } of placed) {
@@ -29,12 +30,16 @@ export function forwardedRoutes(placed: readonly PlacedCheck[]): readonly Fields
   });
 }
 
-/** `namesakes` are all checks with the name of `check`. The selector excludes the alerts of the other ones. */
+/**
+ * Returns the matchers that select the alerts of `check`, and exclude the alerts of the other checks in `namesakes`,
+ * which have the same name.
+ */
 function selectorOf(check: Fields, namesakes: readonly Fields[]): readonly Matcher[] {
   const fixed = fixedLabelsOf(check);
   const own = labelNamesOf(check);
   const absent = new Set(namesakes.flatMap(labelNamesOf).filter((name) => !own.includes(name)));
-  // These namesakes pass all other matchers, and differ only in lacking a label of this check's instances.
+  // The alerts of these namesakes would pass all other matchers. They can only be excluded by requiring a label that
+  // they lack.
   const similar = namesakes.filter((other) => {
     const labels = new Map(fixedLabelsOf(other));
     const hasSameLabels = fixed.every(([name, value]) => labels.get(name) === value);
@@ -54,13 +59,13 @@ function selectorOf(check: Fields, namesakes: readonly Fields[]): readonly Match
   ];
 }
 
-/** The labels that all alerts of a check have. */
+/** Returns the labels that all alerts of a check have. */
 function fixedLabelsOf({ labels, name, severity }: Fields): readonly (readonly [string, string])[] {
   const all = { alertname: name, ...fieldsOf(labels), ...(scalarText(severity) && { severity }) };
   return Object.entries(all).map(([label, value]) => [label, scalarText(value)]);
 }
 
-/** The labels in which the instances of a check differ. */
+/** Returns the names of the labels whose values differ between the instances of a check. */
 function instanceLabelsOf(check: Fields): readonly string[] {
   if (!isFields(check['series'])) return ['series'];
   const patterns = patternsOf(check).join(' ');
@@ -79,7 +84,7 @@ function labelNamesOf(check: Fields): readonly string[] {
   ];
 }
 
-/** Uses only the escapes that the classic and the modern parser of matchers read alike. */
+/** Formats a matcher with only the escapes that the classic parser and the UTF-8 parser read alike. */
 function written({ name, op, value }: Matcher): Scalar {
   const quoted = (text: string): string =>
     `"${text.replace(/[\\"]/g, '\\$&').replaceAll('\n', '\\n')}"`;

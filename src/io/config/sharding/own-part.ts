@@ -1,8 +1,12 @@
 /**
- * `--sharding-config`: the shards and their notifying cluster read one configuration file, and each applies its own part.
+ * Implements `--sharding-config`. The shards and their notifying cluster all read one shared configuration file, and
+ * each cluster applies only its own part.
  *
- * Promise: exactly one side evaluates each check, every value keeps its text, and a problem names its place in the file
- * that the user wrote. The log stores the part as an ordinary configuration, so the tools need not know of the division.
+ * Guarantees:
+ * - Each check is evaluated either by the shards or by the notifying cluster, never by both.
+ * - Every value keeps its text.
+ * - A problem is reported at its position in the file that the user wrote.
+ * - The log stores the part as an ordinary configuration, so the history tools need not know of the division.
  */
 
 import { LIMITS } from '../../../commands/limits.ts';
@@ -37,15 +41,15 @@ export type Division =
 export const KEEP_CHECKS = 'keep_checks';
 /** The sections that a shard takes from its sharding file. */
 const OWN_SECTIONS = ['shard', 'route', 'receivers', 'global', 'delivery_failures'];
-/** The sections that a shard takes from the shared file, beside its checks. */
+/** The sections that a shard takes from the shared file, in addition to its checks. */
 const SHARED_SECTIONS = ['max_series', 'series_expiry', 'max_alerts'];
 
 const keepChecksField = maybe(list(name(LIMITS.name)));
 const EMPTY_HINT = `write "${KEEP_CHECKS}: []" for the notifying cluster, or shard, route and receivers for a shard`;
 
-/** Places the checks of the shared file. Without a sharding file, `keep_checks` is empty. */
+/** Decides where each check of the shared file is evaluated. If `sharding` is null, `keep_checks` counts as empty. */
 export function divide(shared: FileText, sharding: FileText | null): Division {
-  // `readConfig` decides whether a second YAML document is a problem.
+  // Ignore a second YAML document here. `readConfig` decides later whether it is a problem.
   const sharedReader = new Reader(shared.text, {
     file: shared.file,
     classicNames: false,
@@ -78,7 +82,10 @@ export function divide(shared: FileText, sharding: FileText | null): Division {
   return { ok: true, checks, shared: sharedReader.sections, own };
 }
 
-/** As `readConfig`, for the part of `source` that belongs to the cluster that `sharding` describes. */
+/**
+ * Like `readConfig`, but reads only the part of `source` that this cluster applies. `sharding` says which cluster this
+ * is.
+ */
 export function readOwnPart(
   source: string,
   sharding: FileText,
@@ -92,7 +99,7 @@ export function readOwnPart(
     ...asObject(Object.entries(shared).filter(([key]) => SHARED_SECTIONS.includes(key))),
     checks: placed.map(({ check }) => withoutKey(check, 'routes')),
   });
-  // Each file is first validated with all its checks, so that a problem has its place in that file.
+  // First validate the files as the user wrote them, with all checks, so that problems get their real line numbers.
   let validated: ReadConfig;
   if (isShard(own)) {
     const ofShard = readConfig(sharding.text, {

@@ -1,11 +1,12 @@
 /**
- * Which checks of a shared configuration file the shards evaluate, and which checks stay on the notifying cluster.
+ * Decides which checks of a shared configuration file the shards evaluate, and which checks stay on the notifying
+ * cluster.
  *
- * Promise: a check goes to the shards only if the relay delivers all its series, and all series of one instance reach the
- * same shard. The answer does not depend on the number of shards, so a resize moves no check.
+ * A check goes to the shards only if all its series come through the relay, and all series of one instance reach the
+ * same shard. The decision does not depend on the number of shards, so a resize moves no check.
  *
- * A check that changes its place loses its windows and ends its alerts. So a release must not move a check that works
- * where it is, even if these rules keep more checks on the notifying cluster than necessary.
+ * A check that moves loses its windows and resolves its alerts. So a new release must not move a check that works where
+ * it is, even if this code keeps more checks on the notifying cluster than necessary.
  */
 
 import type { Monitor } from '../../../commands/config.ts';
@@ -16,13 +17,16 @@ import { pathOf, ProducedPaths } from './series-paths.ts';
 import { fieldsOf, itemsOf, patternsOf } from './written.ts';
 
 export interface PlacedCheck {
-  /** As the file has it. */
+  /** The unparsed keys of the check. */
   readonly check: Fields;
-  /** Why it stays on the notifying cluster; null if the shards evaluate it. */
+  /** Why the check stays on the notifying cluster; null if the shards evaluate it. */
   readonly whyKept: string | null;
 }
 
-/** Notes a problem in `reader` for each setting that cannot work with shards. `keepChecks` are names of checks. */
+/**
+ * Returns the placement of each check. `keepChecks` names checks that must stay on the notifying cluster. Each setting
+ * that cannot work with shards is reported to `reader`.
+ */
 export function placeChecks(reader: Reader, keepChecks: readonly string[]): readonly PlacedCheck[] {
   const { sections } = reader;
   refuseUnshardable(reader, keepChecks);
@@ -43,7 +47,10 @@ export function placeChecks(reader: Reader, keepChecks: readonly string[]): read
     .map((check) => ({ check, whyKept: whyKept(check) }));
 }
 
-/** Returns the lookup of what, on the notifying cluster, produces a series that a pattern may match. */
+/**
+ * Returns a function that names a monitor or other producer on the notifying cluster whose series a pattern may match.
+ * That function returns undefined if there is no such producer.
+ */
 function producersIn(sections: Fields): (pattern: string) => string | undefined {
   const produced = new ProducedPaths();
   const producerByPrefix = new Map<string, string>();
@@ -83,7 +90,10 @@ function probeSeries(name: string): readonly string[] {
   return ['up', 'status', 'latency_ms', 'cert_days'].map((last) => `${name}.${last}`);
 }
 
-/** Patterns for at least all series that a monitor produces. */
+/**
+ * For each type of monitor, returns patterns that match all series of a monitor. The patterns may match other series
+ * too.
+ */
 const SERIES_OF_MONITORS: Readonly<
   Record<Monitor['type'], (name: string, settings: Fields) => readonly string[]>
 > = {
@@ -99,13 +109,16 @@ function polledSeries({ series_prefix: given, targets }: Fields): readonly strin
   return itemsOf(targets).flatMap((target) => {
     const names = namesOfTarget(scalarText(target));
     if (prefix === '') return names ?? [];
-    // After a prefix, the whole name is percent-encoded as one part.
+    // After a prefix, the whole name is percent-encoded into a single part of the path.
     const isPlain = names !== null && !/[%;]/.test(names);
     return prefix + (isPlain ? names.replaceAll('.', '%2E') : '*');
   });
 }
 
-/** A pattern for the names that Graphite answers to a target; null if a function makes the names. */
+/**
+ * Returns a pattern for the series names that Graphite returns for a target. Returns null if a function other than
+ * `alias` generates the names.
+ */
 function namesOfTarget(target: string): string | null {
   if (!target.includes('(')) return target.trim();
   return /^\s*alias\(.*,\s*(["'])([^"']*)\1\s*\)\s*$/s.exec(target)?.[2] ?? null;

@@ -1,13 +1,17 @@
 /**
- * The paths of series patterns, without tags: whether two patterns can match the same path, and the regular expression
- * with which carbon-c-relay selects the paths of a pattern.
+ * Works on the paths of series patterns, ignoring their tags. It finds out whether two patterns can match the same
+ * path, and builds the regular expression with which carbon-c-relay selects the paths of a pattern.
  *
- * Promise: both answers err towards a match, so the notifying cluster may get a series too many, but never misses one.
+ * In doubt, both assume a match. So the notifying cluster may get an unnecessary series, but never misses a series that
+ * it needs.
  */
 
 import { parseGlob, partMatches, type Part } from '../../../projections/match/glob.ts';
 
-/** Letters, digits, wildcards and flat braces: the relay's file takes these without quoting. */
+/**
+ * Matches a part with only letters, digits, wildcards and braces that are not nested. The relay's file accepts these
+ * without quoting.
+ */
 const SIMPLE_PART = /^(?:[\w:*?-]|\{[\w:*?-]+(?:,[\w:*?-]+)*\})+$/;
 const WILDCARD = /[*?[\]{}]/;
 
@@ -15,7 +19,10 @@ export function pathOf(pattern: string): string {
   return pattern.split(';', 1)[0] ?? '';
 }
 
-/** The parts of a check's path. A capture, a range or a part with unusual characters becomes `*`. */
+/**
+ * Splits the path of a check's pattern into parts. A part with a capture, a character range or an unusual character
+ * becomes `*`.
+ */
 function widenedParts(pattern: string): readonly string[] {
   const parts = pathOf(pattern).split('.');
   return parts.filter((part) => part !== '').map((part) => (SIMPLE_PART.test(part) ? part : '*'));
@@ -39,11 +46,11 @@ export function relayExpression(pattern: string): string {
 interface Node {
   readonly literals: Map<string, Node>;
   readonly wildcards: Map<string, Node>;
-  /** What produces the series whose path ends here. */
+  /** Names the producer of the series whose path ends at this node. */
   producer?: string;
 }
 
-/** Paths of series with what produces them, as a trie by their parts. */
+/** A trie of series paths that remembers what produces each path, such as a monitor. */
 export class ProducedPaths {
   readonly #root = newNode();
   readonly #parsed = new Map<string, Part | undefined>();
@@ -58,7 +65,7 @@ export class ProducedPaths {
     node.producer ??= producer;
   }
 
-  /** The producer of a series that the pattern of a check may match. */
+  /** Returns the producer of a series that a check's pattern may match, or undefined if there is none. */
   producerFor(pattern: string): string | undefined {
     let nodes: readonly Node[] = [this.#root];
     for (const part of widenedParts(pattern)) {
@@ -79,7 +86,7 @@ export class ProducedPaths {
     ];
   }
 
-  /** A part that cannot be parsed matches every text. */
+  /** Returns whether one part of a pattern matches `text`. A part that cannot be parsed counts as matching. */
   #matches(pattern: string, text: string): boolean {
     if (!this.#parsed.has(pattern)) {
       const parsed = parseGlob(pattern);
@@ -94,7 +101,10 @@ function newNode(): Node {
   return { literals: new Map(), wildcards: new Map() };
 }
 
-/** False for `web*` and `db*`: the texts before the first wildcard, or after the last one, exclude each other. */
+/**
+ * Returns false if two wildcard patterns cannot match the same string, because their fixed beginnings or their fixed
+ * ends conflict. `web*` and `db*` are an example.
+ */
 function haveCompatibleEnds(first: string, second: string): boolean {
   const [a, b] = [first.split(WILDCARD), second.split(WILDCARD)];
   const [startA = '', startB = '', endA = '', endB = ''] = [a[0], b[0], a.at(-1), b.at(-1)];

@@ -1,4 +1,7 @@
-/** Lookups in a parsed file that never fail: a value of the wrong type reads as empty. The reader reports such values. */
+/**
+ * Lookups in a parsed file that never fail. A value of the wrong type counts as empty, because the readers of the
+ * sections report such values.
+ */
 
 import { asObject } from '../../schema/fields.ts';
 import { scalarText, isFields, type Fields, type Value } from '../../schema/tree.ts';
@@ -15,7 +18,7 @@ export function withoutKey(fields: Fields, key: string): Fields {
   return asObject(Object.entries(fields).filter(([each]) => each !== key));
 }
 
-/** The patterns of a check: its `series`, or the pattern of each named input. */
+/** Returns the series patterns of a check: its `series`, or the pattern of each named input. */
 export function patternsOf({ series }: Fields): readonly string[] {
   return isFields(series) ? Object.values(series).map(scalarText) : [scalarText(series)];
 }

@@ -1,7 +1,7 @@
 /**
- * Warnings of checks that are legal and cannot mean what their author meant, such as `when: 10 < load < 20`.
+ * Warns of checks that are valid but cannot mean what their author intended, such as `when: 10 < load < 20`.
  *
- * Promise: a condition that depends on its inputs, with operators in their usual roles, gets no warning.
+ * A condition that depends on its inputs and uses its operators in the usual way never gets a warning.
  */
 
 import type { ExpressionCheck } from '../../../commands/expression-checks.ts';
@@ -22,10 +22,13 @@ const COMPARISONS: Partial<Record<Operator, (left: number, right: number) => boo
   '!=': (left, right) => left !== right,
 };
 
-/** Common names of levels, from the mildest to the worst. */
+/** Common names of levels, from the least to the most severe. */
 const SEVERITIES = [/^(?:info|low|minor)$/i, /^warn(?:ing)?$/i, /^(?:crit(?:ical)?|page|fatal)$/i];
 
-/** Longer chains of `&&` or `||` are written by programs, and the search is quadratic. */
+/**
+ * How many operands of a chain of `&&` or `||` are compared. The search takes quadratic time, and only programs write
+ * longer chains.
+ */
 const COMPARED_MAX = 32;
 
 export function warnOfConditions(
@@ -46,7 +49,10 @@ export function warnOfConditions(
 
 const CONSTANT: Slip = ['uses no input, so it never changes', 'name an input, as in load > 5'];
 
-/** `levels` are sorted by their thresholds, with the highest level last. */
+/**
+ * Warns if the names of the levels contradict their thresholds, as when `critical` is reached before `warning`.
+ * `levels` is sorted by threshold, with the most extreme last.
+ */
 function slipOfLevels({ levels }: ExpressionCheck): Slip | undefined {
   const ranked = levels
     .map(({ severity }) => ({
@@ -63,7 +69,7 @@ function slipOfLevels({ levels }: ExpressionCheck): Slip | undefined {
   ];
 }
 
-/** `value: errors > 10` with `above: 10`. */
+/** Warns if `value` is a condition that can never cross the threshold, as with `value: errors > 10` and `above: 10`. */
 function slipOfThreshold({ levels }: ExpressionCheck, value: Term): Slip | undefined {
   const isUnreachable = levels.some(({ threshold }) => {
     if (threshold === null) return false;
@@ -120,7 +126,10 @@ function slipOfOperation({ left, operator, right }: Binary): Slip | undefined {
   return [`compares a value with itself, which is always ${compare(0, 0)}`, 'correct one side'];
 }
 
-/** Tries the comparisons of each value with numbers at those numbers, between them and beyond them. */
+/**
+ * Warns of a chain of `&&` that is never true, or a chain of `||` that is always true. It tests the comparisons of each
+ * value at their bounds, between the bounds and beyond them.
+ */
 function slipOfChain(operator: Operator, operands: readonly Term[]): Slip | undefined {
   if (operands.some((each) => numberOf(each) !== null) && operands.some(isTruthValue)) {
     return [
@@ -153,7 +162,7 @@ function slipOfChain(operator: Operator, operands: readonly Term[]): Slip | unde
   return undefined;
 }
 
-/** A comparison of some value, the `subject`, with a number. */
+/** If a term compares some value (the `subject`) with a number, returns that comparison. Otherwise returns null. */
 function comparisonOf(term: Term) {
   const compare = term.kind === 'binary' ? COMPARISONS[term.operator] : undefined;
   if (term.kind !== 'binary' || compare === undefined) return null;
@@ -167,7 +176,7 @@ function comparisonOf(term: Term) {
   };
 }
 
-/** The operands of `a && b && c`. */
+/** Returns the operands of a chain such as `a && b && c`. */
 function operandsOf(chain: Binary): readonly Term[] {
   const operands: Term[] = [];
   let term: Term = chain;

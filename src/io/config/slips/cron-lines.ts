@@ -1,4 +1,4 @@
-/** Warnings of cron expressions that are legal and are known to mean something other than they seem to. */
+/** Warns of cron expressions that are valid but are commonly misunderstood. */
 
 import type { CronExpression } from '../../lib/time/cron-expression.ts';
 import type { Path } from '../../schema/tree.ts';
@@ -8,7 +8,7 @@ export function warnOfCron(reader: Reader, cron: CronExpression, path: Path): vo
   const [minute = '', hour = '', day = '', month = '', weekday = ''] = cron.written;
   const warn = (message: string, hint: string): void => reader.warning(path, message, hint);
   const isOpen = (field: string): boolean => /^[*?]/.test(field);
-  // `* 9-17 * * 1-5` is a usual way to say "each minute in office hours".
+  // Do not warn of a range of hours: `* 9-17 * * 1-5` is the usual way to say "every minute in office hours".
   if (minute === '*' && /^(?:\d+(?:,\d+)*|\*\/\d+)$/.test(hour)) {
     const once = ['0', hour, day, month, weekday].join(' ');
     warn(
