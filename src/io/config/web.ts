@@ -1,10 +1,9 @@
 /**
- * The web configuration file: Alertmanager's (prometheus/exporter-toolkit), plus tokens, and the
- * scopes of users and tokens.
+ * Reads the web configuration file. It has the keys of Alertmanager's file (prometheus/exporter-toolkit), and also
+ * bearer tokens and the scopes of users and tokens.
  *
- * Promise: an unknown key is refused with its position, because a misspelt protection would have no
- * effect. The contents of other files are read elsewhere; their names are returned with their
- * positions in this file.
+ * An unknown key is rejected, because a misspelt protection would silently have no effect. This module does not read
+ * the files that the configuration names; it returns their names with their positions.
  */
 
 import { dirname } from 'node:path';
@@ -32,15 +31,15 @@ import type { Path } from '../schema/tree.ts';
 import { Reader } from './reader.ts';
 import { parseYaml } from './files/yaml.ts';
 
-/** What a caller may do; scopes are independent, except that `admin` includes all others. */
+/** The permissions that a client can have. No scope implies another, except that `admin` implies all others. */
 const SCOPES = ['read', 'push', 'silence', 'define', 'admin'] as const;
 export type WebScope = (typeof SCOPES)[number];
 
-/** The most users or tokens; each costs a row in memory and an occasional comparison. */
+/** The maximum number of users and tokens together. Each takes some memory and an occasional comparison. */
 const CREDENTIALS_MAX = 1_000;
-/** A PEM file in the text itself. */
+/** The maximum length of a PEM certificate or key that is written inline. */
 const PEM_MAX = 256 * 1024;
-/** One comparison of cost 16 takes four seconds of a core. */
+/** The highest bcrypt cost that is accepted. At cost 16, checking one password takes a core four seconds. */
 const BCRYPT_COST_MAX = 16;
 
 const pem = maybe(text(PEM_MAX));
@@ -73,7 +72,7 @@ const CLIENT_AUTH = [
   'RequireAndVerifyClientCert',
 ] as const;
 
-/** Go's names of cipher suites, and those of OpenSSL. */
+/** Maps Go's names of cipher suites to OpenSSL's names. */
 const CIPHERS: Readonly<Record<string, string>> = {
   TLS_AES_128_GCM_SHA256: 'TLS_AES_128_GCM_SHA256',
   TLS_AES_256_GCM_SHA384: 'TLS_AES_256_GCM_SHA384',
@@ -209,7 +208,10 @@ export const webFile = fields({
   rate_limit: maybe(rateLimit),
 });
 
-/** A secret or certificate: in the text, or in a file that `at` names for messages. */
+/**
+ * A secret or a certificate, given inline or as the name of a file. `at` is its position in the web configuration, for
+ * error messages.
+ */
 export type WebSource =
   | { readonly text: string; readonly at: Problem }
   | { readonly file: string; readonly at: Problem };
@@ -219,11 +221,11 @@ export interface WebTls {
   readonly key: WebSource;
   readonly clientCa: WebSource | null;
   readonly clientAuth: (typeof CLIENT_AUTH)[number];
-  /** Null for every name. */
+  /** The subject alternative names that a client certificate may have. Null allows every name. */
   readonly clientSans: readonly string[] | null;
   readonly minVersion: 'TLSv1' | 'TLSv1.1' | 'TLSv1.2' | 'TLSv1.3';
   readonly maxVersion: 'TLSv1' | 'TLSv1.1' | 'TLSv1.2' | 'TLSv1.3';
-  /** As OpenSSL writes them; empty for its default. */
+  /** The cipher suites in OpenSSL's syntax; empty for OpenSSL's default. */
   readonly ciphers: string;
   readonly prefersServerCiphers: boolean;
   readonly curves: string;
@@ -232,7 +234,7 @@ export interface WebTls {
 export interface WebToken {
   readonly name: string;
   readonly scopes: readonly WebScope[];
-  /** The token in a file, or its hex SHA-256. */
+  /** The file that has the token, or the SHA-256 of the token in hexadecimal. */
   readonly secret: WebSource | { readonly sha256: string; readonly at: Problem };
 }
 
@@ -254,13 +256,13 @@ export type ReadWebFile =
 
 const EMPTY_HINT = 'add tls_server_config, basic_auth_users or tokens, or leave the flag out';
 
-/** Reads the text of `file`; names of files in it are relative to its folder. */
+/** Parses `source`, the text of `file`. Relative file names in it start at the folder of `file`. */
 export function readWebFile(source: string, file: string): ReadWebFile {
-  // prometheus-operator always passes a file, which is empty unless something is set.
+  // Accept an empty file, because prometheus-operator always passes a file, even if nothing is set.
   const { faults, root } = parseYaml(source);
   const given = root === null && faults.length === 0 ? '{}' : source;
   const reader = new Reader(given, { file, classicNames: false, emptyHint: EMPTY_HINT });
-  // A file that cannot be parsed has no sections, and one problem.
+  // If the YAML is broken, report only that, and do not apply the schema.
   const read = reader.problems.length > 0 ? undefined : reader.read(webFile, reader.sections, []);
   if (read === undefined) return { ok: false, problems: reader.problems };
   const at = (path: Path): Problem => {
@@ -330,7 +332,7 @@ function tlsOf(
     return { file: inFolder(file, tls[`${key}_file`]), at: at(path) };
   };
   const suites = (tls.cipher_suites ?? []).map((suite) => CIPHERS[suite] ?? suite);
-  // As in Go, the list is about TLS 1.2 and below.
+  // As in Go, `cipher_suites` restricts only TLS 1.2 and below. So always add the three suites of TLS 1.3.
   const all = new Set([...suites, ...Object.keys(CIPHERS).slice(0, 3)]);
   return {
     certificate: source('cert'),
@@ -346,7 +348,10 @@ function tlsOf(
   };
 }
 
-/** As in Alertmanager, a section with none of these keys means plain HTTP. */
+/**
+ * Returns whether `tls_server_config` enables TLS. As in Alertmanager, a section with none of these keys means plain
+ * HTTP.
+ */
 function asksForTls(tls: Readonly<Record<string, unknown>>): boolean {
   const keys = ['cert', 'key', 'client_ca'].flatMap((key) => [key, `${key}_file`]);
   return [...keys, 'client_auth_type'].some((key) => (tls[key] ?? '') !== '');

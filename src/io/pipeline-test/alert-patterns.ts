@@ -4,12 +4,15 @@ import { labelValue, type Labels } from '../../commands/labels.ts';
 import { matchesAll } from '../../projections/match/matching.ts';
 import type { AlertPattern } from './pipeline-test.ts';
 
-/** Whether the patterns name all of the alerts, and nothing else. */
+/**
+ * Returns whether the patterns describe exactly these alerts: each pattern matches an alert, and each alert matches a
+ * pattern.
+ */
 export function nameAll(patterns: readonly AlertPattern[], alerts: readonly Labels[]): boolean {
   return nameSome(patterns, alerts) && alerts.every((labels) => isNamed(patterns, labels));
 }
 
-/** Whether each pattern matches at least one of the alerts. */
+/** Returns whether each pattern matches at least one of the alerts. */
 export function nameSome(patterns: readonly AlertPattern[], alerts: readonly Labels[]): boolean {
   return patterns.every(({ matchers }) => alerts.some((labels) => matchesAll(matchers, labels)));
 }
@@ -18,10 +21,10 @@ export function isNamed(patterns: readonly AlertPattern[], labels: Labels): bool
   return patterns.some(({ matchers }) => matchesAll(matchers, labels));
 }
 
-/** More names than this are counted. */
+/** How many alert names a text lists. Further names are only counted. */
 const NAMES_SHOWN = 5;
 
-/** `DiskLow, InstanceDown ×12`: the names of alerts, with their number. */
+/** Lists the names of alerts, with a count if a name occurs more than once: `DiskLow, InstanceDown ×12`. */
 export function alertsText(alerts: readonly Labels[]): string {
   const counts = new Map<string, number>();
   for (const labels of alerts) {

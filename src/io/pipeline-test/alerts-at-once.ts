@@ -1,7 +1,4 @@
-/**
- * The notifications of a configuration for alerts that all start to fire at the same time. Pure
- * except for time zones.
- */
+/** Computes the notifications that a configuration would send if some alerts all began to fire at the same time. */
 
 import type { ApplyConfig } from '../../commands/config.ts';
 import { fingerprint, type Labels } from '../../commands/labels.ts';
@@ -11,13 +8,16 @@ import { SECOND_MS } from '../lib/time/durations.ts';
 import { play } from './play.ts';
 
 export interface FirstNotifications {
-  /** The first messages to the receiver, over all its integrations. */
+  /** The number of notifications to the receiver, summed over its integrations. */
   notifications: number;
   /** Fingerprints of alerts that a time interval or another alert mutes. */
   readonly withheld: Set<string>;
 }
 
-/** By receiver, once each group was decided; those that have no alert are left out. */
+/**
+ * Runs the pipeline until each group has had its first decision, and returns the results by receiver. Receivers that
+ * got no alert are left out.
+ */
 export function firstNotifications(
   alerts: readonly Labels[],
   config: ApplyConfig,

@@ -1,8 +1,6 @@
 /**
- * The results of a run, as expectations: the test of an incident starts with the current behaviour
- * of the pipeline.
- *
- * Promise: a test with these expectations passes on the same configuration.
+ * Turns the results of a run into expectations. So a test that is generated from an incident starts out describing the
+ * current behaviour, and passes on the same configuration.
  */
 
 import type { Config } from '../../commands/config.ts';
@@ -20,9 +18,9 @@ import type { Run, SentNotification } from './play.ts';
 import { matcherLine } from './matchers-text.ts';
 import { ALWAYS, type Span } from './test-times.ts';
 
-/** More would be unreadable; there is one of each cause. */
+/** The maximum number of `withheld` expectations. More would be unreadable. */
 const WITHHELD_MAX = 20;
-/** Up to this number, alerts are named individually. */
+/** Up to this many alerts are listed by their full labels. More alerts are listed only by name. */
 const ALERTS_NAMED = 3;
 
 export function expectationsOf(run: Run, { receivers }: Config): Expectations {
@@ -59,8 +57,8 @@ function secondOf(atMs: number): Span {
 }
 
 /**
- * Uses names for single alerts and for many alerts, and matchers for a few alerts with the same
- * name.
+ * Returns patterns that describe the alerts. It uses alert names if these are unique or if there are many alerts, and
+ * otherwise the full labels.
  */
 function patternsOf(alerts: readonly Labels[]): readonly AlertPattern[] {
   const names = [...new Set(alerts.map((labels) => labelValue(labels, 'alertname')))].sort();
@@ -78,7 +76,10 @@ function patternsOf(alerts: readonly Labels[]): readonly AlertPattern[] {
   });
 }
 
-/** The first decision of each cause for each receiver. */
+/**
+ * Returns one expectation for each receiver and kind of cause, from the first decision in which that cause muted an
+ * alert.
+ */
 function withheldIn({ decisions }: Run): readonly ExpectedWithholding[] {
   const found = new Map<string, ExpectedWithholding>();
   for (const { atMs, muted, receiver: to } of decisions) {

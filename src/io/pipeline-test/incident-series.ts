@@ -1,7 +1,8 @@
 /**
- * The series that a test of an incident needs for the expression checks.
+ * Finds the series that a test of an incident must include for its expression checks.
  *
- * Promise: an instance has all its series in the test or does not exist there, so a part of a sum raises no alert.
+ * The test has all series of an instance, or none of them. Otherwise a sum over only some series could raise an alert
+ * that never happened.
  */
 
 import { labelsText } from '../../commands/labels.ts';
@@ -10,7 +11,10 @@ import { instancesOf, type InstanceView } from '../../projections/conditions/vie
 import type { State } from '../../projections/state.ts';
 import { rowAt } from '../../projections/store/pages.ts';
 
-/** Adds to `names`. `breached` has the labels, as text, of the alerts that were pending in the range. */
+/**
+ * Adds the series of all relevant instances to `names`. `breached` has the labels, as strings, of the alerts that were
+ * pending in the range.
+ */
 export function addInputs(names: Set<string>, state: State, breached: ReadonlySet<string>): void {
   const waiting = new Set([...instancesOf(state)].filter((view) => view !== undefined));
   const seriesOf = ({ compiled, seriesOf: of }: InstanceView, isOwn: boolean): readonly string[] =>
@@ -35,7 +39,7 @@ function matters(
   breached: ReadonlySet<string>,
 ): boolean {
   const { isNamed, levels, noData, value, when } = compiled.check;
-  // These exist without a series, and may be in breach for the lack of one.
+  // Such an instance exists even if it has no series, and may be in breach because its series are missing.
   const isAlwaysThere = isNamed ? values.length === 0 : requiredSeries(compiled) !== null;
   const judgesAbsence =
     noData === 'fire' || /\b(?:count|missing|default)\s*\(/.test(`${value} ${when}`);

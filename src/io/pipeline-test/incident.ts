@@ -1,9 +1,9 @@
 /**
- * The inputs of the pipeline in a range of a recorded log, as far as they matter for notifications:
- * the series that crossed a condition, pushed alerts, silences, overrides, failed attempts; and the sent
- * notifications.
+ * Reads an incident from a range of a recorded log. An incident has the inputs that matter for notifications: the
+ * series that were in breach, pushed alerts, pings, silences, acknowledgements and overrides. It also has the attempts
+ * to deliver notifications.
  *
- * Promise: for a range with missing data it returns a message and no incident.
+ * If data of the range is missing, the result is an error and no incident.
  */
 
 import type { ApplyConfig } from '../../commands/config.ts';
@@ -30,30 +30,32 @@ import type { Recording } from '../replay/recording/recording.ts';
 import { stateAt, stateBeforeLog, type StateAt } from '../replay/recording/state-at.ts';
 import { addInputs } from './incident-series.ts';
 
-/** All times are epoch milliseconds. */
+/** The recorded inputs and deliveries of a range of the log. All times are epoch milliseconds. */
 export interface Incident {
   readonly from: number;
   readonly to: number;
-  /** The configuration that was active at its beginning. */
+  /** The configuration that was applied at the start of the range. */
   readonly config: Omit<ApplyConfig, 'kind'>;
-  /** Those of the API at its beginning, and the first version of each later one. */
+  /**
+   * The definitions that the API owned at the start, and the first version of each definition that it created later.
+   */
   readonly definitions: readonly Put[];
-  /** The readings of each series, the last one before the range first. */
+  /** The readings by series name. Each list begins with the last reading before the range, if there is one. */
   readonly series: ReadonlyMap<string, readonly Reading[]>;
   readonly alerts: readonly RecordedAlert[];
   readonly pings: readonly { readonly at: number; readonly ping: Ping }[];
   readonly silences: readonly RecordedSilence[];
   readonly acks: readonly RecordedAck[];
-  /** The oldest first. Some may lie outside of the range. */
+  /** The overrides, oldest first. Some may lie outside the range. */
   readonly overrides: readonly RecordedOverride[];
   readonly tries: readonly RecordedAttempt[];
-  /** Inputs that a test cannot reproduce, as sentences. */
+  /** Sentences that describe what a test cannot reproduce. */
   readonly remarks: readonly string[];
 }
 
 export interface Reading {
   readonly at: number;
-  /** The time of the point, which is `at` if its sender gave it none. */
+  /** The time that the sender gave the point, or `at` if it gave none. */
   readonly time: number;
   readonly replaces: boolean;
   readonly value: number;
@@ -62,7 +64,7 @@ export interface Reading {
 export interface RecordedAlert {
   readonly labels: Labels;
   readonly from: number;
-  /** Null when it fired to the end of the range. */
+  /** When the alert resolved; null if it still fired at the end of the range. */
   to: number | null;
 }
 
@@ -71,16 +73,16 @@ export interface RecordedSilence {
   readonly matchers: readonly Matcher[];
   readonly by: string;
   readonly from: number;
-  /** When it was to end. */
+  /** The scheduled end of the silence. */
   readonly to: number;
-  /** When a user ended it before that. */
+  /** When a user ended the silence early; otherwise null. */
   expiredAt: number | null;
 }
 
 export interface RecordedAck {
   readonly at: number;
   readonly labels: Labels;
-  /** Null where a user withdrew it. */
+  /** The acknowledgement; null if a user withdrew the acknowledgement at this time. */
   readonly ack: Ack | null;
 }
 
@@ -98,10 +100,10 @@ export interface RecordedAttempt {
   readonly firing: readonly Labels[];
 }
 
-/** Alerts, and series that crossed a condition: a test with more of them is unreadable. */
+/** The maximum total number of alerts, series, pings and acknowledgements. A test with more would be unreadable. */
 const ITEMS_MAX = 2_000;
 const READINGS_MAX = 2_000_000;
-/** How far before the range the last reading of a series is looked for. */
+/** How far before the range to search for the last reading of a series. */
 const LOOK_BACK_MS = 10 * 60_000;
 const SHORTER = 'take a shorter range';
 
@@ -146,7 +148,7 @@ export async function readIncident(
     : series;
 }
 
-/** The state before a time, with the time from which it is known; null where it is not. */
+/** Returns the state just before `from`, with its log index and time. Returns null if that state is unknown. */
 async function beginningOf(
   recording: Recording,
   from: number,
@@ -163,10 +165,10 @@ async function beginningOf(
   return null;
 }
 
-/** Collects facts. */
+/** Collects the inputs of an incident from the transitions of the fold. */
 class IncidentNotes {
   readonly names = new Set<string>();
-  /** The labels, as text, of the alerts of expression checks and rules that became pending. */
+  /** The labels, as strings, of the alerts of expression checks and Prometheus rules that became pending. */
   readonly breached = new Set<string>();
   readonly #from: number;
   readonly #alerts: RecordedAlert[] = [];
@@ -174,10 +176,13 @@ class IncidentNotes {
   readonly #silences = new Map<string, RecordedSilence>();
   readonly #pings: Incident['pings'][number][] = [];
   readonly #acks: RecordedAck[] = [];
-  /** By id. */
+  /** The overrides by id. */
   readonly #overrides = new Map<string, RecordedOverride>();
   readonly #tries: RecordedAttempt[] = [];
-  /** By notification: its alerts are forgotten when it is final. */
+  /**
+   * The labels of the firing alerts by notification id. They are saved at the attempt, because a final notification no
+   * longer has its alerts.
+   */
   readonly #sent = new Map<string, readonly Labels[]>();
   readonly #remarks = new Set<string>();
   readonly #definitions = new Map<string, Put>();
@@ -243,7 +248,7 @@ class IncidentNotes {
         this.names.add(fact.series);
         return;
       case 'ping': {
-        // The output of a job may hold secrets, and a test is shared.
+        // Drop the output of the job, because it may hold secrets and a test gets shared.
         const { exitStatus, heartbeat, kind, runId, signal } = fact;
         const ping = {
           kind,
@@ -295,7 +300,7 @@ class IncidentNotes {
         if (this.#hasConfig) {
           this.#remarks.add('the configuration changed: the test uses the one before that');
         }
-        // In a range from the beginning of the log, the first one changes nothing.
+        // If the range starts at the beginning of the log, its first configuration is not a change.
         this.#hasConfig = true;
         return;
       case 'definition':
@@ -333,7 +338,10 @@ class IncidentNotes {
     this.#remarks.add('the API created definitions: the test has them from its start');
   }
 
-  /** The log has no samples of rules, from which a test could make their alerts. */
+  /**
+   * Returns whether the test must push this alert as an input. That holds for a pushed alert. It also holds for the
+   * alert of a Prometheus rule, because the log lacks the samples from which a test could derive it.
+   */
   #isInput(origin: Alert['origin'] | undefined): boolean {
     if (origin?.kind !== 'rule') return origin === null;
     this.#remarks.add('the alerts of Prometheus rules are given as they fired');
@@ -373,7 +381,8 @@ class IncidentNotes {
         firing.map(({ labels }) => labels),
       );
     }
-    // A test has no receipts: there, what a service accepts is delivered.
+    // A test has no delivery reports. So a notification counts as delivered when a service accepts it, and the later
+    // report is ignored.
     const outcome = wasAccepted === true ? undefined : (acceptance ?? ended);
     if (outcome === undefined || outcome.result === 'rejected') return;
     const { integration, receiver } = row;
@@ -384,7 +393,7 @@ class IncidentNotes {
   }
 }
 
-/** The names of the series that are wanted, by their ids. */
+/** Returns the wanted series names by their ids in `states`. */
 function idsOf(
   names: ReadonlySet<string>,
   states: readonly (State | null)[],
@@ -397,7 +406,10 @@ function idsOf(
   return ids;
 }
 
-/** The readings of some series in the range, with the last one before it. */
+/**
+ * Returns the readings of the series `names` in the range, preceded by the last reading of each series before the
+ * range.
+ */
 async function readingsOf(
   recording: Recording,
   names: ReadonlyMap<number, string>,
@@ -417,7 +429,7 @@ async function readingsOf(
         const name = id < 0 ? command.names[-1 - id] : names.get(id);
         const readings = name === undefined ? undefined : series.get(name);
         if (readings === undefined) continue;
-        // Of those before the range only the last one counts.
+        // Keep only the last reading from before the range.
         if (at <= from) readings.length = 0;
         const time = at < from ? from : timeOfPoint(command, i, at);
         const [value, replaces] = [command.values[i] ?? 0, command.replaces === true];

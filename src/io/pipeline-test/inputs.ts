@@ -1,4 +1,4 @@
-/** The inputs of the pipeline during a test, as the commands that a node would append. */
+/** Turns the inputs of a test into the commands that a node would append. */
 
 import { ACKS_PER_COMMAND } from '../../commands/acks.ts';
 import type { PushAlerts } from '../../commands/alerts.ts';
@@ -18,16 +18,22 @@ import type {
   TestOverride,
 } from './pipeline-test.ts';
 
-/** The inputs at one time. The values of `series` come first, then `points`, alerts, pings, actions of users, and overrides. */
+/**
+ * Inputs that arrive at one time. At equal times the order is: `series`, `points`, alerts, pings, actions of users,
+ * overrides.
+ */
 export interface Input {
   /** Milliseconds since the start of the test. */
   readonly atMs: number;
   readonly commands: readonly Command[];
-  /** They select alerts once the commands have taken effect: see {@link ackCommands}. */
+  /**
+   * The `ack` and `unack` actions. They become commands only after `commands` are folded, because they select the
+   * alerts that fire then; see {@link ackCommands}.
+   */
   readonly acks?: readonly UserAction[];
 }
 
-/** All inputs of a test in their order; `seriesId` is that of a known series, or -1. */
+/** Yields all inputs of a test in order. `seriesId` returns the id of a known series, or -1. */
 export function* inputsOf(
   test: PipelineTest,
   seriesId: (name: string) => number,
@@ -67,7 +73,7 @@ function eventsOf(test: PipelineTest): readonly Input[] {
   );
 }
 
-/** The creation of an override, and its cancellation if it has one. */
+/** Returns the inputs that create an override and, if the test says so, cancel it. */
 function overrideInputs(
   override: TestOverride,
   id: string,
@@ -93,7 +99,9 @@ function overrideInputs(
   return [created, { atMs: cancelledMs, commands: [{ kind: 'cancelOverride', schedule, id }] }];
 }
 
-/** The points that arrive together are one command, like a frame of a relay or the answer to a poll. */
+/**
+ * Returns the inputs for `points`. Points that arrive together become one command, as they do from a relay or a poll.
+ */
 function pointInputs({ points, startAt }: PipelineTest): readonly Input[] {
   const batches: TestPoint[][] = [];
   for (const point of points.toSorted((a, b) => a.atMs - b.atMs)) {
@@ -124,7 +132,7 @@ function loggable(time: number): number {
   return Math.max(1, Math.min(time, POINT_TIME_MAX));
 }
 
-/** All inputs at one time are one entry, because thousands of alerts may start together. */
+/** Merges the inputs of each time into one entry, because thousands of alerts may start together. */
 function together(inputs: readonly Input[]): readonly Input[] {
   const all: {
     readonly atMs: number;
@@ -143,7 +151,10 @@ function together(inputs: readonly Input[]): readonly Input[] {
   return all;
 }
 
-/** Inputs that last to the end of a test must not end just before the last check. */
+/**
+ * An input without a duration lasts this long beyond the end of the test, so that it does not end just before the last
+ * decision.
+ */
 const AFTER_END_MS = 60_000;
 
 export function alertsCommand(alert: TestAlert, startAt: number, endAt: number): PushAlerts {
@@ -176,7 +187,10 @@ function actionCommands(
   return [{ kind: 'silence', id: '', freshId, ...content }];
 }
 
-/** The commands of an `ack` or `unack` for the alerts that fire in a state; none if no alert matches. */
+/**
+ * Returns the commands for an `ack` or `unack` of the matching alerts that fire in `state`. The list is empty if no
+ * alert matches.
+ */
 export function ackCommands(action: UserAction, state: State): readonly Command[] {
   const firing = [...entries(state.alerts)]
     .filter(([, { labels, resolved }]) => !resolved && matchesAll(action.matchers, labels))
@@ -196,12 +210,15 @@ export function ackCommands(action: UserAction, state: State): readonly Command[
   });
 }
 
-/** By the index in the list of user actions. */
+/** Returns the id of a silence, which is its number in the list of user actions. */
 function silenceId(position: number): string {
   return `#${position + 1}`;
 }
 
-/** The samples of all series at one step, with the time of that step. A known name is sent as its id, as by a monitor. */
+/**
+ * Returns the `observe` commands with the samples of all series at one step. A known series is sent by id, as a monitor
+ * sends it.
+ */
 function readingsOf(
   { intervalMs, series, startAt }: PipelineTest,
   step: number,

@@ -1,8 +1,8 @@
 /**
- * Compares the expectations of a test with the results.
+ * Compares the expectations of a test with the results of its run.
  *
- * Promise: of a receiver that `pages` names, every notification is expected or a difference. Each difference has the
- * expected and the actual notification, and why they differ.
+ * If `pages` names a receiver, every notification to that receiver must be expected, and any other is a difference.
+ * Each difference has the expected notification, the actual notification, and the reason why they differ.
  */
 
 import { causeFrom } from '../../commands/causes.ts';
@@ -26,9 +26,7 @@ export interface Comparison {
 
 export interface Judgement {
   readonly passed: boolean;
-  /**
-   * In the order of the test: notifications by receiver, then forbidden ones, then withheld ones.
-   */
+  /** The comparisons for `pages`, grouped by receiver, then for `none`, and then for `withheld`. */
   readonly comparisons: readonly Comparison[];
 }
 
@@ -52,8 +50,8 @@ interface Played {
 }
 
 /**
- * The notifications of a receiver: one for each decision, however many integrations it has. Those of an integration
- * where that is named; those of all integrations with null.
+ * Returns the notifications to `to`, which is a receiver, one integration, or null for all receivers. For a receiver, a
+ * decision counts once, even if it notified several integrations.
  */
 export function notificationsTo(
   { notifications }: Run,
@@ -99,7 +97,7 @@ function compareNotifications(
       problem,
     };
   });
-  // An expectation without a receiver does not apply to the other integrations.
+  // If the expectations name no receiver, further notifications are not reported as unexpected.
   const isComplete = expected.every(({ to }) => to !== null);
   const others = actual.flatMap((notification, j): readonly TimedComparison[] => {
     if (!isComplete || taken.has(j)) return [];
@@ -119,7 +117,10 @@ interface TimedComparison extends Comparison {
   readonly atMs: number;
 }
 
-/** The notification that was probably meant: one about these alerts that differs in one respect, the nearest in time. */
+/**
+ * Returns the notification that an unmet expectation probably meant: the nearest in time that concerns the expected
+ * alerts and differs in only one respect.
+ */
 function nearest(
   expected: ExpectedNotification,
   actual: readonly SentNotification[],
@@ -182,8 +183,8 @@ function compareWithheld(expected: ExpectedWithholding, run: Run): Comparison {
 }
 
 /**
- * The decisions that are valid at some time of the range: made in it, or made earlier and not yet
- * replaced.
+ * Returns the decisions that hold at some time of the expected range. These were made within the range, or were the
+ * latest before it.
  */
 function standingDecisions(
   { decisions }: Run,
@@ -214,7 +215,7 @@ function isWithheldBy(decision: Decision, { alerts, by }: ExpectedWithholding): 
   return !decision.notify && isAbout && decision.reason === by;
 }
 
-/** `1m12s..1m15s db-pager first notification: DiskLow` */
+/** Formats an expectation, such as `1m12s..1m15s db-pager first notification firing DiskLow`. */
 function expectedText({ at, firing, reason, resolved, to }: ExpectedNotification): string {
   const named = (all: ExpectedNotification['firing']): string =>
     (all ?? []).map(({ text }) => text).join(', ');
@@ -237,7 +238,7 @@ function notificationText({ atMs, firing, reason, receiver, resolved }: SentNoti
   ].join(' ');
 }
 
-/** `1m12s every alert is muted: inhibited by DatacenterDown` */
+/** Formats a decision, such as `1m12s every alert is muted: inhibited by DatacenterDown`. */
 function decisionText({ atMs, mutedBy, reason }: Decision): string {
   return `${durationText(atMs)} ${reason}${mutedBy.length === 0 ? '' : `: ${mutedBy.join(', ')}`}`;
 }

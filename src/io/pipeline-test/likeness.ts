@@ -1,4 +1,4 @@
-/** How similar the run of a test is to the recorded incident. Pure. */
+/** Measures how closely the run of a generated test reproduces the recorded incident. */
 
 import { fingerprint } from '../../commands/labels.ts';
 import { durationText } from '../lib/time/durations.ts';
@@ -7,10 +7,10 @@ import { paired } from './pairing.ts';
 import type { PipelineTest } from './pipeline-test.ts';
 import type { Run, SentNotification } from './play.ts';
 
-/** A receiver that was down is tried again within this time. */
+/** A receiver that was down is retried within this time, so a notification may shift by as much. */
 const BACK_OFF_MS = 30_000;
 
-/** A sentence: how many of the notifications of the incident the test has, too. */
+/** Returns a sentence that says how many notifications of the incident also occur in the run. */
 export function likenessOf(incident: Incident, test: PipelineTest, run: Run): string {
   const sent = incident.tries.filter(({ isDelivered }) => isDelivered);
   const toleranceMs = test.intervalMs + BACK_OFF_MS;

@@ -1,9 +1,9 @@
 /**
- * Pairs the items of two lists so that as many as possible of the first have their own partner
- * (augmenting paths).
+ * Pairs the items of two lists so that as many items as possible get a partner. This is a maximum bipartite matching by
+ * augmenting paths.
  */
 
-/** For each item of the first list the index of its partner in the second one, or -1. */
+/** Returns for each item of `first` the index of its partner in `second`, or -1 if it has no partner. */
 export function paired<A, B>(
   first: readonly A[],
   second: readonly B[],
@@ -18,15 +18,15 @@ export function paired<A, B>(
 }
 
 /**
- * Finds a partner for `start`, if necessary by changing the partners of others. Without recursion,
- * because a list may be long.
+ * Finds a partner for `start`, and reassigns the partners of other items if necessary. It does not recurse, because the
+ * lists may be long.
  */
 function extend(
   start: number,
   candidates: readonly (readonly number[])[],
   partnerOf: Map<number, number>,
 ): void {
-  /** By the index in the second list: the item that requested it first. */
+  /** Maps an index of the second list to the item of the first list from which the search reached it. */
   const requestedBy = new Map<number, number>();
   const waiting = [start];
   for (let i = waiting.shift(); i !== undefined; i = waiting.shift()) {
@@ -43,7 +43,10 @@ function extend(
   }
 }
 
-/** Assigns a free partner to the item that requested it, and so on back to the first one. */
+/**
+ * Applies an augmenting path. The free partner goes to the item that requested it, that item's former partner goes to
+ * the item that requested it in turn, and so on.
+ */
 function exchange(
   free: number,
   requestedBy: ReadonlyMap<number, number>,

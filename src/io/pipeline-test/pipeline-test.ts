@@ -1,4 +1,4 @@
-/** The model of a test of the pipeline: the inputs with their times, and the expected results. */
+/** The model of a test for `tocsin test`: the inputs with their times, and the expected results. */
 
 import type { ApplyConfig } from '../../commands/config.ts';
 import type { CauseKind } from '../../commands/causes.ts';
@@ -12,22 +12,22 @@ import type { Samples } from './series-notation.ts';
 
 /** One file of tests, with the configuration that they run on. */
 export interface TestFile {
-  /** As the user wrote it. */
+  /** The path of the file as the user wrote it. */
   readonly file: string;
   readonly config: ApplyConfig;
   readonly tests: readonly PipelineTest[];
 }
 
-/** All times are in milliseconds; `atMs` counts from the start of the test. */
+/** One test. All times are in milliseconds, and every `atMs` counts from the start of the test. */
 export interface PipelineTest {
   readonly name: string;
-  /** Its line in the file. */
+  /** The line of the test in its file. */
   readonly line: number;
-  /** Epoch milliseconds. */
+  /** When the test starts, in epoch milliseconds. */
   readonly startAt: number;
-  /** How long it runs. */
+  /** How long the test runs. */
   readonly endMs: number;
-  /** Between two samples of a series. */
+  /** The time between two samples of a series. */
   readonly intervalMs: number;
   readonly series: readonly TestSeries[];
   readonly points: readonly TestPoint[];
@@ -45,22 +45,22 @@ export interface TestSeries {
   readonly samples: Samples;
 }
 
-/** A point whose own time may differ from its arrival. */
+/** A point whose timestamp may differ from the time of its arrival. */
 export interface TestPoint {
   readonly series: string;
   readonly value: number;
-  /** Its arrival. */
+  /** When the point arrives. */
   readonly atMs: number;
-  /** Its own time; negative before the start of the test. */
+  /** The timestamp of the point. It is negative if it lies before the start of the test. */
   readonly timeMs: number;
-  /** It was polled, and replaces the earlier point of its series and time. */
+  /** If true, the point replaces an earlier point with the same series and timestamp, as a polled point does. */
   readonly replaces: boolean;
 }
 
-/** An alert that is pushed, as Prometheus does it. */
+/** An alert that is pushed, as Prometheus pushes alerts. */
 export interface TestAlert {
   readonly atMs: number;
-  /** How long it fires; to the end of the test when null. */
+  /** How long the alert fires. Null means until the end of the test. */
   readonly forMs: number | null;
   readonly labels: Labels;
   readonly annotations: Labels;
@@ -71,7 +71,7 @@ export interface TestPing {
   readonly ping: Ping;
 }
 
-/** A sample that the query of a rule returns during a time, or its error. */
+/** What the query of a Prometheus rule returns during the span `at`: one sample, or an error. */
 export interface TestResult extends PlacedRule {
   readonly at: Span;
   readonly labels: Labels;
@@ -82,15 +82,20 @@ export interface TestResult extends PlacedRule {
 /** An action of a user during a test. */
 export type UserAction =
   | {
-      /** `ack` takes the matching alerts that fire at its time. */
+      /** `ack` acknowledges the matching alerts that fire at `atMs`. */
       readonly kind: 'silence' | 'ack';
       readonly atMs: number;
-      /** When null, a silence lasts to the end of the test, and an acknowledgement as one without a duration. */
+      /**
+       * The duration. If it is null, a silence lasts until the end of the test, and an acknowledgement has no duration
+       * of its own.
+       */
       readonly forMs: number | null;
       readonly matchers: readonly Matcher[];
       readonly by: string;
     }
-  /** Ends the silences of these matchers, or the acknowledgements of the matching alerts. */
+  /**
+   * `expire` ends the silences that have these matchers. `unack` withdraws the acknowledgements of the matching alerts.
+   */
   | {
       readonly kind: 'expire' | 'unack';
       readonly atMs: number;
@@ -101,34 +106,36 @@ export type UserAction =
 export interface TestOverride {
   readonly schedule: string;
   readonly person: string;
-  /** When it begins. */
+  /** When the override begins. */
   readonly atMs: number;
-  /** When null, it lasts to the end of the test. */
+  /** How long the override lasts. Null means until the end of the test. */
   readonly forMs: number | null;
   readonly createdMs: number;
   readonly cancelledMs: number | null;
 }
 
-/** How a receiver behaves; one that a test does not name accepts every notification at once. */
+/**
+ * How a receiver behaves during a test. A receiver that the test does not list accepts every notification immediately.
+ */
 export interface TestReceiver {
-  /** Its name, or the key of one of its integrations. */
+  /** The name of the receiver, or the key of one of its integrations. */
   readonly name: string;
   readonly down: readonly Span[];
-  /** How long it takes to answer. */
+  /** How long the receiver takes to respond. */
   readonly latencyMs: number;
 }
 
 export interface Expectations {
-  /** All notifications of the receivers that are named here. */
+  /** The expected notifications. If a receiver is named here, the list must have all of its notifications. */
   readonly pages: readonly ExpectedNotification[];
   /** Notifications that must not be sent. */
   readonly none: readonly ExpectedNotification[];
   readonly withheld: readonly ExpectedWithholding[];
 }
 
-/** Fields that are null are not compared. */
+/** A notification that a test expects or forbids. Fields that are null are not compared. */
 export interface ExpectedNotification {
-  /** A receiver or a person, or the key of one of its integrations. */
+  /** The name of a receiver or a person, or the key of one integration. */
   readonly to: string | null;
   readonly at: Span;
   readonly reason: (typeof NOTIFY_REASONS)[number] | null;
@@ -139,12 +146,12 @@ export interface ExpectedNotification {
 export interface ExpectedWithholding {
   readonly to: string | null;
   readonly at: Span;
-  /** A kind of cause, or the reason of the decision. */
+  /** Why the notification is withheld: a kind of cause of muting, or the reason of the decision. */
   readonly by: CauseKind | (typeof WITHHOLD_REASONS)[number] | null;
   readonly alerts: readonly AlertPattern[] | null;
 }
 
-/** An alert by its name, or by matchers in braces. */
+/** Selects alerts by name, or by matchers in braces. */
 export interface AlertPattern {
   readonly text: string;
   readonly matchers: readonly Matcher[];

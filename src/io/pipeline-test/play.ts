@@ -1,8 +1,7 @@
 /**
- * Runs a test: applies its inputs with the reducers of production, and a leader in virtual time
- * decides and notifies.
+ * Runs a test. The production reducers fold its inputs, and a virtual leader decides and notifies in virtual time.
  *
- * Promise: the same test gives the same run, to the millisecond. Nothing is sent, and no real time passes.
+ * The same test always gives the same run, to the millisecond. Nothing is sent, and nothing waits for real time.
  */
 
 import type { Command } from '../../commands/command.ts';
@@ -33,19 +32,19 @@ import { RuleEvaluations } from './rule-results.ts';
 
 /** The results of a run. All times are in milliseconds since the start of the test. */
 export interface Run {
-  /** In the order in which they arrived. */
+  /** The delivered notifications, in the order of their arrival. */
   readonly notifications: readonly SentNotification[];
   readonly decisions: readonly Decision[];
   /** Notifications that were decided and not delivered by the end of the run. */
   readonly undelivered: readonly Notification[];
   readonly fired: readonly Fired[];
-  /** The alerts of breaches that had not fired by the end of the run. */
+  /** The labels of the alerts that were still pending at the end of the run. */
   readonly pending: readonly Labels[];
   /** The state at the end of the run. */
   readonly end: StateView;
 }
 
-/** One message that a receiver got. */
+/** One notification that an integration received. */
 export interface SentNotification {
   readonly atMs: number;
   readonly integration: string;
@@ -53,20 +52,20 @@ export interface SentNotification {
   readonly reason: string;
   readonly firing: readonly Labels[];
   readonly resolved: readonly Labels[];
-  /** The same for the messages of one decision. */
+  /** Identifies the decision. All notifications that one decision caused have the same value. */
   readonly decision: string;
 }
 
-/** What was decided about an integration. */
+/** The decision to notify one integration about one group, or to withhold the notification. */
 export interface Decision {
   readonly atMs: number;
-  /** The key of its group. */
+  /** The key of the group. */
   readonly group: string;
   readonly integration: string;
   readonly receiver: string;
   readonly notify: boolean;
   readonly reason: string;
-  /** The labels of the alerts that fire and are not held back. */
+  /** The labels of the firing alerts that are not muted. */
   readonly firing: readonly Labels[];
   readonly muted: readonly MutedAlert[];
   /** The causes of all muted alerts, in words. */
@@ -75,25 +74,25 @@ export interface Decision {
 
 export interface MutedAlert {
   readonly labels: Labels;
-  /** As they are recorded: `silence:#1`. */
+  /** The causes as the decision records them, such as `silence:#1`. */
   readonly causes: readonly string[];
 }
 
 export interface Fired {
   readonly atMs: number;
   readonly labels: Labels;
-  /** When it was resolved, and the last state in which it fired; null while it fires. */
+  /** When the alert resolved, and the last state in which it fired. Null while it fires. */
   ended: { readonly atMs: number; readonly before: State } | null;
 }
 
 const NODE = 'test';
 /**
- * The most entries between two inputs: enough for groups that are checked every five minutes for a
- * year, which takes some seconds.
+ * The maximum number of entries between two inputs. It is enough for a group that ticks every five minutes for a year,
+ * which takes a few seconds to run.
  */
 const ENTRIES_MAX = 100_000;
 
-/** Throws `EntryLimitReached` for a test that would take too long. */
+/** Runs a test and returns its results. Throws `EntryLimitReached` if the test would take too long. */
 export function play(
   test: PipelineTest,
   config: ApplyConfig,
@@ -105,7 +104,7 @@ export function play(
     { node: NODE, senders: typesIn(config.config), entriesMax: ENTRIES_MAX },
     { log, localTimeIn, outcomes: log.noting(outcomesOf(test)) },
   );
-  // The start of a new cluster.
+  // Begin the log as a new cluster does.
   log.append(startAt, [
     { kind: 'lead', node: NODE, previousAt: 0 },
     { kind: 'reducers', version: REDUCERS_MAX },
@@ -113,7 +112,10 @@ export function play(
   log.append(startAt, [config]);
   leader.start(startAt);
   const evaluations = new RuleEvaluations(test, config.config);
-  /** At one time, evaluations come after the other inputs. */
+  /**
+   * Advances virtual time, and evaluates Prometheus rules on the way. An evaluation at exactly `untilMs` waits until
+   * after the inputs of that time.
+   */
   const advanceTo = (untilMs: number): void => {
     while (evaluations.nextMs < untilMs) {
       const at = startAt + evaluations.nextMs;
@@ -137,7 +139,10 @@ function typesIn({ receivers }: Config): ReadonlySet<string> {
   return new Set(receivers.flatMap(({ integrations }) => integrations.map(({ type }) => type)));
 }
 
-/** The behaviour of a named integration overrides that of its receiver. */
+/**
+ * Returns the model of how receivers respond. The latency of a listed integration overrides the latency of its
+ * receiver.
+ */
 function outcomesOf({ receivers, startAt }: PipelineTest): Outcomes {
   const latencies = new Map(receivers.map(({ latencyMs, name }) => [name, latencyMs]));
   const outages = receivers.flatMap(({ down, name }) =>
@@ -149,7 +154,7 @@ function outcomesOf({ receivers, startAt }: PipelineTest): Outcomes {
   });
 }
 
-/** The log of a run, and the collected results. */
+/** Folds the entries of a run, and collects the results. */
 class RecordedLog implements VirtualLog {
   readonly #startAt: number;
   readonly #projection = new Projection(INITIAL_STATE);
@@ -180,7 +185,10 @@ class RecordedLog implements VirtualLog {
     }
   }
 
-  /** The readings that a node appends after the pings among the commands of the last entry. */
+  /**
+   * Appends the readings with the durations of jobs, as a node does after a ping that ends a run. `commands` are those
+   * of the last entry.
+   */
   appendDurations(at: number, commands: readonly Command[]): void {
     const readings = commands.flatMap((command) =>
       command.kind === 'ping' ? (durationReading(this.state, command, this.#index) ?? []) : [],
@@ -192,7 +200,7 @@ class RecordedLog implements VirtualLog {
     this.append(at, [{ kind: 'observe', source: 'test', names, ids, values }]);
   }
 
-  /** The same outcomes; it also records the delivered messages. */
+  /** Wraps `outcomes` so that each delivered notification is recorded. */
   noting(outcomes: Outcomes): Outcomes {
     return (attempt) => {
       const outcome = outcomes(attempt);
@@ -225,7 +233,7 @@ class RecordedLog implements VirtualLog {
       reason,
       firing: labelsOf(false),
       resolved: labelsOf(true),
-      // An id is the index of the entry and a number within it.
+      // A notification id is the index of its entry, a dot and a counter. Only the index identifies the decision.
       decision: `${id.slice(0, id.indexOf('.'))} ${notification.group} ${reason}`,
     };
   }
@@ -274,7 +282,7 @@ function decisionOf(
     atMs,
     group: flush.group,
     integration,
-    // Two reasons name no integration.
+    // With these two reasons, `integration` is not an integration key, so take the receiver from the group.
     receiver:
       reason === 'nobody is on call' || reason === 'the receiver has no integrations'
         ? (get(groups, flush.group)?.receiver ?? integration)

@@ -1,8 +1,8 @@
 /**
  * Reads a file of tests and the configuration that it names.
  *
- * Promise: every problem of the file has its line and the fix; names of receivers and series are
- * checked before a test runs. It never throws for the content of a file.
+ * An invalid file never causes an exception. Every problem is reported with its line and a hint. The names of receivers
+ * and series are validated before any test runs.
  */
 
 import { dirname, resolve } from 'node:path';
@@ -38,13 +38,13 @@ export type ReadTests =
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
 export interface ReadTestsOptions {
-  /** The path as the user wrote it. */
+  /** The path of the test file as the user wrote it. */
   readonly file: string;
-  /** A configuration that replaces the one that the file names. */
+  /** The path of a configuration to use instead of the configuration that the test file names. */
   readonly config?: string | undefined;
 }
 
-/** Samples of all series of one test. */
+/** The maximum total number of samples in the series of one test. */
 const SAMPLES_MAX = 20_000_000;
 const POINTS_MAX = 100_000;
 const PINGS_MAX = 100_000;
@@ -79,7 +79,7 @@ export async function readTests({ config, file }: ReadTestsOptions): Promise<Rea
   };
 }
 
-/** The configuration that a file of tests names; null after a problem was noted. */
+/** Returns the path of the configuration that a test file names. Returns null after reporting a problem to `reader`. */
 async function namedConfig(reader: Reader, name: string | undefined): Promise<string | null> {
   if (name === undefined) {
     reader.problem(['config'], 'is missing', 'name a configuration, or give --config');
@@ -93,7 +93,7 @@ async function namedConfig(reader: Reader, name: string | undefined): Promise<st
   return null;
 }
 
-/** Creates the model of one test, and checks the rules that a schema cannot express. */
+/** Creates the model of one test, and validates what a schema cannot express. */
 class TestReader {
   readonly #reader: Reader;
   readonly #path: Path;
@@ -295,7 +295,7 @@ class TestReader {
     this.#problem(path, message, hint);
   }
 
-  /** Refuses alerts that a node would refuse, too. */
+  /** Reports a problem for an alert that exceeds a limit of the log, because a node would reject it too. */
   #refuseUnfit(alert: PipelineTest['alerts'][number], path: Path): void {
     try {
       encodeBatch({ at: 1, commands: [alertsCommand(alert, 1, 1)] });
@@ -311,8 +311,8 @@ class TestReader {
 }
 
 /**
- * A test runs to the last time that it names, and then as long as the longest `group_wait`, so that
- * the last alerts are still notified.
+ * Returns the default end of a test: the last time that the test mentions, plus the longest `group_wait`, so that the
+ * last alerts are still notified.
  */
 function endOf(test: Omit<PipelineTest, 'endMs'>, config: Config): number {
   const { alerts, expect, intervalMs, people, pings, receivers, results, series } = test;
@@ -322,7 +322,7 @@ function endOf(test: Omit<PipelineTest, 'endMs'>, config: Config): number {
     ...alerts.map(({ atMs, forMs }) => atMs + (forMs ?? 0)),
     test.points.reduce((last, { atMs }) => Math.max(last, atMs), 0),
     ...pings.map(({ atMs }) => atMs),
-    // A result takes effect at an evaluation, and so does its end.
+    // A result starts and ends only at an evaluation, so allow one interval for each.
     ...results.map(({ at, group, rule }) => {
       const waitMs = at.to === Infinity ? rule.forMs : rule.keepFiringMs;
       return ends(at) + waitMs + 2 * group.intervalMs;

@@ -1,6 +1,6 @@
 /**
- * The evaluations of Prometheus rules during a test. Tocsin runs no PromQL, so the test says what each query returns;
- * labels and annotations are made of that as by a monitor.
+ * Simulates the evaluations of Prometheus rules during a test. Tocsin does not run PromQL, so the test says what each
+ * query returns. Labels and annotations are then built from these results as a monitor builds them.
  */
 
 import type { Command } from '../../commands/command.ts';
@@ -20,7 +20,7 @@ import { evaluationCommands, type RuleOutcome } from '../../projections/promethe
 import type { PipelineTest, TestResult } from './pipeline-test.ts';
 import { isIn } from './test-times.ts';
 
-/** Evaluations of all groups in one test: some seconds of work. */
+/** The maximum total number of group evaluations in one test. So many take a few seconds. */
 export const EVALUATIONS_MAX = 100_000;
 
 interface RuleName {
@@ -30,7 +30,10 @@ interface RuleName {
   readonly where?: readonly Matcher[] | undefined;
 }
 
-/** The rule that a result is meant for. Of rules that differ only in their queries it is the first. */
+/**
+ * Returns the rule that a test's result refers to. If several rules differ only in their queries, it returns the first
+ * of them.
+ */
 export function ruleNamed(
   config: Config,
   { group, rule, where = [] }: RuleName,
@@ -66,7 +69,9 @@ export function evaluationCount(test: Results): number {
   return groupsOf(test).reduce((sum, { intervalMs }) => sum + test.endMs / intervalMs, 0);
 }
 
-/** The groups that a test names are evaluated at its start, and then at each interval. */
+/**
+ * Evaluates the rule groups for which a test has results: at the start of the test, and then at each group's interval.
+ */
 export class RuleEvaluations {
   readonly #test: PipelineTest;
   readonly #config: Config;
@@ -80,12 +85,12 @@ export class RuleEvaluations {
     this.#nextMs = this.#groups.length === 0 ? Infinity : 0;
   }
 
-  /** The time of the next evaluation, since the start of the test. */
+  /** The time of the next evaluation, in milliseconds since the start of the test. */
   get nextMs(): number {
     return this.#nextMs;
   }
 
-  /** The commands of that time. */
+  /** Returns the commands for the evaluations at `nextMs`, and advances `nextMs`. */
   take(state: State): readonly Command[] {
     const atMs = this.#nextMs;
     const after = ({ intervalMs }: RuleGroup): number => atMs - (atMs % intervalMs) + intervalMs;

@@ -1,18 +1,17 @@
 /**
- * The values of a series as `promtool test rules` writes them: `1+2x3` is `1 3 5 7`, `5x2` is `5 5 5`, `_` is no
- * sample, `_x3` are three of them.
+ * Parses and formats the values of a series in the notation of `promtool test rules`. `1+2x3` is `1 3 5 7`, `5x2` is `5
+ * 5 5`, `_` is a missing sample, and `_x3` is three missing samples.
  *
- * Promise: what promtool accepts gives the same values here. Histograms are refused, since no series here has one.
- * Checks do not use `stale`, `NaN` and infinities: they count as missing readings, as on carbon's
- * port.
+ * The notation gives the same values as in promtool, with two exceptions. Histograms are rejected. `stale`, `NaN` and
+ * infinities count as missing readings, as they do on the carbon port.
  */
 
 import { bad, good, type Parsed } from '../lib/parsed.ts';
 
-/** A value for each interval; null where there is no reading. */
+/** One value for each interval, or null for an interval without a reading. */
 export type Samples = readonly (number | null)[];
 
-/** The limit for one series is a week of a reading every second. */
+/** The maximum number of samples of one series, which is a week of one reading a second. */
 const SAMPLES_MAX = 604_800;
 
 const HINT = "write for example '1+2x3' for 1 3 5 7, '5x2' for 5 5 5, and _ for no reading";
@@ -33,7 +32,7 @@ export function parseSamples(text: string): Parsed<Samples> {
     if (samples.length + count > SAMPLES_MAX) {
       return bad(`has over ${SAMPLES_MAX} samples`, 'use a longer interval');
     }
-    // Added up as promtool does, so that the sums are the same to the last bit.
+    // Add the increment repeatedly, as promtool does, so that the values agree to the last bit.
     for (let i = 0, value = first; i < count; i++, value += step) {
       samples.push(Number.isFinite(value) ? value : null);
     }
@@ -42,7 +41,7 @@ export function parseSamples(text: string): Parsed<Samples> {
 }
 
 interface Item {
-  /** NaN for no reading. */
+  /** The first value; NaN if the item stands for missing readings. */
   readonly first: number;
   readonly step: number;
   readonly count: number;
@@ -60,12 +59,12 @@ function itemOf(item: string): Parsed<Item> {
   }
   const { count, step = '0', value } = ITEM.exec(item)?.groups ?? {};
   if (value === undefined) return bad(`"${item}" is not a sample`, HINT);
-  // The first value, and as many more.
+  // `xN` means the first value and N further values.
   const times = count === undefined ? 1 : Number(count) + 1;
   return good({ first: numberOf(value), step: numberOf(step), count: times });
 }
 
-/** As Go reads it: a whole number that begins with 0 is octal. */
+/** Parses a number as Go does: a whole number that begins with 0 is octal. */
 function numberOf(text: string): number {
   const [, sign = '', digits = ''] = /^([-+]?)(.*)$/.exec(text.replaceAll('_', '')) ?? [];
   const size = /^inf$/i.test(digits)
@@ -76,7 +75,7 @@ function numberOf(text: string): number {
   return sign === '-' ? -size : size;
 }
 
-/** The same values in the notation, with equal ones in a row folded. */
+/** Formats samples in the notation. A run of equal values becomes one item, such as `5x2`. */
 export function samplesText(samples: Samples): string {
   const items: string[] = [];
   for (let i = 0, end = 0; i < samples.length; i = end) {

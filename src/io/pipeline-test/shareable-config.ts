@@ -1,6 +1,6 @@
 /**
- * A recorded configuration as files that are safe to share: valid placeholders replace secrets, and
- * templates and rules are in separate files.
+ * Writes a recorded configuration as files that are safe to share. Secrets are replaced with valid placeholders, and
+ * templates and Prometheus rules go into separate files.
  */
 
 import { isAlias, isMap, isSeq, parseDocument } from 'yaml';
@@ -12,7 +12,7 @@ import { redactSecrets, SECRET } from '../config/redact.ts';
 import { shareableRules } from './shareable-rules.ts';
 
 export interface SharedFile {
-  /** Relative to the folder of the test. */
+  /** The name of the file, relative to the folder of the test. */
   readonly name: string;
   readonly text: string;
 }
@@ -20,7 +20,10 @@ export interface SharedFile {
 const STAND_IN = 'redacted';
 const SECRET_URL = new RegExp(`(url['"]?\\s*:\\s*['"]?)${SECRET}`, 'g');
 
-/** Heartbeats need no key in a test, and one placeholder cannot be the key of several. */
+/**
+ * Removes the keys of heartbeats. A test needs no keys, and several heartbeats could not share the placeholder as their
+ * key.
+ */
 function withoutKeys(text: string): string {
   const document = parseDocument(text);
   const heartbeats = document.get('heartbeats');
@@ -29,7 +32,10 @@ function withoutKeys(text: string): string {
   return document.toString({ lineWidth: 0 });
 }
 
-/** Monitors read nothing in a test. */
+/**
+ * Returns the text of the configuration with the definitions of the API added. Monitors are left out, because a test
+ * does not poll.
+ */
 function withDefinitions(
   { config, source }: Omit<ApplyConfig, 'kind'>,
   all: readonly Put[],
@@ -51,7 +57,10 @@ function withDefinitions(
   return document.toString({ lineWidth: 0 });
 }
 
-/** The configuration with the definitions of the API first, under this name, and then its templates and rule files. */
+/**
+ * Returns the files. The first is the configuration, which is called `name` and includes `definitions`. Its template
+ * files and rule files follow.
+ */
 export function shareableConfig(
   command: Omit<ApplyConfig, 'kind'>,
   name: string,

@@ -1,4 +1,4 @@
-/** The rule groups of a recorded configuration as rule files again. */
+/** Writes the rule groups of a recorded configuration back into Prometheus rule files. */
 
 import { isMap, isSeq, stringify, type Document } from 'yaml';
 import type { Config } from '../../commands/config.ts';
@@ -6,7 +6,9 @@ import { labelPairs } from '../../commands/labels.ts';
 import type { RuleGroup } from '../../commands/rule-groups.ts';
 import { durationText } from '../lib/time/durations.ts';
 
-/** Gives the files, whose names begin with `stem`, and makes `rule_files` in the document name them. */
+/**
+ * Returns the rule files, whose names begin with `stem`. It also edits `rule_files` in `document` to name these files.
+ */
 export function shareableRules(
   document: Document,
   { monitors }: Config,
@@ -17,7 +19,8 @@ export function shareableRules(
     const item = isSeq(written) ? written.items[position] : undefined;
     const settings = isMap(item) ? item.get('prometheus') : undefined;
     if (ruleGroups === undefined || !isMap(settings)) return [];
-    // Groups of different files may share a name, and a monitor needs at least one file.
+    // Keep the files apart, because groups in different files may share a name. A monitor without groups still needs
+    // one file.
     const paths = ruleGroups.length === 0 ? [''] : new Set(ruleGroups.map(({ file }) => file));
     const files = [...paths].map((path, i) => ({
       name: `${stem}-${position + 1}-${i + 1}.rules`,
@@ -34,7 +37,7 @@ export function shareableRules(
   });
 }
 
-/** Without `params`, which may hold a secret and which no test uses. */
+/** Returns a group as a rule file has it. `params` is left out, because it may hold a secret and no test uses it. */
 function groupOf({
   allowsPartial,
   intervalMs,

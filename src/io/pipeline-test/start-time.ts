@@ -1,10 +1,10 @@
-/** The start time of a test: with a zone offset, or a local time with a time zone. */
+/** Parses the start time of a test, which has either a UTC offset or the name of a time zone. */
 
 import { bad, good, type Parsed } from '../lib/parsed.ts';
 import { parsePoint } from '../replay/recording/point.ts';
 import { zoneNamed } from '../lib/time/zone.ts';
 
-/** A Monday; the default for tests that do not depend on the start time. */
+/** The start of a test that gives no start time. It is a Monday. */
 export const DEFAULT_START_AT = Date.parse('2026-01-05T00:00:00Z');
 
 const HINT =
@@ -12,7 +12,7 @@ const HINT =
 const START = /^(\d{4}-\d\d-\d\d[Tt ]\d\d:\d\d[^ ]*)(?: ([A-Za-z][\w+/-]*))?$/;
 const HAS_OFFSET = /(?:[Zz]|[+-]\d\d:\d\d)$/;
 
-/** Epoch milliseconds. */
+/** Returns the start in epoch milliseconds. */
 export function parseStart(text: string): Parsed<number> {
   const [, time = '', named] = START.exec(text) ?? [];
   const zone = named === undefined ? null : zoneNamed(named);

@@ -1,8 +1,6 @@
 /**
- * Creates a test from an incident: the same inputs at regular intervals, and receivers that fail
- * when they failed.
- *
- * Promise: pure; the result can be written to a file and read back.
+ * Creates a test from an incident. The test has the same inputs, with readings aligned to regular intervals, and its
+ * receivers fail at the same times. The result can be written to a file and read back.
  */
 
 import { labelPairs } from '../../commands/labels.ts';
@@ -19,13 +17,18 @@ import type {
 import type { Samples } from './series-notation.ts';
 import type { Span } from './test-times.ts';
 
-/** Common intervals; the longest one that loses no reading is used. */
+/**
+ * The candidates for the test's interval. The longest that does not exceed the usual distance between readings is used.
+ */
 const INTERVALS_MS = [1, 2, 5, 10, 15, 20, 30, 60].map((seconds) => seconds * SECOND_MS);
-/** A point that arrives more steps late than this, beyond the usual delay of its series, is written with its own time. */
+/**
+ * A point counts as late if its delay exceeds the usual delay of its series by more than this many steps. It is then
+ * written under `points`.
+ */
 const LATE_STEPS = 2;
-/** Such points take a line each, so a test gets only this many. */
+/** The maximum number of items in `points`, each of which takes a line. Further points are dropped. */
 const POINTS_MAX = 10_000;
-/** A shorter answer counts as immediate. */
+/** A receiver that responds faster than this is treated as responding immediately. */
 const LATENCY_MS_MIN = SECOND_MS;
 
 export function testOfIncident(name: string, incident: Incident): PipelineTest {
@@ -66,7 +69,7 @@ function wholeSeconds(ms: number): number {
   return Math.max(0, Math.floor(ms / SECOND_MS) * SECOND_MS);
 }
 
-/** By the usual distance of two readings of one series. */
+/** Chooses the test's interval from the median distance between two readings of a series. */
 function intervalOf(all: readonly (readonly Reading[])[]): number {
   const distances = all.flatMap((readings) =>
     [...new Set(readings.map(({ time }) => time))]
@@ -75,13 +78,13 @@ function intervalOf(all: readonly (readonly Reading[])[]): number {
   );
   if (distances.length === 0) return MINUTE_MS;
   const median = distances.sort((a, b) => a - b)[distances.length >>> 1] ?? 0;
-  // A little less than the distance, because monitors are not exact.
+  // Allow 5%, because readings do not arrive at exact intervals.
   return INTERVALS_MS.findLast((each) => each <= median * 1.05) ?? SECOND_MS;
 }
 
 /**
- * Puts each reading at the step of its own time; at a step of two, the later one counts. A reading that came late or out of
- * order becomes a point with its own arrival.
+ * Puts each reading of a series at the step of its timestamp. If two readings fall on one step, the later reading wins.
+ * A reading that arrived late or out of order becomes an item of `points` instead.
  */
 function placeReadings(
   name: string,
@@ -91,12 +94,12 @@ function placeReadings(
   const steps = Math.floor(endMs / intervalMs) + 1;
   const samples = Array.from({ length: steps }, (): number | null => null);
   const points: TestPoint[] = [];
-  // The sender's clock may be wrong, so all its times move by the usual delay, in whole steps.
+  // The sender's clock may be wrong, so shift all its timestamps by the median delay, in whole steps.
   const delays = readings.map(({ at, time }) => at - time).sort((a, b) => a - b);
   const shiftMs = Math.trunc((delays[delays.length >>> 1] ?? 0) / intervalMs) * intervalMs;
   let [newestTime, newestStep] = [-Infinity, 0];
   for (const { at, replaces, time, value } of readings) {
-    // A reading without a time of its own stays at its arrival.
+    // A reading without a timestamp is placed at its arrival.
     const sinceStartMs = time === at ? at - startAt : time + shiftMs - startAt;
     const step = Math.min(steps - 1, Math.ceil(sinceStartMs / intervalMs));
     const isOnTime = time > newestTime && at - time - shiftMs <= LATE_STEPS * intervalMs;
@@ -115,7 +118,7 @@ function placeReadings(
 
 function acksOf({ acks }: Incident, startAt: number): readonly UserAction[] {
   return acks.map(({ ack, at, labels }) => {
-    // It is rounded up, so that it follows the notification that it answers.
+    // Round the time up, so that the acknowledgement still follows the notification that it answers.
     const atMs = Math.ceil((at - startAt) / SECOND_MS) * SECOND_MS;
     const matchers = [...labelPairs(labels)].map(
       ([name, value]) => ({ name, op: '=', value }) as const,
@@ -138,7 +141,9 @@ function silencesOf({ silences }: Incident, startAt: number): readonly UserActio
   });
 }
 
-/** The overrides that cover a part of the range. An override that began before the range begins with the test. */
+/**
+ * Returns the overrides that cover a part of the range. An override that began before the range begins with the test.
+ */
 function overridesOf({ overrides, to }: Incident, startAt: number): readonly TestOverride[] {
   return overrides
     .filter(({ endsAt, startsAt }) => endsAt > startAt && startsAt <= to)
@@ -172,7 +177,7 @@ function receiversOf({ tries }: Incident, startAt: number): readonly TestReceive
   });
 }
 
-/** From the first of several failures to the next delivery. */
+/** Returns the outages of an integration. Each lasts from a failed attempt until the next successful attempt. */
 function outagesOf(tries: readonly RecordedAttempt[], startAt: number): readonly Span[] {
   const outages: Span[] = [];
   let from: number | null = null;

@@ -1,8 +1,6 @@
 /**
- * The schema of a test file, built with the functions of the configuration reader. Its keys are a
- * contract: docs/testing.md.
- *
- * Promise: the result does not depend on YAML; each issue states how to fix the file.
+ * The schema of a test file, built with the same helpers as the schema of the configuration. Its keys are a public
+ * interface, which docs/testing.md describes. Each error says how to fix the file.
  */
 
 import { z } from 'zod';
@@ -55,7 +53,7 @@ function alertPattern(value: string): Parsed<AlertPattern> {
   return parsed.ok ? good({ text: value, matchers: parsed.value }) : parsed;
 }
 
-/** One of a few texts. */
+/** Returns the schema for a string that is one of `words`. */
 function word<const Word extends string>(words: readonly Word[]): z.ZodType<Word> {
   return leaf((value) => {
     const found = words.find((each) => each === value);
@@ -65,7 +63,10 @@ function word<const Word extends string>(words: readonly Word[]): z.ZodType<Word
   });
 }
 
-/** `[1m, 4m]` is one outage; several are ranges, such as `[1m..4m, 6m..7m]`. */
+/**
+ * The value of `down`. `[1m, 4m]` is a single outage. Several outages are written as ranges, such as `[1m..4m,
+ * 6m..7m]`.
+ */
 const outages = listOr<readonly string[], string>(
   list(text(LIMITS.name)),
   text(LIMITS.name),

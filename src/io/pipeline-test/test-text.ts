@@ -1,4 +1,4 @@
-/** A test as the text of a file, formatted for editing. Pure. */
+/** Writes a test as YAML, formatted for people to edit. */
 
 import { Document, isMap, isScalar, isSeq, type Node } from 'yaml';
 import { labelPairs, type Labels } from '../../commands/labels.ts';
@@ -18,7 +18,7 @@ import type {
 import { samplesText } from './series-notation.ts';
 import { ALWAYS, timeRangeText } from './test-times.ts';
 
-/** `remarks` are comments above the test, one line each. */
+/** Returns the text of a test file. Each of `remarks` becomes a comment line at the top. */
 export function testText(
   test: PipelineTest,
   { config, remarks }: { readonly config: string; readonly remarks: readonly string[] },
@@ -56,7 +56,7 @@ export function testText(
   return document.toString({ lineWidth: 0, flowCollectionPadding: false });
 }
 
-/** The field, unless it is empty. */
+/** Returns an object with the one field `name`, or an empty object if `value` is empty. */
 function some(name: string, value: object): Readonly<Record<string, object>> {
   return Object.keys(value).length === 0 ? {} : { [name]: value };
 }

@@ -1,9 +1,12 @@
-/** Times of a test: spans since its start, such as `72s`, and ranges such as `72s..75s`. */
+/**
+ * Parses and formats the times in a test, which count from its start: a time such as `72s`, or a range such as
+ * `72s..75s`.
+ */
 
 import { durationText, parseDuration, SECOND_MS } from '../lib/time/durations.ts';
 import { bad, good, type Parsed } from '../lib/parsed.ts';
 
-/** Milliseconds since the start of the test; both ends belong to it. */
+/** A range of milliseconds since the start of the test. Both ends are included. */
 export interface Span {
   readonly from: number;
   /** Infinity for a range without an end. */
@@ -12,7 +15,7 @@ export interface Span {
 
 export const ALWAYS: Span = { from: 0, to: Infinity };
 
-/** `72s..75s`, `72s..` and `..75s`; `72s` alone is the second from that time on. */
+/** Parses `72s..75s`, `72s..` or `..75s`. A single time such as `72s` means the whole second that begins then. */
 export function parseSpan(text: string): Parsed<Span> {
   const [first = '', second, further] = text.split('..');
   if (further !== undefined || text === '..') {
@@ -35,7 +38,7 @@ export function isIn({ from, to }: Span, atMs: number): boolean {
   return from <= atMs && atMs <= to;
 }
 
-/** The time as written in a test. */
+/** Formats a range as a test file writes it. */
 export function timeRangeText({ from, to }: Span): string {
   if (to === from + SECOND_MS - 1) return durationText(from);
   const end = to === Infinity ? '' : durationText(to);

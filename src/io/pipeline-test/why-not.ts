@@ -1,4 +1,4 @@
-/** Why an expected notification was not sent during a test, as a sentence. */
+/** Explains in a sentence why an expected notification was not sent during a test. */
 
 import { fingerprint, type Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
@@ -13,7 +13,7 @@ import { alertsText, isNamed } from './alert-patterns.ts';
 import type { ExpectedNotification, PipelineTest } from './pipeline-test.ts';
 import type { Run } from './play.ts';
 
-/** The last firings of the expected alerts that are looked at; each look-up may read a whole group. */
+/** How many of the latest firings of the expected alerts are examined. Examining one may read a whole group. */
 const FIRINGS_MAX = 100;
 
 export function whyNotNotified(
@@ -58,7 +58,10 @@ export function whyNotNotified(
   return seen === null ? what : `${what}; at the end: ${seen}`;
 }
 
-/** What the expression check of an expected alert sees; null for other alerts. */
+/**
+ * Describes the values that the expression check of an expected alert sees at the end. Returns null if the alert has no
+ * expression check.
+ */
 function seenAtEnd(matchers: readonly Matcher[], state: State, at: number): string | null {
   const [check] = finished(explainedChecks(state, matchers, at)).checks;
   const all = state.config?.command.config.expressionChecks ?? [];
@@ -68,7 +71,10 @@ function seenAtEnd(matchers: readonly Matcher[], state: State, at: number): stri
   return instance.name === '' ? instance.text : `${instance.name}: ${instance.text}`;
 }
 
-/** Of several alerts, one that was notified explains least, and then one for another receiver. */
+/**
+ * Ranks blockers so that the most informative sorts first. An alert that was notified explains least, and an alert that
+ * is routed elsewhere only a little more.
+ */
 function rankOf({ kind }: Blocker): number {
   return ['no route', 'notified'].indexOf(kind);
 }

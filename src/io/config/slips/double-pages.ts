@@ -1,9 +1,9 @@
 /**
- * The warning of two routes that one alert takes through `continue`, and that have the same policy. Each route has its
- * own group and so its own escalation, which pages the same people a second time.
+ * Warns if an alert can take two routes through `continue`, and both routes have the same escalation policy. Each route
+ * has its own group and so its own escalation, which notifies the same people a second time.
  *
- * Promise: a warning names an alert that the real routing sends to both routes. The work for a file is bounded; routes
- * that need more work are left without a warning.
+ * A warning always names an example alert that the real routing sends to both routes. The work for one file is limited,
+ * and routes beyond the limit get no warning.
  */
 
 import type { Config, Route } from '../../../commands/config.ts';
@@ -17,20 +17,23 @@ import type { Reader } from '../reader.ts';
 import type { AlertSource } from '../sections/own-routes.ts';
 import type { RouteTree } from '../sections/routes.ts';
 
-/** A step is one pair of routes, one matcher of that pair, or one route that an example alert is tested against. */
+/**
+ * The limit on the work for one file. Each pair of routes counts as 1, and so does each of its matchers, and each route
+ * against which an example alert is tested.
+ */
 const STEPS_MAX = 200_000;
-/** Alternatives of one regular expression that are tried as values. */
+/** How many alternatives of one regular expression are tried as label values. */
 const ALTERNATIVES_MAX = 16;
 
-/** A route with a policy. */
+/** A route that has an escalation policy. */
 interface PagingRoute {
   readonly route: Route;
   readonly path: Path;
   /** The matchers of the route and of its ancestors. */
   readonly matchers: readonly Matcher[];
-  /** Whether the route or one of its ancestors has `continue`. */
+  /** True if the route or one of its ancestors has `continue`. */
   readonly continues: boolean;
-  /** The check or heartbeat in whose `routes` the route is written. */
+  /** The check or heartbeat in whose `routes` the route is written; undefined for a route of the section `route`. */
   readonly source: AlertSource | undefined;
 }
 
@@ -72,7 +75,7 @@ export function warnOfDoublePages(
   }
 }
 
-/** The routes below the root that have a policy, in the order in which an alert meets them. */
+/** Returns the routes below the root that have an escalation policy, in the order in which routing visits them. */
 function pagingRoutes(
   root: Route,
   written: RouteTree['written'],
@@ -94,7 +97,10 @@ function pagingRoutes(
   return below({ route: root, matchers: [], continues: false, source: undefined });
 }
 
-/** Two routes with different time intervals are taken to share the day between them, such as office hours and nights. */
+/**
+ * Returns whether two routes may be active at the same time. Routes with different time intervals are assumed never to
+ * overlap, like office hours and nights.
+ */
 function mayPageTogether(a: Route, b: Route): boolean {
   const [first, second] = [a, b].map(({ activeIntervals, muteIntervals }) =>
     activeIntervals.length + muteIntervals.length === 0
@@ -104,7 +110,7 @@ function mayPageTogether(a: Route, b: Route): boolean {
   return first === null || second === null || first === second;
 }
 
-/** Labels that meet the matchers of both routes; null if none are found. */
+/** Returns labels that satisfy the matchers of both routes, or null if no such labels are found. */
 function exampleAlert(earlier: PagingRoute, later: PagingRoute): Labels | null {
   const { source } = earlier;
   const fixed = new Map(source === undefined ? [] : labelPairs(source.labels));
@@ -126,7 +132,10 @@ function exampleAlert(earlier: PagingRoute, later: PagingRoute): Labels | null {
   return labelsFrom(labels);
 }
 
-/** The values that a label can have in the alerts of a check or a heartbeat; undefined if it can have any value. */
+/**
+ * Returns the values that a label can have in the alerts of a check or a heartbeat. Returns undefined if it can have
+ * any value.
+ */
 function valuesInSource(
   source: AlertSource | undefined,
   name: string,
@@ -136,7 +145,7 @@ function valuesInSource(
   return name === 'severity' && source.levels.length > 0 ? source.levels : [fixed.get(name) ?? ''];
 }
 
-/** Values that probably meet a matcher. For `db-.*|web-\d+` they are `db-x` and `web-1`. */
+/** Guesses values that satisfy a matcher. For `db-.*|web-\d+` it returns `db-x` and `web-1`. */
 function likelyValues({ op, value }: Matcher): readonly string[] {
   if (op === '=') return [value];
   if (op !== '=~') return [];

@@ -1,4 +1,7 @@
-/** Warnings of policies, and of routes with a policy, that are legal and would page other people than their author meant. */
+/**
+ * Warns of escalation policies, and of routes with a policy, that are valid but would notify other people than their
+ * author intended.
+ */
 
 import type { Config, Route } from '../../../commands/config.ts';
 import { matcherText, type Matcher } from '../../../commands/matchers.ts';
@@ -11,10 +14,10 @@ import type { AlertSource } from '../sections/own-routes.ts';
 import type { RouteTree } from '../sections/routes.ts';
 import { warnOfDoublePages } from './double-pages.ts';
 
-/** Earlier siblings of a route that are compared with that route. */
+/** How many preceding siblings are examined to find out whether a route is unreachable. */
 const SIBLINGS_MAX = 100;
 
-/** The file must have no problems. */
+/** Records the warnings about escalations. Call it only if the file has no problems. */
 export function warnOfEscalations(
   reader: Reader,
   config: Config,
@@ -47,7 +50,10 @@ export function warnOfEscalations(
   warnOfSteps(reader, config, silent);
 }
 
-/** One unused policy among used policies gets no warning, since it may be meant for a definition of the API. */
+/**
+ * Warns if no route uses any policy. If only some policies are unused there is no warning, because definitions from the
+ * API may use them.
+ */
 function warnOfUnusedPolicies(reader: Reader, config: Config): void {
   const [first] = config.escalations ?? [];
   if (first === undefined) return;
@@ -59,7 +65,10 @@ function warnOfUnusedPolicies(reader: Reader, config: Config): void {
   );
 }
 
-/** A route to a receiver without integrations is meant to drop alerts, but an inherited policy still pages. */
+/**
+ * Warns of a route whose receiver has no integrations, but that inherits an escalation policy. Such a route is meant to
+ * drop alerts, yet the policy still notifies people.
+ */
 function warnOfSilentReceiver(
   reader: Reader,
   route: Route,
@@ -70,7 +79,7 @@ function warnOfSilentReceiver(
   const own = written.get(route);
   if (escalation === undefined || !silent.has(receiver)) return;
   if (own === undefined || !own.setsReceiver || own.setsEscalation) return;
-  // A child without matchers takes every alert, so none stays with this route.
+  // A child without matchers takes every alert, so no alert stays with this route.
   if (routes.some(({ matchers }) => matchers.length === 0)) return;
   reader.warning(
     [...own.path, 'receiver'],
@@ -79,7 +88,10 @@ function warnOfSilentReceiver(
   );
 }
 
-/** An earlier sibling takes all alerts of a route if it does not continue, and each of its matchers follows from a matcher of the route. */
+/**
+ * Warns of a route with an escalation policy that no alert can reach. That is so if an earlier sibling has no
+ * `continue`, and the route's matchers imply all matchers of that sibling.
+ */
 function warnOfUnreachable(
   reader: Reader,
   route: Route,
@@ -108,7 +120,10 @@ function warnOfUnreachable(
   );
 }
 
-/** All values that meet a matcher such as `a="x"` or `a=~"x|y"`; undefined for any other matcher. */
+/**
+ * Returns all values that satisfy a matcher such as `a="x"` or `a=~"x|y"`. Returns undefined for any other form of
+ * matcher.
+ */
 function listedValues({ op, value }: Matcher): readonly string[] | undefined {
   if (op === '=') return [value];
   return op === '=~' && /^[\w|-]{1,256}$/.test(value) ? value.split('|') : undefined;
@@ -118,7 +133,7 @@ function warnOfSteps(reader: Reader, config: Config, silent: ReadonlySet<string>
   const items = reader.presentItems(reader.sections['escalations'], ['escalations']);
   const originals = originalsOf(config.schedules ?? []);
   for (const [i, { steps }] of (config.escalations ?? []).entries()) {
-    /** The schedules that the policy has named so far, by the names of their originals. */
+    /** The schedules that the policy has named so far. Identical schedules share one key. */
     const named = new Map<string, string>();
     for (const [position, { notify }] of steps.entries()) {
       const path = [...(items[i]?.[1] ?? []), 'steps', position, 'notify'];
@@ -145,7 +160,10 @@ function warnOfSteps(reader: Reader, config: Config, silent: ReadonlySet<string>
   }
 }
 
-/** For each schedule in which people take turns, the name of the first schedule that has the same zone and rotations. */
+/**
+ * Maps the name of each schedule to the name of the first schedule with the same zone and rotations. Schedules in which
+ * people do not take turns are left out.
+ */
 function originalsOf(schedules: readonly OnCallSchedule[]): ReadonlyMap<string, string> {
   const byContent = new Map<string, string>();
   const originals = new Map<string, string>();

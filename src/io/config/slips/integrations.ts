@@ -1,10 +1,13 @@
-/** Warnings of settings of Tocsin's own integrations that are legal and would reach nobody. No warning quotes a setting. */
+/**
+ * Warns of settings of Twilio and forwarding integrations that are valid but would reach nobody. No warning quotes a
+ * setting, because it may be a secret.
+ */
 
 import { phoneNumber } from '../../../projections/reload/phone-number.ts';
 import { scalarText, isFields, type Path, type Value } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
 
-/** `item` is an accepted item of `<type>_configs`. */
+/** Records the warnings for one integration. `item` must be a valid item of `<type>_configs`. */
 export function warnOfIntegration(reader: Reader, type: string, item: Value, path: Path): void {
   if (!isFields(item)) return;
   const warn = (key: string, message: string, hint: string): void =>

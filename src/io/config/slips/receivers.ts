@@ -1,4 +1,7 @@
-/** Warnings of people, fallbacks and digests that are legal and would not do what their author meant. No warning quotes a destination. */
+/**
+ * Warns of people, fallbacks and digests that are valid but would not do what their author intended. No warning quotes
+ * a destination, such as a phone number.
+ */
 
 import type { Integration, Receiver } from '../../../commands/config.ts';
 import { matcherText } from '../../../commands/matchers.ts';
@@ -7,19 +10,22 @@ import { destinationOf } from '../../../projections/reload/destinations.ts';
 import type { Path } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
 
-/** The types whose destination is usually the phone or the mailbox of one person. */
+/** The integration types whose destination is usually the phone or the mailbox of one person. */
 const PERSONAL_TYPES: readonly string[] = ['email', 'ntfy', 'pushover', 'telegram', 'twilio'];
 
 type Placed = ReadonlyMap<Receiver, Path>;
 
-/** The file must have no problems. */
+/** Records the warnings about receivers and people. Call it only if the file has no problems. */
 export function warnOfReceivers(reader: Reader, placed: Placed): void {
   warnOfCopiedPeople(reader, placed);
   warnOfCopiedFallbacks(reader, placed);
   for (const [receiver, path] of placed) warnOfEmptyException(reader, receiver, path);
 }
 
-/** People may share a destination, such as the phone of the team, if each of them has another destination too. */
+/**
+ * Warns of a person whose destinations all belong to earlier people, as after copying an item. Sharing one destination,
+ * such as the team's phone, is fine if the person has another destination too.
+ */
 function warnOfCopiedPeople(reader: Reader, placed: Placed): void {
   const ownerByDestination = new Map<string, string>();
   for (const [{ integrations, isPerson, name }, path] of placed) {
@@ -27,7 +33,7 @@ function warnOfCopiedPeople(reader: Reader, placed: Placed): void {
     const destinations = integrations
       .filter(({ type }) => PERSONAL_TYPES.includes(type))
       .map(destinationOf)
-      // A template may give each person another destination.
+      // Skip templates, because one template may give each person a different destination.
       .filter((destination) => !destination.includes('{{'));
     const owners = destinations.flatMap((each) => ownerByDestination.get(each) ?? []);
     if (owners.length > 0 && owners.length === integrations.length) {
@@ -42,7 +48,10 @@ function warnOfCopiedPeople(reader: Reader, placed: Placed): void {
   }
 }
 
-/** All settings are compared, because another account or mail server is a sound way to the same destination. */
+/**
+ * Warns of a fallback whose integrations are all copies of the receiver's integrations. All settings are compared,
+ * because reaching the same destination through another account or mail server is a valid fallback.
+ */
 function warnOfCopiedFallbacks(reader: Reader, placed: Placed): void {
   const byName = new Map([...placed.keys()].map((each) => [each.name, each]));
   const textOf = ({ settings, type }: Integration): string => `${type} ${settings}`;

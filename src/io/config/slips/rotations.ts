@@ -1,7 +1,8 @@
 /**
- * Warnings of rotations that are legal and cannot mean what their author meant, such as a person who never has a shift.
+ * Warns of rotations that are valid but cannot mean what their author intended, such as a rotation in which a person
+ * never has a shift.
  *
- * Promise: the work for a file is bounded. A rotation that needs more work is left without a warning.
+ * The work for one file is limited, and rotations beyond the limit get no warning.
  */
 
 import { setImmediate } from 'node:timers/promises';
@@ -13,17 +14,26 @@ import { localTimeIn, offsetAt } from '../../lib/time/zone.ts';
 import type { Problem } from '../problems.ts';
 import type { SchedulePlace } from '../schedule-gaps.ts';
 
-/** A step is one rotation or one part of a time interval, examined at one instant. */
+/**
+ * The limit on the work for one file. Examining one rotation, or one part of a time interval, at one instant counts as
+ * 1.
+ */
 const STEPS_MAX = 1_000_000;
 const STEPS_PER_TURN = 1_000;
-/** Stretches of time with one person. A year of office hours has about 1,100. */
+/**
+ * The maximum number of periods that one search examines, where a period has one person on call or nobody. A year of
+ * office hours has about 1,100.
+ */
 const STRETCHES_MAX = 10_000;
 const NAMED_PEOPLE_MAX = 10;
 const START_YEARS_MAX = 10;
 
 type Slip = Pick<Problem, 'hint' | 'message'>;
 
-/** `places` are in the order of the schedules. */
+/**
+ * Returns the warnings for the rotations of all schedules. `places` has the positions of the schedules, in the same
+ * order.
+ */
 export async function warnOfRotations(
   config: Config,
   places: readonly SchedulePlace[],
@@ -67,7 +77,10 @@ class Review {
     return slips.filter((slip) => slip !== null);
   }
 
-  /** A time interval without `location` is in UTC, whatever the zone of the schedule is. */
+  /**
+   * Warns if the schedule has a time zone, but a time interval of the rotation is in UTC. An interval without
+   * `location` does not inherit the schedule's zone.
+   */
   #otherZone({ zone }: OnCallSchedule, rotation: Rotation): Slip | null {
     const seasons = [this.#now, this.#now + YEAR_MS / 2];
     if (seasons.every((at) => offsetAt(at, zone) === 0)) return null;
@@ -83,14 +96,14 @@ class Review {
     };
   }
 
-  /** The rotation, or some of its people, if they have no shift within a year. */
+  /** Warns if the whole rotation, or some of its people, have no shift within a year. */
   async #idle(schedule: OnCallSchedule, rotation: Rotation): Promise<Slip | null> {
     const { end, people, shiftMs, start } = rotation;
     const instant = (local: number): number => local - offsetAt(local, schedule.zone);
     const last = end === null ? Infinity : instant(end);
     const from = Math.max(instant(start), Math.min(this.#now, last - YEAR_MS));
     const range = [from, Math.min(last, from + YEAR_MS)] as const;
-    // The other rotations get a person without a name, so that their shifts are not counted for this rotation.
+    // Give the other rotations a nameless person, so that their shifts do not count as shifts of this rotation.
     const marked = schedule.rotations.map((each) =>
       each === rotation ? each : { ...each, people: [''] },
     );
@@ -98,7 +111,8 @@ class Review {
     if (idle.length === 0) return null;
     const elsewhere = await this.#withoutShift(schedule, idle, range);
     if (idle.length === new Set(people).size) {
-      // A last rotation for all times may be meant to fill gaps that do not exist today.
+      // Do not warn of a catch-all rotation below limited rotations. It may be meant to fill gaps that do not exist
+      // today.
       const isLimited = (each: Rotation): boolean =>
         each.end !== null || intervalNames(each).length > 0;
       const above = schedule.rotations.slice(0, schedule.rotations.indexOf(rotation));
@@ -115,7 +129,8 @@ class Review {
             hint: 'the first rotation that has somebody decides: move this rotation up, or limit the rotations above it',
           };
     }
-    // A rotation for holidays, or with a turn that takes over a year, reaches its other people later.
+    // Do not warn of a rotation for holidays, or of a rotation whose cycle takes over a year. Its other people get
+    // their turn later.
     const isRare = rotation.activeIntervals.some((name) =>
       this.#intervals
         .get(name)
@@ -136,7 +151,10 @@ class Review {
     };
   }
 
-  /** The `people` who are never on call in the range. Empty if the search reaches a limit. */
+  /**
+   * Returns the people from `people` who are never on call in the range. Returns an empty list if the search reaches a
+   * limit.
+   */
   async #withoutShift(
     schedule: OnCallSchedule,
     people: readonly string[],
@@ -170,7 +188,7 @@ class Review {
   }
 }
 
-/** `shift: 1m` is a minute, not a month. */
+/** Warns of a shift of a few minutes. Somebody who writes `shift: 1m` probably means a month. */
 function shortShift({ people, shiftMs }: Rotation): Slip | null {
   const isMinutes = shiftMs < HOUR_MS / 4 && shiftMs % 60_000 === 0;
   if (!isMinutes || new Set(people).size < 2) return null;
@@ -180,7 +198,10 @@ function shortShift({ people, shiftMs }: Rotation): Slip | null {
   };
 }
 
-/** A wrong year. If the rotation is the only one, the warning of a gap already shows that. */
+/**
+ * Warns of a start many years ahead, which is probably a wrong year. If the schedule has no other rotation, the warning
+ * about its gap is enough.
+ */
 function distantStart(
   { rotations }: OnCallSchedule,
   { start }: Rotation,
