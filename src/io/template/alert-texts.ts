@@ -1,10 +1,11 @@
 /**
- * The texts of a check's alert, which are templates as in the rules of Prometheus: `{{ $labels.x }}`,
- * `{{ $value }}` and its functions. Rendered when an alert is shown or sent, never when folding.
+ * Renders the annotations of a check's alert. They are templates like those of Prometheus rules, with `{{ $labels.x
+ * }}`, `{{ $value }}` and Prometheus's functions. They are rendered when an alert is shown or sent, never during the
+ * fold.
  *
- * Promise: pure, and a faulty text never prevents a notification: the error replaces the text. A
- * text that is only the value prints it in full, as `1000000`; Prometheus prints `1e+06`. All annotations of an alert share
- * one budget, and an annotation that exceeds the budget says so.
+ * Rendering is pure. A template that fails never prevents a notification: the error message replaces the annotation. An
+ * action that has only the value prints it in full, as `1000000`, where Prometheus prints `1e+06`. All annotations of
+ * an alert share one budget, and an annotation that exceeds it is cut or replaced by an error.
  */
 
 import { labelPairs, labelValue, type Labels } from '../../commands/labels.ts';
@@ -21,43 +22,49 @@ import { QUERY_FUNCTIONS, RULE_FUNCTIONS } from './functions/rule-functions.ts';
 import { STRING_MAP } from './types.ts';
 import { GoStruct, type Allowance, type GoStructType, type RenderContext } from './values.ts';
 
-/** Called with the steps that some work took. */
+/** Charges the caller for work. A step is the unit of work of the template engine; see `TEMPLATE_LIMITS.steps`. */
 export type Spend = (steps: number) => void;
 
-/** So the steps of a notification also limit the memory of its rendered annotations. */
+/**
+ * This many rendered characters are charged as one step. The step limit of a notification therefore also limits the
+ * memory that its annotations take.
+ */
 const CHARACTERS_PER_STEP = 16;
-/** Steps of the simplest annotation with a template. */
+/** The fixed cost, in steps, of rendering one annotation that has a template. */
 const TEXT_STEPS = 20;
 
-/** Ends an annotation that has reached the budget of its alert. */
+/** The suffix of an annotation that was cut because it exceeded the budget of its alert. */
 const CUT_MARK = '… [cut]';
 
-/** An annotation that has reached the budget of its alert. */
+/** An annotation that exceeded the budget of its alert, and a message that says how. */
 export interface Excess {
   readonly name: string;
   readonly reason: string;
 }
 
-/** The rendered annotations of an alert, without a prototype. */
+/** Returns the rendered annotations of an alert, in an object without a prototype. */
 export function alertTexts(alert: AlertTexts, spend?: Spend): Readonly<Record<string, string>> {
   return renderedTexts(alert, spend);
 }
 
-/** The first annotation that is cut or replaced by an error because of the budget of its alert; null if all fit. */
+/** Returns the first annotation that exceeds the budget of its alert, or null if all annotations fit. */
 export function firstExcess(alert: AlertTexts): Excess | null {
   const found: Excess[] = [];
   renderedTexts(alert, undefined, found);
   return found[0] ?? null;
 }
 
-/** With `excesses`, it stops after the first annotation that exceeds the budget, and adds that annotation to the list. */
+/**
+ * Renders the annotations. If `excesses` is given, rendering stops at the first annotation that exceeds the budget, and
+ * that annotation is added to `excesses`.
+ */
 function renderedTexts(
   { annotations, labels, value }: AlertTexts,
   spend?: Spend,
   excesses?: Excess[],
 ): Readonly<Record<string, string>> {
   const texts = Object.setPrototypeOf({}, null) as Record<string, string>;
-  // A snapshot stores minus zero as zero, and all members must give the same text.
+  // Treat minus zero as zero. A snapshot stores it as zero, and all members must render the same text.
   const shown = value === 0 ? 0 : value;
   let budget: Budget | undefined;
   let data: GoStruct | undefined;
@@ -85,7 +92,7 @@ function renderedTexts(
   return texts;
 }
 
-/** Characters of the reason for an error, which may quote a label. */
+/** The maximum length of an error message in an annotation. The message may quote a long label. */
 const REASON_MAX = 256;
 
 function excessText(error: TemplateError): string {
@@ -95,7 +102,7 @@ function excessText(error: TemplateError): string {
     : `takes too long to render: the limit is ${annotationSteps} steps, and ${alert.steps} for all annotations of an alert`;
 }
 
-/** Why a text cannot be a template, or null. */
+/** Returns why `text` is not a valid annotation template, or null if it is valid. */
 export function faultOfText(text: string): string | null {
   try {
     return text.includes('{{') ? unknownField(parsed(text)) : null;
@@ -105,17 +112,23 @@ export function faultOfText(text: string): string | null {
   }
 }
 
-/** The limits of a rendering that only looks for unknown fields. */
+/** The limits for the trial rendering in {@link unknownField}. */
 const TRIAL = { steps: 1_000, characters: TEMPLATE_LIMITS.output };
 
-/** The trial compiles no regular expression, because it is not charged to the budget of an alert. */
+/**
+ * The functions for the trial rendering. Regular expressions are replaced by stubs, because compiling them is expensive
+ * and no budget pays for the trial.
+ */
 const TRIAL_FUNCTIONS: FunctionSet = new Map([
   ...RULE_FUNCTIONS,
   ['match', { parameters: ['string', 'string'], call: () => false }],
   ['reReplaceAll', { parameters: ['string', 'string', 'string'], call: () => '' }],
 ]);
 
-/** `{{ .Host }}` can be parsed and never be rendered: it is a placeholder of another program. */
+/**
+ * Renders a template with empty data, and returns the error message if it reads a field that does not exist; otherwise
+ * null. For example, `{{ .Host }}` parses but can never be rendered. It is probably a placeholder of another program.
+ */
 function unknownField({ main, source }: ReturnType<typeof parsed>): string | null {
   const program = programOf(main, TRIAL_FUNCTIONS);
   const context = { ...CONTEXT, allowance: allowanceOf(TRIAL) };
@@ -124,7 +137,7 @@ function unknownField({ main, source }: ReturnType<typeof parsed>): string | nul
     return null;
   } catch (error) {
     if (!(error instanceof TemplateError)) throw error;
-    // Other faults may depend on the labels and the value.
+    // Ignore other errors, because they may not occur with real labels and a real value.
     return error.reason.endsWith(` in type ${DATA.name}`) ? error.reason : null;
   }
 }
@@ -137,22 +150,22 @@ function dataOf(labels: Labels, value: number): GoStruct {
   });
 }
 
-/** What the annotations of one alert are rendered with. */
+/** The data for rendering the annotations of one alert. */
 interface Input {
   readonly labels: Labels;
   readonly value: number;
-  /** The same as the dot of a template. */
+  /** Returns the labels and the value as the dot of a Go template. The result is built on first use. */
   readonly data: () => GoStruct;
 }
 
-/** Throws {@link TemplateError}. */
+/** An annotation template that is ready to be rendered. Throws {@link TemplateError}. */
 type Ready = (input: Input, allowance: Allowance) => string;
 
 const ready = new ParsedTexts((text) => (isPlain(text) ? plainText(text) : templateText(text)));
 
 /**
- * A label or the value, alone in its braces: most texts use only these, and earlier builds
- * supported only these.
+ * Matches an action that has only a label or the value. Most annotations use nothing else, and earlier builds supported
+ * nothing else.
  */
 const PLAIN = /\{\{\s*(?:\$|\.)(?:[Ll]abels\.([A-Za-z_][A-Za-z0-9_]*)|[Vv]alue)\s*\}\}/g;
 
@@ -162,7 +175,7 @@ function isPlain(text: string): boolean {
 
 function plainText(text: string): Ready {
   const at = { source: { name: 'text', text }, offset: 0 };
-  // Literal texts alternate with the names of labels; the value has no name.
+  // Even indexes hold literal text. Odd indexes hold the name of a label, or undefined for the value.
   const pieces: readonly (string | undefined)[] = text.split(PLAIN);
   return ({ labels, value }, allowance) => {
     let output = '';
@@ -185,23 +198,26 @@ const DATA: GoStructType = {
 };
 
 /**
- * A check has no external labels, and the code that lists alerts does not know the address of the
- * cluster.
+ * Declares the variables of an annotation. Unlike in Prometheus, there is no `$externalLabels`, because checks have
+ * none, and no `$externalURL`, because the code that lists alerts does not know the cluster's address.
  */
 const VARIABLES = '{{ $labels := .Labels }}{{ $value := .Value }}{{ $plainValue := .PlainValue }}';
 
-/** Texts have no access to the clock or the time zone: their times are in UTC. */
+/** Annotations cannot read the clock or time zones. All their times are in UTC. */
 const CONTEXT: RenderContext = { nowMs: 0, zones: { at: () => undefined } };
 
-/** One action, whose comments and quoted texts may contain braces. Every end is optional, so that nothing is read twice. */
+/**
+ * Matches one action, including comments and quoted strings that contain braces. Every closing delimiter is optional,
+ * so that unclosed input causes no backtracking.
+ */
 const ACTION =
   /\{\{(?:\/\*[^]*?(?:\*\/|$)|"(?:\\.|[^"\\])*"?|'(?:\\.|[^'\\])*'?|`[^`]*`?|[^}]|\}(?!\}))*(?:\}\})?/g;
-/** The value, alone in its braces; these may trim the surrounding text. */
+/** Matches the start of an action that has only the value, with or without trim markers. */
 const SHOWN_VALUE = /^(\{\{-?\s+|\{\{)(?:\$value|\.Value)(?=\s*\}\}|\s+-\}\})/;
 
 function templateText(text: string): Ready {
   const { main, source } = parsedOrNull(text) ?? {};
-  // A text that is no template is sent unchanged, except for labels and the value.
+  // If the annotation is not a valid template, substitute only plain labels and the value, and keep the rest as it is.
   if (main === undefined || source === undefined) return plainText(text);
   const program = programOf(main, RULE_FUNCTIONS);
   return ({ data }, allowance) =>

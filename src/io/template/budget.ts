@@ -1,8 +1,9 @@
 /**
- * One budget for all texts that belong together: the annotations of an alert, or the texts of a notification. Pure.
+ * A shared limit on the work and the output of several templates, such as all annotations of an alert or all texts of a
+ * notification. Pure.
  *
- * Promise: the steps and the characters of all texts together exceed the budget only by a small reserve for each text. The
- * reserve lets a short text, such as a summary or a URL, render after another text has used up the budget.
+ * Once the budget is used up, each further template still gets a small reserve, so that a short text such as a summary
+ * or a URL can be rendered. The total exceeds the budget by at most these reserves.
  */
 
 import type { Allowance } from './values.ts';
@@ -12,7 +13,10 @@ export interface BudgetLimits {
   readonly characters: number;
 }
 
-/** What each text may take when the budget is used up, beside the characters that it is written with. */
+/**
+ * What one template may still use after the budget is exhausted. The characters are in addition to the length of the
+ * template's source.
+ */
 const RESERVE: BudgetLimits = { steps: 100, characters: 256 };
 
 export class Budget {
@@ -25,7 +29,9 @@ export class Budget {
     this.#characters = characters;
   }
 
-  /** Calls `render` with the allowance of one template, and charges the budget also if `render` throws. */
+  /**
+   * Calls `render` with an allowance for `template`, and deducts what it used from the budget, even if `render` throws.
+   */
   spendOn<Result>(
     template: string,
     stepsMax: number,
@@ -47,7 +53,7 @@ export class Budget {
   }
 }
 
-/** The allowance of renderings that share all of a budget, without reserves. */
+/** Returns an allowance for the whole of the given limits. Renderings that share it get no reserve. */
 export function allowanceOf({ characters, steps }: BudgetLimits): Allowance {
   return { used: 0, limit: steps, written: 0, writtenMax: characters, expressions: new Set() };
 }

@@ -1,6 +1,8 @@
 /**
- * Go's strings are bytes, JavaScript's are characters. A byte that does not belong to a character
- * (a template can split one) is a lone surrogate, U+DC80 … U+DCFF for 0x80 … 0xFF. Pure.
+ * Emulates Go's strings, which are bytes, with JavaScript's strings, which are UTF-16. Pure.
+ *
+ * A template can split a character into bytes. Such a lone byte, 0x80 … 0xFF, is represented by a lone surrogate,
+ * U+DC80 … U+DCFF.
  */
 
 const BYTE_SURROGATE = 0xdc00;
@@ -15,17 +17,17 @@ export function isAscii(text: string): boolean {
   return ASCII.test(text);
 }
 
-/** The character for a byte that does not belong to a character. */
+/** Returns the string for one byte: an ASCII character, or else the surrogate that stands for a lone byte. */
 export function characterOfByte(byte: number): string {
   return String.fromCharCode(byte < 0x80 ? byte : BYTE_SURROGATE + byte);
 }
 
-/** The byte that a lone surrogate represents, or null. */
+/** Returns the byte that a lone surrogate stands for, or null if `code` is not such a surrogate. */
 export function loneByte(code: number): number | null {
   return code >= 0xdc80 && code <= 0xdcff ? code - BYTE_SURROGATE : null;
 }
 
-/** Bytes of a text in UTF-8, as Go's `len` counts them. */
+/** Returns the length of a string in UTF-8 bytes, as Go's `len` does. */
 export function byteLength(text: string): number {
   let length = text.length;
   for (let at = 0; at < text.length; at++) {
@@ -46,7 +48,7 @@ export function bytesOf(text: string): Uint8Array {
   if (text.isWellFormed()) return encoder.encode(text);
   const bytes = new Uint8Array(text.length * 3);
   let length = 0;
-  // Every second part has bytes that do not belong to a character.
+  // The parts at odd indexes are runs of lone bytes.
   for (const [i, part] of text.split(/([\udc80-\udcff]+)/u).entries()) {
     if (i % 2 === 0) length += encoder.encodeInto(part, bytes.subarray(length)).written;
     else for (let at = 0; at < part.length; at++) bytes[length++] = part.charCodeAt(at) & 0xff;
@@ -56,7 +58,7 @@ export function bytesOf(text: string): Uint8Array {
 
 const LONE_BYTES = /[\udc80-\udcff]+/gu;
 
-/** Joins adjacent bytes that together are UTF-8 to characters. */
+/** Replaces adjacent lone bytes that form valid UTF-8 by the characters that they encode. */
 export function joinedBytes(text: string): string {
   if (text.isWellFormed()) return text;
   return text.replace(LONE_BYTES, (run) =>
@@ -66,10 +68,10 @@ export function joinedBytes(text: string): string {
   );
 }
 
-/** UTF-8 as text; each byte that does not belong to a character remains a byte. */
+/** Decodes UTF-8. Each byte that is not part of a valid character is kept as a lone byte. */
 export function textOfBytes(bytes: Uint8Array): string {
   const decoded = decoder.decode(bytes);
-  // A byte order mark at the start of a text is a character here, but the decoder drops it.
+  // Input that starts with 0xEF takes the slow path, so that a leading byte order mark is always kept as a character.
   if (!decoded.includes('\ufffd') && bytes[0] !== 0xef) return decoded;
   let text = '';
   for (let at = 0; at < bytes.length;) {
@@ -80,7 +82,10 @@ export function textOfBytes(bytes: Uint8Array): string {
   return text;
 }
 
-/** Smallest character of each length in bytes: a smaller character in this length is invalid. */
+/**
+ * The smallest code point for each encoded length in bytes. A smaller code point is an overlong encoding, which is
+ * invalid.
+ */
 const SMALLEST = [0, 0, 0x80, 0x800, 0x1_0000];
 
 function characterAt(bytes: Uint8Array, at: number): readonly [character: string, length: number] {
@@ -99,7 +104,7 @@ function characterAt(bytes: Uint8Array, at: number): readonly [character: string
     : [characterOfByte(first), 1];
 }
 
-/** Orders texts by their bytes, as Go sorts strings. */
+/** Compares strings by their UTF-8 bytes, which is how Go sorts strings. */
 export function byBytes(a: string, b: string): number {
   if (a === b) return 0;
   const end = Math.min(a.length, b.length);
@@ -110,7 +115,10 @@ export function byBytes(a: string, b: string): number {
   return a.length - b.length;
 }
 
-/** UTF-16 has the characters beyond U+FFFF before U+E000, and UTF-8 behind U+FFFF. */
+/**
+ * Maps a UTF-16 code unit to its rank in UTF-8 order. UTF-16 sorts the characters above U+FFFF before U+E000, whereas
+ * UTF-8 sorts them after U+FFFF.
+ */
 function rank(unit: number): number {
   return unit >= 0xe000 ? unit - 0x800 : unit + 0x2000;
 }

@@ -1,7 +1,4 @@
-/**
- * The data of a notification from a JSON file, as `amtool template render --template.data` takes it.
- * Pure.
- */
+/** Reads the data of a notification from JSON, in the format of `amtool template render --template.data`. Pure. */
 
 import { alertValue, exactDataValue, type KeyValues } from './data.ts';
 import type { OnCallData } from './on-call-data.ts';
@@ -11,7 +8,10 @@ import type { GoStruct, GoTime } from './values.ts';
 
 const RFC_3339 = '2006-01-02T15:04:05.999999999Z07:00';
 
-/** Throws an error that names the key when the text is not JSON or a value has the wrong type. */
+/**
+ * Returns the data for a template. Throws if the text is not JSON, or if a value has the wrong type; the error then
+ * names the key.
+ */
 export function dataFromJson(text: string): GoStruct {
   const data = new Fields(JSON.parse(text) as unknown, '');
   const alerts = data.list('alerts').map((alert) =>
@@ -62,7 +62,7 @@ function onCallOf(data: Fields): OnCallData {
   };
 }
 
-/** An object of the file; missing keys are empty. */
+/** Typed access to one JSON object. A missing key reads as the empty value of its type. */
 class Fields {
   readonly #values: ReadonlyMap<string, unknown>;
   readonly #path: string;

@@ -1,6 +1,6 @@
 /**
- * The data of notification templates: `template.Data` of Alertmanager 0.34 with its types and
- * their methods. Pure.
+ * The data that notification templates receive. It mirrors `template.Data` of Alertmanager 0.34, including its types
+ * and their methods. Pure.
  */
 
 import { sortedKeys } from './format.ts';
@@ -24,7 +24,7 @@ import {
 
 export type AlertStatus = 'firing' | 'resolved';
 
-/** Labels or annotations by their names; an object without a prototype can have any name. */
+/** Labels or annotations by name. Use an object without a prototype if a name could be `__proto__` or the like. */
 export type KeyValues = Readonly<Record<string, string>>;
 
 export interface TemplateAlert {
@@ -41,7 +41,7 @@ export interface TemplateAlert {
 }
 
 export interface TemplateData {
-  /** Quoted for use in a regular expression, as Alertmanager gives it. */
+  /** The name of the receiver, escaped for use in a regular expression, as in Alertmanager. */
   readonly Receiver: string;
   readonly Status: AlertStatus;
   readonly Alerts: readonly TemplateAlert[];
@@ -51,28 +51,34 @@ export interface TemplateData {
   readonly CommonAnnotations: KeyValues;
   readonly RouteLabels: KeyValues;
   readonly ExternalURL: string;
-  /** Undefined for a notification that is as in Alertmanager. */
+  /**
+   * The fields that Tocsin adds, such as the escalation step. Undefined for a notification that Alertmanager could also
+   * have sent.
+   */
   readonly Tocsin?: OnCallData | undefined;
 }
 
-/** The same with times to the nanosecond, as a file of `amtool template render` has them. */
+/**
+ * Like {@link TemplateAlert}, but with times in nanosecond precision, as the data file of `amtool template render` may
+ * have them.
+ */
 export interface ExactAlert extends Omit<TemplateAlert, 'StartsAt' | 'EndsAt' | 'Status'> {
   readonly Status: string;
   readonly StartsAt: GoTime;
   readonly EndsAt: GoTime;
 }
 
-/** The data of a notification, for its templates. */
+/** Converts the data of a notification to the Go value that its templates read. */
 export function dataValue(data: TemplateData): GoStruct {
   return exactDataValue(data, data.Alerts.map(notifiedValue));
 }
 
-/** Labels or annotations. */
+/** Wraps labels or annotations as Alertmanager's `template.KV`. */
 export function keyValues(entries: KeyValues): GoMap {
   return new GoMap(KV, entries);
 }
 
-/** An alert whose fields may be getters. */
+/** Wraps `fields` as an alert without reading them, so they may be lazy getters. */
 export function alertOfFields(fields: Readonly<Record<keyof TemplateAlert, GoValue>>): GoStruct {
   return new GoStruct(ALERT, fields);
 }
@@ -82,7 +88,7 @@ function notifiedValue(alert: TemplateAlert): GoStruct {
   return alertValue({ ...alert, StartsAt: timeOf(StartsAt), EndsAt: timeOf(EndsAt) });
 }
 
-/** The data of a notification whose alerts are values already. */
+/** Like {@link dataValue}, for alerts that are already converted to Go values. */
 export function exactDataValue(
   data: Omit<TemplateData, 'Alerts' | 'Status'> & { readonly Status: string },
   alerts: readonly GoStruct[],
@@ -117,7 +123,7 @@ export function timeOf(ms: number): GoTime {
   return ms === 0 ? ZERO_TIME : GoTime.ofMs(ms);
 }
 
-/** The type of lists of label names and values. */
+/** The type of the lists that `Names` and `Values` return. */
 const TEXTS: GoListType = {
   ...STRINGS,
   methods: new Map([
@@ -212,10 +218,10 @@ const DATA_ON_CALL: GoStructType = { ...DATA, fields: [...DATA.fields, 'Tocsin']
 
 const NOT_ON_CALL = onCallValue({});
 
-/** Items of a list that a method reads in the time of a step. */
+/** A method that scans a list is charged one step for this many items. */
 const ITEMS_PER_STEP = 16;
 
-/** A method that reads each item of a list. */
+/** Returns a method that scans a list, and is charged by the length of the list. */
 function ofItems(get: (list: GoValue) => GoValue): GoFunction {
   return {
     parameters: [],
@@ -226,7 +232,9 @@ function ofItems(get: (list: GoValue) => GoValue): GoFunction {
   };
 }
 
-/** A method whose work grows with the number of labels. */
+/**
+ * Returns a method of `KV`. It is charged by the number of labels if it returns a list, and a fixed amount otherwise.
+ */
 function counted(get: (labels: GoMap) => GoValue): GoFunction {
   return {
     parameters: [],
@@ -238,7 +246,7 @@ function counted(get: (labels: GoMap) => GoValue): GoFunction {
   };
 }
 
-/** By name, with `alertname` before all others. */
+/** Returns the pairs sorted by name, with `alertname` first. */
 function sortedPairs(labels: GoMap): GoList {
   const { entries } = labels;
   const others = sortedKeys(labels).filter((name) => name !== 'alertname');
@@ -257,7 +265,7 @@ function fieldsOf(pairs: GoValue, field: 'Name' | 'Value'): GoList {
   );
 }
 
-/** `a=1, b=2` */
+/** Formats pairs as `a=1, b=2`. */
 function pairsText(pairs: GoValue): string {
   const { items } = pairs as GoList;
   return items

@@ -1,6 +1,6 @@
 /**
- * The HTML of a mail without a template of its own: tables and inline styles, because mail clients
- * support little else, and colours for a dark background in clients with a dark mode.
+ * The default HTML template for mail. It uses tables and inline styles, because mail clients support little else. It
+ * also has colours for clients in dark mode.
  */
 
 export const DEFAULT_EMAIL = String.raw`

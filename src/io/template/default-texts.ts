@@ -1,10 +1,11 @@
 /**
- * The templates that exist without any file: every name of Alertmanager 0.34, with our own source
- * that renders the same text. A file of the configuration can replace each of them.
+ * The built-in templates. Every default template of Alertmanager 0.34 exists here under the same name, with source
+ * written for Tocsin that renders the same text. A template file of the configuration can replace any of them.
  *
- * Only a message with `.Tocsin` differs: it says why it was sent, and has its link.
+ * The output differs from Alertmanager's only for a notification with `.Tocsin` data, which also says why it was sent
+ * and has a link to acknowledge it.
  *
- * Names that begin with `__` are shared parts; users call them in their own templates, too.
+ * Names that begin with `__` are shared parts. Users call them from their own templates too.
  */
 
 import type { Source } from './parse/ast.ts';
@@ -72,7 +73,10 @@ Alerts Resolved:
 {{ end }}
 `;
 
-/** What Alertmanager does not have. The link comes before the alerts, because a cut takes the end. */
+/**
+ * The templates that Alertmanager does not have. The acknowledgement link comes before the alerts, because an overlong
+ * message is cut at its end.
+ */
 const ON_CALL = String.raw`
 {{- define "__kind" }}
   {{- if eq .NotificationReason "hand-over" }}[HAND-OVER] {{ end }}
@@ -186,7 +190,10 @@ AlertmanagerUrl:
 {{- end }}
 `;
 
-/** Names that render what some shared parts render. */
+/**
+ * Templates that only call shared parts. Each key lists the parts to call, and its value lists the templates that call
+ * them.
+ */
 const SAME_AS: Readonly<Record<string, string>> = {
   __title: `slack.default.title rocketchat.default.title mattermost.default.title
     pagerduty.default.description opsgenie.default.message victorops.default.entity_display_name
@@ -221,7 +228,7 @@ function definitions(names: string, body: string): string {
     .join('');
 }
 
-/** The source that is parsed before the files of the configuration. */
+/** The sources of the built-in templates. They are parsed before the template files of the configuration. */
 export const DEFAULT_TEMPLATES: readonly Source[] = [
   {
     name: 'default.tmpl',

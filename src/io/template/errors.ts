@@ -1,4 +1,4 @@
-/** An error in a template or its execution, with its place. */
+/** The errors of parsing or executing a template. Each has the position in the source where it occurred. */
 
 import { placeOf, type At, type TextPosition } from './parse/ast.ts';
 
@@ -7,9 +7,9 @@ export class TemplateError extends Error {
   readonly place: TextPosition;
   /** UTF-16 code units from the start of the source. */
   readonly offset: number;
-  /** The message without the place. */
+  /** The message without the position. */
   readonly reason: string;
-  /** Whether the template is valid, but its work or output is too large for this data. */
+  /** True if the template is valid, but exceeded a limit on work or output with this data. */
   readonly overLimit: boolean;
 
   constructor(at: At, reason: string, overLimit = false) {
@@ -22,7 +22,7 @@ export class TemplateError extends Error {
   }
 }
 
-/** A rendering has reached the limit of its output. */
+/** Thrown when a rendering reaches the limit on its output. */
 export class OutputLimitError extends TemplateError {
   /** The output up to the limit. */
   readonly output: string;

@@ -1,9 +1,9 @@
 /**
- * Runs templates: each node becomes a function once, and a rendering calls these. Semantics are
- * those of Go's text/template with `missingkey=zero`. Pure.
+ * Executes templates. Each node of the syntax tree is compiled to a function once, and every rendering calls these
+ * functions. The semantics are those of Go's text/template with `missingkey=zero`. Pure.
  *
- * Promise: a rendering takes at most `TEMPLATE_LIMITS.steps` steps and produces at most
- * `TEMPLATE_LIMITS.output` characters, for every template.
+ * Whatever the template, a rendering takes at most `TEMPLATE_LIMITS.steps` steps and produces at most
+ * `TEMPLATE_LIMITS.output` characters.
  */
 
 import type { At, BranchNode, CallNode, Node, Pipeline, RangeNode } from './parse/ast.ts';
@@ -16,13 +16,13 @@ import { faultOf, Run, tooLarge, type Frame, type Lookup, type Program } from '.
 import { isTrue, scalarOf, typeName } from './types.ts';
 import { GoList, GoMap, GoNamed, type GoValue, type RenderContext } from './values.ts';
 
-/** How a list of nodes ended: by itself, or by `break` or `continue`. */
+/** How the rendering of a list of nodes ended: normally, or by `break` or `continue`. */
 type Outcome = 'done' | 'break' | 'continue';
 
-/** Renders one node, or a list of them. */
+/** The compiled form of one node, or of a list of nodes. Calling it renders them. */
 type Step = (frame: Frame) => Outcome;
 
-/** Prepares a template; its nodes are compiled when it is rendered for the first time. */
+/** Returns a program for the body of a template. The body is compiled when it is first rendered. */
 export function programOf(body: readonly Node[], functions: FunctionSet): Program {
   let step: Step | null = null;
   return {
@@ -33,7 +33,10 @@ export function programOf(body: readonly Node[], functions: FunctionSet): Progra
   };
 }
 
-/** `at` is the start of the template, for a fault that has no other place. */
+/**
+ * Renders a program with `data` as its dot. `at` is the start of the template; errors that have no better position are
+ * reported there.
+ */
 export function rendered(
   program: Program,
   at: At,
@@ -190,7 +193,9 @@ function printed(value: GoValue, run: Run, at: At): string {
   }
 }
 
-/** The items of a range, with their indexes or keys; the keys of a map are sorted. */
+/**
+ * Yields the index or key and the value of each item that `range` visits. A map is visited in the order of its keys.
+ */
 function* elementsOf(value: GoValue, pipeline: Pipeline): Generator<readonly [GoValue, GoValue]> {
   const size = scalarOf(value);
   if (value instanceof GoList) {

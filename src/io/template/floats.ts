@@ -1,16 +1,16 @@
 /**
- * Texts of floating-point numbers, digit by digit as Go's `strconv.FormatFloat` writes them: exact,
- * and rounded half to even. Pure.
+ * Formats floating-point numbers exactly as Go's `strconv.FormatFloat` does: from the exact binary value, rounded half
+ * to even. Pure.
  */
 
-/** More digits than this are zeros: no float64 has them. */
+/** No float64 has more significant or decimal digits than this. All further digits are zeros. */
 const DIGITS_MAX = 1_100;
 
 const view = new DataView(new ArrayBuffer(8));
 
 /**
- * A float as Go's verbs `e`, `f` and `g` write it, without a plus sign. A `precision` of -1 asks for
- * the fewest digits that read back as the same number.
+ * Formats a float like Go's verbs `e`, `f` and `g`, without a plus sign. A `precision` of -1 gives the fewest digits
+ * that parse back to the same number.
  */
 export function floatText(value: number, verb: 'e' | 'f' | 'g', precision = -1): string {
   if (Number.isNaN(value)) return 'NaN';
@@ -22,13 +22,13 @@ export function floatText(value: number, verb: 'e' | 'f' | 'g', precision = -1):
   return sign + general(size, precision);
 }
 
-/** Digits without leading zeros, and the power of ten of the first one. */
+/** A number as its digits without leading zeros, and the power of ten of the first digit. */
 interface Decimal {
   readonly digits: string;
   readonly exponent: number;
 }
 
-/** From this power of ten on, the fewest digits are written with an exponent. */
+/** With the verb `g` and no precision, numbers from this power of ten upwards are written with an exponent. */
 const EXPONENT_FROM = 6;
 
 function general(size: number, precision: number): string {
@@ -68,13 +68,17 @@ function positional({ digits, exponent }: Decimal, decimals: number): string {
   return all.slice(0, point) + (part === '' ? '' : `.${part}`);
 }
 
-/** The first `count` digits, rounded; the fewest that are enough when it is not positive. */
+/**
+ * Rounds a number to `count` significant digits. If `count` is not positive, returns the fewest digits that identify
+ * the number.
+ */
 function significant(size: number, count: number): Decimal {
   const [mantissa = '0', power = '0'] = size.toExponential().split('e');
   const shortest = { digits: mantissa.replace('.', ''), exponent: Number(power) };
   if (count <= 0 || size === 0) return shortest;
   const wanted = Math.min(count, DIGITS_MAX);
-  // The exponent of the shortest text can be one off, and rounding can add a digit.
+  // Try the neighbouring exponents too: the exponent of the shortest form can be off by one, and rounding can add a
+  // digit.
   for (const exponent of [shortest.exponent, shortest.exponent - 1, shortest.exponent + 1]) {
     const digits = String(scaled(size, wanted - 1 - exponent));
     if (digits.length === wanted) return { digits, exponent };
@@ -82,7 +86,7 @@ function significant(size: number, count: number): Decimal {
   return { digits: '1'.padEnd(wanted, '0'), exponent: shortest.exponent + 1 };
 }
 
-/** A number times a power of ten as an integer, rounded half to even. */
+/** Returns `size` × 10^`power`, rounded half to even to an integer. */
 function scaled(size: number, power: number): bigint {
   const [mantissa, exponent] = binaryParts(size);
   let above = mantissa;
@@ -101,7 +105,7 @@ function tenTo(power: number): bigint {
   return BigInt(`1${'0'.repeat(power)}`);
 }
 
-/** The integer and the power of two whose product a number is. */
+/** Splits a float into an integer mantissa and an exponent, so that it equals mantissa × 2^exponent. */
 export function binaryParts(size: number): readonly [mantissa: bigint, exponent: number] {
   view.setFloat64(0, size);
   const bits = view.getBigUint64(0);

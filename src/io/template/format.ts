@@ -1,6 +1,6 @@
 /**
- * How Go's `fmt` prints one value: by a verb, flags, a width and a precision. A verb that does not
- * fit a value produces text, as in Go, and not an error. Pure.
+ * Formats one value as Go's `fmt` does, given a verb, flags, a width and a precision. As in Go, a verb that does not
+ * suit the value prints a message such as `%!d(string=x)` and does not throw. Pure.
  */
 
 import { byBytes, bytesOf, upperAscii } from './bytes.ts';
@@ -24,7 +24,7 @@ export interface Flags {
   readonly sharp: boolean;
   readonly space: boolean;
   readonly zero: boolean;
-  /** In characters; null without one. */
+  /** The minimum width in characters, or null if none is given. */
   readonly width: number | null;
   readonly precision: number | null;
 }
@@ -39,13 +39,16 @@ export const NO_FLAGS: Flags = {
   precision: null,
 };
 
-/** Steps that the digits of a float take; more for many decimals. */
+/** The cost in steps of formatting a float. A high precision costs more. */
 const FLOAT_STEPS = 32;
 
-/** Characters that are printed for one step. They are charged before they are joined, which allocates all of them. */
+/**
+ * One step is charged for this many printed characters. They are charged before they are joined, because joining
+ * allocates memory for all of them.
+ */
 const COPIED_PER_STEP = 32;
 
-/** A value as `print` writes it. */
+/** Formats a value as `print` does. */
 export function textOf(value: GoValue, run: GoRun): string {
   switch (typeof value) {
     case 'string':
@@ -62,7 +65,7 @@ export function textOf(value: GoValue, run: GoRun): string {
   }
 }
 
-/** A value as `printf` writes it for one verb, which is one character. */
+/** Formats a value as `printf` does for one verb. `verb` is a single character. */
 export function formatted(value: GoValue, verb: string, flags: Flags, run: GoRun): string {
   return new Formatter(flags, verb, run).top(value, verb);
 }
@@ -71,12 +74,12 @@ class Formatter {
   readonly #flags: Flags;
   readonly #run: GoRun;
   /**
-   * `%#v`, which writes values as Go code, and `%+v`, which prints the field names of structs; `%w`
-   * is similar.
+   * `#isGoSyntax` is set for `%#v`, which prints values as Go code. `#namesFields` is set for `%+v`, which prints the
+   * field names of structs. `%w` takes these flags too.
    */
   readonly #isGoSyntax: boolean;
   readonly #namesFields: boolean;
-  /** Inside of a message about a verb, values print without their `String` method. */
+  /** True while printing the message for an unsuitable verb. Go does not call a value's `String` method there. */
   #isFault = false;
 
   constructor(flags: Flags, verb: string, run: GoRun) {
@@ -113,7 +116,7 @@ class Formatter {
     value: Exclude<GoValue, null | string | number | bigint | boolean>,
     verb: string,
   ): string {
-    // Go supports it only for errors, and only in functions that create one.
+    // Go supports `%w` only for errors, and only in functions that create an error.
     if (verb === 'w') return this.#fault(value, verb);
     if (!this.#isFault && !this.#isGoSyntax && /[vsxXq]/.test(verb)) {
       const text = value instanceof GoTime ? this.#time(value) : value.type.text?.(value);
@@ -142,7 +145,7 @@ class Formatter {
     return `{${fields.join(' ')}}`;
   }
 
-  /** `%#v` of a value with parts. */
+  /** Formats a list, a map or a struct for `%#v`. */
   #goSyntax(value: GoList | GoMap | GoStruct): string {
     if (value instanceof GoList) {
       return `${value.type.name}{${value.items.map((item) => this.#goPart(item)).join(', ')}}`;
@@ -287,8 +290,8 @@ class Formatter {
   }
 
   /**
-   * The `#` flag keeps the decimal point of a number, and zeros after it up to a number of digits;
-   * the x of a hexadecimal number counts as one.
+   * Applies the `#` flag to a float: keeps the decimal point, and pads with zeros to `digits` significant digits. The x
+   * of a hexadecimal number counts as a digit.
    */
   #pointed(text: string, digits = 0): string {
     if (!this.#flags.sharp || /[IN]/.test(text)) return text;
@@ -301,7 +304,7 @@ class Formatter {
     return mantissa + point + zeros + text.slice(end);
   }
 
-  /** Adds the sign and the padding to a number; zeros follow the sign. */
+  /** Adds the sign and the padding to a number. Padding zeros go after the sign. */
   #signed(text: string, isUpper: boolean): string {
     const { plus, space, zero, minus, width } = this.#flags;
     const isNumber = !/[IN]/.test(text);
@@ -320,7 +323,7 @@ class Formatter {
     return this.#flags.plus ? '+' : this.#flags.space ? ' ' : '';
   }
 
-  /** `%!d(string=x)` */
+  /** Returns Go's message for a verb that does not suit the value, such as `%!d(string=x)`. */
   #fault(value: GoValue, verb: string): string {
     const before = this.#isFault;
     if (before) return '';
@@ -348,7 +351,7 @@ class Formatter {
   }
 }
 
-/** Maps with more keys are sorted only once, because a loop may ask for their keys at each step. */
+/** The sorted keys of a map with more keys than this are cached, because a loop may ask for them on every iteration. */
 const SORTED_AGAIN_MAX = 16;
 const keysByMap = new WeakMap<GoMap, readonly string[]>();
 
@@ -363,7 +366,7 @@ function characterOf(value: bigint): string {
   return isCharacter ? String.fromCodePoint(Number(value)) : '\ufffd';
 }
 
-/** `%b` of a float: the mantissa and the power of two. */
+/** Formats a float for `%b`: its integer mantissa and its power of two. */
 function binaryText(value: number): string {
   if (!Number.isFinite(value)) return floatText(value, 'g');
   const [mantissa, exponent] = binaryParts(Math.abs(value));
@@ -371,7 +374,7 @@ function binaryText(value: number): string {
   return `${sign}${mantissa}p${exponent < 0 ? '' : '+'}${exponent}`;
 }
 
-/** `%x` of a float: a hexadecimal mantissa from 1 to 2 and the power of two. */
+/** Formats a float for `%x`: a hexadecimal mantissa between 1 and 2, and its power of two. */
 function hexText(value: number, precision: number | null): string {
   if (!Number.isFinite(value)) return floatText(value, 'g');
   const sign = value < 0 || Object.is(value, -0) ? '-' : '';

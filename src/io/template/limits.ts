@@ -1,39 +1,60 @@
 /**
- * The bounds of templates: they prevent templates from blocking the event loop or filling the
- * memory.
+ * The limits of templates. They prevent a template from blocking the event loop or filling the memory. Work is counted
+ * in steps, not in time, so that every member stops at the same point.
  */
 
 export const TEMPLATE_LIMITS = {
-  /** Characters of one source, some 0.4 µs each: the largest template files in use have some 60,000. */
+  /**
+   * The maximum length of one source in characters. Parsing takes about 0.4 µs per character, and the largest template
+   * files in use have about 60,000.
+   */
   source: 262_144,
-  /** Depth of actions and parentheses in a source, and of templates that call each other. */
+  /** The maximum nesting depth of actions and parentheses in a source, and of templates that call each other. */
   depth: 100,
-  /** Steps of one rendering, each some 200 ns long. */
+  /** The maximum number of steps in one rendering. A step takes about 200 ns. */
   steps: 1_000_000,
-  /** All texts of one notification together, including second attempts with fewer alerts. */
+  /**
+   * The budget for all texts of one notification together, including texts that are rendered again with fewer alerts.
+   */
   notification: { steps: 1_000_000, characters: 6_291_456 },
-  /** Steps of the texts of one notification with all of its alerts. */
+  /** The steps that the texts of one notification may use together while they are rendered with all of its alerts. */
   notificationSteps: 400_000,
-  /** Steps of each further text of a notification after that limit. */
+  /**
+   * The steps that each further text still gets once `notificationSteps` is used up, so that a title can be rendered.
+   */
   shortSteps: 10_000,
-  /** Steps of a text that shows some of its alerts, because it took too many with all of them. */
+  /**
+   * The steps for rendering a text again with only some of the alerts, after it took too many steps with all of them.
+   */
   shownSteps: 200_000,
-  /** All annotations of one alert of a check or a heartbeat together, and all route labels of one definition. */
+  /**
+   * The budget for all annotations of one alert of a check or a heartbeat. The same budget applies to all route labels
+   * of one definition.
+   */
   alert: { steps: 20_000, characters: 65_536 },
-  /** All route labels that one notification has from the file. */
+  /** The budget for all route labels that one notification gets from the configuration file. */
   routeLabels: { steps: 200_000, characters: 262_144 },
-  /** All labels and annotations of a Prometheus rule together, for one sample. */
+  /** The budget for all labels and annotations of a Prometheus rule, for one sample. */
   ruleAlert: { steps: 400_000, characters: 1_048_576 },
-  /** Steps of one annotation of a check; a web page shows many of them. */
+  /**
+   * The maximum steps for one annotation of a check. It is low, because a page of the web interface renders many
+   * annotations.
+   */
   annotationSteps: 10_000,
-  /** Steps of one label or annotation of a Prometheus rule, for one sample. */
+  /** The maximum steps for one label or annotation of a Prometheus rule, for one sample. */
   ruleSteps: 200_000,
-  /** Different queries that the templates of one rule make in an evaluation, and the samples of all their answers. */
+  /**
+   * The maximum number of distinct queries that the templates of one Prometheus rule make in one evaluation, and of
+   * samples in all their results.
+   */
   ruleQueries: 1_000,
   ruleQuerySamples: 10_000,
-  /** Characters of the output of one rendering. */
+  /** The maximum length of the output of one rendering, in characters. */
   output: 4_194_304,
-  /** Texts whose parsed form is cached, and their characters: the parsed form can be a hundred times as large. */
+  /**
+   * The capacity of a cache of parsed templates, in strings and in their total characters. The parsed form can be a
+   * hundred times as large as its source.
+   */
   keptTexts: 1_024,
   keptCharacters: 262_144,
 } as const;

@@ -1,9 +1,9 @@
 /**
- * HTML that its data cannot break: a template tag that escapes every value unless the same tag has
- * created it.
+ * Builds HTML safely with a tagged template literal. Every interpolated value is escaped, unless it is itself the
+ * result of the tag.
  */
 
-/** Text that is HTML already. Only {@link html} makes it. */
+/** A string that is already safe HTML. Only {@link html} creates instances. */
 export class Markup {
   readonly text: string;
 

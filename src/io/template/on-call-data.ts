@@ -1,9 +1,12 @@
-/** `.Tocsin` of templates, which is the key `tocsin` of a webhook. Pure. */
+/**
+ * The on-call data that Tocsin adds to a notification. Templates read it as `.Tocsin`, and a webhook gets it under the
+ * key `tocsin`. Pure.
+ */
 
 import { STRING_MAP } from './types.ts';
 import { GoMap, GoStruct, type GoStructType, type GoValue } from './values.ts';
 
-/** In the order of JSON; a field that does not apply is undefined. */
+/** The fields are listed in the order in which JSON has them. A field that does not apply is undefined. */
 export interface OnCallData {
   readonly escalation?: string | undefined;
   readonly round?: number | undefined;
@@ -11,7 +14,7 @@ export interface OnCallData {
   readonly schedule?: string | undefined;
   readonly person?: string | undefined;
   readonly ackURL?: string | undefined;
-  /** Authors by fingerprint. */
+  /** The name of the person who acknowledged each alert, by the alert's fingerprint. */
   readonly acknowledged?: Readonly<Record<string, string>> | undefined;
   readonly fallbackFor?: string | undefined;
   readonly digest?: Readonly<Record<'groups' | 'firing' | 'resolved', number>> | undefined;
@@ -40,7 +43,7 @@ const DIGEST: GoStructType = {
   jsonNames: { Groups: 'groups', Firing: 'firing', Resolved: 'resolved' },
 };
 
-/** A field that does not apply has its zero value, and `toJson` leaves it out. */
+/** Converts the data to a Go struct. A field that does not apply has its zero value, and `toJson` omits it. */
 export function onCallValue(data: OnCallData): GoStruct {
   const type: GoStructType = {
     name: 'template.Tocsin',

@@ -1,6 +1,6 @@
 /**
- * Compiles pipelines to functions that evaluate commands, fields and calls. Types of
- * arguments are checked as Go does, with its messages. Pure.
+ * Compiles pipelines to functions that evaluate their commands, fields and calls. The types of arguments are checked as
+ * in Go, with Go's error messages. Pure.
  */
 
 import type { At, Command, Operand, Pipeline } from './parse/ast.ts';
@@ -21,14 +21,14 @@ import {
 
 export type Value = (frame: Frame) => GoValue;
 
-/** A value whose receiver is known: the fields and methods of `self`. */
+/** A compiled call. `self` is the receiver of a method, or null for a function. */
 type Call = (frame: Frame, self: GoValue) => GoValue;
 
 export type FunctionSet = ReadonlyMap<string, GoFunction>;
 
-/** The slots of the variables in scope at one place of a template. */
+/** Assigns each variable a slot in the frame, and tracks which variables are in scope during compilation. */
 export class Scope {
-  /** By name; the last slot of a name hides the earlier ones. */
+  /** The slots of each variable name. The last slot is the innermost declaration, which shadows the others. */
   readonly #slotsByName = new Map<string, number[]>([['$', [0]]]);
   /** The names in scope, in the order of their declarations. */
   readonly #declared: string[] = [];
@@ -46,7 +46,7 @@ export class Scope {
     return this.#slotsByName.get(name)?.at(-1);
   }
 
-  /** Calls the function, and then removes the variables that it has declared. */
+  /** Calls `read` in a nested scope. The variables that it declares go out of scope afterwards. */
   inner<T>(read: () => T): T {
     const known = this.#declared.length;
     const result = read();
@@ -55,7 +55,10 @@ export class Scope {
   }
 }
 
-/** A call takes one step, and one more for each so many arguments. The same holds for the names in a chain of fields. */
+/**
+ * A call costs one step, plus one step for this many arguments. A chain of fields is charged in the same way for its
+ * names.
+ */
 const OPERANDS_PER_STEP = 4;
 
 function stepsFor(operands: readonly unknown[]): number {
@@ -71,7 +74,10 @@ export class Operands {
     this.#scope = scope;
   }
 
-  /** The value of a pipeline, which is also assigned to its variables. */
+  /**
+   * Compiles a pipeline. The compiled function returns the pipeline's value, and also assigns it to the pipeline's
+   * variables.
+   */
   pipeline(pipeline: Pipeline): Value {
     const [first, ...others] = pipeline.commands;
     let value = first === undefined ? () => null : this.#command(first, null);
@@ -92,7 +98,10 @@ export class Operands {
     return slot;
   }
 
-  /** `last` is the result of the previous command in the pipeline: its last argument. */
+  /**
+   * Compiles a command. `last` is the previous command of the pipeline, whose result becomes the last argument of this
+   * one.
+   */
   #command({ operands: [first, ...args] }: Command, last: Value | null): Value {
     switch (first.kind) {
       case 'function':
@@ -122,7 +131,7 @@ export class Operands {
     return this.#value(first);
   }
 
-  /** An operand without arguments. */
+  /** Compiles an operand that has no arguments. */
   #value(operand: Operand): Value {
     switch (operand.kind) {
       case 'dot':
@@ -168,10 +177,10 @@ export class Operands {
     return (frame) => call(frame, null);
   }
 
-  /** Evaluates only as far as needed, and returns the value that decides. */
+  /** Compiles `and` or `or`. It evaluates arguments only until one decides the result, and returns that argument. */
   #logic(name: 'and' | 'or', at: At, args: readonly Operand[], last: Value | null): Value {
     const values = args.map((operand) => this.#value(operand));
-    // The value from the pipeline is evaluated already, and is the last argument.
+    // The value from the pipeline is the last argument.
     if (last !== null) values.push(last);
     if (values.length === 0)
       return failing(at, `wrong number of args for ${name}: want at least 1`);
@@ -188,7 +197,7 @@ export class Operands {
     };
   }
 
-  /** `.A.B.C` of a value; only the last name takes the arguments. */
+  /** Compiles a chain of fields such as `.A.B.C`. Only the last name gets the arguments. */
   #fields(
     receiver: Value,
     names: readonly string[],
@@ -217,7 +226,7 @@ export class Operands {
     isFirst: boolean,
   ): Value {
     const hasArguments = args.length > 0 || last !== null;
-    // The cache has one entry, because a place nearly always calls the same method.
+    // Cache only the last compiled call, because one position in a template nearly always calls the same method.
     let known: GoFunction | undefined;
     let call: Call = () => null;
     return (frame) => {
@@ -276,8 +285,8 @@ export class Operands {
       if (last !== null) given.push(checked(before, lastParameter, at));
       try {
         const result = called.call(given, run, self);
-        // The engine concatenates texts lazily; the first later read of such a text costs its whole
-        // length.
+        // Charge for the length of the result now. JavaScript concatenates strings lazily, and pays for their whole
+        // length when they are first read.
         if (typeof result === 'string') run.spend(result.length / 16);
         return result;
       } catch (error) {
@@ -286,7 +295,7 @@ export class Operands {
     };
   }
 
-  /** An operand as an argument; a constant takes the type of the parameter, if it can. */
+  /** Compiles an operand as an argument. A constant is converted to the type of the parameter if possible. */
   #argument(operand: Operand, parameter: GoParameter): Value {
     const isAny = parameter === 'any' || parameter === 'value';
     switch (operand.kind) {
@@ -344,7 +353,7 @@ function constantText(operand: Constant): string {
   return operand.kind === 'number' ? operand.text : JSON.stringify(operand.value);
 }
 
-/** Go's conversion of nil to a type that can be nil. */
+/** Returns the value of nil for a parameter of a slice type, or undefined if the type cannot be nil. */
 function emptyOf(parameter: GoParameter): GoValue | undefined {
   if (parameter === '[]string') return new GoList(STRINGS, []);
   return parameter === '[]interface {}' ? new GoList(ANY_LIST, []) : undefined;

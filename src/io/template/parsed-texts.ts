@@ -1,4 +1,7 @@
-/** A cache of what is made from the texts of templates. Promise: it is limited by the number of texts and by their length. */
+/**
+ * Caches the parsed form of template strings. The oldest entries are evicted when the number of strings or their total
+ * length exceeds its limit.
+ */
 
 import { TEMPLATE_LIMITS } from './limits.ts';
 

@@ -1,4 +1,7 @@
-/** Texts as Go quotes them for its own syntax, and as its templates escape them. Pure. */
+/**
+ * Quotes strings as Go source does, and escapes them as the functions `html`, `js` and `urlquery` of Go templates do.
+ * Pure.
+ */
 
 import { bytesOf, loneByte, upperAscii } from './bytes.ts';
 
@@ -14,7 +17,7 @@ const QUOTE_ESCAPES: Readonly<Record<string, string>> = {
   '\\': '\\\\',
 };
 
-/** As Go's `strconv.Quote`, or with `asciiOnly` as `QuoteToASCII`. */
+/** Quotes a string like Go's `strconv.Quote`, or like `QuoteToASCII` if `asciiOnly` is set. */
 export function quoted(text: string, quote: '"' | "'", asciiOnly = false): string {
   let inner = '';
   for (const character of text) inner += escaped(character, quote, asciiOnly);
@@ -37,7 +40,7 @@ function hex(code: number, digits: number): string {
   return code.toString(16).padStart(digits, '0');
 }
 
-/** Whether Go can write a text in back quotes. */
+/** Returns whether Go can write the string as a raw literal in back quotes. */
 export function canBackQuote(text: string): boolean {
   // oxlint-disable-next-line no-control-regex -- These are the characters that it cannot.
   return text.isWellFormed() && !/[\x00-\x08\x0a-\x1f`\x7f\ufeff]/.test(text);
@@ -56,7 +59,7 @@ const HTML_ESCAPES: Readonly<Record<string, string>> = {
   '>': '&gt;',
 };
 
-/** The result of the function `html`. */
+/** Implements the template function `html`. */
 export function htmlEscaped(text: string): string {
   // oxlint-disable-next-line no-control-regex -- HTML does not allow NUL.
   return text.replace(/[\0"&'<>]/g, (character) => HTML_ESCAPES[character] ?? '');
@@ -72,7 +75,7 @@ const JS_ESCAPES: Readonly<Record<string, string>> = {
   '=': '\\u003D',
 };
 
-/** The result of the function `js`. A byte that does not belong to a character is not changed. */
+/** Implements the template function `js`. A byte that is not part of a character is left unchanged. */
 export function jsEscaped(text: string): string {
   return text.replace(
     /[^\p{L}\p{M}\p{N}\p{P}\p{S} \x7f\udc80-\udcff]|[\\'"<>&=]/gu,
@@ -83,7 +86,7 @@ export function jsEscaped(text: string): string {
   );
 }
 
-/** The result of the function `urlquery`: Go's `url.QueryEscape`. */
+/** Implements the template function `urlquery`, which is Go's `url.QueryEscape`. */
 export function queryEscaped(text: string): string {
   if (/^[\w.~-]*$/.test(text)) return text;
   let query = '';

@@ -1,7 +1,7 @@
 /**
- * The labels of a route, which are templates that may call one another with `routeLabels`. Pure.
+ * Renders the labels of a route. Each label is a template, and may refer to the others with `routeLabels`. Pure.
  *
- * Promise: each label is rendered once, and its result is never read as a template again.
+ * Each label is rendered only once, and its result is never interpreted as a template again.
  */
 
 import type { KeyValues } from './data.ts';
@@ -14,7 +14,10 @@ export interface LabelScope {
   readonly context: RenderContext;
 }
 
-/** Gives the rendered label of a name; a missing one is empty. Throws `TemplateError`. */
+/**
+ * Returns a function that renders the route label with a given name. That function returns '' for an unknown name, and
+ * throws `TemplateError` if rendering fails.
+ */
 export function routeLabelRenderer(
   labels: KeyValues,
   data: GoValue,
@@ -39,7 +42,7 @@ export function routeLabelRenderer(
   return routeLabel;
 }
 
-/** The labels in the data of a notification. */
+/** Returns the route labels from the data of a notification. */
 export function routeLabelsIn(data: GoValue): KeyValues {
   return ((data as GoStruct).fields['RouteLabels'] as GoMap).entries as KeyValues;
 }

@@ -1,4 +1,4 @@
-/** One rendering: its output, its used steps, and its variables. Pure. */
+/** The state of one rendering: its output, its variables, and the steps that it has used. Pure. */
 
 import type { At } from './parse/ast.ts';
 import { allowanceOf } from './budget.ts';
@@ -10,7 +10,7 @@ import type { Allowance, GoRun, GoValue, RenderContext, Zones } from './values.t
 export interface Frame {
   readonly run: Run;
   dot: GoValue;
-  /** Values of variables by their slots; `$` has the first one. */
+  /** The values of the variables, by slot. Slot 0 is `$`. */
   readonly variables: GoValue[];
 }
 
@@ -19,10 +19,13 @@ export interface Program {
   readonly render: (frame: Frame) => void;
 }
 
-/** Finds the templates that a template calls. */
+/** Finds a template that another template calls by name. */
 export type Lookup = (name: string) => Program | undefined;
 
-/** Steps for the offset of a time zone: on a day that was used before, and on another one. */
+/**
+ * The cost in steps of looking up the offset of a time zone: for a day that this rendering has looked up before, and
+ * for a new day.
+ */
 const ZONE_STEPS = 4;
 const ZONE_DAY_STEPS = 1_000;
 
@@ -34,7 +37,7 @@ export class Run implements GoRun {
   depth = 0;
   readonly allowance: Allowance;
 
-  /** The days whose offsets were looked up, by zone. */
+  /** The combinations of zone and day whose offsets this rendering has looked up. */
   readonly #zoneDays = new Set<string>();
 
   constructor(context: RenderContext, lookup: Lookup) {
@@ -49,21 +52,26 @@ export class Run implements GoRun {
     this.allowance = context.allowance ?? allowanceOf({ steps, characters: output });
   }
 
-  /** Functions call it; {@link faultOf} gives its error a place. */
+  /**
+   * Charges for the work of a template function, and throws if the limit is exceeded. {@link faultOf} later adds a
+   * position to that error.
+   */
   readonly spend = (steps: number): void => {
     const { allowance } = this;
     allowance.used += steps;
     if (allowance.used > allowance.limit) throw new LimitError(tooLong(allowance));
   };
 
-  /** Counts the work of one node. */
+  /** Charges for the work of one node, and throws if the limit is exceeded. */
   step(at: At, steps = 1): void {
     const { allowance } = this;
     allowance.used += steps;
     if (allowance.used > allowance.limit) throw new TemplateError(at, tooLong(allowance), true);
   }
 
-  /** The offset of a further day takes long to find, the others are cached. */
+  /**
+   * Charges for looking up a zone offset. The first lookup for a day is slow; later lookups for that day are cached.
+   */
   #spendOnZone(zone: string, epochSeconds: number): void {
     const day = `${zone} ${Math.floor(epochSeconds / 86_400)}`;
     this.spend(this.#zoneDays.has(day) ? ZONE_STEPS : ZONE_DAY_STEPS);
@@ -94,8 +102,8 @@ class LimitError extends Error {
 }
 
 /**
- * Converts an error of a function to an error of the template. Errors of our own code are not
- * converted, so that they are not mistaken for a fault of the template.
+ * Converts an error that a template function threw to a `TemplateError` at `at`. A `TypeError` is returned unchanged,
+ * so that a bug in Tocsin is not mistaken for a mistake in the template.
  */
 export function faultOf(error: unknown, at: At, what: string): unknown {
   if (error instanceof LimitError) return new TemplateError(at, error.message, true);
@@ -106,7 +114,10 @@ export function faultOf(error: unknown, at: At, what: string): unknown {
   return new TemplateError(at, `${what}: ${error.message}`);
 }
 
-/** The JavaScript engine has no stack left, or a text or a number is too large for it. */
+/**
+ * Returns the error for a `RangeError` of the JavaScript engine: the stack is exhausted, or a string or a number is too
+ * large.
+ */
 export function tooLarge(at: At): TemplateError {
   return new TemplateError(at, 'it is nested too deeply, or a value is too large', true);
 }

@@ -1,5 +1,6 @@
 /**
- * The templates that a source defines and calls, to check a configuration before it is used. Pure.
+ * Lists the templates that a source defines and calls, so that a configuration can be validated before it is used.
+ * Pure.
  */
 
 import type { CallNode, Definition, Node, Source } from './parse/ast.ts';
@@ -10,7 +11,10 @@ export interface Survey {
   readonly calls: readonly CallNode[];
 }
 
-/** A source with a name is a file. Throws `TemplateError` for an invalid one. */
+/**
+ * Parses a source and lists its definitions and calls. A source with a name is treated as a file, so its top-level text
+ * also counts as a template. Throws `TemplateError` if the source is invalid.
+ */
 export function surveyOf(source: Source): Survey {
   const parsed = parsedSource(source);
   const bodies = [parsed.main, ...[...parsed.definitions.values()].map(({ body }) => body)];

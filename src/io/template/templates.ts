@@ -1,8 +1,9 @@
 /**
- * Go templates with Alertmanager's functions: a set of named templates, and texts rendered with it.
+ * A set of named Go templates with Alertmanager's functions. It renders template strings, which may call the named
+ * templates.
  *
- * Promise: pure. The work and the output of a rendering are limited (`TEMPLATE_LIMITS`) for every
- * template; a fault is a {@link TemplateError} that names file, line and column.
+ * Rendering is pure. `TEMPLATE_LIMITS` limits the work and the output of every rendering. An error is a {@link
+ * TemplateError} that names the file, the line and the column.
  */
 
 import { isBlank, type Definition, type Node, type Source } from './parse/ast.ts';
@@ -24,11 +25,11 @@ const FUNCTIONS: FunctionSet = new Map(Object.entries({ ...BUILTINS, ...ALERTMAN
 interface Text {
   readonly source: Source;
   readonly program: Program;
-  /** Templates that the text itself defines. */
+  /** The programs of the templates that this string itself defines. */
   readonly own: ReadonlyMap<string, Program>;
   readonly main: readonly Node[];
   readonly definitions: ReadonlyMap<string, Definition>;
-  /** Created when it is rendered as HTML for the first time. */
+  /** The HTML form, created when the string is first rendered as HTML. */
   html: HtmlText | null;
 }
 
@@ -41,7 +42,7 @@ export class Templates {
   readonly #definitions: ReadonlyMap<string, Definition>;
   readonly #programs: ReadonlyMap<string, Program>;
   readonly #html = new HtmlPrograms((name) => this.#definitions.get(name));
-  /** The texts that were rendered last, by their sources. */
+  /** A cache of recently rendered template strings, in parsed form. */
   readonly #texts = new ParsedTexts((text) => this.#parsed(text));
 
   private constructor(definitions: ReadonlyMap<string, Definition>) {
@@ -50,21 +51,21 @@ export class Templates {
   }
 
   /**
-   * Parses the files, in order, into one name space. A later file replaces the templates of earlier
-   * ones, unless its own is blank. Throws {@link TemplateError}.
+   * Parses the files in order into one namespace. A template in a later file replaces an earlier template of the same
+   * name, unless the later one is blank. Throws {@link TemplateError}.
    */
   static parse(files: readonly Source[]): Templates {
     return Templates.of(files.map((file) => templatesOfFile(file)));
   }
 
-  /** The same for files that are parsed already. */
+  /** Like {@link parse}, for files that are already parsed. */
   static of(files: readonly ReadonlyMap<string, Definition>[]): Templates {
     const all = new Map<string, Definition>();
     for (const definitions of files) addTo(all, definitions);
     return new Templates(all);
   }
 
-  /** Renders a text template over the data, which is its dot. Throws {@link TemplateError}. */
+  /** Renders a template as plain text, with `data` as its dot. Throws {@link TemplateError}. */
   text(source: string, data: GoValue, context: RenderContext): string {
     if (!source.includes('{{')) return source;
     const { program, own, source: at } = this.#texts.of(source);
@@ -74,8 +75,8 @@ export class Templates {
   }
 
   /**
-   * Renders an HTML template, with each value escaped for its context. Throws {@link
-   * TemplateError}, also for a context in which no value is safe.
+   * Renders a template as HTML, and escapes each value for its context. Throws {@link TemplateError}, also if a value
+   * is in a context where nothing is safe.
    */
   html(source: string, data: GoValue, context: RenderContext): string {
     const { at, lookup, program } = this.prepareHtml(source);
@@ -83,8 +84,8 @@ export class Templates {
   }
 
   /**
-   * Checks a template for {@link html} without data. Throws the same errors for a context in which
-   * no value is safe.
+   * Compiles a template for {@link html} without rendering it. This validates the template: it throws if a value is in
+   * a context where nothing is safe.
    */
   prepareHtml(source: string): HtmlText & { readonly at: Source } {
     const text = this.#texts.of(source);
@@ -136,8 +137,8 @@ function addTo(all: Map<string, Definition>, more: ReadonlyMap<string, Definitio
 }
 
 /**
- * The templates that a file defines, and the text outside of them under the base name of the file,
- * as in Go. Throws {@link TemplateError}.
+ * Returns the templates that a file defines. As in Go, the text outside all definitions is also a template, named by
+ * the file's base name. Throws {@link TemplateError}.
  */
 export function templatesOfFile(
   source: Source,
@@ -149,10 +150,7 @@ export function templatesOfFile(
   return all;
 }
 
-/**
- * The templates of one source by their names, and the text outside of them. Throws {@link
- * TemplateError}.
- */
+/** Parses one source, and returns its definitions by name and the nodes outside them. Throws {@link TemplateError}. */
 export function parsedSource(source: Source): {
   readonly main: readonly Node[];
   readonly definitions: ReadonlyMap<string, Definition>;
@@ -164,7 +162,9 @@ export function parsedSource(source: Source): {
   return { main: parsed.main, definitions: definitionsOf(source, parsed) };
 }
 
-/** The templates of one source, which may define each name only once. */
+/**
+ * Returns the definitions of one source by name. Throws if the source has two non-blank definitions with the same name.
+ */
 export function definitionsOf(
   source: Source,
   { definitions }: ParsedSource,

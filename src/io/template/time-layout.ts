@@ -1,6 +1,6 @@
 /**
- * Times as text and back, by Go's layouts: an example of how `Mon Jan 2 15:04:05 MST 2006` would be
- * written. Pure; the zones are passed in.
+ * Formats and parses times with Go's layouts. A layout shows how the reference time `Mon Jan 2 15:04:05 MST 2006` would
+ * be written. Pure: the caller supplies the time zones.
  */
 
 import { lowerAscii } from './bytes.ts';
@@ -14,7 +14,9 @@ const DAYS = 'Sunday Monday Tuesday Wednesday Thursday Friday Saturday'.split(' 
 
 const DAY_SECONDS = 86_400;
 
-/** The parts of a layout that represent parts of a time; the longest match is used. */
+/**
+ * Matches the elements of a layout that stand for a part of a time. Longer alternatives come first, so that they win.
+ */
 const PART = new RegExp(
   [
     'January|Jan(?![a-z])|Monday|Mon(?![a-z])|MST',
@@ -28,15 +30,15 @@ const PART = new RegExp(
 /** A time as shown by the clock and the calendar of a zone. */
 export interface Civil {
   readonly year: number;
-  /** 1 to 12 */
+  /** The month, from 1 to 12. */
   readonly month: number;
   readonly day: number;
   readonly hour: number;
   readonly minute: number;
   readonly second: number;
-  /** 0 is Sunday. */
+  /** The day of the week. 0 is Sunday. */
   readonly weekday: number;
-  /** From 1. */
+  /** The day of the year, starting at 1. */
   readonly yearDay: number;
 }
 
@@ -60,7 +62,10 @@ export function dayName(weekday: number): string {
   return DAYS[weekday] ?? `%!Weekday(${weekday})`;
 }
 
-/** Days since 1970-01-01 of a date of the Gregorian calendar; months may be out of their range. */
+/**
+ * Returns the number of days from 1970-01-01 to a date of the Gregorian calendar. A month outside 1 to 12 carries over
+ * into the year.
+ */
 export function daysOf(year: number, month: number, day: number): number {
   const months = year * 12 + month - 1;
   // Years begin in March here, so that a leap day is the last of its year.
@@ -71,10 +76,13 @@ export function daysOf(year: number, month: number, day: number): number {
   return 365 * y + leapDays + Math.floor((153 * m + 2) / 5) + day - 1 - 719_468;
 }
 
-/** Some 300 million years, in which every second has an exact number. */
+/** The largest supported distance from 1970, in seconds. It is about 300 million years. */
 const SECONDS_MAX = 1e16;
 
-/** Throws for absurd times, because finding their year would take too long. */
+/**
+ * Converts seconds since 1970 to a date and a time of day. Throws beyond `SECONDS_MAX`, where the search for the year
+ * would take too long.
+ */
 function civilAt(seconds: number): Civil {
   if (!(Math.abs(seconds) <= SECONDS_MAX)) throw new Error('the time is out of range');
   const days = Math.floor(seconds / DAY_SECONDS);
@@ -97,7 +105,7 @@ function civilAt(seconds: number): Civil {
   };
 }
 
-/** Go's `Time.String`. */
+/** Formats a time like Go's `Time.String`. */
 export function timeText(time: GoTime, zones: Zones): string {
   return formatTime(time, '2006-01-02 15:04:05.999999999 -0700 MST', zones);
 }
@@ -174,7 +182,7 @@ function yearText(year: number): string {
   return year < 0 ? `-${padded(-year, 4)}` : padded(year, 4);
 }
 
-/** Zeros keep their places, nines drop the zeros at the end. */
+/** Formats fractional seconds. The layout `.000` keeps trailing zeros, and `.999` drops them. */
 function fractionText(part: string, nanoseconds: number): string {
   const digits = padded(nanoseconds, 9)
     .slice(0, part.length - 1)
@@ -184,7 +192,7 @@ function fractionText(part: string, nanoseconds: number): string {
   return shown === '' ? '' : part[0] + shown;
 }
 
-/** `-0700` and the like, and `Z07:00`, which is Z for UTC. */
+/** Formats a zone offset for a layout such as `-0700` or `Z07:00`. A layout with Z prints UTC as `Z`. */
 function offsetText(part: string, offsetSeconds: number): string {
   if (part.startsWith('Z') && offsetSeconds === 0) return 'Z';
   const size = Math.abs(offsetSeconds);
@@ -195,7 +203,7 @@ function offsetText(part: string, offsetSeconds: number): string {
   return text;
 }
 
-/** Replaces the abbreviation of a zone without one: `+02`, or `+0530`. */
+/** Returns the numeric offset, such as `+0530`, that is printed for a zone without an abbreviation. */
 function shortOffset(offsetSeconds: number): string {
   return offsetText('-0700', offsetSeconds);
 }
@@ -214,7 +222,10 @@ interface Read {
   zone: string;
 }
 
-/** A time as Go's `time.ParseInLocation` reads it in UTC, or the reason why it cannot. */
+/**
+ * Parses a time as Go's `time.ParseInLocation` does in UTC. Returns an error message if the text does not match the
+ * layout.
+ */
 export function parseTime(layout: string, text: string): GoTime | string {
   const fault = (why = '') => `parsing time "${text}" as "${layout}": it does not fit${why}`;
   const read: Read = {
@@ -250,7 +261,10 @@ export function parseTime(layout: string, text: string): GoTime | string {
   return timeOf(read) ?? fault(': a part is out of range');
 }
 
-/** The rest of a value after a literal text; a space in the layout matches any number of spaces. */
+/**
+ * Consumes `literal` from the start of `text`, and returns the rest, or null if it does not match. A space in `literal`
+ * matches any number of spaces.
+ */
 function afterLiteral(text: string, literal: string): string | null {
   let rest = text;
   for (let at = 0; at < literal.length; at++) {
@@ -264,7 +278,10 @@ function afterLiteral(text: string, literal: string): string | null {
   return rest;
 }
 
-/** Reads one part at the start of a text; returns the rest, or null. */
+/**
+ * Parses one element of a layout from the start of `text` into `read`. Returns the rest of the text, or null if it does
+ * not match.
+ */
 function readPart(part: string, text: string, read: Read): string | null {
   const take = (pattern: RegExp, use: (found: string) => void): string | null => {
     const found = pattern.exec(text)?.[0];
@@ -326,7 +343,7 @@ function readPart(part: string, text: string, read: Read): string | null {
     case 'pm':
       return take(/^[ap]m/, (found) => (read.isPm = found === 'pm'));
     case 'MST':
-      // The offset of an abbreviation is unknown; Go assumes zero, too.
+      // The offset of a zone abbreviation is unknown. Like Go, assume zero.
       return take(/^(?:UTC|[A-Z]{3,5}|[+-]\d{2}(?:\d{2})?)/, () => {});
     default:
       return /^[.,]/.test(part) ? readFraction(part, text, read) : readOffset(part, text, read);

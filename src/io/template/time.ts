@@ -61,7 +61,7 @@ const WEEKDAY: GoType = {
   methods: new Map([['String', getter((self) => dayName(Number(nanosecondsOf(self))))]]),
 };
 
-/** It has no field that templates can read. */
+/** Go's `*time.Location`. Templates cannot read its fields. */
 export const LOCATION: GoStructType = {
   name: '*time.Location',
   fields: [],
@@ -108,7 +108,7 @@ export function duration(nanoseconds: bigint): GoNamed {
   return new GoNamed(DURATION, most < -DURATION_MAX ? -DURATION_MAX - 1n : most);
 }
 
-/** The duration from one time to another, in nanoseconds. */
+/** Returns the duration from `from` to `to`, in nanoseconds. */
 export function between(from: GoValue | undefined, to: GoTime): bigint {
   return unixNano(to) - unixNano(from as GoTime);
 }
@@ -127,7 +127,7 @@ function locationField(location: GoValue | undefined, field: 'name' | 'zone'): s
   return textArgument((location as GoStruct).fields[field]);
 }
 
-/** Whether the clocks are ahead of where they are in January or in July. */
+/** Implements `IsDST`. It returns true if the zone's offset is larger now than on 1 January or on 1 July. */
 function isSummerTime(self: GoTime, run: GoRun): boolean {
   const { year } = civil(self, run);
   const offsetAt = (seconds: number): number =>
@@ -170,7 +170,7 @@ function added(self: GoTime, by: bigint): GoTime {
   return ofUnixNano(unixNano(self) + by, self.zone);
 }
 
-/** Adds years, months and days; a day beyond the end of the month is one of the next month. */
+/** Implements `AddDate`. A day beyond the end of the month carries over into the next month. */
 function addedDate(self: GoTime, run: GoRun, args: readonly GoValue[]): GoTime {
   run.spend(16);
   const [years = 0, months = 0, days = 0] = args.map(Number);
@@ -178,13 +178,12 @@ function addedDate(self: GoTime, run: GoRun, args: readonly GoValue[]): GoTime {
   const zone = zoneOf(self, run.context.zones);
   const shift = daysOf(year + years, month + months, day) + days - daysOf(year, month, day);
   const moved = new GoTime(self.seconds + shift * 86_400, self.nanoseconds, self.zone);
-  // The clock shows the same time on both days, even when daylight saving time begins or ends
-  // between them.
+  // Keep the same local time of day, even if daylight saving time begins or ends between the two dates.
   const change = zone.offsetSeconds - zoneOf(moved, run.context.zones).offsetSeconds;
   return new GoTime(moved.seconds + change, moved.nanoseconds, moved.zone);
 }
 
-/** Counted from the zero time, as in Go. */
+/** Implements `Round` and `Truncate` for times. As in Go, multiples of `unit` are counted from the zero time. */
 function roundedTime(self: GoTime, unit: GoValue | undefined, isRound: boolean): GoTime {
   const size = nanosecondsOf(unit);
   if (size <= 0n) return self;
@@ -209,7 +208,7 @@ function onDuration(change: (value: bigint, unit: bigint) => bigint): GoFunction
   };
 }
 
-/** To the next multiple, and away from zero in the middle. */
+/** Rounds to the nearest multiple of `unit`. A tie is rounded away from zero. */
 function rounded(value: bigint, unit: bigint): bigint {
   if (unit <= 0n) return value;
   const rest = value % unit;
@@ -226,7 +225,7 @@ function signOf(value: bigint): bigint {
   return value > 0n ? 1n : value < 0n ? -1n : 0n;
 }
 
-/** Go's `Duration.String`: `2h10m30s`, `1.5s`, `100ms`, `0s`. */
+/** Formats a duration like Go's `Duration.String`, such as `2h10m30s`, `1.5s`, `100ms` or `0s`. */
 function durationText(nanoseconds: bigint): string {
   const size = absolute(nanoseconds);
   const sign = nanoseconds < 0n ? '-' : '';
@@ -242,7 +241,7 @@ function durationText(nanoseconds: bigint): string {
   return `${sign}${minutes >= 60n ? `${minutes / 60n}h` : ''}${minutes % 60n}m${seconds}`;
 }
 
-/** A quotient without zeros at its end. */
+/** Formats `value / unit` as a decimal number without trailing zeros. `unit` is a power of ten. */
 function decimal(value: bigint, unit: bigint): string {
   const digits = String(unit).length - 1;
   const part = String(value % unit)
@@ -252,7 +251,7 @@ function decimal(value: bigint, unit: bigint): string {
 }
 
 /**
- * Seconds in Prometheus's format for humans: `-2d 3h 4m 5s`, `12.35s`, `123.5ms`. Source:
+ * Formats seconds like Prometheus's `humanizeDuration`, such as `-2d 3h 4m 5s`, `12.35s` or `123.5ms`. Source:
  * prometheus/common, helpers/templates.
  */
 export function humanizedSeconds(value: number): string {

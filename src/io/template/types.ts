@@ -34,11 +34,13 @@ export const STRING_MAP: GoMapType = {
 };
 /** One byte of a string. */
 export const UINT8: GoType = { name: 'uint8', methods: NO_METHODS };
-/** Values marked by `safeHtml` and `safeUrl`; the HTML renderer does not escape them again. */
+/**
+ * The types of values that `safeHtml` and `safeUrl` have marked as trusted. HTML rendering does not escape them again.
+ */
 export const HTML: GoType = { name: 'template.HTML', methods: NO_METHODS };
 export const URL: GoType = { name: 'template.URL', methods: NO_METHODS };
 
-/** A method without arguments. */
+/** Returns a method that takes no arguments. */
 export function getter(get: (self: GoValue) => GoValue): GoFunction {
   return { parameters: [], call: (_args, _run, self) => get(self) };
 }
@@ -59,7 +61,9 @@ export function typeName(value: GoValue): string {
   }
 }
 
-/** The condition of `if`, `and` and `not`: whether a value is not the empty value of its type. */
+/**
+ * Returns whether `if`, `and` and `not` treat a value as true. Every value is true except the empty value of its type.
+ */
 export function isTrue(value: GoValue): boolean {
   if (typeof value !== 'object') return Boolean(value);
   if (value === null) return false;
@@ -73,7 +77,7 @@ function isEmpty({ entries }: GoMap): boolean {
   return true;
 }
 
-/** The result of `len`, or null when the value has no length. */
+/** Returns the result of `len`, or null if the value has no length. */
 export function lengthOf(value: GoValue): number | null {
   if (typeof value === 'string') return byteLength(value);
   if (value instanceof GoList) return value.items.length;
@@ -83,7 +87,10 @@ export function lengthOf(value: GoValue): number | null {
     : null;
 }
 
-/** The kinds that Go compares: only values of the same kind, and signed with unsigned integers. */
+/**
+ * The kinds of values in a comparison. Go compares only values of the same kind, except that signed and unsigned
+ * integers can be compared.
+ */
 export type ComparedKind = 'bool' | 'int' | 'uint' | 'float' | 'string' | 'other';
 
 export function comparedKind(value: GoValue): ComparedKind {
@@ -103,7 +110,7 @@ export function comparedKind(value: GoValue): ComparedKind {
   }
 }
 
-/** The number or text in a value of a named type; other values as they are. */
+/** Unwraps a value of a named type to its number or string. Returns any other value unchanged. */
 export function scalarOf(value: GoValue): GoValue {
   return value instanceof GoNamed ? value.value : value;
 }

@@ -1,7 +1,7 @@
 /**
- * Go's values in templates. Go's types remain distinct, because the output depends on them: an
- * integer prints differently from a float, and a missing key of a map differently from a missing
- * field of a struct.
+ * Represents Go's values in templates. Go's types are kept distinct, because the output depends on them. For example,
+ * an integer prints differently from a float, and a missing key of a map behaves differently from a missing field of a
+ * struct.
  *
  * | Go | here |
  * |---|---|
@@ -32,8 +32,8 @@ export type GoValue =
   | GoTime;
 
 /**
- * Types of the parameters of functions and methods, by their Go names. `value` is Go's
- * `reflect.Value`: it accepts any value, as `any` does.
+ * The parameter types of functions and methods, by their Go names. `value` stands for Go's `reflect.Value`, and accepts
+ * any value, as `any` does.
  */
 export type GoParameter =
   | 'any'
@@ -50,10 +50,11 @@ export type GoParameter =
 /** A function or method that templates call. */
 export interface GoFunction {
   readonly parameters: readonly GoParameter[];
-  /** The type of any number of further arguments. */
+  /** The type of the variadic arguments, if the function takes any. */
   readonly rest?: GoParameter;
   /**
-   * Throws an error with the reason. `self` is the receiver of a method, and null for a function.
+   * Calls the function. It fails by throwing an `Error` with the reason. `self` is the receiver of a method, or null
+   * for a function.
    */
   readonly call: (args: readonly GoValue[], run: GoRun, self: GoValue) => GoValue;
 }
@@ -61,54 +62,57 @@ export interface GoFunction {
 /** The environment that the execution provides to functions. */
 export interface GoRun {
   readonly context: RenderContext;
-  /** Counts work that grows with the data, in units of one simple step. Throws over the limit. */
+  /** Charges for work that grows with the data, in steps. Throws if the allowance is exceeded. */
   readonly spend: (steps: number) => void;
   readonly allowance: Allowance;
 }
 
 /** The external inputs of a rendering. */
 export interface RenderContext {
-  /** Epoch milliseconds: the time for `now` and `since`. */
+  /** The current time for the functions `now` and `since`, in epoch milliseconds. */
   readonly nowMs: number;
   readonly zones: Zones;
-  /** Gives a label of the route, for `routeLabels`; there are none by default. */
+  /** Returns a label of the route, for the function `routeLabels`. If this is absent, all route labels are empty. */
   readonly routeLabel?: (name: string) => string;
-  /** Shared by renderings that belong together; a new one by default. */
+  /** An allowance that several renderings share. If this is absent, the rendering gets a new one. */
   readonly allowance?: Allowance;
 }
 
-/** What renderings may take, and what they have taken. {@link TEMPLATE_LIMITS} documents the duration of a step. */
+/**
+ * How much work and output renderings may use, and how much they have used. {@link TEMPLATE_LIMITS} documents the
+ * duration of a step.
+ */
 export interface Allowance {
-  /** Steps. */
+  /** The steps used so far. `limit` is their maximum. */
   used: number;
   readonly limit: number;
-  /** Characters of output. */
+  /** The characters of output so far. `writtenMax` is their maximum. */
   written: number;
   readonly writtenMax: number;
-  /** The regular expressions whose compilation was charged. */
+  /** The regular expressions whose compilation has already been charged. */
   readonly expressions: Set<string>;
 }
 
-/** Time zones, by their IANA names; 'Local' is the zone of this process. */
+/** Looks up time zones by their IANA names. 'Local' is the zone of this process. */
 export interface Zones {
-  /** What the location 'Local' prints as, if not as that. */
+  /** The name to print for the location 'Local'. The default is 'Local'. */
   readonly localName?: string;
-  /** Undefined for an unknown zone. */
+  /** Returns the offset of a zone at a time, or undefined if the zone is unknown. */
   readonly at: (zone: string, epochSeconds: number) => ZoneOffset | undefined;
 }
 
 export interface ZoneOffset {
-  /** East of UTC. */
+  /** Seconds east of UTC. */
   readonly offsetSeconds: number;
-  /** Such as CET, or +03 where a zone has no abbreviation. */
+  /** The abbreviation, such as CET, or an offset such as +03 if the zone has none. */
   readonly abbreviation: string;
 }
 
 export interface GoType {
-  /** As `printf "%T"` has it, such as `template.KV`. */
+  /** The name that `printf "%T"` prints, such as `template.KV`. */
   readonly name: string;
   readonly methods: ReadonlyMap<string, GoFunction>;
-  /** Go's `String()` method, by which values print. */
+  /** The type's `String()` method, if it has one. Values of the type are printed with it. */
   readonly text?: (value: GoValue) => string;
 }
 
@@ -124,9 +128,9 @@ export interface GoMapType extends GoType {
 export interface GoStructType extends GoType {
   /** The names of the fields in their order. */
   readonly fields: readonly string[];
-  /** Further fields that a template can read, and that are neither printed nor in JSON. */
+  /** Additional fields that a template can read, but that are neither printed nor included in JSON. */
   readonly unlistedFields?: readonly string[];
-  /** The names that JSON has for fields, where they differ. */
+  /** The JSON key of each field whose key differs from its name. */
   readonly jsonNames?: Readonly<Record<string, string>>;
 }
 
@@ -152,7 +156,7 @@ export class GoList {
 
 export class GoMap {
   readonly type: GoMapType;
-  /** Only its own properties count, so that a key may have any name. */
+  /** The entries of the map. Inherited properties do not count, so any string can be a key. */
   readonly entries: Readonly<Record<string, GoValue>>;
 
   constructor(type: GoMapType, entries: Readonly<Record<string, GoValue>>) {
@@ -163,7 +167,7 @@ export class GoMap {
 
 export class GoStruct {
   readonly type: GoStructType;
-  /** Has each of `type.fields`. */
+  /** The value of each field in `type.fields`. */
   readonly fields: Readonly<Record<string, GoValue>>;
 
   constructor(type: GoStructType, fields: Readonly<Record<string, GoValue>>) {
@@ -175,7 +179,7 @@ export class GoStruct {
 export class GoTime {
   /** Whole seconds since 1970-01-01 UTC; negative before. */
   readonly seconds: number;
-  /** 0 to 999,999,999 */
+  /** The nanoseconds within the second, from 0 to 999,999,999. */
   readonly nanoseconds: number;
   /** 'UTC', 'Local', an IANA name, or seconds east of UTC such as '+3600'. */
   readonly zone: string;
@@ -192,7 +196,7 @@ export class GoTime {
   }
 }
 
-/** An argument that the executor has checked to be a string. */
+/** Returns an argument that the executor has already checked to be a string. */
 export function textArgument(value: GoValue | undefined): string {
   return typeof value === 'string' ? value : '';
 }

@@ -1,4 +1,4 @@
-/** Reads the web interface that `scripts/build-web.mjs` has built: a few files, kept in memory. */
+/** Loads the files of the web interface into memory. `scripts/build-web.mjs` builds them. */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -12,10 +12,7 @@ const TYPES: Readonly<Record<string, string>> = {
   '.svg': 'image/svg+xml',
 };
 
-/**
- * Null when `folder` has no document, as in a checkout without a build. Throws the errors of
- * reading files.
- */
+/** Returns the web interface in `folder`, or null if it has not been built. Throws if a file cannot be read. */
 export function readWebApp(folder: string): WebApp | null {
   if (!existsSync(path.join(folder, 'root.html'))) return null;
   const assets = new Map<string, WebFile>();
@@ -30,7 +27,10 @@ export function readWebApp(folder: string): WebApp | null {
   };
 }
 
-/** The build keeps most files only compressed. */
+/**
+ * Reads one file in all available encodings. The build keeps most files only in compressed form, so the plain body is
+ * decompressed here.
+ */
 function readFile(file: string): WebFile {
   const gzip = existsSync(`${file}.gz`) ? bytesOf(`${file}.gz`) : null;
   return {

@@ -1,6 +1,6 @@
 /**
- * The functions that every Go template has, without `and` and `or`, which the executor itself
- * evaluates as far as needed. Pure.
+ * The built-in functions of Go templates. `and` and `or` are not here: operands.ts implements them, because they
+ * evaluate their arguments lazily. Pure.
  */
 
 import { byBytes, bytesOf, isAscii, textOfBytes } from '../bytes.ts';
@@ -63,7 +63,7 @@ function comparison(compare: (a: GoValue, b: GoValue) => boolean): GoFunction {
   };
 }
 
-/** Characters that are compared in the time of a step, at least. */
+/** Comparing strings is charged one step for this many characters. */
 const COMPARED_PER_STEP = 64;
 
 function spendOnComparison(a: GoValue, b: GoValue, run: GoRun): void {
@@ -72,7 +72,7 @@ function spendOnComparison(a: GoValue, b: GoValue, run: GoRun): void {
   run.spend(Math.min(text.length, other.length) / COMPARED_PER_STEP);
 }
 
-/** Steps that escaping a character takes, at most. */
+/** The cost in steps of escaping one character, in the worst case. */
 const ESCAPE_STEPS = 2;
 
 function escaper(escape: (text: string) => string): GoFunction {
@@ -190,7 +190,7 @@ function isEqual(a: GoValue, b: GoValue): boolean {
   return sameFields(a, b);
 }
 
-/** Structs whose fields are all simple can be compared. */
+/** Compares two structs field by field. As in Go, this throws if a field is a list or a map. */
 function sameFields(a: GoValue, b: GoValue): boolean {
   if (!(a instanceof GoStruct) || !(b instanceof GoStruct)) {
     throw new Error(`non-comparable type ${typeName(a)}`);

@@ -1,7 +1,8 @@
 /**
- * Functions of other programs with Go templates, and their replacements here. Pure.
+ * Hints for template functions that exist in other programs, such as Sprig or Prometheus, but not in notification
+ * templates. Pure.
  *
- * Alertmanager refuses them with `function "x" not defined`; this build also adds a hint.
+ * Alertmanager rejects them with `function "x" not defined`. Tocsin gives the same error and adds the hint.
  */
 
 const INSTEAD: Readonly<Record<string, string>> = {
@@ -50,7 +51,10 @@ function ownedBy(owner: string, names: string): Readonly<Record<string, string>>
   return Object.fromEntries(names.split(' ').map((name) => [name, owner]));
 }
 
-/** What to do about a function that does not exist, or ''. */
+/**
+ * Returns a hint for an unknown function: what to use instead, or which program it belongs to. Returns '' if there is
+ * no hint.
+ */
 export function hintForFunction(name: string): string {
   if (Object.hasOwn(INSTEAD, name)) return `use ${INSTEAD[name]}`;
   return Object.hasOwn(OF_OTHERS, name) ? `it belongs to ${OF_OTHERS[name]}` : '';

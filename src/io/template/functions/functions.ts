@@ -1,5 +1,5 @@
 /**
- * The functions that Alertmanager adds to those of Go's templates. Source: Alertmanager 0.34,
+ * The functions that Alertmanager adds to Go's built-in template functions. Source: Alertmanager 0.34,
  * template/template.go. Pure.
  */
 
@@ -82,10 +82,10 @@ export const ALERTMANAGER_FUNCTIONS: Readonly<Record<string, GoFunction>> = {
   base64decode: ofText((text) => textOfBytes(bytesOfBase64(text))),
 };
 
-/** Steps that a function takes for each character of its text, at most. */
+/** The cost in steps for each character of a string argument, in the worst case. */
 const TEXT_STEPS = 1;
 
-/** A function of one text, with a cost in proportion to its length. */
+/** Returns a template function that takes one string, and is charged by the length of that string. */
 export function ofText(make: (text: string) => GoValue): GoFunction {
   return {
     parameters: ['string'],
@@ -97,7 +97,10 @@ export function ofText(make: (text: string) => GoValue): GoFunction {
   };
 }
 
-/** Not a regular expression, which would try each space inside of the text as the last one. */
+/**
+ * Trims white space with loops. A regular expression for trailing space would take quadratic time on a string with many
+ * inner spaces.
+ */
 function trimmed(text: string): string {
   let start = 0;
   let end = text.length;
@@ -108,7 +111,7 @@ function trimmed(text: string): string {
 
 const SPACE = /[\s\x85]/;
 
-/** Joins the texts of a list; its length is counted before the result is created. */
+/** Joins the strings of a list. The length is charged before the result is allocated. */
 export function joined(list: GoList, separator: string, run: GoRun): string {
   const texts = list.items.map(textArgument);
   const length = texts.reduce((sum, text) => sum + text.length + separator.length, 0);
@@ -116,13 +119,16 @@ export function joined(list: GoList, separator: string, run: GoRun): string {
   return texts.join(separator);
 }
 
-/** {@link numberOf}, with the work of reading a long text. */
+/** Like {@link numberOf}, but also charges for parsing a string. */
 export function numberArgument(value: GoValue, run: GoRun): number {
   if (typeof value === 'string') run.spend(value.length / 16);
   return numberOf(value);
 }
 
-/** A number as Prometheus's functions take it: a number, its text, or a duration in seconds. */
+/**
+ * Converts a value to a number as Prometheus's functions do. It accepts a number, a numeric string, or a duration,
+ * which becomes seconds.
+ */
 export function numberOf(value: GoValue): number {
   if (typeof value === 'number') return value;
   if (typeof value === 'bigint') return Number(value);
@@ -154,7 +160,7 @@ function dictionary(values: readonly GoValue[], run: GoRun): GoValue {
   );
 }
 
-/** A map without a prototype, so that a key may have any name. */
+/** Builds a map on an object without a prototype, so that any string can be a key. */
 export function mapOf(type: GoMapType, entries: readonly (readonly [string, GoValue])[]): GoMap {
   const map = Object.create(null) as Record<string, GoValue>;
   for (const [key, value] of entries) map[key] = value;
@@ -169,7 +175,7 @@ function zoned([name, time]: readonly GoValue[], run: GoRun): GoValue {
   return inZone(time as GoTime, zone);
 }
 
-/** The time in a text; without one it is null, or an error. */
+/** Parses a time by a Go layout. If the text does not match, returns null, or throws if `mustBe` is set. */
 function parsed([layout, text]: readonly GoValue[], run: GoRun, mustBe = false): GoTime | null {
   run.spend(80 + textArgument(layout).length + textArgument(text).length);
   const time = parseTime(textArgument(layout), textArgument(text));
@@ -192,7 +198,7 @@ function queryUnescaped(text: string): string {
 
 const BASE64 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
 
-/** With the alphabet for URLs and with padding. */
+/** Encodes bytes as base64, with the URL-safe alphabet and with padding. */
 function base64Of(bytes: Uint8Array): string {
   let text = '';
   for (let at = 0; at < bytes.length; at += 3) {

@@ -1,14 +1,14 @@
-/** Values as Go's `encoding/json` writes them. Pure. */
+/** Encodes values as JSON, exactly as Go's `encoding/json` does. Pure. */
 
 import { floatText } from '../floats.ts';
 import { sortedKeys } from '../format.ts';
 import { formatTime } from '../time-layout.ts';
 import { GoList, GoMap, GoNamed, GoTime, type GoRun, type GoValue } from '../values.ts';
 
-/** Characters with a meaning in HTML, and line ends of JavaScript. */
+/** The characters that Go also escapes: those with a meaning in HTML, and JavaScript's line separators. */
 const UNSAFE = /[<>&\u2028\u2029]/g;
 
-/** Throws for values that JSON does not support, such as NaN. */
+/** Returns the JSON for a value. Throws for values that JSON does not support, such as NaN. */
 export function jsonText(value: GoValue, run: GoRun): string {
   run.spend(8);
   switch (typeof value) {
@@ -20,7 +20,7 @@ export function jsonText(value: GoValue, run: GoRun): string {
     case 'string': {
       run.spend(value.length / 2);
       const text = stringText(value);
-      // An escape adds five characters, and takes as long as two or three steps.
+      // Charge for the escapes too. Each adds five characters, and takes as long as two or three steps.
       run.spend((text.length - value.length - 2) / 2);
       return text;
     }
@@ -58,7 +58,7 @@ function keyText(key: string, run: GoRun): string {
   return stringText(key);
 }
 
-/** A byte that does not belong to a character. */
+/** Matches a byte that is not part of a character; see bytes.ts. */
 const LONE_BYTE = /[\udc80-\udcff]/u;
 
 function stringText(text: string): string {
@@ -73,7 +73,7 @@ function stringText(text: string): string {
   });
 }
 
-/** The fewest digits, with an exponent for the very large and the very small. */
+/** Formats a float with the fewest digits that identify it. Very large and very small numbers get an exponent. */
 function numberText(value: number): string {
   if (!Number.isFinite(value)) throw new Error(`json: unsupported value: ${floatText(value, 'g')}`);
   const size = Math.abs(value);

@@ -1,16 +1,19 @@
 /**
- * Go's `fmt.Sprintf`, `Sprint` and `Sprintln`. Too few or too many arguments and wrong indexes are
- * text in the result, as in Go. Pure.
+ * Implements Go's `fmt.Sprintf`, `Sprint` and `Sprintln`. As in Go, a missing argument, an extra argument or a bad
+ * index prints a message in the result and does not throw. Pure.
  */
 
 import { formatted, NO_FLAGS, textOf, type Flags } from '../format.ts';
 import { comparedKind, scalarOf, typeName } from '../types.ts';
 import type { GoRun, GoValue } from '../values.ts';
 
-/** Go refuses a width or a precision above this, and one digit later when it is in the format. */
+/**
+ * Go rejects a width or a precision above this if it comes from an argument. A number written in the format may have
+ * one more digit.
+ */
 const NUMBER_MAX = 1_000_000;
 
-/** A space separates two values only if neither is a string. */
+/** Implements `Sprint`, which puts a space between two values only if neither is a string. */
 export function sprint(values: readonly GoValue[], run: GoRun): string {
   let text = '';
   let wasString = true;
@@ -35,13 +38,13 @@ class Sprintf {
   readonly #values: readonly GoValue[];
   readonly #run: GoRun;
   #at = 0;
-  /** The value that the next verb takes. */
+  /** The index of the value that the next verb formats. */
   #next = 0;
   #hasIndexes = false;
   #isIndexGood = true;
-  /** Whether an index such as `[2]` came last. */
+  /** Whether the last thing parsed was an argument index such as `[2]`. */
   #afterIndex = false;
-  /** The problem of a width or a precision that is an argument. */
+  /** The error messages, such as `%!(BADWIDTH)`, for a bad width or precision of the current verb. */
   #faults = '';
 
   constructor(format: string, values: readonly GoValue[], run: GoRun) {
@@ -64,7 +67,7 @@ class Sprintf {
     return text + this.#extra();
   }
 
-  /** The text for the verb after a percent sign. */
+  /** Parses the directive after a percent sign, and returns its output. */
   #directive(): string {
     this.#isIndexGood = true;
     this.#afterIndex = false;
@@ -106,7 +109,7 @@ class Sprintf {
   }
 
   #precision(): number | null {
-    // A point at the end of the format is the verb.
+    // A dot at the very end of the format is the verb, not the start of a precision.
     if (this.#format[this.#at] !== '.' || this.#at + 1 >= this.#format.length) return null;
     this.#at++;
     if (this.#afterIndex) this.#isIndexGood = false;
@@ -120,7 +123,10 @@ class Sprintf {
     return precision ?? (isArgument ? null : 0);
   }
 
-  /** A number, or an argument for `*`. */
+  /**
+   * Parses a width or a precision, which is either digits or `*` for the next argument. Returns null if it is absent or
+   * invalid.
+   */
   #number(fault: string): number | null {
     if (this.#format[this.#at] === '*') {
       this.#at++;
@@ -138,7 +144,10 @@ class Sprintf {
     return number;
   }
 
-  /** Null without a digit; a number that is too large ends the format, as in Go. */
+  /**
+   * Parses a decimal number, or returns null if there is no digit. As in Go, a number that is too large skips the rest
+   * of the format.
+   */
   #digits(): number | null {
     const digits = /\d*/y;
     digits.lastIndex = this.#at;
@@ -150,7 +159,7 @@ class Sprintf {
     return null;
   }
 
-  /** `[2]`: the value that is taken next, from 1. */
+  /** Parses an optional argument index such as `[2]`, which selects the next value. Indexes start at 1. */
   #index(): void {
     this.#afterIndex = false;
     if (this.#format[this.#at] !== '[') return;
@@ -165,7 +174,7 @@ class Sprintf {
     else this.#isIndexGood = false;
   }
 
-  /** The values that no verb has used. */
+  /** Returns the `%!(EXTRA …)` message for values that no verb has used, or '' if there are none. */
   #extra(): string {
     if (this.#hasIndexes || this.#next >= this.#values.length) return '';
     const texts = this.#values

@@ -1,6 +1,6 @@
 /**
- * `match` and `reReplaceAll`: RE2 as in Go, with the usual limits of expressions
- * (`LIMITS.expression…`); each search counts as work of the template. Pure.
+ * The template functions `match` and `reReplaceAll`. They use RE2, as Go does, and the same size limits as Tocsin's
+ * other regular expressions (`LIMITS.expression…`). Each search is charged to the template's allowance. Pure.
  */
 
 import { LIMITS } from '../../../commands/limits.ts';
@@ -12,20 +12,25 @@ import {
 } from '../../../projections/match/expressions.ts';
 import type { GoRun } from '../values.ts';
 
-/** An instruction of the automaton takes half as long as a step of a template. */
+/** The cost in template steps of running one instruction of a compiled regular expression. */
 const STEPS_PER_INSTRUCTION = 0.5;
 
-/** Steps to compile an expression, and more steps for each of its instructions. */
+/** The cost in steps of compiling a regular expression: a fixed part, and a part for each instruction. */
 const COMPILE_STEPS = { expression: 1_000, instruction: 4 } as const;
-/** So many expressions of one budget are charged only once, and only for their instructions beyond the first 64. */
+/**
+ * A discount for ordinary use. The first 16 regular expressions of a budget are charged for compiling only once, and
+ * only for their instructions beyond the first 64.
+ */
 const USUAL = { expressions: 16, instructions: 64 } as const;
 
-/** Whether an expression matches anywhere in a text. Throws for an invalid expression. */
+/** Returns whether the regular expression matches anywhere in `text`. Throws if the regular expression is invalid. */
 export function matches(expression: string, text: string, run: GoRun): boolean {
   return searcher(expression, text, run)(0) !== null;
 }
 
-/** Replaces each match by a template in which `$1`, `${1}` and `${name}` refer to its groups. */
+/**
+ * Replaces each match in `text` by `replacement`, in which `$1`, `${1}` and `${name}` refer to the groups of the match.
+ */
 export function replacedAll(
   expression: string,
   replacement: string,
@@ -59,11 +64,13 @@ export function replacedAll(
 interface Found {
   readonly start: number;
   readonly end: number;
-  /** '' for a group that did not match, or does not exist. */
+  /** Returns the text of a group, or '' if the group did not match or does not exist. */
   readonly group: (number: number) => string;
 }
 
-/** Finds the first match from an offset on. */
+/**
+ * Compiles the regular expression, and returns a function that finds its first match in `text` at or after an offset.
+ */
 function searcher(expression: string, text: string, run: GoRun): (from: number) => Found | null {
   run.spend(expression.length / 4);
   spendOnCompiling(expression, run);
@@ -85,10 +92,13 @@ function searcher(expression: string, text: string, run: GoRun): (from: number) 
   };
 }
 
-/** The charge does not depend on the cache of compiled expressions, so that all members render the same text. */
+/**
+ * Charges for compiling a regular expression. The charge ignores the process's cache of compiled regular expressions.
+ * Otherwise one member could exceed the budget where another does not, and render a different text.
+ */
 function spendOnCompiling(expression: string, { allowance: { expressions }, spend }: GoRun): void {
   if (expressions.has(expression)) return;
-  // An expression that is too large is refused before it is compiled.
+  // Nothing is charged, because an oversized regular expression is rejected before it is compiled.
   const size = writtenOutSize(expression);
   if (size > LIMITS.expressionSize) return;
   if (expressions.size >= USUAL.expressions) {
@@ -101,13 +111,16 @@ function spendOnCompiling(expression: string, { allowance: { expressions }, spen
 
 interface GroupReference {
   readonly name: string;
-  /** Null for a name. */
+  /** The number of the group, or null if it is referred to by name. */
   readonly number: number | null;
 }
 
 const REFERENCE = /\$(?:(\$)|([\p{L}\p{Nd}_]+)|\{([\p{L}\p{Nd}_]+)\})/gu;
 
-/** Texts and references to groups. `$1x` is the group `1x`, which does not exist. */
+/**
+ * Splits a replacement into literal text and references to groups. As in Go, `$1x` refers to a group named `1x`, not to
+ * group 1.
+ */
 function replacementParts(replacement: string): readonly (string | GroupReference)[] {
   const parts: (string | GroupReference)[] = [];
   let at = 0;

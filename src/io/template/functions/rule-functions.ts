@@ -1,8 +1,8 @@
 /**
- * The functions that Prometheus adds to Go's for the templates of rules; for the texts of checks.
- * Source: Prometheus 3, template/template.go. Pure.
+ * The template functions for the annotations of checks: Go's built-in functions, and those that Prometheus adds for its
+ * rules. Source: Prometheus 3, template/template.go. Pure.
  *
- * Functions for queries are missing: a check has only its own reading.
+ * Prometheus's query functions are omitted, because a check has only its own reading.
  */
 
 import { BUILTINS } from './builtins.ts';
@@ -13,7 +13,7 @@ import { queryEscaped } from '../quoting.ts';
 import { title } from './text-case.ts';
 import { GoTime, type GoFunction, type GoValue } from '../values.ts';
 
-/** Prometheus's functions for queries, which are not supported. */
+/** The names of Prometheus's query functions, which the annotations of checks cannot use. */
 export const QUERY_FUNCTIONS: readonly string[] = [
   'query',
   'first',
@@ -55,7 +55,7 @@ export const RULE_FUNCTIONS: FunctionSet = new Map<string, GoFunction>([
   ['urlQueryEscape', ofText(queryEscaped)],
 ]);
 
-/** Four digits, as `%.4g` has them. */
+/** Formats a number with four significant digits, like `%.4g`. */
 function short(value: number): string {
   return floatText(value, 'g', 4);
 }
@@ -64,7 +64,10 @@ const PREFIXES = ['', 'k', 'M', 'G', 'T', 'P', 'E', 'Z', 'Y'];
 const FRACTION_PREFIXES = ['m', 'u', 'n', 'p', 'f', 'a', 'z', 'y'];
 const BINARY_PREFIXES = ['', 'ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei', 'Zi', 'Yi'];
 
-/** `1.235M`, `12.3m`: `larger` has the prefixes from one on, `smaller` those of its fractions. */
+/**
+ * Formats a number with a unit prefix, such as `1.235M` or `12.3m`. `larger` has the prefixes for `base` to the powers
+ * 0, 1, 2 and so on; `smaller` has those for the powers -1, -2 and so on.
+ */
 function scaled(
   value: number,
   base: number,
@@ -85,10 +88,10 @@ function scaled(
   return short(rest) + prefix;
 }
 
-/** Go has such times as nanoseconds in an `int64`. */
+/** The largest Unix time in seconds whose nanoseconds fit into Go's `int64`. */
 const SECONDS_MAX = 9_223_372_036;
 
-/** Converts Unix seconds, to the millisecond. */
+/** Converts Unix seconds to a time with millisecond precision. Throws if the time is out of range. */
 export function timeOf(seconds: number): GoTime {
   if (Math.abs(seconds) < SECONDS_MAX) return GoTime.ofMs(Math.trunc(seconds * 1_000));
   if (!Number.isFinite(seconds)) throw new Error('value is NaN or Inf');
@@ -108,7 +111,7 @@ const UNIT_SECONDS: Readonly<Record<string, number>> = {
   ms: 0.001,
 };
 
-/** `1h30m` as 5400. */
+/** Parses a Prometheus duration into seconds. For example, `1h30m` is 5400. */
 export function secondsOf(text: string): number {
   const isDuration = /^-?(?:\d+(?:ms|[ywdhms]))+$|^0$/.test(text);
   if (!isDuration) throw new Error(`not a valid duration string: "${text}"`);
@@ -119,13 +122,13 @@ export function secondsOf(text: string): number {
   return text.startsWith('-') ? -sum : sum;
 }
 
-/** `[::1]:80` as `::1` and `:80`; a text without a port as it is. */
+/** Splits `[::1]:80` into `::1` and `:80`. A string without a port is returned unchanged, with '' as the port. */
 function splitHost(text: string): readonly [host: string, port: string] {
   const [, inner, outer, port] = /^(?:\[([^\]]*)\]|([^:[\]]*)):([^:]*)$/.exec(text) ?? [];
   return port === undefined ? [text, ''] : [inner ?? outer ?? '', `:${port}`];
 }
 
-/** `web-1.example.org:80` as `web-1:80`; an address stays. */
+/** Turns `web-1.example.org:80` into `web-1:80`. An IP address is returned unchanged. */
 function withoutDomain(text: string): string {
   const [host, port] = splitHost(text);
   const isAddress = host.includes(':') || /^\d+\.\d+\.\d+\.\d+$/.test(host);

@@ -1,6 +1,6 @@
 /**
- * Upper, lower and title case, character by character as Go and its `cases.Title` have them. Pure:
- * the same texts on every machine with the same Unicode tables.
+ * Converts strings to upper, lower and title case, character by character, as Go and its `cases.Title` do. Pure:
+ * machines with the same Unicode tables give the same results.
  */
 
 export function upper(text: string): string {
@@ -17,45 +17,47 @@ export function upper(text: string): string {
 
 export function lower(text: string): string {
   if (isPlain(text)) return lowerCase(text);
-  // Go looks at one character at a time: Σ has no special form at the end of a word, and İ is one
-  // character.
+  // Go maps one character at a time. So Σ gets no special form at the end of a word, and İ becomes the single character
+  // i.
   return lowerCase(text.replaceAll('İ', 'i').replaceAll('Σ', 'σ'));
 }
 
-/** In ASCII each case mapping replaces one character by one. */
+/** Returns whether the string is ASCII, for which JavaScript's case mapping agrees with Go's. */
 function isPlain(text: string): boolean {
   // oxlint-disable-next-line no-control-regex -- ASCII.
   return /^[\x00-\x7f]*$/.test(text);
 }
 
-/** Scripts that have no spaces between words: each of their characters is one. */
+/** The scripts that have no spaces between words. Their characters are never part of a longer word. */
 const UNSPACED = ['Hani', 'Hira', 'Kana', 'Thai', 'Laoo', 'Khmr', 'Mymr']
   .map((script) => `\\p{scx=${script}}`)
   .join('');
 
 const IN_WORD = `(?:(?![${UNSPACED}\u200b])[\\p{Alphabetic}\\p{M}\\p{Nd}\\p{Pc}\\p{Cf}])`;
 
-/** Points and quotes that belong to a word when a single one is inside it. */
+/** Dots and apostrophes that belong to a word if a single one stands between two of its letters. */
 const INSIDE =
   "['.:\xb7\u0387\u055f\u05f4\u2018\u2019\u2024\u2027\ufe13\ufe52\ufe55\uff07\uff0e\uff1a]";
 
-/** A word as defined by Unicode Standard Annex 29. */
+/** Matches a word as Unicode Standard Annex 29 defines it. */
 const WORD = new RegExp(`${IN_WORD}+(?:${INSIDE}${IN_WORD}+)*`, 'gu');
 
-/** The first letter of each word in title case; the rest in lower case, unless it is kept. */
+/**
+ * Puts the first letter of each word in title case. The other letters are put in lower case, unless `keepsRest` is set.
+ */
 export function title(text: string, keepsRest = false): string {
   return text.replace(WORD, (word) => {
     const first = /\p{Cased}/u.exec(word);
     if (first === null) return word;
     const [letter] = first;
     const rest = word.slice(first.index + letter.length);
-    // Σ has a special form at the end of a word, which depends on the letters before it.
+    // Lower the rest together with its first letter, because the form of a final Σ depends on the letters before it.
     const lowered = lowerCase(letter + rest).slice(lowerCase(letter).length);
     return word.slice(0, first.index) + titleCase(letter) + (keepsRest ? rest : lowered);
   });
 }
 
-/** Digraph letters have a special form at the start of a word. */
+/** The title case of digraph letters, which differs from their upper case. */
 const DIGRAPHS: Readonly<Record<string, string>> = {
   Ǆ: 'ǅ',
   ǆ: 'ǅ',
@@ -74,8 +76,8 @@ function titleCase(letter: string): string {
 }
 
 /**
- * The large form of a small Greek letter with an iota below it, or undefined for other letters. In
- * upper case alone the iota would be a letter of its own.
+ * Returns the capital form of a Greek letter with an iota subscript, or undefined for any other letter. JavaScript's
+ * `toUpperCase` would turn the iota into a separate letter.
  */
 function withIota(letter: string): string | undefined {
   const code = letter.codePointAt(0) ?? 0;

@@ -1,6 +1,4 @@
-/**
- * The kinds of values of HTML attributes: most are text, some are URLs, scripts or styles. Pure.
- */
+/** Classifies HTML attributes by their values. Most hold plain text, but some hold a URL, a script or a style. Pure. */
 
 import type { AttributeKind } from './context.ts';
 
@@ -12,7 +10,7 @@ const URLS = new Set(
 );
 
 /**
- * Attributes whose value changes the meaning of other text: a template may not create them from
+ * Attributes that change how a browser interprets other content. A template must not take such an attribute's name from
  * data.
  */
 const DECISIVE = new Set(
@@ -23,7 +21,7 @@ const DECISIVE = new Set(
   ).split(' '),
 );
 
-/** The kind of the value of an attribute, by its name in lower case. */
+/** Returns the kind of value that an attribute holds. `name` must be in lower case. */
 export function attributeKind(name: string): AttributeKind {
   const [prefix = '', local] = name.startsWith('data-')
     ? ['', name.slice(5)]
@@ -39,10 +37,10 @@ export function attributeKind(name: string): AttributeKind {
   return /src|uri|url/.test(short) ? 'URL' : 'plain';
 }
 
-/** Whether a template may write an attribute of this name. */
+/** Returns whether it is safe to take this attribute name from data. */
 export function isHarmlessName(name: string): boolean {
   return /^[0-9a-z]+$/.test(name) && attributeKind(name) === 'plain' && !DECISIVE.has(name);
 }
 
-/** Names that look like those of URLs or scripts, but are not. */
+/** Plain attributes that the heuristics in {@link attributeKind} must not mistake for URLs or scripts. */
 const PLAIN = new Set(['srclang', 'open']);

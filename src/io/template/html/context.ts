@@ -1,12 +1,12 @@
 /**
- * The context of a place in an HTML document: how a browser interprets text there. Pure.
+ * Describes the context at a position in an HTML document, which determines how a browser interprets text there. Pure.
  */
 
 /** The state of the tokenizer. */
 export type Reading =
   /** Between tags. */
   | 'text'
-  /** In `title` and `textarea`, which have entities but no tags. */
+  /** Inside `title` or `textarea`, whose content may have entities but no tags. */
   | 'raw text'
   | 'comment'
   /** In a tag, before the name of an attribute. */
@@ -14,10 +14,10 @@ export type Reading =
   | 'attribute name'
   | 'after attribute name'
   | 'before attribute value'
-  /** The value of an attribute without a language of its own. */
+  /** Inside the value of an attribute that holds plain text. */
   | 'attribute value'
   | 'URL'
-  /** The `content` of a `meta`, which may refresh to a URL. */
+  /** Inside the `content` attribute of a `meta` element, which may redirect to a URL. */
   | 'meta content'
   | 'meta URL'
   | 'srcset'
@@ -37,7 +37,7 @@ export type Reading =
   | 'style comment'
   | 'style line comment';
 
-/** How the value of an attribute ends; `none` outside of one. */
+/** What ends the current attribute value. `none` means that the position is outside any attribute value. */
 export type Delimiter = 'none' | '"' | "'" | 'space';
 
 export type AttributeKind =
@@ -49,15 +49,18 @@ export type AttributeKind =
   | 'meta content'
   | 'srcset';
 
-/** Elements whose content is not HTML, and `meta`, which has an attribute that may be a URL. */
+/**
+ * The elements that need special handling. The content of the first four is not HTML, and `meta` has an attribute that
+ * may hold a URL.
+ */
 export type SpecialElement = 'script' | 'style' | 'textarea' | 'title' | 'meta';
 
 export interface Context {
   readonly reading: Reading;
   readonly delimiter: Delimiter;
-  /** The part of a URL that was read already. `unclear`: it depends on a branch. */
+  /** How much of the current URL has been read. `unclear` means that it depends on which branch was taken. */
   readonly urlPart: 'nothing' | 'path' | 'query' | 'unclear';
-  /** In a script, the meaning of a slash. */
+  /** What a slash would mean in a script at this position: the start of a regular expression, or a division. */
   readonly slash: 'expression' | 'division' | 'unclear';
   /** The kind of the attribute whose name was read last. */
   readonly attribute: AttributeKind;
@@ -73,7 +76,7 @@ export const TEXT: Context = {
   element: null,
 };
 
-/** The state for the value of an attribute. */
+/** The tokenizer state inside the value of each kind of attribute. */
 export const VALUE_OF: Readonly<Record<AttributeKind, Reading>> = {
   plain: 'attribute value',
   script: 'script',
@@ -84,7 +87,7 @@ export const VALUE_OF: Readonly<Record<AttributeKind, Reading>> = {
   srcset: 'srcset',
 };
 
-/** The state for the content of an element. */
+/** The tokenizer state inside each special element. */
 export const CONTENT_OF: Readonly<Record<SpecialElement, Reading>> = {
   script: 'script',
   style: 'style',
@@ -93,7 +96,7 @@ export const CONTENT_OF: Readonly<Record<SpecialElement, Reading>> = {
   meta: 'text',
 };
 
-/** Equal for equal contexts. */
+/** Returns a string that is equal for two contexts exactly if the contexts are equal. */
 export function contextKey(context: Context): string {
   const { attribute, delimiter, element, reading, slash, urlPart } = context;
   return [reading, delimiter, urlPart, slash, attribute, element ?? ''].join('|');
@@ -103,7 +106,10 @@ export function isSame(a: Context, b: Context): boolean {
   return contextKey(a) === contextKey(b);
 }
 
-/** The context of a value that begins here: what follows `<a `, `<a b` and `<a b=` without a quote. */
+/**
+ * Returns the context of data that is inserted at this position. After `<a ` or `<a b `, the data starts an attribute
+ * name. After `<a b=`, it starts an unquoted attribute value.
+ */
 export function contextOfValue(context: Context): Context {
   switch (context.reading) {
     case 'tag':
@@ -120,19 +126,19 @@ export function contextOfValue(context: Context): Context {
 }
 
 /**
- * The context after branches that end in these; null if the following text would have different
- * meanings.
+ * Returns the context after two branches that end in `a` and `b`. Returns null if the text that follows would mean
+ * different things depending on the branch.
  */
 export function joined(a: Context, b: Context): Context | null {
   if (isSame(a, b)) return a;
   if (isSame({ ...a, urlPart: b.urlPart }, b)) return { ...a, urlPart: 'unclear' };
   if (isSame({ ...a, slash: b.slash }, b)) return { ...a, slash: 'unclear' };
-  // `<p title={{ if .X }}{{ . }}{{ end }}` ends in a value or before it.
+  // `<p title={{ if .X }}{{ . }}{{ end }}` ends either inside the value or just before it. Treat both as inside.
   const [c, d] = [contextOfValue(a), contextOfValue(b)];
   return isSame(a, c) && isSame(b, d) ? null : joined(c, d);
 }
 
-/** For messages: `in a URL in an attribute in double quotes`. */
+/** Describes a context for an error message, such as `in a URL in an attribute in double quotes`. */
 export function contextText({ delimiter, reading }: Context): string {
   const place = PLACES[reading] ?? `in a ${reading}`;
   return delimiter === 'none' || reading === 'attribute value'

@@ -1,10 +1,10 @@
 /**
- * Prepares a template for HTML: adds the escapers for the context of each action at the end of its
- * pipeline, and removes comments.
+ * Rewrites a template for safe HTML output. It appends the escapers for each action's context to the action's pipeline,
+ * and removes comments. Pure.
  *
- * Promise: data cannot end an element, attribute, script or style of the template. A context
- * without an escaper, or one that depends on the data, is a {@link TemplateError}. A template that
- * is called in two contexts becomes two. Pure.
+ * Data can never end an element, an attribute, a script or a style of the template. If a context has no safe escaper,
+ * or depends on the data, the result is a {@link TemplateError}. A template that is called in two contexts is rewritten
+ * twice, under two names.
  */
 
 import {
@@ -33,7 +33,7 @@ import {
 import { escapersFor } from './placement.ts';
 import { AmbiguousHtml, isLiteral, step, type Step } from './transitions.ts';
 
-/** Escaped nodes, and the context after them; null if nothing follows. */
+/** The rewritten nodes, and the context after them. `end` is null if control never gets past them, as after `break`. */
 interface Escaped {
   readonly nodes: readonly Node[];
   readonly end: Context | null;
@@ -41,21 +41,24 @@ interface Escaped {
 
 export class HtmlEscaper {
   readonly #definition: (name: string) => Definition | undefined;
-  /** Escaped templates by their new names. */
+  /** The rewritten templates, by their new names. */
   readonly #made = new Map<string, Definition>();
-  /** Their final contexts; for a template that is being escaped, the assumed one. */
+  /**
+   * The context in which each rewritten template ends. While a template is still being rewritten, this holds an assumed
+   * context.
+   */
   readonly #ends = new Map<string, Context | null>();
-  /** The templates whose assumed final context was used. */
+  /** The templates that call themselves, so that their assumed end context has been relied on. */
   readonly #recursive = new Set<string>();
   /** The contexts at `break` and `continue` of the innermost range. */
   #jumps: Context[] = [];
 
-  /** `definition` returns the templates that can be called. */
+  /** `definition` looks up a template that a document may call. */
   constructor(definition: (name: string) => Definition | undefined) {
     this.#definition = definition;
   }
 
-  /** A whole document. Throws {@link TemplateError}. */
+  /** Rewrites a whole document, which must end in plain text. Throws {@link TemplateError}. */
   document(definition: Definition): Definition {
     const { end, nodes } = this.#listOrNothing(definition.body);
     if (end !== null && !isSame(end, TEXT)) {
@@ -64,12 +67,15 @@ export class HtmlEscaper {
     return { ...definition, body: nodes };
   }
 
-  /** A template that an escaped one calls. */
+  /** Returns a rewritten template by the name under which other rewritten templates call it. */
   definition(name: string): Definition | undefined {
     return this.#made.get(name);
   }
 
-  /** After a fault the templates that it has interrupted are removed. */
+  /**
+   * Rewrites top-level nodes. After an error, it discards the state of half-rewritten templates, so that the escaper
+   * can be used again.
+   */
   #listOrNothing(nodes: readonly Node[]): Escaped {
     try {
       return this.#list(nodes, TEXT);
@@ -131,7 +137,7 @@ export class HtmlEscaper {
     this.#jumps = [];
     const once = this.#list(node.body, context);
     const after = joinedAll(node, [once.end, ...this.#jumps]);
-    // The text of the second item follows that of the first one.
+    // Check the body again from its own end context, because each iteration continues where the previous one ended.
     const twice = after === null ? null : this.#list(node.body, after).end;
     const looped = joinedAll(node, [after, twice, ...this.#jumps]);
     this.#jumps = outer;
@@ -156,8 +162,8 @@ export class HtmlEscaper {
     const definition = this.#definition(node.name);
     if (definition === undefined) throw new TemplateError(node, `no such template "${node.name}"`);
     const outer = this.#jumps;
-    // A recursive template usually ends in the context in which it begins; otherwise its first
-    // result is tried.
+    // A recursive template needs its own end context before that is known. Assume that it ends in the context where it
+    // starts. If that is wrong, try once more with the context that resulted.
     let assumed: Context | null = context;
     for (let tries = 0; ; tries++) {
       this.#ends.set(name, assumed);
@@ -181,7 +187,7 @@ function isSameEnd(a: Context | null, b: Context | null): boolean {
   return a === null || b === null ? a === b : isSame(a, b);
 }
 
-/** The context after a node, which must be the same for all of its branches. */
+/** Returns the context after a node, given the end context of each branch. Throws if the branches disagree. */
 function joinedAll(
   node: BranchNode | RangeNode,
   ends: readonly (Context | null)[],
@@ -198,7 +204,7 @@ function joinedAll(
 // -----------------------------------------------------------------------------------------------
 // Actions
 
-/** Go's functions that escape, and the escapers that replace them. */
+/** Go's built-in escaping functions, each with the contextual escapers that it can take the place of. */
 const OWN_ESCAPERS: Readonly<Record<string, readonly string[]>> = {
   html: ['_html_text', '_html_raw_text', '_html_attribute', '_html_unquoted'],
   urlquery: ['_html_url_part', '_html_url'],
@@ -213,12 +219,12 @@ function escapedAction(node: ActionNode, before: Context): Escaped {
     throw new TemplateError(node, `an action ${contextText(context)} cannot be escaped`);
   }
   const commands = withEscapers(pipeline, escapers, context);
-  // A slash after a value is a division.
+  // In a script, a slash after an inserted value is a division.
   const end = context.reading === 'script' ? ({ ...context, slash: 'division' } as const) : context;
   return { nodes: [{ ...node, pipeline: { ...pipeline, commands } }], end };
 }
 
-/** The commands of a pipeline, followed by the escapers. */
+/** Returns the commands of a pipeline with the escapers appended. */
 function withEscapers(
   { commands }: Pipeline,
   escapers: readonly string[],
@@ -239,7 +245,8 @@ function withEscapers(
   if (!escapers.some((name) => replaced.includes(name))) {
     return [...commands, ...escapers.map((name) => call(name, last))];
   }
-  // `html` does the same as one of the escapers and replaces it, so that nothing is escaped twice.
+  // The pipeline ends in `html` or `urlquery`, which does the work of one of the escapers. Use it instead of that
+  // escaper, so that nothing is escaped twice.
   const [, ...values] = last.operands;
   return [
     ...commands.slice(0, -1),
@@ -281,13 +288,16 @@ function stepAt(node: TextNode, context: Context, rest: string): Step {
   }
 }
 
-/** The text without comments, and with `<` escaped unless it begins a tag. */
+/**
+ * Returns the output for one step through literal text. Comments are removed, and a `<` that does not begin a tag is
+ * escaped.
+ */
 function visible(before: Context, { context: after, length }: Step, rest: string): string {
   const text = rest.slice(0, length);
   if (isComment(before)) return spaceFor(before, text);
   const kept = isComment(after) ? text.replace(/(<!--|\/\*|\/\/|<!|--|#!)$/, '') : text;
   if (before.delimiter === 'none' && isLiteral(before.reading)) {
-    // The step may end between `</` and `script`.
+    // Look ahead in `rest`, because this step may end between `</` and `script`.
     const isTag = (at: number): boolean => /^<(?:\/?script|!--)/i.test(rest.slice(at, at + 8));
     return kept.replaceAll('<', (mark, at: number) => (isTag(at) ? String.raw`\x3C` : mark));
   }
@@ -300,7 +310,10 @@ function isComment({ delimiter, reading }: Context): boolean {
   return delimiter === 'none' && reading.endsWith('comment');
 }
 
-/** A comment separates the tokens around it, and one with a line break ends a statement. */
+/**
+ * Returns the white space that replaces a removed comment. A comment separates the tokens around it, and in a script a
+ * comment with a line break can end a statement.
+ */
 function spaceFor({ reading }: Context, text: string): string {
   if (reading === 'style comment') return ' ';
   if (reading !== 'script comment') return '';

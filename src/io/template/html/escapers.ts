@@ -1,9 +1,9 @@
 /**
- * The functions that escape a value for its place in an HTML document. `escape.ts` puts them at the end
- * of pipelines; no template can name them.
+ * The functions that escape a value for its context in an HTML document. `escape.ts` appends them to pipelines;
+ * templates cannot call them by name. Pure.
  *
- * Promise: their results cannot end an element, attribute, script or style of the template. A
- * forbidden value becomes `ZgotmplZ`, as in Go, so that users can search for it. Pure.
+ * Their results can never end an element, an attribute, a script or a style of the template. As in Go, an unsafe value
+ * is replaced by `ZgotmplZ`, a string that users can search for.
  */
 
 import { bytesOf, lowerAscii } from '../bytes.ts';
@@ -32,7 +32,7 @@ export type EscaperName =
   | '_html_style_value'
   | '_html_style_string';
 
-/** A value as text, and its mark from `safeHtml` or `safeUrl`. */
+/** A value as a string. `safe` says whether `safeHtml` or `safeUrl` marked it as trusted. */
 interface Shown {
   readonly text: string;
   readonly safe: 'HTML' | 'URL' | null;
@@ -44,7 +44,7 @@ function shown(values: readonly GoValue[], run: GoRun): Shown {
     if (value.type === HTML) return { text: value.value, safe: 'HTML' };
     if (value.type === URL) return { text: value.value, safe: 'URL' };
   }
-  // A missing value is an empty text.
+  // A nil value is printed as an empty string.
   return {
     text: sprint(
       values.filter((each) => each !== null),
@@ -67,7 +67,7 @@ function escaper(escape: (value: Shown) => string): GoFunction {
 }
 
 export const HTML_ESCAPERS: Readonly<Record<EscaperName, GoFunction>> = {
-  /** The text of `html .A .B` before it is escaped. */
+  /** Joins the arguments of a call such as `html .A .B` into one value, before it is escaped. */
   _html_values: {
     parameters: [],
     rest: 'any',
@@ -139,7 +139,7 @@ function replaced(text: string, { characters, replacements }: Table): string {
   return text.replace(characters, (character) => replacements[character] as string);
 }
 
-/** For text that is HTML already; `&` begins its entities. */
+/** The replacements for text that is already HTML. `&` is left alone, because it begins the entities in that text. */
 const OF_MARKUP: Replacements = {
   '\0': '\ufffd',
   '"': '&#34;',
@@ -191,7 +191,7 @@ const MARKUP_ONLY = new RegExp(
   'gi',
 );
 
-/** The text of a piece of HTML, for places where there are no elements. Takes linear time. */
+/** Strips the tags from HTML, for contexts that cannot contain elements. Takes linear time. */
 function withoutTags(html: string): string {
   return html.replace(MARKUP_ONLY, '');
 }
@@ -199,7 +199,7 @@ function withoutTags(html: string): string {
 // -----------------------------------------------------------------------------------------------
 // URLs
 
-/** Relative, or of a scheme that only opens a page or a mail. */
+/** Returns whether a URL is relative, or has the scheme http, https or mailto. */
 function isSafeUrl(url: string): boolean {
   const scheme = /^([^:]*):/s.exec(url)?.[1];
   return scheme === undefined || scheme.includes('/') || /^(https?|mailto)$/i.test(scheme);
@@ -208,10 +208,7 @@ function isSafeUrl(url: string): boolean {
 const UNRESERVED = /[A-Za-z0-9\-._~]/;
 const RESERVED = /[!#$&*+,/:;=?@[\]]/;
 
-/**
- * Percent-encoded; with `isUrl`, the reserved characters of URLs and encoded characters do not
- * change.
- */
+/** Percent-encodes a string. If `isUrl` is set, the reserved characters of URLs and existing escapes are kept. */
 function urlText(text: string, isUrl: boolean): string {
   return text.replace(/%[0-9A-Fa-f]{2}|[^]/gu, (part) => {
     if (part.length === 3 && part.startsWith('%')) return isUrl ? part : `%25${part.slice(1)}`;
@@ -220,7 +217,7 @@ function urlText(text: string, isUrl: boolean): string {
   });
 }
 
-/** `URL 2x`: an image and its width or density. */
+/** Escapes one item of a `srcset`, such as `URL 2x`: the URL of an image, followed by its width or density. */
 function srcsetItem(item: string): string {
   const [, before = '', url = '', rest = ''] =
     /^([\t\n\f\r ]*)([^\t\n\f\r ]*)([^]*)$/.exec(item) ?? [];
@@ -231,22 +228,25 @@ function srcsetItem(item: string): string {
 // -----------------------------------------------------------------------------------------------
 // Scripts and styles
 
-/** JSON, which is a value of JavaScript, too. */
+/** Formats a value for a script. JSON is used, because it is also a valid JavaScript value. */
 function scriptValue(values: readonly GoValue[], run: GoRun): string {
   const [value = null] = values;
   const isText = values.length !== 1 || hasText(value);
   const json = jsonText(isText ? sprint(values, run) : value, run);
-  // Next to a word, a number or a word would become a part of it.
+  // Pad a number or a keyword with spaces. Otherwise it could merge with an adjacent word of the script.
   const isWord = /^[\w$]|[\w$]$/.test(json);
   return isWord ? ` ${json} ` : json;
 }
 
-/** Whether Go prints a value by its `String` method; a time has its own form in JSON. */
+/** Returns whether Go prints the value by its `String` method. This is false for a time, which has a JSON form. */
 function hasText(value: GoValue): boolean {
   return typeof value === 'object' && value !== null && 'type' in value && 'text' in value.type;
 }
 
-/** A number, a colour or a word, which cannot begin another declaration. */
+/**
+ * Filters a CSS value. A number, a colour or a word passes; anything that could begin another declaration is replaced
+ * by `ZgotmplZ`.
+ */
 function styleValue(text: string): string {
   const value = text.replace(/\\([0-9a-f]{1,6})[\t\n\f\r ]?|\\([^]?)/gi, (_, hex, character) =>
     hex === undefined ? String(character) : styleCharacter(String(hex)),
@@ -267,7 +267,8 @@ function styleString(text: string): string {
   return text.replace(STYLE_SPECIAL, (character, at: number) => {
     if (character === '\\') return '\\\\';
     const escape = `\\${character.charCodeAt(0).toString(16)}`;
-    // A hexadecimal digit or a space after it would become a part of it.
+    // End the escape with a space if a hexadecimal digit or white space could follow, because that would become part of
+    // the escape.
     return /^(?:$|[0-9a-f\t\n\f\r ])/i.test(text.slice(at + 1, at + 2)) ? `${escape} ` : escape;
   });
 }

@@ -1,9 +1,12 @@
-/** The escapers for a value in a context, the innermost first. Pure. */
+/** Chooses the escapers for a value from its context in an HTML document. Pure. */
 
 import type { Context, Delimiter } from './context.ts';
 import type { EscaperName } from './escapers.ts';
 
-/** The names of the functions, or null for a context in which no value is safe. */
+/**
+ * Returns the names of the escapers in the order in which they are applied. Returns null if no value is safe in this
+ * context.
+ */
 export function escapersFor(context: Context): readonly EscaperName[] | null {
   const inner = innerEscapers(context);
   return inner === null ? null : [...inner, ...AROUND[context.delimiter]];
@@ -64,7 +67,8 @@ function innerEscapers({ reading, urlPart }: Context): readonly EscaperName[] | 
     case 'style comment':
     case 'style line comment':
       return ['_html_nothing'];
-    // contextOfValue has turned these contexts into attribute names or values.
+    // The first three cannot occur, because `contextOfValue` has turned them into attribute names or values. The last
+    // two have no safe escaper.
     case 'tag':
     case 'after attribute name':
     case 'before attribute value':

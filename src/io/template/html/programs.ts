@@ -1,4 +1,4 @@
-/** Templates for HTML, prepared once for each context in which they are called. Pure. */
+/** Compiles templates for HTML output. Each template is compiled once for each context in which it is called. Pure. */
 
 import type { Definition } from '../parse/ast.ts';
 import { BUILTINS } from '../functions/builtins.ts';
@@ -17,17 +17,17 @@ export class HtmlPrograms {
   readonly #escaper: HtmlEscaper;
   readonly #programs = new Map<string, Program>();
 
-  /** `definition` returns the templates that can be called. */
+  /** `definition` looks up a template that a document may call. */
   constructor(definition: (name: string) => Definition | undefined) {
     this.#escaper = new HtmlEscaper(definition);
   }
 
-  /** The program of a whole document. Throws `TemplateError` where a value cannot be escaped. */
+  /** Returns the program for a whole document. Throws `TemplateError` if a value cannot be escaped safely. */
   document(definition: Definition): Program {
     return programOf(this.#escaper.document(definition).body, FUNCTIONS);
   }
 
-  /** A template by the name that the escaped templates use for it. */
+  /** Returns the program of a template, by the name under which the rewritten templates call it. */
   readonly lookup: Lookup = (name) => {
     const known = this.#programs.get(name);
     if (known !== undefined) return known;

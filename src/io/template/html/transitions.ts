@@ -1,8 +1,8 @@
 /**
- * How the literal text of a template changes the context: a reduced tokenizer for HTML, and for the
- * quotes, comments and slashes of scripts and styles.
+ * Tracks how the literal text of a template changes the HTML context. This is a reduced tokenizer for HTML, and for the
+ * quotes, comments and slashes of scripts and styles. Pure.
  *
- * Promise: each step consumes text or changes the context, so reading ends. Pure.
+ * Each step consumes text or changes the context, so tokenizing always terminates.
  */
 
 import { lowerAscii } from '../bytes.ts';
@@ -17,10 +17,10 @@ import {
   type SpecialElement,
 } from './context.ts';
 
-/** Text that browsers interpret differently from its probable meaning. */
+/** Thrown for text that a browser may interpret differently from what its author probably meant. */
 export class AmbiguousHtml extends Error {}
 
-/** The context after the start of a text, and how much of the text that is. */
+/** The result of one step: the number of characters consumed, and the context after them. */
 export interface Step {
   readonly context: Context;
   readonly length: number;
@@ -37,15 +37,17 @@ function stepOutside(context: Context, text: string): Step {
   return read(context, end < 0 ? text : text.slice(0, end));
 }
 
-/** The offset of the end tag of a script, a style, a textarea or a title, or -1. */
+/**
+ * Returns the offset of the end tag of the current script, style, textarea or title, or -1 if `text` does not have it.
+ */
 function endOfElement({ element, reading }: Context, text: string): number {
   if (element === null || isInTag(reading)) return -1;
-  // In a literal it is written as `\x3C/script`, which browsers do not treat as an end tag.
+  // Inside a literal, `</script` is rewritten to `\x3C/script`, which browsers do not treat as an end tag.
   if (element === 'script' && isLiteral(reading)) return -1;
   return text.search(new RegExp(`</${element}[\\t\\n\\f\\r />]`, 'i'));
 }
 
-/** Whether text is part of a string, an expression or a comment of a script. */
+/** Returns whether the state is inside a string, a regular expression or a comment of a script. */
 export function isLiteral(reading: Context['reading']): boolean {
   return /^(script .|regular)/.test(reading);
 }
@@ -97,7 +99,7 @@ const ENTITIES: Readonly<Record<string, string>> = {
   grave: '`',
 };
 
-/** Decodes the entities of a value that can change the context. */
+/** Decodes those entities in an attribute value that can change the context. */
 function unescapedHtml(text: string): string {
   return text.replace(
     /&(?:#x([0-9a-f]{1,6})|#(\d{1,7})|([a-z]+));?/gi,
@@ -109,7 +111,10 @@ function unescapedHtml(text: string): string {
   );
 }
 
-/** Whether the content of a `script` of this type runs or is JSON; that of another one is text. */
+/**
+ * Returns whether a `script` element with this `type` contains JavaScript or JSON. With any other type, its content is
+ * treated as text.
+ */
 function isScript(type: string): boolean {
   const [name = ''] = lowerAscii(type).split(';');
   return /^\s*(|module|((application|text)\/((x-)?(ecma|java)script|jscript|livescript|json|x-(ecma|java)script)|application\/ld\+json|text\/javascript1\.[0-5]))\s*$/.test(
@@ -285,17 +290,17 @@ function readScript(context: Context, text: string): Step {
   }
 }
 
-/** Words after which an operand comes. */
+/** Matches a final keyword that an operand follows. A slash after it starts a regular expression. */
 const BEFORE_OPERAND =
   /(?:^|[^\w$])(?:break|case|continue|delete|do|else|finally|in|instanceof|return|throw|try|typeof|void)$/;
 
-/** The meaning of a slash after a part of a script. */
+/** Returns what a slash would mean after `text`. If `text` is blank, the meaning stays `before`. */
 function slashAfter(text: string, before: Context['slash']): Context['slash'] {
   const code = text.replace(/[\t\n\f\r \u2028\u2029]+$/, '');
   const last = code.at(-1);
   if (last === undefined) return before;
   if (last === '+' || last === '-') {
-    // `a++ / b` divides, `a + /b/` does not.
+    // The slash in `a++ / b` is a division, whereas `a + /b/` has a regular expression.
     const run = (/([+-])\1*$/.exec(code) as RegExpExecArray)[0].length;
     return run % 2 === 1 ? 'expression' : 'division';
   }
@@ -305,8 +310,8 @@ function slashAfter(text: string, before: Context['slash']): Context['slash'] {
 }
 
 /**
- * A string or an expression, up to its end; `marks` matches the end and the characters that can
- * hide it.
+ * Reads a string or a regular expression up to its end. `marks` matches the closing character, and the characters that
+ * can escape it.
  */
 function readLiteral(context: Context, text: string, marks: RegExp): Step {
   let isInClass = false;
@@ -318,7 +323,7 @@ function readLiteral(context: Context, text: string, marks: RegExp): Step {
       if (marks.lastIndex === text.length) throw new AmbiguousHtml('\\ before an action');
       marks.lastIndex++;
     } else if (mark === '[' || mark === ']') isInClass = mark === '[';
-    // The slash of an end tag is part of the expression, in which the tag is written as `\x3C/script`.
+    // The slash in `</script` does not end a regular expression, because the tag is rewritten to `\x3C/script`.
     else if (!isInClass && !/^<\/script/i.test(text.slice(found.index - 1, found.index + 7))) {
       const after = { ...context, reading: 'script', slash: 'division' } as const;
       return { context: after, length: marks.lastIndex };

@@ -1,18 +1,17 @@
 /**
- * The tree of a template: what the parser makes of a source, and what the executor and the HTML
- * escaper read. Plain data; nothing in it is changed after parsing.
+ * The syntax tree of a template. The parser builds it, and the executor and the HTML escaper read it. It is plain data,
+ * and is never changed after parsing.
  *
- * An `else if` or `else with` is one more branch of the same node, so that a long chain does not
- * become a deep tree.
+ * An `else if` or `else with` is another branch of the same node, so that a long chain does not become a deep tree.
  */
 
-/** A text with a name for messages, such as the path of a file. */
+/** The text of a template, with a name for error messages, such as the path of its file. */
 export interface Source {
   readonly name: string;
   readonly text: string;
 }
 
-/** Where a node begins; {@link placeOf} has the line and the column. */
+/** The position where a node begins. {@link placeOf} converts it to a line and a column. */
 export interface At {
   readonly source: Source;
   /** UTF-16 code units from the start of the source. */
@@ -21,9 +20,9 @@ export interface At {
 
 export interface TextPosition {
   readonly file: string;
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly line: number;
-  /** From 1, in UTF-16 code units. */
+  /** The column in UTF-16 code units, starting at 1. */
   readonly column: number;
 }
 
@@ -44,9 +43,9 @@ export interface ActionNode extends At {
 /** `{{ if }}` or `{{ with }}`. The first branch whose pipeline is true is rendered. */
 export interface BranchNode extends At {
   readonly kind: 'if' | 'with';
-  /** At least one. Variables that a pipeline declares are known in all branches after it. */
+  /** There is at least one branch. A variable that a branch's pipeline declares is in scope in all later branches. */
   readonly branches: readonly Branch[];
-  /** Null without `{{ else }}`. */
+  /** The nodes after `{{ else }}`, or null if there is no `else`. */
   readonly otherwise: readonly Node[] | null;
 }
 
@@ -63,7 +62,10 @@ export interface RangeNode extends At {
   readonly otherwise: readonly Node[] | null;
 }
 
-/** `{{ template "name" pipeline }}`, also made of `{{ block }}`. Without a pipeline, dot is nil. */
+/**
+ * A call of a template: `{{ template "name" pipeline }}`. A `{{ block }}` also produces one. Without a pipeline, the
+ * called template's dot is nil.
+ */
 export interface CallNode extends At {
   readonly kind: 'template';
   readonly name: string;
@@ -74,18 +76,21 @@ export interface JumpNode extends At {
   readonly kind: 'break' | 'continue';
 }
 
-/** `$a, $b := command | command`. */
+/** A pipeline such as `$a, $b := command | command`. */
 export interface Pipeline extends At {
   readonly kind: 'pipeline';
-  /** Names with their `$`; two only in a range. */
+  /** The names of the variables that the pipeline sets, including their `$`. Only a `range` can have two. */
   readonly variables: readonly string[];
-  /** Whether it sets variables that exist (`=`) and declares none (`:=`). */
+  /** True if the pipeline assigns to existing variables (`=`); false if it declares them (`:=`). */
   readonly assigns: boolean;
-  /** At least one. */
+  /** There is at least one command. */
   readonly commands: readonly Command[];
 }
 
-/** A function, method, field or value with its arguments; the first operand is what is called. */
+/**
+ * One command of a pipeline. The first operand is a function, a method, a field or a value, and the others are its
+ * arguments.
+ */
 export interface Command extends At {
   readonly operands: readonly [Operand, ...Operand[]];
 }
@@ -115,11 +120,14 @@ export interface BooleanOperand extends At {
   readonly value: boolean;
 }
 
-/** A constant has each type that can hold it: `1e3` is a float and can be used as an integer. */
+/**
+ * A numeric constant. As in Go, it can be used as any type that can hold it: `1e3` is a float, but can also be an
+ * integer.
+ */
 export interface NumberOperand extends At {
   readonly kind: 'number';
   readonly text: string;
-  /** Null when it is not a 64-bit integer. */
+  /** The value as an integer, or null if it is not a 64-bit integer. */
   readonly integer: bigint | null;
   readonly float: number;
   /** Whether its default type is float64. */
@@ -131,27 +139,27 @@ export interface StringOperand extends At {
   readonly value: string;
 }
 
-/** `.A.B` */
+/** A chain of fields of dot, such as `.A.B`. */
 export interface FieldOperand extends At {
   readonly kind: 'field';
   readonly names: readonly string[];
 }
 
-/** `$x` or `$x.A.B` */
+/** A variable with optional fields, such as `$x` or `$x.A.B`. */
 export interface VariableOperand extends At {
   readonly kind: 'variable';
-  /** With its `$`. */
+  /** The name of the variable, including its `$`. */
   readonly variable: string;
   readonly names: readonly string[];
 }
 
-/** `len`: the name of a function that exists. */
+/** The name of a function, such as `len`. The parser has checked that the function exists. */
 export interface FunctionOperand extends At {
   readonly kind: 'function';
   readonly name: string;
 }
 
-/** `(pipeline).A.B`, or fields of what a function returns: `f.A`. */
+/** Fields of a computed value, such as `(pipeline).A.B`, or `f.A` for a function `f`. */
 export interface ChainOperand extends At {
   readonly kind: 'chain';
   readonly operand: Pipeline | FunctionOperand;
@@ -172,7 +180,7 @@ export function placeOf({ source, offset }: At): TextPosition {
   return { file: source.name, line, column: offset - lineStart + 1 };
 }
 
-/** Whether a body has nothing but white space, so that it replaces no earlier definition. */
+/** Returns whether a body has only white space. Such a definition does not replace an earlier one. */
 export function isBlank(body: readonly Node[]): boolean {
   return body.every((node) => node.kind === 'text' && node.text.trim() === '');
 }

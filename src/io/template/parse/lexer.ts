@@ -13,17 +13,17 @@ export type TokenKind =
   /** `}}` */
   | 'close'
   | 'space'
-  /** A name that begins an action, such as `if`; see {@link KEYWORDS}. */
+  /** A word that begins a control action, such as `if`; see {@link KEYWORDS}. */
   | 'keyword'
   | 'identifier'
   | 'boolean'
   | 'nil'
   | 'dot'
-  /** With its point. */
+  /** A field name, including its leading dot. */
   | 'field'
-  /** With its `$`. */
+  /** A variable name, including its `$`. */
   | 'variable'
-  /** With its quotes, quoted or raw. */
+  /** A quoted or raw string, including its quotes. */
   | 'string'
   | 'character'
   | 'number'
@@ -50,10 +50,10 @@ const NUMBER =
 const QUOTED = /"(?:[^"\\\n]|\\[^\n])*"/y;
 const CHARACTER = /'(?:[^'\\\n]|\\[^\n])*'/y;
 const RAW = /`[^`]*`/y;
-/** What may follow a name without a space. */
+/** Matches what may directly follow a name. */
 const TERMINATOR = /[ \t\r\n.,|:()]|\}\}|$/y;
 
-/** Throws {@link TemplateError}. */
+/** Splits a source into tokens. Throws {@link TemplateError}. */
 export function tokensOf(source: Source): readonly Token[] {
   return new Lexer(source).tokens();
 }
@@ -94,7 +94,7 @@ class Lexer {
   }
 
   /**
-   * Skips a comment; returns whether it trims the following text, or undefined without a comment.
+   * Skips a comment, and returns whether it ends with a trim marker. Returns undefined if the action is not a comment.
    */
   #comment(open: number): boolean | undefined {
     if (!this.#text.startsWith('/*', this.#at)) return undefined;
@@ -107,7 +107,7 @@ class Lexer {
     return close > 2;
   }
 
-  /** Reads to the end of an action; returns whether it trims the following text. */
+  /** Reads the tokens of an action, and returns whether it ends with a trim marker. */
   #action(open: number): boolean {
     this.#add('open', open, '{{');
     let depth = 0;
@@ -128,7 +128,7 @@ class Lexer {
     }
   }
 
-  /** Moves to the end of the word that begins at `offset`. */
+  /** Advances past the token that begins at `offset`, and returns its kind. */
   #word(offset: number): TokenKind {
     const char = this.#text.charAt(offset);
     switch (char) {
@@ -166,13 +166,13 @@ class Lexer {
     }
   }
 
-  /** White space, without the one that belongs to a closing trim marker. */
+  /** Skips white space, except for the space that begins a closing trim marker (` -}}`). */
   #space(): void {
     while (this.#isSpace(this.#at)) this.#at++;
     if (this.#closeAt(this.#at - 1) > 0) this.#at--;
   }
 
-  /** Characters of an end of the action here, with its trim marker; 0 when there is none. */
+  /** Returns the length of the closing delimiter at `at`, including its trim marker, or 0 if there is none. */
   #closeAt(at: number): number {
     if (this.#text.startsWith('}}', at)) return 2;
     return this.#isSpace(at) && this.#text.startsWith('-}}', at + 1) ? 4 : 0;
@@ -208,7 +208,10 @@ class Lexer {
     return kind;
   }
 
-  /** Moves to the end of a match at the current place; '' without a match. */
+  /**
+   * Advances past a match of `pattern` at the current position and returns it. Returns '' if the pattern does not match
+   * there.
+   */
   #matched(pattern: RegExp): string {
     pattern.lastIndex = this.#at;
     const text = pattern.exec(this.#text)?.[0] ?? '';

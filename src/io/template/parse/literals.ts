@@ -1,6 +1,6 @@
 /**
- * Constants of the template language: Go's numbers, characters and strings (Go specification,
- * "Lexical elements"). Pure.
+ * Parses the constants of the template language: Go's numbers, characters and strings (Go specification, "Lexical
+ * elements"). Pure.
  */
 
 import { characterOfByte, joinedBytes, loneByte } from '../bytes.ts';
@@ -24,29 +24,31 @@ const SIMPLE: Readonly<Record<string, string>> = {
 };
 
 export interface GoNumber {
-  /** Null when it is not a 64-bit integer. */
+  /** The value as an integer, or null if it is not a 64-bit integer. */
   readonly integer: bigint | null;
   readonly float: number;
   readonly isFloat: boolean;
 }
 
-/** The value of a quoted or raw string with its quotes, or null when its syntax is wrong. */
+/**
+ * Returns the value of a quoted or raw string literal, or null if its syntax is invalid. `literal` includes the quotes.
+ */
 export function stringValue(literal: string): string | null {
   const inner = literal.slice(1, -1);
   if (literal.startsWith('`')) return inner.replaceAll('\r', '');
   return inner.includes('\\') ? unescaped(inner, '"') : inner;
 }
 
-/** The value of `'a'`, or null when it is not exactly one character. */
+/** Returns the code point of a character literal such as `'a'`, or null if it is not exactly one character. */
 export function characterValue(literal: string): bigint | null {
   const value = unescaped(literal.slice(1, -1), "'");
   const code = value?.codePointAt(0);
   if (value === null || code === undefined || value.length !== (code > 0xffff ? 2 : 1)) return null;
-  // An escape for a byte is the number of that byte.
+  // A byte escape such as `'\xff'` has the value of that byte.
   return BigInt(loneByte(code) ?? code);
 }
 
-/** The value of a number, or the reason why it is invalid. */
+/** Returns the value of a number literal, or an error message if it is invalid. */
 export function numberValue(text: string): GoNumber | string {
   const integer = integerValue(text);
   const looksLikeFloat = /[.pP]/.test(text) || (/[eE]/.test(text) && !/^[+-]?0[xX]/.test(text));
@@ -89,7 +91,7 @@ function floatValue(text: string): number | null {
   return sign === '-' ? -value : value;
 }
 
-/** A value times a power of two, exact as long as the result has a float64. */
+/** Returns `value` × 2^`power`. The result is exact if a float64 can represent it. */
 function scaled(value: number, power: number): number {
   let result = value;
   for (let left = Math.min(Math.abs(power), 4_096); left > 0; left--) {
@@ -98,7 +100,7 @@ function scaled(value: number, power: number): number {
   return result;
 }
 
-/** Replaces the escapes of a string or character in `quote`s; null when one is wrong. */
+/** Decodes the escapes in the content of a literal that `quote` delimits. Returns null if an escape is invalid. */
 function unescaped(text: string, quote: '"' | "'"): string | null {
   let value = '';
   let at = 0;

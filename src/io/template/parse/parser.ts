@@ -22,17 +22,17 @@ import { characterValue, numberValue, stringValue } from './literals.ts';
 export interface ParsedSource {
   /** The nodes outside of all `define`s. */
   readonly main: readonly Node[];
-  /** In their order in the source; a `block` defines one, too. */
+  /** The templates that `define` and `block` actions define, in source order. */
   readonly definitions: readonly Definition[];
 }
 
 export interface ParseOptions {
   readonly hasFunction: (name: string) => boolean;
-  /** What to write instead of an unknown function, or ''. */
+  /** Returns a hint for the error about an unknown function, or '' if there is none. */
   readonly hintFor: (name: string) => string;
 }
 
-/** Throws {@link TemplateError}. */
+/** Parses a source into its main nodes and its definitions. Throws {@link TemplateError}. */
 export function parseSource(source: Source, options: ParseOptions): ParsedSource {
   if (source.text.length > TEMPLATE_LIMITS.source) {
     const reason = `it has over ${TEMPLATE_LIMITS.source} characters: use several files`;
@@ -41,7 +41,7 @@ export function parseSource(source: Source, options: ParseOptions): ParsedSource
   return new Parser(source, options).parse();
 }
 
-/** How a list of nodes ended. */
+/** What ended a list of nodes. */
 type Ending = 'end' | 'else' | 'else if' | 'else with' | 'end of file';
 
 class Parser {
@@ -50,7 +50,7 @@ class Parser {
   readonly #tokens: readonly Token[];
   readonly #definitions: Definition[] = [];
   #next = 0;
-  /** Variables in scope, with their `$`. */
+  /** The names of the variables in scope, including their `$`. */
   #variables: string[] = ['$'];
   #depth = 0;
   #ranges = 0;
@@ -70,7 +70,7 @@ class Parser {
     return { main, definitions: this.#definitions };
   }
 
-  /** At an `end` or `else` without a matching action. */
+  /** Reports an `end` or `else` that has no matching opening action. */
   #failAtWord(): never {
     this.#take();
     return this.#fail(this.#peekWord(), this.#unexpected(''));
@@ -91,10 +91,7 @@ class Parser {
     this.#definition(name, offset);
   }
 
-  /**
-   * The body of a `define` or `block`, which has no access to the variables of the surrounding
-   * template.
-   */
+  /** Parses the body of a `define` or `block`. The body cannot see the variables of the surrounding template. */
   #definition(name: string, offset: number): void {
     const [variables, ranges] = [this.#variables, this.#ranges];
     this.#variables = ['$'];
@@ -107,9 +104,7 @@ class Parser {
     this.#ranges = ranges;
   }
 
-  /**
-   * The nodes up to an `end` or `else`; it consumes the keyword, but not the rest of that action.
-   */
+  /** Parses nodes up to an `end` or `else`. It consumes that keyword, but not the rest of its action. */
   #list(): readonly [readonly Node[], Ending] {
     const nodes: Node[] = [];
     this.#deeper();
@@ -124,12 +119,13 @@ class Parser {
     return this.#fail(this.#peek(), 'unexpected end of file: an {{end}} is missing');
   }
 
-  /** Null at `{{ end` and `{{ else`, which are not consumed. */
+  /** Parses one node. At `{{ end` or `{{ else`, returns null and consumes nothing. */
   #node(): Node | null {
     const start = this.#next;
     const token = this.#take();
     const { offset } = token;
-    // Nodes are written out: copying their common part takes most of the time of parsing.
+    // Each node below lists `source` and `offset` itself. Spreading them from a shared object would take most of the
+    // parsing time.
     const source = this.#source;
     if (token.kind === 'text') return { source, offset, kind: 'text', text: token.text };
     const word = this.#peekWord();
@@ -162,7 +158,10 @@ class Parser {
     }
   }
 
-  /** Behind `{{ end` or `{{ else …`; what follows them is still there. */
+  /**
+   * Consumes `{{ end`, `{{ else`, `{{ else if` or `{{ else with`, and returns which it was. The rest of the action is
+   * not consumed.
+   */
   #ending(): Ending {
     this.#take();
     if (this.#takeWord().text === 'end') return 'end';
@@ -205,7 +204,7 @@ class Parser {
     return { pipeline, body, otherwise };
   }
 
-  /** The nodes between `{{ else` and `end }}`; null when it was `{{ end` already. */
+  /** Parses the `else` branch through its `{{ end }}`. Returns null if `ending` is already `end`. */
   #otherwise(ending: Ending, kind: string): readonly Node[] | null {
     if (ending !== 'end' && ending !== 'else') {
       this.#fail(this.#last(), `unexpected {{${ending}}} in {{${kind}}}`);
@@ -218,7 +217,7 @@ class Parser {
     return otherwise;
   }
 
-  /** Calls `read`, and then removes the variables that it has declared. */
+  /** Calls `read` in a nested scope. The variables that it declares go out of scope afterwards. */
   #scoped<T>(read: () => T): T {
     const known = this.#variables.length;
     const result = read();
@@ -249,7 +248,7 @@ class Parser {
     return this.#string(token);
   }
 
-  /** Reads up to and with its end: `}}` or a parenthesis. */
+  /** Parses a pipeline, and consumes the `}}` or `)` that ends it. */
   #pipeline(context: string, end: 'close' | ')'): Pipeline {
     this.#deeper();
     const { offset } = this.#peekWord();
@@ -268,7 +267,7 @@ class Parser {
     return { source: this.#source, offset, kind: 'pipeline', variables, assigns, commands };
   }
 
-  /** `$x :=`, `$x =`, and in a range `$i, $x :=`. */
+  /** Parses the optional start of a pipeline: `$x :=`, `$x =`, or in a range `$i, $x :=`. */
   #declarations(context: string): Pick<Pipeline, 'variables' | 'assigns'> {
     const start = this.#next;
     const variables: string[] = [];
@@ -293,7 +292,7 @@ class Parser {
     return { variables, assigns: false };
   }
 
-  /** Operands with spaces between them; a `|` behind them is taken. */
+  /** Parses operands that are separated by spaces, and consumes a `|` after them. */
   #command(context: string): Command {
     const { offset } = this.#peekWord();
     const operands: Operand[] = [];
@@ -314,7 +313,7 @@ class Parser {
     return { source: this.#source, offset, operands: [first, ...others] };
   }
 
-  /** A term with the fields behind it; null when no term follows. */
+  /** Parses a term and the fields that follow it. Returns null if the next token does not start a term. */
   #operand(): Operand | null {
     const first = this.#peekWord();
     const term = this.#term(first);
@@ -429,7 +428,7 @@ class Parser {
     return token;
   }
 
-  /** The next token that is not a space. */
+  /** Skips a space, and returns the next token without consuming it. */
   #peekWord(): Token {
     if (this.#peek().kind === 'space') this.#next++;
     return this.#peek();

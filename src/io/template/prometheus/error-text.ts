@@ -1,11 +1,14 @@
-/** The error of a template as Go words it, with the position and the text of the part that failed. Pure. */
+/**
+ * Words the execution error of a template as Go does, with the position and the source text of the part that failed.
+ * Pure.
+ */
 
 import { byteLength } from '../bytes.ts';
 import type { TemplateError } from '../errors.ts';
 import { placeOf, type Command, type Node, type Operand, type Source } from '../parse/ast.ts';
 import { quoted } from '../quoting.ts';
 
-/** `template: NAME:1:120: executing "NAME" at <first>: error calling first: …` */
+/** Returns a message such as `template: NAME:1:120: executing "NAME" at <first>: error calling first: …`. */
 export function executionErrorText(
   { offset, reason }: TemplateError,
   source: Source,
@@ -27,7 +30,10 @@ export function executionErrorText(
 
 const FLOAT_ERROR = 'strconv.ParseFloat: parsing $1: invalid syntax';
 
-/** Go gives `$a.B` and `.A.B` the position of their second part. */
+/**
+ * Returns the length of the first part of `$a.B` or `.A.B`, because Go reports such an operand at the position of its
+ * second part.
+ */
 function headLength(operand: Operand): number {
   if (operand.kind === 'variable' && operand.names.length > 0) return operand.variable.length;
   const [first = '', second] = operand.kind === 'field' ? operand.names : [];

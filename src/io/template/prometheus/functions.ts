@@ -1,6 +1,7 @@
 /**
- * The functions of templates in Prometheus rule files: those that checks have too, and those that need an evaluation.
- * Source: Prometheus 3, template/template.go. Pure: the answers of `query` come from the caller.
+ * The template functions for Prometheus rule files. They include the functions of checks, and add those that need a
+ * rule evaluation, such as `query`. Source: Prometheus 3, template/template.go. Pure: the caller supplies the results
+ * of queries.
  */
 
 import { byCodePoint, labelPairs, type Labels } from '../../../commands/labels.ts';
@@ -28,7 +29,7 @@ import { VMALERT_FUNCTIONS } from './vmalert.ts';
 /** One sample of an instant query. */
 export interface Sample {
   readonly labels: Labels;
-  /** 0 for a histogram. */
+  /** The value of the sample, or 0 if the sample is a histogram. */
   readonly value: number;
   readonly histogram?: Histogram;
 }
@@ -36,14 +37,14 @@ export interface Sample {
 export interface Histogram {
   readonly count: number;
   readonly sum: number;
-  /** Each as Prometheus prints it: `(0.5,1]:2`. */
+  /** The buckets, each formatted as Prometheus prints it, such as `(0.5,1]:2`. */
   readonly buckets: readonly string[];
 }
 
-/** The samples of a query, or its error. */
+/** The samples that a query returned, or its error message. */
 export type QueryAnswer = GoList | string;
 
-/** What the functions of a rule know of its evaluation. */
+/** The context of a rule evaluation, which the functions in this file read. */
 export interface EvaluationContext extends RenderContext {
   readonly externalUrl: string;
   readonly query: (text: string) => QueryAnswer;
@@ -80,7 +81,7 @@ export function valueOf({ histogram, value }: Sample): GoValue {
   return new GoStruct(type, { Count: count, Sum: sum });
 }
 
-/** The path of Prometheus' page that shows a query, as a graph or as a table. */
+/** Returns the path of the Prometheus page that shows a query as a graph or as a table. */
 export function queryLink(expression: string, tab: 'graph' | 'table'): string {
   return `/graph?g0.expr=${queryEscaped(expression)}&g0.tab=${tab === 'graph' ? 0 : 1}`;
 }
@@ -120,7 +121,10 @@ export const PROMETHEUS_FUNCTIONS: FunctionSet = new Map<string, GoFunction>([
   ],
 ]);
 
-/** These functions are only rendered with such a context, and a run keeps all its fields. */
+/**
+ * Returns the context of the evaluation. The cast is safe: these functions only run with an `EvaluationContext`, and a
+ * run keeps all fields of its context.
+ */
 function contextOf({ context }: GoRun): EvaluationContext {
   return context as EvaluationContext;
 }
@@ -159,7 +163,7 @@ function sampleIn(value: GoValue = null): GoStruct {
 
 const INT64_MIN = -(1n << 63n);
 
-/** Go converts a float that no `int64` can hold to the lowest one. */
+/** Converts seconds to a duration. As in Go, a value that overflows `int64` becomes the smallest `int64`. */
 function durationOf(seconds: number): GoValue {
   const nanoseconds = Math.trunc(seconds * 1e9);
   return duration(Math.abs(nanoseconds) < -INT64_MIN ? BigInt(nanoseconds) : INT64_MIN);

@@ -1,8 +1,8 @@
 /**
- * The labels and annotations of a Prometheus rule, expanded for one sample as Prometheus does it.
+ * Expands the labels and annotations of a Prometheus rule for one sample, as Prometheus does.
  *
- * Promise: pure, and a faulty text never prevents an alert: the error replaces the text. A `query` whose answer is
- * unknown ends the expansion; the caller fetches the answer and expands again.
+ * Expansion is pure. A template that fails never prevents an alert: the error message replaces the text. If a template
+ * calls `query` and the result is not yet known, expansion stops; the caller then fetches the result and expands again.
  */
 
 import type { Labels } from '../../../commands/labels.ts';
@@ -25,21 +25,24 @@ import {
 } from './functions.ts';
 import { readsVmalertData, VMALERT_VARIABLES } from './vmalert.ts';
 
-/** What the texts of one rule share in an evaluation. */
+/** The inputs that all templates of one rule share during one evaluation. */
 export interface Expansion {
   readonly nowMs: number;
   readonly zones: Zones;
   readonly externalUrl: string;
-  /** The answers of the queries that are known, by their texts. */
+  /** The results fetched so far, keyed by the text of the query. */
   readonly answers: ReadonlyMap<string, QueryAnswer>;
-  /** Since when the rule has the alert with this fingerprint, on the wall clock; undefined for a new alert. */
+  /**
+   * Returns when the rule's alert with this fingerprint became active, on the wall clock. Returns undefined for a new
+   * alert.
+   */
   readonly activeAtOf?: (fingerprint: string) => number | undefined;
 }
 
-/** The text, or the query that it needs first. */
+/** The expanded string, or the query whose result is needed before the template can be expanded. */
 export type Expanded = string | { readonly query: string };
 
-/** All texts of one alert share `budget`. */
+/** Expands one label or annotation. All templates of one alert share `budget`. */
 export type RuleText = (data: GoStruct, expansion: Expansion, budget: Budget) => Expanded;
 
 const DATA: GoStructType = {
@@ -48,7 +51,7 @@ const DATA: GoStructType = {
   fields: ['Labels', 'ExternalLabels', 'ExternalURL', 'Value'],
 };
 
-/** Makes the data of templates for each sample of a result. */
+/** Returns a function that builds the template data for one sample of a query result. */
 export function sampleData(externalLabels: Labels, url: string): (sample: Sample) => GoStruct {
   const external = labelMap(externalLabels);
   return (sample) =>
@@ -60,13 +63,16 @@ export function sampleData(externalLabels: Labels, url: string): (sample: Sample
     });
 }
 
-/** The same data with further fields. */
+/** Returns a copy of `data` with `fields` added. */
 export function withFields(data: GoStruct, fields: Readonly<Record<string, GoValue>>): GoStruct {
   const all = { ...data.fields, ...fields };
   return new GoStruct({ ...DATA, fields: Object.keys(all) }, all);
 }
 
-/** As long as in Prometheus, whose errors count columns from here. */
+/**
+ * The declarations that precede each template. They have the same length as in Prometheus, so that error messages have
+ * the same column numbers.
+ */
 const VARIABLES =
   '{{$labels := .Labels}}{{$externalLabels := .ExternalLabels}}{{$externalURL := .ExternalURL}}{{$value := .Value}}';
 
@@ -74,7 +80,9 @@ function variablesFor(text: string): string {
   return readsVmalertData(text) ? VARIABLES + VMALERT_VARIABLES : VARIABLES;
 }
 
-/** Why a text is no template, and the part of the text before that place; or null. */
+/**
+ * Returns null if `text` is a valid template. Otherwise returns the reason, and the part of `text` before the error.
+ */
 export function faultOfRuleText(
   text: string,
 ): { readonly reason: string; readonly before: string } | null {
@@ -85,7 +93,7 @@ export function faultOfRuleText(
   return { reason: parsed.reason, before };
 }
 
-/** Prepares a text of the rule `alert`. */
+/** Compiles one label or annotation of the Prometheus rule named `alert`. */
 export function ruleText(alert: string, text: string): RuleText {
   if (!text.includes('{{')) return () => text;
   const source = { name: `__alert_${alert}`, text: variablesFor(text) + text };

@@ -1,4 +1,7 @@
-/** The functions and variables that vmalert adds to the templates of rules. Source: VictoriaMetrics, app/vmalert. Pure. */
+/**
+ * The functions and variables that vmalert adds to the templates of Prometheus rules. Source: VictoriaMetrics,
+ * app/vmalert. Pure.
+ */
 
 import type { AlertingRule } from '../../../commands/rule-groups.ts';
 import { numberOf, ofText } from '../functions/functions.ts';
@@ -37,7 +40,7 @@ function durationOfMs(ms: number): GoValue {
   return duration(BigInt(Math.round(ms)) * 1_000_000n);
 }
 
-/** The field of the data behind each variable. */
+/** Maps each of vmalert's variables to the field of the template data that it reads. */
 const FIELDS = {
   activeAt: 'ActiveAt',
   alertID: 'AlertID',
@@ -52,7 +55,10 @@ const USE = new RegExp(
   `\\$(?:${Object.keys(FIELDS).join('|')})\\b|\\.(?:${Object.values(FIELDS).join('|')})\\b`,
 );
 
-/** Whether a template may read one of these variables. Other templates get the data that Prometheus has. */
+/**
+ * Returns whether a template may read one of vmalert's variables or fields. Other templates get only the data that
+ * Prometheus provides.
+ */
 export function readsVmalertData(text: string): boolean {
   return USE.test(text);
 }
@@ -61,7 +67,10 @@ export const VMALERT_VARIABLES: string = Object.entries(FIELDS)
   .map(([variable, field]) => `{{$${variable} := .${field}}}`)
   .join('');
 
-/** The two ids name pages of vmalert, which Tocsin does not have. `activeAtMs` is a time of the wall clock. */
+/**
+ * Returns the fields that vmalert adds to the template data. `activeAtMs` is a wall-clock time. `AlertID` and `GroupID`
+ * are 0, because they identify pages of vmalert that Tocsin does not have.
+ */
 export function vmalertData(
   { expr, forMs }: AlertingRule,
   activeAtMs: number,

@@ -1,5 +1,6 @@
 /**
- * The firing alerts, with their silences and inhibitions, and the breaches that may become alerts.
+ * The sections of the status page for firing alerts, with their silences and inhibitions, and for breaches that may
+ * become alerts.
  */
 
 import { causeWords } from '../../../commands/causes.ts';
@@ -22,7 +23,7 @@ import { html, type Markup } from '../../template/markup.ts';
 import { section } from './section.ts';
 import { untrusted, timeElement } from './words.ts';
 
-/** Rows of one table: more than a user reads during an incident. */
+/** The maximum number of rows in one table. Nobody reads more during an incident. */
 const ROWS_MAX = 50;
 
 export interface Counted {
@@ -30,7 +31,7 @@ export interface Counted {
   readonly count: number;
 }
 
-/** The latest alerts first, because users look for new ones. */
+/** Renders the firing alerts. The newest come first, because users look for new alerts. */
 export function* alertsSection(
   state: State,
   now: number,
@@ -83,7 +84,7 @@ function receiverChip(name: string): Markup {
   return html`<span class="chip">${untrusted(name)}</span> `;
 }
 
-/** Whether notifications are sent for it, and if not, why. */
+/** Renders whether an alert is notified, or what mutes it. */
 function stateMark(state: State, view: AlertView): Markup {
   const causes = view.causes.map((cause) => {
     const inhibitor = cause.kind === 'inhibition' ? get(state.alerts, cause.subject) : undefined;
@@ -95,7 +96,7 @@ function stateMark(state: State, view: AlertView): Markup {
     <p class="why">${untrusted(causes.join(', '))}</p>`;
 }
 
-/** Labels of one alert on the page; a click shows the others. */
+/** The maximum number of labels shown for one alert. The others are only counted. */
 const LABELS_MAX = 12;
 
 function labelChips(view: AlertView): readonly Markup[] {
@@ -114,7 +115,7 @@ function toneOf(name: string, value: string): string {
 }
 
 export function* pendingSection(state: State, now: number): Steps<Counted> {
-  // The state has them in the order of their series.
+  // Keep the order of the state, which lists breaches by series.
   const pending = yield* firstOf<PendingView>(pendingAlerts(state), ROWS_MAX, () => 0);
   const markup = section({
     id: 'pending',

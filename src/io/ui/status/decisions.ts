@@ -1,4 +1,4 @@
-/** The next and the latest notifications: groups with their next flush, and notifications. */
+/** The sections of the status page for groups, with their next flush, and for recent notifications. */
 
 import type { Group, Notification, NotificationStatus, State } from '../../../projections/state.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
@@ -9,10 +9,10 @@ import { html, type Markup } from '../../template/markup.ts';
 import { section } from './section.ts';
 import { untrusted, timeElement } from './words.ts';
 
-/** Rows of one table. */
+/** The maximum number of rows in one table. */
 const ROWS_MAX = 25;
 
-/** The groups that are due first. */
+/** Renders the groups, in the order in which their next flush is due. */
 export function* groupsSection(state: State, now: number): Steps<Markup> {
   const groups = yield* firstOf(
     entries(state.groups),
@@ -49,7 +49,7 @@ function lastDecision({ last }: Group, now: number): Markup {
     ${verdicts.length === 0 ? html`<p>○ the receiver has no integrations</p>` : verdicts}`;
 }
 
-/** The latest notifications, with their results. */
+/** Renders the most recent notifications with their results, and counts the notifications that are still pending. */
 export function* notificationsSection(
   state: State,
   now: number,
@@ -77,7 +77,7 @@ export function* notificationsSection(
   return { markup, count: latest.count, owedCount };
 }
 
-/** The place of a notification in its decision: its id is `<log index>.<place>`. */
+/** Returns the position of a notification within its log entry. A notification id is `<log index>.<position>`. */
 function placeOf(id: string): number {
   return Number(id.split('.')[1]);
 }

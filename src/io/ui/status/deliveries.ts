@@ -1,6 +1,6 @@
 /**
- * Integrations that fail or have pending notifications: since when, why, and when the next attempt
- * is due.
+ * The section of the status page for integrations that fail or have pending notifications. It shows since when, why,
+ * and when the next attempt is due.
  */
 
 import {

@@ -1,4 +1,4 @@
-/** The bell, for the page and its tab. */
+/** The bell icon of the status page and of its browser tab. */
 
 export const ICON = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32">
 <rect width="32" height="32" rx="7" fill="#b3261e"/>

@@ -1,5 +1,6 @@
 /**
- * The monitors that this node runs: whether they get answers, and which parts of these are invalid.
+ * The section of the status page for the monitors that this node runs. It shows whether their polls succeed, and which
+ * readings were dropped as invalid.
  */
 
 import type { MonitorReport } from '../../ports/status.ts';

@@ -1,4 +1,4 @@
-/** A summary of the node and its cluster. */
+/** The sections of the status page that summarize the node and the members of its cluster. */
 
 import { seriesTotal } from '../../../projections/series/series-ids.ts';
 import type { FitnessReport, MemberStatus } from '../../ports/status.ts';
@@ -63,7 +63,7 @@ function healthText({ health, silentMs }: MemberStatus): Part {
   return html`<strong>✗ down${silentMs === null ? '' : ` for ${twoUnitsText(silentMs)}`}</strong>`;
 }
 
-/** The fitness of this member, which decides whether it could replace the leader, or would. */
+/** Describes the fitness of a member. Fitness decides whether leadership moves to that member. */
 function fitnessText(fitness: FitnessReport | null): Part {
   if (fitness === null) return 'not known';
   const { descriptorsFree, heapPercent, lagMs, syncMs, unreachable } = fitness;

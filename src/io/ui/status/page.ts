@@ -1,10 +1,12 @@
 /**
- * The status page: firing and pending alerts, notifications with their times and results, and the
- * state of the node. One document without scripts, so that it works in every browser and when other
- * parts fail.
+ * Renders the status page, which shows firing and pending alerts, recent notifications, and the state of the node. It
+ * is one HTML document without scripts, so it works in every browser, and even if the web interface does not.
  *
- * Promise: a pure function of one state and one time; all untrusted text is escaped; its size is
- * bounded for an incident of any size; each state is a word and a shape, not only a colour.
+ * Guarantees:
+ * - The page is a pure function of one state and one time.
+ * - All untrusted text is escaped.
+ * - The size of the page is bounded, however large the incident is.
+ * - Each status is shown by a word and a symbol, never by colour alone.
  */
 
 import { unmatchedChecks } from '../../../projections/census/checks.ts';
@@ -27,7 +29,7 @@ export interface PageOptions {
   readonly localTimeIn: LocalTimeIn;
 }
 
-/** The page, and the files that it names under `assets/`. */
+/** Returns the renderer of the page, and the files that the page loads from `assets/`. */
 export function createStatusPage(options: PageOptions): StatusPage {
   return {
     *html(facts) {

@@ -1,4 +1,4 @@
-/** A section with a table, or with a sentence where there is nothing to show. */
+/** Renders one section of the status page: a table, or a sentence if the table would be empty. */
 
 import { html, type Markup } from '../../template/markup.ts';
 
@@ -8,9 +8,9 @@ export interface SectionParts<Item> {
   readonly columns: readonly string[];
   /** The rows of the table, the most important first. */
   readonly items: readonly Item[];
-  /** The number of all items; the section states how many it leaves out. */
+  /** The total number of items. If it exceeds the length of `items`, the section says how many are not shown. */
   readonly count: number;
-  /** A row with a `data-name` on each cell, which narrow screens show in place of the header. */
+  /** Renders one row. Each cell needs a `data-name`, which narrow screens show instead of the column header. */
   readonly row: (item: Item) => Markup;
   /** The sentence for a section without items. */
   readonly empty: string;

@@ -1,4 +1,7 @@
-/** The style of the page: system fonts, light and dark, from 320 pixels up. */
+/**
+ * The style sheet of the status page. It uses system fonts, has a light and a dark scheme, and works from a width of
+ * 320 pixels.
+ */
 
 export const STYLE = `
 :root {

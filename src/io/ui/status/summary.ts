@@ -10,9 +10,12 @@ export interface Counts {
   readonly firing: number;
   readonly pending: number;
   readonly groups: number;
-  /** Notifications that have not arrived yet. */
+  /** The number of notifications that are not delivered yet. */
   readonly owed: number;
-  /** Checks that match nothing or have unknown instances, and so might be in breach. */
+  /**
+   * The number of checks that match no series or have instances without a value. Such a check could be in breach
+   * unnoticed.
+   */
   readonly unknownChecks: number;
 }
 

@@ -1,8 +1,8 @@
-/** Formats times and texts for web pages. */
+/** Formats times and untrusted strings for the status page. */
 
 import { html, type Markup } from '../../template/markup.ts';
 
-/** `42 s`, `3 m 10 s`, `2 h 5 m`, `4 d 3 h`: the two largest units of a span in milliseconds. */
+/** Formats a duration in milliseconds with its two largest units, such as `42 s`, `3 m 10 s` or `4 d 3 h`. */
 export function twoUnitsText(ms: number): string {
   const seconds = Math.round(Math.abs(ms) / 1000);
   const units = [
@@ -17,7 +17,7 @@ export function twoUnitsText(ms: number): string {
   return shown.map(([count, unit]) => `${count} ${unit}`).join(' ');
 }
 
-/** A time relative to now, with the exact time in the tooltip. */
+/** Renders a time relative to now, with the exact time in the tooltip. */
 export function timeElement(at: number, now: number): Markup {
   const exact = new Date(at).toISOString();
   const distance = Math.abs(at - now) < 500 ? 'now' : twoUnitsText(at - now);
@@ -25,11 +25,12 @@ export function timeElement(at: number, now: number): Markup {
   return html`<time datetime="${exact}" title="${exact}">${words}</time>`;
 }
 
-/** Characters of one text on the page: a label may hold 64 KiB. */
+/** The maximum length of one string on the page. A label may have 64 KiB. */
 const TEXT_MAX = 240;
 
 /**
- * Untrusted text: cut, and isolated so that it cannot change the direction of the surrounding text.
+ * Renders an untrusted string. It is shortened, and isolated so that it cannot change the direction of the surrounding
+ * text.
  */
 export function untrusted(text: string): Markup {
   const cut = text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX).toWellFormed()}…` : text;

@@ -1,6 +1,6 @@
 /**
- * The frame of the application: navigation, the member that answers and its state, and the view for
- * the address.
+ * The frame of the web interface: the navigation, the banners about the connection and the cluster, and the view that
+ * the URL selects.
  */
 
 import type { ComponentType } from 'preact';
@@ -27,7 +27,7 @@ import { theme, zone } from './core/settings.ts';
 import { now, spanText, zoneName } from './core/time.ts';
 import { VIEWS, type View } from './views.ts';
 
-/** The targets of links to other pages of Alertmanager's interface. */
+/** Maps pages of Alertmanager's web interface to the views that replace them, so that existing links keep working. */
 const ALERTMANAGER_VIEWS: Readonly<Record<string, string>> = {
   receivers: 'notifications',
   status: 'cluster',
@@ -117,19 +117,19 @@ function Header({ current }: { readonly current: string }) {
 const THEME_ICONS = { auto: 'auto', light: 'sun', dark: 'moon' } as const;
 const NEXT_THEME = { auto: 'dark', dark: 'light', light: 'auto' } as const;
 
-/** A user who looks at alerts must see that notifications to a receiver fail. */
+/** The badge on the Notifications tab. It counts failing receivers, which the user must notice from any view. */
 function Failing() {
   const count = applied.value?.failing ?? 0;
   return <TroubleCount count={count} words={counted(count, 'receiver fails', 'receivers fail')} />;
 }
 
-/** A check that matches nothing raises no alert, so every view points to it. */
+/** The badge on the Checks tab. It counts problems that raise no alert, such as a check that matches no series. */
 function Unwatched() {
   useAttention();
   return <TroubleCount {...together(troubles.value)} />;
 }
 
-/** The member that answers, and whether it still does. */
+/** Shows which member this page is connected to, and whether that member still answers. */
 function Reading() {
   const isBroken = connection.value === 'broken';
   const member = applied.value?.member ?? location.host;
@@ -141,7 +141,10 @@ function Reading() {
   );
 }
 
-/** Shown across the whole page, because outdated data leads to wrong decisions. */
+/**
+ * The banner that warns when the data may be outdated. It spans the whole page, because outdated data leads to wrong
+ * decisions.
+ */
 function Stale() {
   if (credentials.value !== 'good') return <SignInAgain />;
   if (connection.value !== 'broken') return <ClusterTrouble />;
@@ -154,10 +157,13 @@ function Stale() {
   );
 }
 
-/** Every view looks as usual while members are down, even when nothing is decided or sent. */
+/**
+ * The banner for a cluster without a leader or with members that are down. Without it, all views would look normal even
+ * if nothing is being sent.
+ */
 function ClusterTrouble() {
   if (applied.value === null) return null;
-  // A member of an earlier build behind the same address names none.
+  // A member of an earlier build may answer at the same address, and it does not send `down`.
   const { down = [], leader, member } = applied.value as Partial<AppliedEvent>;
   if (leader !== null && down.length === 0) return null;
   const isOne = down.length === 1;
@@ -179,7 +185,10 @@ function ClusterTrouble() {
   );
 }
 
-/** A shard looks like any cluster, but most of what a person does here belongs elsewhere. */
+/**
+ * The banner that says that this cluster is a shard. A shard looks like any other cluster, but silences and
+ * acknowledgements belong on the notifying cluster.
+ */
 function ShardBand() {
   const shard = applied.value?.shard;
   if (shard === undefined) return null;

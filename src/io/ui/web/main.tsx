@@ -8,7 +8,7 @@ import { asked } from './core/past.ts';
 
 const root = document.getElementById('app');
 if (root !== null) {
-  // The past does not change, so there is no connection for changes.
+  // The past does not change, so a page that shows it opens no event stream.
   if (asked === null) follow();
   else void learnAccess();
   render(<App />, root);

@@ -1,16 +1,21 @@
-/** The views: one line each. The first part of the address selects one; its code is loaded only then. */
+/** The list of views. The first segment of the route selects a view, and the view's code is loaded only then. */
 
 import type { ComponentType } from 'preact';
 import type { IconName } from './components/icon.tsx';
 import type { Route } from './core/router.ts';
 
 export interface View {
-  /** First part of the address, and the icon. */
+  /** The first segment of the view's route, which is also the name of its icon. */
   readonly name: IconName;
   readonly title: string;
-  /** The key after `g`, where another view has its first letter. */
+  /**
+   * The key that opens the view after `g`. The default is the first letter of `name`; set this if another view has the
+   * same letter.
+   */
   readonly key?: string;
-  /** Its first request without filters; sent while its code is loading. */
+  /**
+   * The path of the view's first request when there is no filter. It is prefetched while the view's code is loading.
+   */
   readonly reads?: string;
   readonly load: () => Promise<ComponentType<Route>>;
 }

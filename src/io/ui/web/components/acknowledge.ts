@@ -1,4 +1,4 @@
-/** Acknowledges alerts and ends acknowledgements, and tells the user what came of it. */
+/** Adds and removes acknowledgements through the API, and shows the user the result. */
 
 import type { AckAnswer, AckRequest } from '../../../api/acks.ts';
 import { refusalOf } from '../core/access.ts';
@@ -9,28 +9,34 @@ import { RequestError, send } from '../core/request.ts';
 import { withAuthor } from './author.tsx';
 import { say } from './messages.tsx';
 
-/** The most fingerprints that the server takes in one request. */
+/** The maximum number of fingerprints that the server accepts in one request. */
 const NAMED_MAX = 10_000;
-/** Requests at a time; a browser has six connections for each host. */
+/** The number of concurrent requests. A browser has only six connections for each host. */
 const PARALLEL = 4;
 
 type Terms = Omit<AckRequest, 'alerts' | 'filter'>;
 
-/** Whether the user may change acknowledgements; says why not, for keys, which no button guards. */
+/**
+ * Returns whether the user may change acknowledgements, and shows the reason if not. Keyboard shortcuts need this
+ * check; buttons have their own.
+ */
 export function mayAcknowledge(): boolean {
   const why = asked === null ? refusalOf('silence') : 'Nothing can be changed in the past.';
   if (why !== null) say(why, { isProblem: true });
   return why === null;
 }
 
-/** Acknowledges in the name of the user, for as long as the server's default says. */
+/** Acknowledges alerts in the user's name, with the server's default duration. */
 export function acknowledge(alerts: readonly string[]): void {
   withAuthor((author) =>
     postAcks(alerts, { author }).catch((error) => say(messageOf(error), { isProblem: true })),
   );
 }
 
-/** Rejects with a `RequestError`. `isChange`: the author has these alerts already. */
+/**
+ * Acknowledges alerts and shows the result. `isChange` means that the author is editing their existing acknowledgement.
+ * Rejects with a `RequestError`.
+ */
 export async function postAcks(
   alerts: readonly string[],
   terms: Terms,
@@ -72,10 +78,13 @@ export async function unacknowledge(acks: readonly AckAnswer[]): Promise<void> {
   }
 }
 
-/** An alert may resolve while the user looks at it. */
+/**
+ * Ignores the 404 for an alert that has resolved, or an acknowledgement that has ended, while the user was looking at
+ * it.
+ */
 function unlessGone(error: unknown): null {
   const isGone = error instanceof RequestError && error.status === 404;
-  // A member of an earlier release answers 404 as well, for the route.
+  // Check the message too, because a member of an earlier release answers 404 for the whole route.
   if (isGone && /is firing|^acknowledgement not found/i.test(error.message)) return null;
   throw error;
 }

@@ -1,4 +1,7 @@
-/** The name under which the user changes something. It is asked for once, unless the server knows it. */
+/**
+ * Provides the author's name for changes that the user makes. If the server does not know the user's name, a dialog
+ * asks for it once.
+ */
 
 import { signal } from '@preact/signals';
 import { access } from '../core/access.ts';
@@ -10,13 +13,13 @@ type Action = (author: string) => unknown;
 
 const waiting = signal<Action | null>(null);
 
-/** The remembered name, or that of the logged-in user; empty without either. */
+/** Returns the name that this browser remembers, or else the name of the signed-in user, or else ''. */
 export function knownAuthor(): string {
   const actor = access.value?.actor;
   return author.value.trim() || (actor?.kind === 'user' ? actor.name : '');
 }
 
-/** Runs `action` at once, or after the user has given a name. */
+/** Calls `action` with the author's name. If no name is known yet, asks the user first. */
 export function withAuthor(action: Action): void {
   const name = knownAuthor();
   if (name === '') waiting.value = action;

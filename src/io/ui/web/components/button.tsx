@@ -1,6 +1,6 @@
 /**
- * Buttons, and links that look like them. A button with only an icon has a name, too, which is also
- * its tooltip.
+ * Buttons, and links that look like buttons. A button that shows only an icon still has a name, which is also its
+ * tooltip.
  */
 
 import type { ComponentChildren } from 'preact';
@@ -10,12 +10,12 @@ import { Icon, type IconName } from './icon.tsx';
 import { say } from './messages.tsx';
 
 interface Looks {
-  /** `primary` at most once in a view; `danger` for actions that cannot be undone. */
+  /** Use `primary` at most once in a view, and `danger` for actions that cannot be undone. */
   readonly kind?: 'plain' | 'primary' | 'danger' | 'quiet';
   readonly icon?: IconName;
-  /** The name of a button that shows an icon only. */
+  /** The accessible name of a button that shows only an icon. */
   readonly name?: string;
-  /** The scope that the user must have; without it, a press shows that message instead. */
+  /** The scope that the action requires. If the user lacks it, pressing the button shows a message instead. */
   readonly needs?: AccessAnswer['scopes'][number] | undefined;
   readonly children?: ComponentChildren;
 }
@@ -23,7 +23,7 @@ interface Looks {
 interface ButtonProps extends Looks {
   readonly type?: 'button' | 'submit';
   readonly disabled?: boolean;
-  /** Whether a switch is on. */
+  /** For a toggle button, whether it is on. */
   readonly pressed?: boolean;
   readonly onClick?: (event: MouseEvent) => void;
 }
@@ -57,8 +57,8 @@ export function ButtonLink({ href, ...looks }: Looks & { readonly href: string }
 }
 
 /**
- * It can be focused and pressed, because phones do not show tooltips, and screen readers skip
- * disabled buttons.
+ * A button whose action the user is not allowed to perform. It is not disabled, and explains itself when pressed,
+ * because phones show no tooltips and screen readers skip disabled buttons.
  */
 function Refused({ why, ...looks }: Looks & { readonly why: string }) {
   return (

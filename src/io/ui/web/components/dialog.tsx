@@ -1,4 +1,7 @@
-/** A native dialog: it keeps the focus inside, closes with Escape, and then restores the focus. */
+/**
+ * Modal dialogs, built on the native `dialog` element. It keeps the focus inside, closes on Escape, and then restores
+ * the focus.
+ */
 
 import type { ComponentChildren } from 'preact';
 import { useEffect, useId, useRef } from 'preact/hooks';
@@ -10,7 +13,7 @@ interface DialogProps {
   readonly children: ComponentChildren;
 }
 
-/** Open for as long as it is rendered. */
+/** A modal dialog that is open for as long as it is rendered. */
 export function Dialog({ title, onClose, children }: DialogProps) {
   const dialog = useRef<HTMLDialogElement>(null);
   const heading = useId();
@@ -29,7 +32,7 @@ export function Dialog({ title, onClose, children }: DialogProps) {
         onClose();
       }}
       onClick={(event) => {
-        // The area around it counts as the dialog itself.
+        // A click on the backdrop has the dialog element itself as its target.
         if (event.target === dialog.current) onClose();
       }}
     >
@@ -44,9 +47,9 @@ export function Dialog({ title, onClose, children }: DialogProps) {
 
 interface ConfirmProps {
   readonly title: string;
-  /** The effect of the action, and the part that cannot be undone. */
+  /** Explains the effect of the action, and what cannot be undone. */
   readonly children: ComponentChildren;
-  /** The verb on the button: `Remove n2`. */
+  /** The label of the confirming button, such as `Remove n2`. */
   readonly does: string;
   readonly onConfirm: () => void;
   readonly onClose: () => void;

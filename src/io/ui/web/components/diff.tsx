@@ -1,4 +1,4 @@
-/** The lines in which two texts differ, each with a sign and a colour. */
+/** Renders a line diff. Added and removed lines are marked by both a sign and a colour. */
 
 import type { DiffLine } from '../core/diff.ts';
 import './diff.css';

@@ -1,4 +1,4 @@
-/** One instance of a check: its state, and the values that lead to it. */
+/** Renders the evaluation of one instance of a check: its state, and the values that led to that state. */
 
 import type { ComponentChildren } from 'preact';
 import type { EvaluationAnswer, InstanceState } from '../../../api/evaluations.ts';
@@ -36,7 +36,7 @@ export function InstanceMark({ state, unknown }: InstanceMarkProps) {
   );
 }
 
-/** When a pending alert fires, counting down. */
+/** Renders a countdown to the time when a pending alert fires. */
 export function Fires({
   at,
   due = 'about to fire',
@@ -53,7 +53,7 @@ export function Fires({
   );
 }
 
-/** The tooltip has all digits. */
+/** Renders a rounded value, with all digits in the tooltip. */
 export function Value({ of }: { readonly of: number | null }) {
   if (of === null) return <span class="soft">no value</span>;
   return <strong title={String(of)}>{numberText(of)}</strong>;
@@ -61,9 +61,9 @@ export function Value({ of }: { readonly of: number | null }) {
 
 interface EvaluationProps {
   readonly evaluation: EvaluationAnswer;
-  /** By the names of series. */
+  /** The recent points of each series, by series name, for sparklines. */
   readonly points?: ReadonlyMap<string, Points>;
-  /** The fingerprint of the alert that is shown already, and so needs no link. */
+  /** The fingerprint of the alert that the page already shows. That alert gets no link. */
   readonly shown?: string;
 }
 
@@ -119,7 +119,7 @@ function Part({
   );
 }
 
-/** The mark and the countdown say this part of a reason. */
+/** Matches the start of a reason, which is dropped because the state mark and the countdown already say it. */
 const STATE_WORDS = /^(?:firing|does not fire|pending.*?): /;
 
 type LevelProps = EvaluationAnswer['levels'][number] &

@@ -1,6 +1,6 @@
 /**
- * The field for filters: typed words search all texts at once; `name="value"` and Enter add a
- * filter. Names and values are completed from the existing alerts.
+ * The input field for searching and filtering a list. Plain words search all text as they are typed. Typing
+ * `name="value"` and Enter adds a filter. Names and values are completed from the existing alerts.
  */
 
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
@@ -14,15 +14,15 @@ interface FilterBarProps {
   /** The words of the full-text search. */
   readonly text: string;
   readonly onChange: (filters: readonly Filter[], text: string) => void;
-  /** Values by label name. */
+  /** The values that occur for each label name, with their counts. They are used for completion. */
   readonly known: ReadonlyMap<string, Counts>;
-  /** Why the filters cannot be applied; null when they can. */
+  /** Why the filters cannot be applied, or null if they can. */
   readonly problem: string | null;
   readonly placeholder: string;
 }
 
 const PARTIAL = /^(@?[^\s"'=!~]+)\s*(=~|!~|!=|=)\s*"?([^"]*)$/;
-/** Text with these characters is a filter and not a search; words in quotes are a search. */
+/** Input that matches this is treated as a filter, not as search text. */
 const LIKE_FILTER = /^@|[={]|!~/;
 const OFFERED_MAX = 8;
 
@@ -38,12 +38,12 @@ export function FilterBar({
   const [typed, setTyped] = useState(text);
   const [chosen, setChosen] = useState(-1);
   const [isOpen, setOpen] = useState(false);
-  /** Why the typed text is not a filter. */
+  /** Why the typed text could not be parsed as a filter. */
   const [fault, setFault] = useState<string | null>(null);
   const list = useId();
   const hint = useId();
   useKeys('Filter', [{ keys: '/', does: 'Filter', run: () => input.current?.focus() }]);
-  // The address also changes by links and by the history of the browser.
+  // Update the field when the search text changes from outside, through a link or the browser's history.
   useLayoutEffect(() => setTyped((now) => (searchIn(now) === text ? now : text)), [text]);
 
   const offers = isOpen ? offersFor(typed, known) : [];
@@ -58,7 +58,7 @@ export function FilterBar({
   const add = (value: string): void => {
     const parsed = parseFilters(value);
     if (!parsed.ok) {
-      // Words without an operator are a search, which already runs.
+      // Words without an operator are search text. The search is already running, so there is nothing to add.
       if (!LIKE_FILTER.test(value)) return;
       setFault(parsed.message);
       input.current?.setSelectionRange(parsed.at, value.length);
@@ -165,12 +165,18 @@ export function FilterBar({
   );
 }
 
-/** An incomplete filter is not used as search text. */
+/**
+ * Returns the search text for the input. Input that looks like a filter is not searched for, even while it is
+ * incomplete.
+ */
 function searchIn(typed: string): string {
   return LIKE_FILTER.test(typed) ? '' : typed;
 }
 
-/** The message of the server names the refused filter, so this shows it. */
+/**
+ * Returns whether `problem` is about this filter, so that its chip can be highlighted. The server's message quotes the
+ * rejected filter.
+ */
 function isBlamed(filter: Filter, problem: string | null): boolean {
   return problem !== null && (problem.includes(filterText(filter)) || faultOf(filter) === problem);
 }

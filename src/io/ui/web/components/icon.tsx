@@ -1,6 +1,6 @@
 /**
- * The icons, drawn here: no font and no request. They always accompany a word, or belong to a
- * button with a name.
+ * The icons, as inline SVG paths, so that they need no font and no request. An icon always accompanies a word, or
+ * belongs to a button that has a name.
  */
 
 const PATHS = {

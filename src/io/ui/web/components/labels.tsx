@@ -1,15 +1,15 @@
-/** Labels as chips. With `onPick` each is a button, for example to filter by it. */
+/** Renders labels as chips. With `onPick`, each chip is a button, for example to filter by that label. */
 
 interface LabelsProps {
   readonly labels: Readonly<Record<string, string>>;
-  /** Names that are shown elsewhere already. */
+  /** The names of labels to omit, because they are already shown elsewhere. */
   readonly without?: readonly string[];
-  /** The names to show, in this order; all in their own order when left out. */
+  /** The names of the labels to show, in order. By default, all labels are shown in the order of `labels`. */
   readonly order?: readonly string[];
   readonly onPick?: (name: string, value: string) => void;
 }
 
-/** A value may have 10 kB; the opened row and the tooltip show it completely. */
+/** The maximum length of a value in a chip. A value may have 10 kB; the tooltip and the opened row show all of it. */
 const SHOWN_MAX = 120;
 
 export function Labels({ labels, without = [], order, onPick }: LabelsProps) {

@@ -1,4 +1,4 @@
-/** A plot whose library is loaded when it is first shown. */
+/** A wrapper that loads the plotting library only when a plot is first shown. */
 
 import { useEffect, useState } from 'preact/hooks';
 import type { Plot } from './plot.tsx';
@@ -8,7 +8,7 @@ export function LazyPlot(props: Parameters<typeof Plot>[0]) {
   useEffect(() => {
     import('./plot.tsx').then(
       (module) => setLoaded(() => module.Plot),
-      // The text beside it has the same content.
+      // If the library fails to load, show no plot. The text next to it has the same information.
       () => undefined,
     );
   }, []);

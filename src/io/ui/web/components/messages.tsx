@@ -1,4 +1,4 @@
-/** Short messages about the last action of the user: `say('The silence has expired.')`. */
+/** Shows short, temporary messages about the user's last action, such as "The silence has expired." */
 
 import { signal } from '@preact/signals';
 import { Icon } from './icon.tsx';
@@ -7,7 +7,7 @@ interface Message {
   readonly id: number;
   readonly text: string;
   readonly isProblem?: boolean;
-  /** Takes the action back. */
+  /** Reverts the action. If this is set, the message has an Undo button. */
   readonly undo?: (() => unknown) | undefined;
 }
 
@@ -17,10 +17,10 @@ const SHOWN_MAX = 4;
 const messages = signal<readonly Message[]>([]);
 let lastId = 0;
 
-/** Shows a sentence for some seconds; screen readers read it aloud. */
+/** Shows a message for a few seconds. Screen readers read it aloud. */
 export function say(text: string, options: Pick<Message, 'isProblem' | 'undo'> = {}): void {
   const message = { id: ++lastId, text, ...options };
-  // Only the last action can be undone, so that messages do not pile up over the rows of a phone.
+  // Drop earlier messages that have an Undo button. They stay longer, and on a phone they would pile up over the list.
   const kept = messages.peek().filter((each) => each.undo === undefined);
   messages.value = [...kept, message].slice(-SHOWN_MAX);
   setTimeout(() => remove(message.id), options.undo ? UNDO_MS : SHOWN_MS);

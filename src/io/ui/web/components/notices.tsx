@@ -1,11 +1,11 @@
-/** The texts of a view without rows: an error, an empty list, or loading. */
+/** Placeholders for a view that has no rows to show: an error, an empty list, or a loading notice. */
 
 import type { ComponentChildren } from 'preact';
 import { Button } from './button.tsx';
 import { Icon } from './icon.tsx';
 
 interface ProblemProps {
-  /** A sentence; nothing is shown without one. */
+  /** The error message. If it is null, nothing is rendered. */
   readonly message: string | null;
   readonly onRetry?: () => void;
 }
@@ -48,7 +48,9 @@ interface UnreadProps {
   readonly problem: string | null;
 }
 
-/** A view before its first answer. One that cannot be read still has its heading. */
+/**
+ * The placeholder for a view that has no data yet. If loading has failed, it shows the view's heading and the error.
+ */
 export function Unread({ title, problem }: UnreadProps) {
   if (problem === null) return <Loading />;
   return (

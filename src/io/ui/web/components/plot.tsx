@@ -1,6 +1,6 @@
 /**
- * Readings over time, with the limits that a check compares them with. Loaded only when a plot is
- * shown: the library is larger than the rest of the page.
+ * Plots readings over time, together with the thresholds of a check. This file is loaded only when a plot is shown,
+ * because the plotting library is larger than the rest of the page.
  */
 
 import { useEffect, useRef } from 'preact/hooks';
@@ -14,7 +14,7 @@ import './plot.css';
 interface PlotProps {
   readonly readings: Pick<ReadingsAnswer, 'from' | 'to' | 'at' | 'min' | 'max' | 'last'>;
   readonly lines: readonly Line[];
-  /** Epoch milliseconds of the breach. */
+  /** The start of the breach, in epoch milliseconds. It is marked with a vertical line. */
   readonly markedAt: number;
 }
 
@@ -57,10 +57,12 @@ interface Drawn {
   readonly at: readonly number[];
 }
 
-/** For shorter ranges the labels need seconds, because minutes would repeat. */
+/**
+ * For a range shorter than this, the axis labels include seconds. Otherwise the same minute would appear several times.
+ */
 const FINE_MS = 12 * 60_000;
 
-/** Up to this number, readings are also drawn as points. */
+/** With fewer readings than this, each reading is also drawn as a dot. */
 const FEW = 40;
 
 function optionsOf(
@@ -84,7 +86,7 @@ function optionsOf(
     legend: { show: false },
     cursor: { y: false, drag: { x: false, y: false } },
     scales: {
-      // The time before the first reading is empty.
+      // Start shortly before the first reading, instead of showing an empty stretch.
       x: { min: Math.max(from, (at[0] ?? from) - (to - from) / 50) / 1_000, max: to / 1_000 },
       y: { range: (_, least, greatest) => rangeOf(least, greatest, lines) },
     },
@@ -99,7 +101,7 @@ function optionsOf(
     ],
     series: [
       {},
-      // The band between the greatest and the least value of each step.
+      // Two invisible series, the maximum and the minimum of each interval, bound the shaded band.
       { stroke: 'transparent', points: { show: false } },
       { stroke: 'transparent', points: { show: false } },
       { stroke, width: 1.5, points: { show: at.length < FEW, size: 5, fill: stroke } },
@@ -141,7 +143,7 @@ function line(ctx: CanvasRenderingContext2D, x1: number, y1: number, x2: number,
   ctx.stroke();
 }
 
-/** The scale always includes the limits, also when the readings are far from them. */
+/** Returns the range of the y axis. It always includes the thresholds, even if the readings are far from them. */
 function rangeOf(least: number, greatest: number, lines: readonly Line[]): [number, number] {
   const values = [least, greatest, ...lines.map(({ value }) => value)].filter(Number.isFinite);
   const [low, high] = [Math.min(...values), Math.max(...values)];

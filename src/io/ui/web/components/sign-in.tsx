@@ -1,4 +1,7 @@
-/** Asks for a token: as the whole page before any data is shown, later above the data. */
+/**
+ * Asks the user for a token. The form fills the page if no data has been shown yet, and is otherwise a dialog above the
+ * data.
+ */
 
 import { useState } from 'preact/hooks';
 import { credentials, refusal, signIn } from '../core/credentials.ts';
@@ -22,7 +25,7 @@ export function SignInPage() {
   );
 }
 
-/** The data remains readable, but is no longer updated. */
+/** Shown when the credentials stop working. The data on the page stays readable, but is no longer updated. */
 export function SignInAgain() {
   const [isOpen, setOpen] = useState(true);
   return (

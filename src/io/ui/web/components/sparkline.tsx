@@ -1,14 +1,17 @@
-/** Plots of the size of a word, without a library. The text beside them has their content. */
+/**
+ * Small inline plots, drawn as SVG without a library. They are hidden from screen readers, because the text next to
+ * them has the same information.
+ */
 
 import type { Points } from '../../../api/watched.ts';
 import type { Line } from '../core/thresholds.ts';
 
 const [WIDTH, HEIGHT, EDGE] = [160, 36, 3];
 
-/** Maps the range of `values` to 0…1. */
+/** Returns a function that maps the range of `values` to 0…1. */
 function scaleOf(values: readonly number[]): (value: number) => number {
   const [least, greatest] = [Math.min(...values), Math.max(...values)];
-  // Halved, because the difference of two large numbers can overflow.
+  // Halve the values first, because the difference of two large numbers can overflow.
   return (value) =>
     least === greatest ? 0.5 : (value / 2 - least / 2) / (greatest / 2 - least / 2);
 }
@@ -16,7 +19,7 @@ function scaleOf(values: readonly number[]): (value: number) => number {
 interface SparklineProps {
   readonly points: Points;
   readonly lines?: readonly Line[];
-  /** Epoch milliseconds of the right edge, so that a series that has stopped ends early. */
+  /** The time at the right edge, in epoch milliseconds. The line of a series that has stopped ends before the edge. */
   readonly to: number;
 }
 
@@ -40,7 +43,10 @@ export function Sparkline({ points: { at, values }, lines = [], to }: SparklineP
   );
 }
 
-/** A computed value between its thresholds. The log has readings only, so such a value has no history to plot. */
+/**
+ * Shows a computed value as a bar between its thresholds. The log records only readings, so a computed value has no
+ * history to plot.
+ */
 export function Gauge({
   value,
   lines,

@@ -1,6 +1,6 @@
 /**
- * A table of some hundred rows at most. On a phone each row is a card. Lists that may have thousands of rows
- * use `WindowedRows`.
+ * A table for up to a few hundred rows. On a phone, each row is shown as a card. Lists that may have thousands of rows
+ * use core/windowed.ts instead.
  */
 
 import type { ComponentChildren } from 'preact';
@@ -8,12 +8,12 @@ import type { ComponentChildren } from 'preact';
 export interface Column<Row> {
   readonly title: string;
   readonly cell: (row: Row) => ComponentChildren;
-  /** Numbers are aligned to the end of their column. */
+  /** Whether the column holds numbers, which are right-aligned. */
   readonly isNumber?: boolean;
 }
 
 interface TableProps<Row> {
-  /** For screen readers: `Members of the cluster`. */
+  /** The name of the table for screen readers, such as `Members of the cluster`. */
   readonly caption: string;
   readonly columns: readonly Column<Row>[];
   readonly rows: readonly Row[];

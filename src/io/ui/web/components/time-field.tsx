@@ -13,7 +13,8 @@ interface TimeFieldProps {
 }
 
 export function TimeField({ at, onChange, ...attributes }: TimeFieldProps) {
-  // Half of a typed date is no time, or one in the year 2: the field keeps it until the user leaves.
+  // A half-typed date is invalid, or lies in a year such as 0002. Keep the typed text as it is until the user leaves
+  // the field.
   const [typed, setTyped] = useState<string | null>(null);
   return (
     <input

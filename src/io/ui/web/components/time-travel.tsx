@@ -1,4 +1,4 @@
-/** The banner of a page that shows the past, and the dialog that opens it. */
+/** The controls for viewing the past: the banner on a page that shows the past, and the dialog for choosing a time. */
 
 import { signal } from '@preact/signals';
 import { useState } from 'preact/hooks';
@@ -15,7 +15,7 @@ const STEPS = [-60, -10, -1, 1, 10, 60];
 
 export const isTravelOpen = signal(false);
 
-/** States that the page shows the past, and has links to nearby times. */
+/** The banner that says that the page shows the past. It has links to nearby times. */
 export function PastBand() {
   if (asked === null) return null;
   const at = shownAt.value;
@@ -45,7 +45,7 @@ export function PastBand() {
             </a>
           ))}
         {earliest.value !== null && (
-          // The first millisecond of a time may be before its entry.
+          // Add one millisecond, because the exact earliest time may resolve to just before its log entry.
           <a href={pastUrl(earliest.value + 1)}>Earliest that is known</a>
         )}
         <a class="now" href={pastUrl(null)}>
@@ -56,7 +56,7 @@ export function PastBand() {
   );
 }
 
-/** Asks for a time. */
+/** The dialog that asks which time to show. */
 export function TravelDialog() {
   if (!isTravelOpen.value) return null;
   return <Travel onClose={() => (isTravelOpen.value = false)} />;
@@ -106,7 +106,7 @@ function Travel({ onClose }: { readonly onClose: () => void }) {
   );
 }
 
-/** 03:00 in the time zone of this browser. */
+/** Returns the most recent 03:00 in the time zone of this browser. */
 function lastNight(nowMs: number): number {
   const night = new Date(nowMs);
   night.setHours(3, 0, 0, 0);

@@ -1,4 +1,4 @@
-/** A time: how long ago it was, or when it will be, with the exact time in the tooltip. */
+/** Renders a time relative to now, such as "5m ago", with the exact time in the tooltip. */
 
 import { computed } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
@@ -7,14 +7,14 @@ import { dateTimeText, now, relativeText, zoneName } from '../core/time.ts';
 interface TimeProps {
   /** Epoch milliseconds or RFC 3339; null when it is unknown. */
   readonly at: number | string | null;
-  /** `exact` shows the date and time themselves. */
+  /** `exact` shows the date and time instead of the relative time. */
   readonly as?: 'relative' | 'exact';
 }
 
 export function Time({ at, as = 'relative' }: TimeProps) {
   const ms = (typeof at === 'string' ? Date.parse(at) : at) ?? NaN;
-  // Times are rendered again when their texts change, not with each tick of the clock, because a
-  // page has hundreds of them.
+  // Computed signals re-render a time only when its text changes, not on every tick of the clock. A page may have
+  // hundreds of times.
   const exact = useMemo(() => computed(() => exactText(ms)), [ms]);
   const relative = useMemo(() => computed(() => relativeText(ms, now.value)), [ms]);
   if (!Number.isFinite(ms)) return <span class="soft">–</span>;

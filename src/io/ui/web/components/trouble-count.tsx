@@ -1,10 +1,10 @@
-/** The number of problems behind a tab. */
+/** A badge with the number of problems that a tab would show. */
 
 import { Icon } from './icon.tsx';
 
 interface TroubleCountProps {
   readonly count: number;
-  /** `2 receivers fail`. */
+  /** The count in words, such as `2 receivers fail`, for the tooltip and for screen readers. */
   readonly words: string;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The permissions of the user. The server enforces them; the page only shows them in advance, so
- * that a user does not fill in a form in vain.
+ * Tracks the permissions of the user. The server enforces them; the page only shows them in advance, so that a user
+ * does not fill in a form in vain.
  */
 
 import { signal } from '@preact/signals';
@@ -11,16 +11,16 @@ type Scope = AccessAnswer['scopes'][number];
 
 const known = signal<AccessAnswer | null>(null);
 
-/** The user according to the server; null until the first answer. */
+/** The user's identity and scopes, according to the server. Null until the first answer. */
 export const access = known;
 
-/** Asks the server again. Without an answer the value does not change. */
+/** Fetches the user's permissions. If the request fails, the previous value is kept. */
 export async function learnAccess(): Promise<void> {
   known.value = await read<AccessAnswer>('tocsin/v1/access').catch(() => known.peek());
 }
 
 /**
- * Why the user may not perform actions that need `scope`; null if it may, or if this is not known
+ * Returns a message if the user lacks `scope`. Returns null if the user has it, or if the permissions are not known
  * yet.
  */
 export function refusalOf(scope: Scope | undefined): string | null {

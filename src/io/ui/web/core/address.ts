@@ -1,13 +1,13 @@
-/** The root of the server, with any prefix: the scripts are always two folders below it. */
+/** Builds URLs of the server. Its root, including any path prefix, is always two folders above the scripts. */
 
 const ROOT = new URL(/* @vite-ignore */ '../../', import.meta.url);
 
-/** The address of a path of the server, such as `api/v2/alerts`; without a slash at the beginning. */
+/** Returns the URL for a path of the server, such as `api/v2/alerts`. The path has no leading slash. */
 export function serverUrl(path: string): string {
   return new URL(path, ROOT).href;
 }
 
-/** A path with parameters; those that are null or empty are left out, and a list is repeated. */
+/** Appends a query string to a path. Null and empty values are omitted, and a list becomes a repeated parameter. */
 export function withQuery(
   path: string,
   query: Readonly<Record<string, string | number | readonly string[] | null | undefined>>,
@@ -23,7 +23,8 @@ export function withQuery(
 }
 
 /**
- * An address that is safe for a link, or null: annotations are untrusted, and may contain a script.
+ * Returns the URL if it is http or https, and otherwise null. Annotations are untrusted, and may hold a `javascript:`
+ * URL.
  */
 export function safeUrl(text: string): string | null {
   if (!/^https?:\/\//i.test(text) || !URL.canParse(text)) return null;

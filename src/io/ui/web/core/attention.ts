@@ -1,4 +1,7 @@
-/** What keeps alerts from firing and raises none itself: checks that match nothing or have no value, and monitors and rules that fail. */
+/**
+ * Tracks problems that keep alerts from firing but raise no alert themselves: checks that match nothing or have no
+ * value, failing monitors, and failing Prometheus rules.
+ */
 
 import { computed, signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
@@ -8,7 +11,10 @@ import { useData, usePolling } from './data.ts';
 import { asked } from './past.ts';
 import { linkTo } from './router.ts';
 
-/** Each with its tab of the Checks view. */
+/**
+ * The kinds of problems. Each has its tab in the Checks view, its key in the server's answer, and its singular and
+ * plural wording.
+ */
 const KINDS = [
   ['checks', 'unmatchedChecks', 'check matches nothing', 'checks match nothing'],
   ['checks', 'unknownChecks', 'check has no value', 'checks have no value'],
@@ -20,17 +26,20 @@ type Answer = NonNullable<NodeStatusAnswer['attention']>;
 
 interface Trouble {
   readonly count: number;
-  /** The first few. */
+  /** The names of the first few affected checks, monitors or Prometheus rules. */
   readonly names: readonly string[];
-  /** Its tab of the Checks view. */
+  /** The tab of the Checks view that lists them. */
   readonly tab: string;
-  /** `2 checks match nothing`. */
+  /** A summary such as `2 checks match nothing`. */
   readonly words: string;
 }
 
 const answer = signal<Answer | null>(null);
 
-/** Empty in the past, because the server knows this only for the present. */
+/**
+ * The current problems. The list is empty on a page that shows the past, because the server knows them only for the
+ * present.
+ */
 export const troubles = computed((): readonly Trouble[] =>
   KINDS.flatMap(([tab, key, one, many]) => {
     const found = answer.value?.[key];
@@ -39,13 +48,13 @@ export const troubles = computed((): readonly Trouble[] =>
   }),
 );
 
-/** The number of some troubles, and their words in one text. */
+/** Combines several problems into one count and one summary. */
 export function together(some: readonly Trouble[]): Pick<Trouble, 'count' | 'words'> {
   const count = some.reduce((sum, each) => sum + each.count, 0);
   return { count, words: some.map(({ words }) => words).join(', ') };
 }
 
-/** Keeps {@link troubles} up to date; the shell calls it. New series and polls raise no event. */
+/** Keeps {@link troubles} up to date. It polls, because new series and the polls of monitors cause no change event. */
 export function useAttention(): void {
   const { value, refresh } = useData<Answer>(asked === null ? 'tocsin/v1/attention' : null, [
     'config',
@@ -56,7 +65,7 @@ export function useAttention(): void {
   }, [JSON.stringify(value)]);
 }
 
-/** The link to a tab of the Checks view, or to one check, heartbeat, monitor or rule there. */
+/** Returns the link to a tab of the Checks view, or to one check, heartbeat, monitor or Prometheus rule in it. */
 export function watchedLink(tab: string, name?: string): string {
   if (tab === 'checks') return linkTo(name === undefined ? ['checks'] : ['checks', name]);
   return linkTo(

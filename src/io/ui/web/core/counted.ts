@@ -1,6 +1,9 @@
-/** A number with its noun. The application imports no code of the server, so it has its own. */
+/**
+ * Formats a number with its noun. The server has a similar function, but the web interface cannot import code of the
+ * server.
+ */
 
-/** `1 alert`, `4,000 alerts`. `plural` is for a noun or phrase that does not add an s. */
+/** Returns a phrase such as `1 alert` or `4,000 alerts`. Pass `plural` if the plural is not formed by adding an s. */
 export function counted(count: number, singular: string, plural = `${singular}s`): string {
   return `${count.toLocaleString('en')} ${count === 1 ? singular : plural}`;
 }

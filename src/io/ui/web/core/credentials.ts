@@ -1,16 +1,19 @@
 /**
- * The credentials of this browser. With a name and a password the browser handles them itself, and
- * nothing is stored here; a token is sent in a header of each request, never in an address.
+ * Manages the token of this browser. The token is sent in a header of each request, never in a URL. A user name and
+ * password are not stored here, because the browser handles those itself.
  *
- * Promise: a token that the server refuses is forgotten, and the page sends no requests until it
- * has another one, because the server limits failed attempts.
+ * A token that the server rejects is forgotten. The page then sends no requests until it has a new token, because the
+ * server limits failed attempts.
  */
 
 import { signal } from '@preact/signals';
 
 const KEY = 'tocsin.token';
 
-/** The browser may refuse storage: then the token is kept as long as the page is open. */
+/**
+ * Returns the browser's stores, or none if the browser denies access. Without a store, the token lasts only while the
+ * page is open.
+ */
 function stores(): readonly Storage[] {
   try {
     return [sessionStorage, localStorage];
@@ -29,18 +32,19 @@ const state = signal<'good' | 'missing' | 'refused'>(
 );
 
 /**
- * `missing`: the server requires credentials. `refused`: the token is invalid, or no longer valid.
+ * The state of the credentials. `missing` means that the server requires credentials and there is no token. `refused`
+ * means that the server rejected the token.
  */
 export const credentials = state;
 
 const reason = signal<string | null>(null);
 
-/** The server's reason for the refusal; null when it does not know the user. */
+/** The server's message if it knew the user but denied access. Null if it did not recognize the credentials. */
 export const refusal = reason;
 
 /**
- * The server sends the page itself with status 401 when it requires credentials, so that no request
- * has to fail first.
+ * Returns whether the page itself was served with status 401. The server does that when it requires credentials, so
+ * that the page can ask for them before any request fails.
  */
 function wasRefused(): boolean {
   const [page] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
@@ -51,27 +55,29 @@ interface Shown {
   readonly Authorization?: string;
 }
 
-/** The headers with the credentials of a request. */
+/** Returns the headers that carry the credentials of a request. */
 export function authorization(): Shown {
   return token === null ? {} : { Authorization: `Bearer ${token}` };
 }
 
-/** Uses this token from now on; `isKept` stores it beyond the end of the browser session. */
+/** Uses the token `next` from now on. If `isKept` is set, the token is stored beyond the end of the browser session. */
 export function signIn(next: string, isKept: boolean): void {
   forget();
   token = next;
   try {
     stores()[isKept ? 1 : 0]?.setItem(KEY, next);
   } catch {
-    // The token is kept as long as the page is open.
+    // Storage is unavailable, so the token lasts only while the page is open.
   }
   state.value = 'good';
 }
 
 /**
- * The server has refused the credentials of a request. `why` is a sentence, or null if they are
- * just unknown. A page sends several requests at once: only the first refusal of a token counts,
- * and refusals after a new sign-in are ignored.
+ * Records that the server rejected the credentials that a request carried. `why` is the server's message, or null if it
+ * did not recognize them.
+ *
+ * A page sends several requests at once. A rejection is therefore ignored unless it concerns the current token; it may
+ * concern a token that was already forgotten or replaced.
  */
 export function refuse(shown: Shown, why: string | null = null): void {
   if (shown.Authorization !== authorization().Authorization) return;
@@ -81,7 +87,7 @@ export function refuse(shown: Shown, why: string | null = null): void {
   state.value = next;
 }
 
-/** Removes all data of the user from this browser and from the page. */
+/** Forgets the token, and reloads the page to remove the user's data from it. */
 export function signOut(): void {
   forget();
   location.reload();

@@ -1,9 +1,9 @@
 /**
- * Reads data from the server for views: `const alerts = useData<AlertAnswer[]>('api/v2/alerts',
- * ['alerts'])`.
+ * Loads data from the server for a view, and keeps it up to date: `const alerts =
+ * useData<AlertAnswer[]>('api/v2/alerts', ['alerts'])`.
  *
- * Promise: the newest request wins, a failed request keeps the previous answer, and after changes
- * on the server the data is read again at most once a second, and never while a request is running.
+ * The answer to the newest request wins, and a failed request keeps the previous answer. After a change on the server,
+ * the data is loaded again, but at most once a second and never while a request is running.
  */
 
 import { useEffect, useRef, useState } from 'preact/hooks';
@@ -14,9 +14,9 @@ import { read, RequestError } from './request.ts';
 export interface Data<T> {
   /** The last successful answer; null before the first. */
   readonly value: T | null;
-  /** The message of the last request if it failed, for users; null otherwise. */
+  /** The error message for the user if the last request failed, and otherwise null. */
   readonly problem: string | null;
-  /** Whether `value` is the answer for an earlier path than the current one. */
+  /** Whether `value` still belongs to a previous `path`, because the current path has not been answered yet. */
   readonly isOld: boolean;
   /** How long the request for `value` took. */
   readonly tookMs: number;
@@ -25,7 +25,10 @@ export interface Data<T> {
 }
 
 const CALM_MS = 1_000;
-/** After a patch everything is read once more: the server does not report muting that lasted for a moment only. */
+/**
+ * This long after a patch, all data is loaded again. Patches can miss a brief muting, because the server does not
+ * report it.
+ */
 const SETTLE_MS = 600_000;
 /** A failed request is repeated after this time. */
 const RETRY_MS = 3_000;
@@ -38,15 +41,18 @@ interface Held<T> {
   readonly tookMs: number;
 }
 
-/** A smaller request after some changes, and how its answer updates the data. */
+/**
+ * An incremental update: a smaller request that fetches only what changed, and a function that merges its answer into
+ * the data.
+ */
 export interface Patch<T, Answer = T> {
   readonly path: string;
   readonly apply: (before: T, answer: Answer) => T;
 }
 
 /**
- * Reads `path` and, when the server says that one of `topics` changed, reads it again; or, where `patchFor`
- * knows one, only the patch. A null path reads nothing.
+ * Loads `path`, and loads it again whenever the server reports a change in one of `topics`. If `patchFor` returns a
+ * patch for the change, only the patch is loaded. A null path loads nothing.
  */
 export function useData<T>(
   path: string | null,
@@ -96,7 +102,7 @@ export function useData<T>(
   return { value, problem, tookMs, isOld: held.path !== path, refresh };
 }
 
-/** Reads data again at intervals, for changes that no event names. A hidden page does not. */
+/** Calls `refresh` periodically, for data whose changes cause no event. Polling pauses while the page is hidden. */
 export function usePolling(refresh: Data<unknown>['refresh'], isWanted = true): void {
   useEffect(() => {
     const timer = setInterval(() => {
@@ -106,7 +112,7 @@ export function usePolling(refresh: Data<unknown>['refresh'], isWanted = true): 
   }, [isWanted]);
 }
 
-/** The message of a failure, for users. */
+/** Returns the message to show the user for an error. */
 export function messageOf(error: unknown): string {
   return error instanceof RequestError ? error.message : `Unexpected: ${String(error)}`;
 }
@@ -119,7 +125,7 @@ function isAbout(changed: Changed | null, topics: readonly string[]): boolean {
   });
 }
 
-/** Both together; null is everything. */
+/** Merges two sets of changes. Null means that everything may have changed. */
 function joined(a: Changed | null, b: Changed | null): Changed | null {
   if (a === null || b === null) return null;
   const keys = (x: readonly string[] | null, y: readonly string[] | null) =>
@@ -137,13 +143,13 @@ function joined(a: Changed | null, b: Changed | null): Changed | null {
   };
 }
 
-/** One request at a time, and the next one no earlier than {@link CALM_MS} after the one before it. */
+/** Runs one request at a time, and waits {@link CALM_MS} between two requests unless a refresh is forced. */
 class Reader {
   readonly #request: (changed: Changed | null, signal: AbortSignal) => Promise<boolean>;
   readonly #abort = new AbortController();
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isReading = false;
-  /** The changes since the last request began; undefined for none. */
+  /** The changes since the last request began. Undefined means none, and null means everything. */
   #changed: Changed | null | undefined;
   #readAt = 0;
 
@@ -177,7 +183,7 @@ class Reader {
     this.#readAt = Date.now();
     if (signal.aborted) return;
     if (!isGood) {
-      // Data that could not be read must still be read.
+      // The request failed, so its changes are still outstanding.
       this.#changed = this.#changed === undefined ? changed : joined(changed, this.#changed);
       this.#begin(RETRY_MS);
     } else if (this.#changed !== undefined) this.#begin(CALM_MS);

@@ -1,13 +1,16 @@
-/** The lines in which two texts differ, with some lines around them. */
+/** Computes the lines in which two texts differ, with a few lines of context around each change. */
 
 export interface DiffLine {
   readonly kind: 'same' | 'added' | 'removed' | 'gap';
   readonly text: string;
 }
 
-/** Lines that are shown around each change. */
+/** The number of unchanged lines shown before and after each change. */
 const AROUND = 3;
-/** Pairs of lines that are compared at most; larger changes are shown as removed and added blocks. */
+/**
+ * The maximum number of pairs of lines that are compared. A larger change is shown as one removed block and one added
+ * block.
+ */
 const PAIRS_MAX = 4_000_000;
 
 export function diffLines(before: string, after: string): readonly DiffLine[] {
@@ -26,7 +29,7 @@ export function diffLines(before: string, after: string): readonly DiffLine[] {
   ]);
 }
 
-/** By the longest common subsequence. */
+/** Diffs two lists of lines by their longest common subsequence. */
 function between(a: readonly string[], b: readonly string[]): readonly DiffLine[] {
   const removed = (text: string): DiffLine => ({ kind: 'removed', text });
   const added = (text: string): DiffLine => ({ kind: 'added', text });
@@ -56,7 +59,7 @@ function between(a: readonly string[], b: readonly string[]): readonly DiffLine[
   return lines;
 }
 
-/** Leaves out lines that are far from every change. */
+/** Replaces the unchanged lines that are far from every change by a gap. */
 function shortened(lines: readonly DiffLine[]): readonly DiffLine[] {
   const near = new Set<number>();
   for (const [place, { kind }] of lines.entries()) {

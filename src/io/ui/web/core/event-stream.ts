@@ -1,5 +1,6 @@
 /**
- * Reads server-sent events. `EventSource` does the same, but cannot send a token.
+ * Reads server-sent events from a `fetch` response. The browser's `EventSource` is not used, because it cannot send a
+ * token.
  */
 
 export interface ServerEvent {
@@ -7,10 +8,7 @@ export interface ServerEvent {
   readonly data: string;
 }
 
-/**
- * Calls `hear` with each event of the answer; resolves when it ends, rejects when the connection
- * fails.
- */
+/** Calls `hear` with each event of the response. Resolves when the stream ends, and rejects if the connection fails. */
 export async function readEvents(
   { body }: Response,
   hear: (event: ServerEvent) => void,
@@ -30,7 +28,7 @@ export async function readEvents(
   }
 }
 
-/** Our server writes each field in one line. */
+/** Returns a field of an event. Fields that span several lines are not supported, because Tocsin never writes them. */
 function field(block: string, name: string): string | null {
   const line = block.split('\n').find((each) => each.startsWith(`${name}: `));
   return line === undefined ? null : line.slice(name.length + 2);

@@ -1,11 +1,10 @@
 /**
- * The filters of a list: Alertmanager's matchers on labels, and `@state`, `@receiver` and `@acked`, which
- * no label can be called.
+ * Parses and evaluates the filters of a list. A filter is either an Alertmanager matcher on a label, or a matcher on
+ * `@state`, `@receiver` or `@acked`. No label can have one of those names.
  *
- * Promise: the meaning of a filter is defined in one place. The browser evaluates `=` and `!=`,
- * which compare texts; the server evaluates regular expressions on labels, so that they have the
- * same meaning as in a silence. The browser also evaluates those on the three others,
- * because these have only a few short names.
+ * The browser evaluates `=` and `!=`, which only compare strings. The server evaluates regular expressions on labels,
+ * so that they mean the same as in a silence. The browser evaluates regular expressions on the three special names,
+ * which have only a few short values.
  */
 
 export type Operator = '=' | '!=' | '=~' | '!~';
@@ -18,10 +17,10 @@ export interface Filter {
 
 export type ParsedFilters =
   | { readonly ok: true; readonly filters: readonly Filter[] }
-  /** `at`: the offset of the error in the text. */
+  /** `at` is the offset of the error in the text. */
   | { readonly ok: false; readonly message: string; readonly at: number };
 
-/** The parts of a filter, and the message when one is missing. */
+/** The parts of a filter in order, each with its name for the error message when it is missing. */
 const PARTS: readonly (readonly [part: RegExp, missing: string])[] = [
   [/(@?[^\s"'=!~,{}@]+|"(?:[^"\\]|\\.)*")\s*/y, 'The name of a label'],
   [/(=~|!~|!=|=)\s*/y, 'One of = != =~ !~'],
@@ -29,10 +28,10 @@ const PARTS: readonly (readonly [part: RegExp, missing: string])[] = [
   [/(,\s*|$)/y, 'A comma'],
 ];
 
-/** Short for `@acked="true"`. */
+/** Matches a bare `@acked`, which is short for `@acked="true"`. */
 const ACKED = /@acked\s*(?:,\s*|$)/y;
 
-/** Reads `{a="b", c=~"d"}`, with or without braces. */
+/** Parses a list of filters such as `{a="b", c=~"d"}`. The braces are optional. */
 export function parseFilters(text: string): ParsedFilters {
   const list = text
     .trim()
@@ -68,7 +67,10 @@ export function parseFilters(text: string): ParsedFilters {
   return { ok: true, filters };
 }
 
-/** As in Alertmanager, a backslash that escapes nothing stays: `"\d+"` matches digits. */
+/**
+ * Removes the quotes and decodes escapes. As in Alertmanager, an unknown escape keeps its backslash, so `"\d+"` matches
+ * digits.
+ */
 function unquoted(text: string): string {
   if (!text.startsWith('"')) return text;
   return text
@@ -76,7 +78,7 @@ function unquoted(text: string): string {
     .replace(/\\(["\\n])/g, (_, each: string) => (each === 'n' ? '\n' : each));
 }
 
-/** A filter as it is written in a silence: `severity="critical"`. */
+/** Formats a filter like a matcher of a silence, such as `severity="critical"`. */
 export function filterText({ name, operator, value }: Filter): string {
   const isPlain = /^@?[a-zA-Z_][a-zA-Z0-9_]*$/.test(name);
   return `${isPlain ? name : quoted(name)}${operator}${quoted(value)}`;
@@ -86,12 +88,14 @@ function quoted(text: string): string {
   return `"${text.replace(/["\\]/g, String.raw`\$&`).replaceAll('\n', String.raw`\n`)}"`;
 }
 
-/** All filters in braces, for an address; empty for none. */
+/** Formats filters for a URL, in braces. Returns '' if there are none. */
 export function filtersText(filters: readonly Filter[]): string {
   return filters.length === 0 ? '' : `{${filters.map(filterText).join(',')}}`;
 }
 
-/** The filters of an address, also from the parameters of Alertmanager's links. */
+/**
+ * Parses the filters in a URL's query. The parameters of Alertmanager's links, such as `receiver`, also become filters.
+ */
 export function filtersOf(query: URLSearchParams): ParsedFilters {
   const filters: Filter[] = [];
   for (const text of query.getAll('filter')) {
@@ -111,14 +115,14 @@ export function isSame(a: Filter, b: Filter): boolean {
   return a.name === b.name && a.operator === b.operator && a.value === b.value;
 }
 
-/** Whether only the server can evaluate it. */
+/** Returns whether only the server can evaluate the filter, which is the case for a regular expression on a label. */
 export function needsServer({ name, operator }: Filter): boolean {
   return operator.endsWith('~') && !name.startsWith('@');
 }
 
 /**
- * Whether a filter selects an alert with these values: a label has one, and an alert may have
- * several receivers.
+ * Returns whether a filter matches an alert that has these `values` for its name. A label has one value, but an alert
+ * may have several receivers.
  */
 export function selects({ operator, value }: Filter, values: readonly string[]): boolean {
   const isIn = operator.endsWith('~')
@@ -127,7 +131,7 @@ export function selects({ operator, value }: Filter, values: readonly string[]):
   return isIn !== operator.startsWith('!');
 }
 
-/** Matches whole texts; null for an invalid expression, which selects nothing. */
+/** Compiles a regular expression that must match the whole string. Returns null if it is invalid. */
 function expression(source: string): RegExp | null {
   const [, flag, rest = ''] = /^(\(\?i\))?([^]*)$/.exec(source) ?? [];
   try {
@@ -137,7 +141,7 @@ function expression(source: string): RegExp | null {
   }
 }
 
-/** Why the filter is invalid; null for a valid one. */
+/** Returns why the filter is invalid, or null if it is valid. */
 export function faultOf({ name, operator, value }: Filter): string | null {
   if (name.startsWith('@') && !SPECIAL.includes(name)) {
     return `There is no ${name}: a filter has the name of a label, or ${SPECIAL.join(' or ')}`;

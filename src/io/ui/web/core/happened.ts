@@ -1,12 +1,12 @@
 /**
- * The events of a time range from the log, read only on request, because it may take the server
- * some seconds.
+ * Fetches the timeline events of a time range from the log. Views do this only on request, because it can take the
+ * server several seconds.
  */
 
 import { read } from './request.ts';
 import { withQuery } from './address.ts';
 
-/** An event of the time line, with the text of `tocsin replay`. */
+/** One event of the timeline, as `tocsin replay` reports it. */
 export interface Happened {
   readonly what: string;
   readonly index: number;
@@ -16,9 +16,9 @@ export interface Happened {
 
 export interface HappenedAnswer {
   readonly events: readonly Happened[];
-  /** Whether there are more than requested. */
+  /** Whether the range has more events than were requested. */
   readonly more: boolean;
-  /** Parts of the range without data. */
+  /** Descriptions of the parts of the range that the server does not know. */
   readonly unknown: readonly string[];
 }
 
@@ -29,7 +29,7 @@ interface TimelineQuery {
   readonly newest?: 'true';
   readonly texts?: 'true';
   readonly to?: string;
-  /** `-24h`, or a time. */
+  /** The start of the range: a time, or an age such as `-24h`. */
   readonly from: string;
   readonly alert?: string;
   readonly limit: number;

@@ -1,15 +1,15 @@
 /**
- * Keyboard shortcuts. A view names its keys with {@link useKeys}; the help lists the active keys,
- * so that every key is documented.
+ * Keyboard shortcuts. A view registers its keys with {@link useKeys}. The help dialog lists all registered keys, so
+ * every key is documented.
  */
 
 import { signal } from '@preact/signals';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 
 export interface Shortcut {
-  /** `j`, `Escape`, `?`, or two in a row: `g a`. */
+  /** One key such as `j`, `Escape` or `?`, or a sequence of two such as `g a`. */
   readonly keys: string;
-  /** Its effect, as the help shows it: `Next alert`. */
+  /** The description in the help dialog, such as `Next alert`. */
   readonly does: string;
   readonly run: (event: KeyboardEvent) => void;
 }
@@ -22,19 +22,20 @@ export interface ShortcutGroup {
 /** The active shortcuts, the newest last. */
 export const shortcutGroups = signal<readonly ShortcutGroup[]>([]);
 
-/** The second key of two has to follow within that time. */
+/** The maximum time between the two keys of a sequence. */
 const PAIR_MS = 1_200;
 let first = '';
 let firstAt = 0;
 
 /**
- * Activates shortcuts for as long as the component is shown. `run` may use values of the current
- * rendering: the newest function is called.
+ * Activates shortcuts while the component is mounted. A key always calls the `run` of the latest render, so `run` may
+ * use that render's values.
  */
 export function useKeys(title: string, shortcuts: readonly Shortcut[]): void {
   const newest = useRef(shortcuts);
   newest.current = shortcuts;
-  // With the rendering: a key that is pressed before the next frame would be lost.
+  // A layout effect registers the keys at once. With a normal effect, a key pressed before the next frame would be
+  // lost.
   useLayoutEffect(() => {
     const group: ShortcutGroup = {
       title,

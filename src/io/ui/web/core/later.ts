@@ -1,13 +1,13 @@
-/** Defers work until after the next frame, so that a typed key has a visible effect at once. */
+/** Postpones an expensive computation until the user stops typing, so that each typed key appears at once. */
 
 import { useEffect, useRef, useState } from 'preact/hooks';
 
-/** Longer than the time between two keys of a word. */
+/** How long the input must stay unchanged. This is longer than the time between two keys of a word. */
 const PAUSE_MS = 250;
 
 /**
- * The result of `compute` for `input`. A small input is computed at once; for a large one the last
- * result remains until the user pauses, and is null at first.
+ * Returns the result of `compute(input)`. An input of at most `smallMax` items is computed at once. For a larger input,
+ * the previous result is returned until the user pauses; the first such result is null.
  */
 export function useLater<Input extends readonly unknown[], Result>(
   input: Input,

@@ -1,4 +1,4 @@
-/** Work on lists of thousands of items that must fit into one frame. */
+/** List operations that are fast enough to process thousands of items within one frame. */
 
 export interface Difference<Item> {
   readonly added: readonly Item[];
@@ -6,8 +6,8 @@ export interface Difference<Item> {
 }
 
 /**
- * Compares two lists without duplicates by identity. It is fastest where `after` keeps the order of `before` and has
- * its new items at the end, because it then builds no set of all items.
+ * Returns the items that were added and removed, compared by identity. Neither list may have duplicates. This is
+ * fastest if `after` keeps the order of `before` and has its new items at the end.
  */
 export function difference<Item>(
   before: readonly Item[],
@@ -26,7 +26,10 @@ export function difference<Item>(
 export type Counts = ReadonlyMap<string, number>;
 export type Counted = readonly [value: string, count: number];
 
-/** At most `countMax` wanted values, the most frequent first; equally frequent ones keep their order. */
+/**
+ * Returns up to `countMax` of the values that `isWanted` accepts, the most frequent first. Equally frequent values keep
+ * their order.
+ */
 export function mostFrequent(
   counts: Counts,
   countMax: number,

@@ -1,9 +1,8 @@
 /**
- * The connection on which the server reports changes. Views do not use it directly: they read with
- * `useData`, which reads again after each reported change.
+ * Maintains the event stream on which the server reports changes. Views do not use it directly: they call `useData`,
+ * which reloads after each reported change.
  *
- * Promise: no change is missed after a lost connection, and the page knows when its data may be
- * outdated.
+ * No change is missed after a lost connection, and the page knows when its data may be outdated.
  */
 
 import { computed, effect, signal } from '@preact/signals';
@@ -16,42 +15,52 @@ import { answered } from './request.ts';
 
 export type Topic = keyof Changed;
 
-/** A running server sends an event at least every 5 seconds. */
+/**
+ * The connection counts as broken after this much silence. A running server sends an event at least every 5 seconds.
+ */
 const SILENT_MS = 15_000;
-/** A hidden page closes its connection, because a browser has only six for each host. */
+/**
+ * A page that is hidden for this long closes its connection, because a browser has only six connections for each host.
+ */
 const HIDDEN_MS = 20_000;
 const RETRY_MS = 2_000;
 
 const state = signal<'connecting' | 'live' | 'broken'>('connecting');
 const last = signal<AppliedEvent | null>(null);
-/** Epoch milliseconds by the clock of this browser. */
+/** When the last event arrived, in epoch milliseconds on this browser's clock. */
 const heardAt = signal(0);
 
-/** The newest data from the server, or null before the first. */
+/** The latest `applied` event from the server, or null before the first. */
 export const applied = computed(() => last.value);
 
-/** `live`; `connecting` for the first time; `broken`: the shown data may be outdated. */
+/**
+ * The state of the connection. It is `connecting` only before the first event. `broken` means that the data on the page
+ * may be outdated.
+ */
 export const connection = computed(() => state.value);
 
-/** When data last arrived from the server, by the clock of this browser; 0 before that. */
+/** When the last event arrived, in epoch milliseconds on this browser's clock. 0 before the first event. */
 export const lastHeard = computed(() => heardAt.value);
 
 type Listener = (changed: Changed | null) => void;
 const listeners = new Set<Listener>();
 
-/** Calls `listener` after each change, with null when everything may have changed. */
+/**
+ * Calls `listener` after each change, with null if everything may have changed. Returns a function that removes the
+ * listener.
+ */
 export function onChange(listener: Listener): () => void {
   listeners.add(listener);
   return () => listeners.delete(listener);
 }
 
 let source: AbortController | null = null;
-/** Whether an event has come on the present connection. */
+/** Whether an event has arrived on the current connection. */
 let hasHeard = false;
 let silence: ReturnType<typeof setTimeout> | undefined;
 let hiding: ReturnType<typeof setTimeout> | undefined;
 
-/** Connects to the server for as long as the page is open. */
+/** Opens the event stream, and keeps it open for the lifetime of the page. */
 export function follow(): void {
   // A new sign-in starts a new connection.
   effect(() => {
@@ -67,7 +76,7 @@ export function follow(): void {
   addEventListener('online', reconnect);
 }
 
-/** Resolves when the connection has ended, and the next one is scheduled. */
+/** Opens one connection and reads its events. When the connection ends, schedules the next attempt and resolves. */
 async function connect(): Promise<void> {
   disconnect();
   const own = new AbortController();
@@ -114,9 +123,10 @@ function hear(next: AppliedEvent): void {
   heardAt.value = Date.now();
   state.value = 'live';
   expectMore();
-  // Data of another cluster at the same address replaces all earlier data.
+  // A different cluster now answers at this address, so all earlier data is invalid.
   const isOther = before !== null && before.clusterId !== next.clusterId;
-  // Data that was read before this stream opened may be outdated, and no event says so.
+  // Reload everything after the first event too. Data that was loaded before this stream opened may be outdated, and no
+  // event would say so.
   announce(isOther || isFirst ? null : next.changed);
 }
 

@@ -1,9 +1,9 @@
-/** Readings and values as short texts. */
+/** Formats readings and computed values compactly. */
 
 const SMALL = new Intl.NumberFormat('en', { maximumSignificantDigits: 4 });
 const LARGE = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
 
-/** `0.05123`, `97.4`, `1,234,567`, `1.5e+21`. */
+/** Rounds a number for display, such as `0.05123`, `97.4`, `1,234,567` or `1.5e+21`. */
 export function numberText(value: number): string {
   const size = Math.abs(value);
   if (size >= 1e15 || (size > 0 && size < 1e-6)) return `${Number(value.toPrecision(4))}`;

@@ -1,20 +1,20 @@
 /**
- * Time travel: the page shows the state at one time in the past, which is in the address before the
- * `#`: `?at=2026-12-22T03:00:00Z#/alerts`.
+ * Lets the page show the state at one moment in the past. That moment is in the URL before the `#`, as in
+ * `?at=2026-12-22T03:00:00Z#/alerts`.
  *
- * Promise: a page shows either the present or one time in the past, never a mix. Changing the time
- * reloads the page, links inside the page keep it, and the address can be shared.
+ * A page shows either the present or one past moment, never a mix. Changing the moment reloads the page. Links within
+ * the page keep the moment, and the URL can be shared.
  */
 
 import { signal } from '@preact/signals';
 import { hash } from './router.ts';
 
-/** The requested point: a time, or an index of the log; null for the present. */
+/** The point that the URL asks for, which is a time or a log index. Null if the page shows the present. */
 export const asked = new URLSearchParams(location.search).get('at') || null;
 
 /**
- * The time of the last entry that the answers contain, in epoch milliseconds; null before the first
- * answer.
+ * The past time that the page shows, in epoch milliseconds. If the URL has a log index, this is null until the server's
+ * first answer supplies the time. It is always null for the present.
  */
 export const shownAt = signal<number | null>(
   asked === null || !Number.isFinite(Date.parse(asked)) || /^\d+$/.test(asked)
@@ -23,11 +23,12 @@ export const shownAt = signal<number | null>(
 );
 
 /**
- * The earliest time for which the server has the state; known once it has refused an earlier one.
+ * The earliest time for which the server knows the state. It is null until the server has rejected a request for an
+ * earlier time.
  */
 export const earliest = signal<number | null>(null);
 
-/** The address of this page at another time; null for the present. */
+/** Returns the URL of the current view at the time `at`, or at the present if `at` is null. */
 export function pastUrl(at: number | null): string {
   const query = at === null ? '' : `?at=${new Date(at).toISOString()}`;
   return `${location.pathname}${query}${hash.value}`;
@@ -37,13 +38,16 @@ export function travel(at: number | null): void {
   location.assign(pastUrl(at));
 }
 
-/** Paths whose answers are about the process that answers, not about the state, or name their own times. */
+/**
+ * The paths that get no `at` parameter. They either describe the running process and not the state, or have their own
+ * time range.
+ */
 const PRESENT = /^tocsin\/v1\/(?:access|status|members|openapi\.json|readings)\b/;
 
-/** A path with the time of this page. */
+/** Adds the page's past moment to an API path. Returns the path unchanged if the page shows the present. */
 export function atInstant(path: string): string {
   if (asked === null || PRESENT.test(path) || /[?&]at=/.test(path)) return path;
-  // A query of the log has a range and no instant.
+  // A history query covers a range, so the moment becomes the end of that range.
   const name = path.startsWith('tocsin/v1/history/') ? 'to' : 'at';
   if (name === 'to' && /[?&]to=/.test(path)) return path;
   return `${path}${path.includes('?') ? '&' : '?'}${name}=${encodeURIComponent(asked)}`;

@@ -1,6 +1,6 @@
 /**
- * Requests to the server. A failure is a {@link RequestError} whose message can be shown unchanged:
- * the server answers with a sentence that states the problem and what to do.
+ * Sends requests to the server. A failure is a {@link RequestError} whose message can be shown to the user unchanged,
+ * because the server's errors say what is wrong and what to do.
  */
 
 import { signal } from '@preact/signals';
@@ -8,9 +8,9 @@ import { serverUrl } from './address.ts';
 import { authorization, credentials, refuse } from './credentials.ts';
 import { asked, atInstant, earliest, shownAt } from './past.ts';
 
-/** A request without an answer within this time has failed: the member may be disconnected. */
+/** A request fails if it is not answered within this time. The member may be unreachable. */
 const TIMEOUT_MS = 15_000;
-/** Requests about the past take longer, because the server computes the answer from the log. */
+/** The timeout for requests about the past. They take longer, because the server computes the answer from the log. */
 const PAST_TIMEOUT_MS = 120_000;
 
 const answers = signal(false);
@@ -21,7 +21,7 @@ export const hasAnswered = answers;
 const NO_CREDENTIALS = 'The server asks who you are.';
 
 export class RequestError extends Error {
-  /** 0 without an answer. */
+  /** The HTTP status, or 0 if there was no response. */
   readonly status: number;
 
   constructor(status: number, message: string) {
@@ -30,7 +30,10 @@ export class RequestError extends Error {
   }
 }
 
-/** The JSON of `path`; lines of JSON become a list. Rejects with a {@link RequestError}, also when `signal` aborts. */
+/**
+ * Fetches `path` and returns its JSON. A response of JSON lines is returned as an array. Rejects with a {@link
+ * RequestError}, also if `signal` is aborted.
+ */
 export async function read<T>(path: string, signal?: AbortSignal): Promise<T> {
   const answer = early.get(path) ?? ask(path, signal);
   early.delete(path);
@@ -46,13 +49,15 @@ export async function read<T>(path: string, signal?: AbortSignal): Promise<T> {
   }
 }
 
-/** Requests that start before the code of their view is loaded. */
+/** The prefetched responses that no view has read yet, by path. */
 const early = new Map<string, Promise<Response>>();
 
-/** Sends the first request of a view, for {@link read}, while its code is loading. */
+/**
+ * Starts the first request of a view while the view's code is still loading. {@link read} later picks up the response.
+ */
 export function askEarly(path: string): void {
   const answer = ask(path);
-  // The later read reports a failure.
+  // Ignore a failure here. The later call of `read` reports it.
   answer.catch(() => undefined);
   early.set(path, answer);
 }
@@ -63,8 +68,8 @@ function ask(path: string, signal?: AbortSignal): Promise<Response> {
 }
 
 /**
- * Sends a change to the server. Rejects with a {@link RequestError}; null where the answer has no
- * body.
+ * Sends a change to the server, and returns the JSON of the answer, or null if it has no body. Rejects with a {@link
+ * RequestError}.
  */
 export async function send<T = unknown>(
   method: 'POST' | 'DELETE',
@@ -90,7 +95,10 @@ function patient(signal?: AbortSignal, readsLog = false): AbortSignal {
 
 type Init = Omit<RequestInit, 'headers'> & { readonly headers: Readonly<Record<string, string>> };
 
-/** A successful response, whose body is not read yet. Rejects with a {@link RequestError}. */
+/**
+ * Sends a request with the user's credentials, and returns the successful response with its body unread. Rejects with a
+ * {@link RequestError}.
+ */
 export async function answered(
   path: string,
   { headers, ...init }: Init,
@@ -110,19 +118,21 @@ export async function answered(
   if (Number.isFinite(since)) earliest.value = since;
   const message = problemOf(response, await response.text());
   if (response.status === 401) refuse(shown);
-  // A user who may not even read is asked for another token, because a page with only refusals is
-  // useless.
+  // If the user may not even read, ask for another token. A page that shows only errors would be useless.
   if (response.status === 403 && !answers.peek()) refuse(shown, message);
   throw new RequestError(response.status, message);
 }
 
-/** The server returns the message as a JSON string; a proxy may answer with a web page. */
+/**
+ * Returns the message for an error response. Tocsin sends its message as a JSON string, but a proxy may answer with an
+ * HTML page.
+ */
 function problemOf({ status }: Response, text: string): string {
   try {
     const value: unknown = JSON.parse(text);
     if (typeof value === 'string') return sentence(value);
   } catch {
-    // Not JSON: the status is more useful than the web page of a proxy.
+    // The body is not JSON. The status is then more useful than a proxy's HTML page.
   }
   if (status === 401) return NO_CREDENTIALS;
   return `The server answered with status ${status}.`;

@@ -1,21 +1,24 @@
 /**
- * The address as state: `#/alerts?filter=…`. These are Alertmanager's links, which messages and
- * dashboards contain, and they work below any prefix.
+ * Keeps the state of the navigation in the URL's fragment, as in `#/alerts?filter=…`. Alertmanager's links have this
+ * form, so the links in existing messages and dashboards keep working. Fragments also work under any path prefix.
  */
 
 import { computed, signal } from '@preact/signals';
 
-/** The parameters of a view: the address after the view's own part. */
+/** A parsed fragment. A view receives the route without its own name at the start of `path`. */
 export interface Route {
-  /** Parts of the path: `['silences', 'new']`. */
+  /** The segments of the path, such as `['silences', 'new']`. */
   readonly path: readonly string[];
   readonly query: URLSearchParams;
 }
 
-/** The address from its `#`. Change it with {@link go}. */
+/** The fragment of the URL, including its `#`. Change it with {@link go}. */
 export const hash = signal(location.hash);
 
-/** While a form has unsaved changes, `holds` gets each link in place of the page, to ask the user. */
+/**
+ * A form with unsaved changes sets `holds`. Navigation then calls it with the link instead of following the link, so
+ * that the form can ask the user first.
+ */
 export const leaving: { holds: ((link: string) => void) | null } = { holds: null };
 
 addEventListener('hashchange', () => {
@@ -27,7 +30,7 @@ addEventListener('hashchange', () => {
   }
 });
 
-/** The current address. */
+/** The current route. */
 export const route = computed<Route>(() => readRoute(hash.value));
 
 export function readRoute(text: string): Route {
@@ -36,7 +39,7 @@ export function readRoute(text: string): Route {
   return { path: parts.map(decoded), query: new URLSearchParams(query) };
 }
 
-/** The link to a view: `linkTo(['silences', 'new'], { filter: '{a="b"}' })`. */
+/** Returns the link to a view, as in `linkTo(['silences', 'new'], { filter: '{a="b"}' })`. */
 export function linkTo(
   path: readonly string[],
   query: Readonly<Record<string, string>> | URLSearchParams = {},
@@ -46,8 +49,8 @@ export function linkTo(
 }
 
 /**
- * Goes to a link of {@link linkTo}. `replace` adds no entry to the browser history, for example for
- * each typed key.
+ * Navigates to a link from {@link linkTo}. With `replace`, no entry is added to the browser's history; use that for
+ * each typed key, for example.
  */
 export function go(link: string, { replace = false } = {}): void {
   if (link === hash.peek()) return;
@@ -57,7 +60,7 @@ export function go(link: string, { replace = false } = {}): void {
   hash.value = link;
 }
 
-/** Changes parameters of the address and keeps the others; null removes one. */
+/** Changes some query parameters of the route and keeps the others. A null or empty value removes a parameter. */
 export function setQuery(
   changes: Readonly<Record<string, string | null>>,
   options?: { readonly replace: boolean },

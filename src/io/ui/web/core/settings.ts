@@ -1,5 +1,5 @@
 /**
- * The settings that this browser stores for its user: theme, time zone, author. None of them is a
+ * The settings that this browser stores for its user: the theme, the time zone and the author's name. None of them is a
  * secret.
  */
 
@@ -8,8 +8,8 @@ import { effect, signal, type Signal } from '@preact/signals';
 const KEY = 'tocsin.';
 
 /**
- * A signal whose value is stored in the browser. A stored value that is not in `allowed` counts as
- * absent.
+ * Returns a signal whose value is persisted in the browser. A stored value that is not in `allowed` is replaced by
+ * `initial`.
  */
 export function remembered<T extends string>(
   name: string,
@@ -23,12 +23,12 @@ export function remembered<T extends string>(
   return setting;
 }
 
-/** `auto` follows the system. */
+/** The colour scheme. `auto` follows the operating system. */
 export const theme = remembered('theme', 'auto', ['auto', 'light', 'dark'] as const);
 
 export const zone = remembered('zone', 'local', ['local', 'utc'] as const);
 
-/** Who creates silences here. */
+/** The name under which this user creates silences and other changes. */
 export const author = remembered<string>('author', '');
 
 effect(() => {
@@ -36,7 +36,7 @@ effect(() => {
   else document.documentElement.dataset['theme'] = theme.value;
 });
 
-/** A browser may refuse storage; then settings are kept as long as the page is open. */
+/** Returns a stored setting, or null. If the browser denies storage, settings last only while the page is open. */
 function readStored(key: string): string | null {
   try {
     return localStorage.getItem(key);
@@ -49,6 +49,6 @@ function writeStored(key: string, value: string): void {
   try {
     localStorage.setItem(key, value);
   } catch {
-    // See readStored.
+    // The browser denies storage, so the setting lasts only while the page is open.
   }
 }

@@ -1,4 +1,4 @@
-/** The thresholds of an instance as lines of a plot. */
+/** Converts the thresholds of a check to horizontal lines for a plot. */
 
 import type { EvaluationAnswer, Limits } from '../../../api/evaluations.ts';
 import { numberText } from './numbers.ts';
@@ -6,7 +6,7 @@ import { numberText } from './numbers.ts';
 export interface Line {
   readonly value: number;
   readonly title: string;
-  /** `bad` for the highest level, `warn` for lower ones, `good` for where a breach ends. */
+  /** The colour: `bad` for the highest level, `warn` for lower levels, and `good` for a recovery threshold. */
   readonly tone: 'bad' | 'warn' | 'good';
 }
 
@@ -15,7 +15,7 @@ interface Level {
   readonly limits: Limits | null;
 }
 
-/** The highest level is last. */
+/** Returns the lines for all thresholds of `levels`, which must be ordered with the highest level last. */
 export function linesOf(levels: readonly Level[]): readonly Line[] {
   return levels.flatMap(({ limits, severity }, index): Line[] => {
     if (limits === null) return [];
@@ -36,14 +36,20 @@ export function linesOf(levels: readonly Level[]): readonly Line[] {
 
 const SAME_UNIT = /^\s*(?:\w+|(?:avg|min|max)\(\s*\w+\s*(?:,\s*\w+\s*)?\))\s*$/;
 
-/** Whether an expression has the unit of its input. */
+/**
+ * Returns whether an expression has the same unit as its input. That holds for the input itself, and for its `avg`,
+ * `min` or `max`.
+ */
 export function keepsUnit(expression: string): boolean {
   return SAME_UNIT.test(expression);
 }
 
-/** Whether the thresholds have the unit of the readings, so that one plot can show both. Those of a rate or a ratio do not. */
+/**
+ * Returns whether the thresholds have the same unit as the readings, so that one plot can show both. The thresholds of
+ * a rate or a ratio do not.
+ */
 export function judgesReadings({ inputs, terms }: EvaluationAnswer): boolean {
-  // A comparison outside all parentheses is `when`, which no threshold judges.
+  // A term with a comparison outside all parentheses is the `when` condition. No threshold applies to it.
   const isWhen = (text: string): boolean => /[<>=!&|]/.test(text.replace(/\([^()]*\)/g, ''));
   return inputs.length === 1 && terms.every(({ text }) => keepsUnit(text) || isWhen(text));
 }

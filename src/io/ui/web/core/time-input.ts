@@ -1,9 +1,9 @@
-/** Times in `datetime-local` fields, in the time zone that the user has chosen. */
+/** Converts times to and from the values of `datetime-local` fields, in the time zone that the user has chosen. */
 
 import { zone } from './settings.ts';
 import { dateTimeText } from './time.ts';
 
-/** The value of the field: `2026-12-22T23:10`. */
+/** Returns the field value for a time, such as `2026-12-22T23:10`. */
 export function inputText(at: number): string {
   return dateTimeText(at).slice(0, 16).replace(' ', 'T');
 }

@@ -7,8 +7,8 @@ import { asked, shownAt } from './past.ts';
 import { zone } from './settings.ts';
 
 /**
- * The current time of the page, in epoch milliseconds: the clock of this browser, updated once a
- * second while the page is visible; on a page that shows the past the fixed time of that page.
+ * The current time of the page, in epoch milliseconds. It follows this browser's clock, and is updated once a second
+ * while the page is visible. On a page that shows the past, it is fixed at that past time.
  */
 export const now = signal(Date.now());
 
@@ -29,7 +29,10 @@ const UNITS = [
   [1_000, 's'],
 ] as const;
 
-/** `3d 4h`, `12m`, `40s`: the two largest units, and seconds only below ten minutes. */
+/**
+ * Formats a duration with its two largest units, such as `3d 4h`, `12m` or `40s`. The second unit is dropped from ten
+ * minutes and from ten days upwards.
+ */
 export function spanText(ms: number): string {
   const first = UNITS.findIndex(([unit]) => ms >= unit);
   if (first < 0) return '0s';
@@ -41,7 +44,7 @@ export function spanText(ms: number): string {
   return `${count}${name}${isFine ? ` ${rest}${lesserName}` : ''}`;
 }
 
-/** `12m ago` or `in 40s`. */
+/** Formats a time relative to `from`, such as `12m ago` or `in 40s`. */
 export function relativeText(at: number, from: number): string {
   const ms = from - at;
   if (Math.abs(ms) < 1_000) return 'now';
@@ -65,20 +68,20 @@ function format(isUtc: boolean, isShort: boolean): Intl.DateTimeFormat {
   return made;
 }
 
-/** `2026-12-22 23:10:05`, in the zone of {@link zone}. */
+/** Formats a time as `2026-12-22 23:10:05`, in the zone that {@link zone} selects. */
 export function dateTimeText(at: number): string {
   return format(zone.value === 'utc', false).format(at);
 }
 
-/** `23:10:05`, in the zone of {@link zone}. */
+/** Formats a time of day as `23:10:05`, in the zone that {@link zone} selects. */
 export function clockText(at: number): string {
   return format(zone.value === 'utc', true).format(at);
 }
 
-/** Read once, because it is the slowest step of formatting a time. */
+/** The browser's time zone. It is looked up only once, because the lookup is the slowest part of formatting a time. */
 const localZone = Intl.DateTimeFormat().resolvedOptions().timeZone;
 
-/** The name of the zone in which times are shown: `UTC` or `Europe/Berlin`. */
+/** Returns the name of the zone in which times are shown, such as `UTC` or `Europe/Berlin`. */
 export function zoneName(): string {
   return zone.value === 'utc' ? 'UTC' : localZone;
 }

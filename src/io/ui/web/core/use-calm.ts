@@ -1,6 +1,6 @@
 /**
- * A value that follows another one after that has not changed for a short time, so that typing does
- * not send a request for each key.
+ * Debounces a value: the result changes only after the input has stayed the same for a short time. This keeps typing
+ * from sending a request for each key.
  */
 
 import { useEffect, useState } from 'preact/hooks';

@@ -1,6 +1,6 @@
 /**
- * Shows a list of any length by rendering only the visible rows. Rows have one height; one row at a
- * time may be open, with a part below it of any height.
+ * Shows a list of any length by rendering only the visible rows. All rows have the same height. One row at a time may
+ * be open, and then has a panel of any height below it.
  */
 
 import type { RefObject } from 'preact';
@@ -15,18 +15,18 @@ export interface Sight {
 interface List {
   readonly count: number;
   readonly rowHeight: number;
-  /** The open row, or -1, and the height of the part below it. */
+  /** The index of the open row, or -1 if none is open, and the height of its panel. */
   readonly open: number;
   readonly openHeight: number;
 }
 
 /**
- * Additional rows beyond the edges; the range moves by half of them, so that most scrolling renders
- * nothing.
+ * The number of extra rows rendered beyond the edges of the screen. The rendered range moves in jumps of half this
+ * number, so most scroll events cause no rendering.
  */
 const SPARE = 10;
 
-/** The visible rows of the list in `container`; updated when the page scrolls. */
+/** Returns the range of rows to render for the list in `container`, and updates it when the page scrolls. */
 export function useSight(container: RefObject<HTMLElement | null>, list: List): Sight {
   const { count, rowHeight, open, openHeight } = list;
   const [sight, setSight] = useState<Sight>(() => sightOf(list, 0, innerHeight));
@@ -47,14 +47,17 @@ export function useSight(container: RefObject<HTMLElement | null>, list: List): 
   return { from: Math.min(sight.from, count), to: Math.min(sight.to, count) };
 }
 
-/** The row at `y` pixels from the top of the list. */
+/** Returns the index of the row at `y` pixels from the top of the list. */
 export function rowAt({ rowHeight, open, openHeight }: List, y: number): number {
   const below = (open + 1) * rowHeight;
   if (open < 0 || y <= below) return Math.floor(y / rowHeight);
   return Math.max(open, Math.floor((y - openHeight) / rowHeight));
 }
 
-/** The rows between `top` and `top + height`, both in pixels from the top of the list. */
+/**
+ * Returns the range of rows to render for a viewport that starts `top` pixels below the top of the list and is `height`
+ * pixels high.
+ */
 export function sightOf(list: List, top: number, height: number): Sight {
   const { count } = list;
   const step = SPARE / 2;

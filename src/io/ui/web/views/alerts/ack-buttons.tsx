@@ -69,7 +69,7 @@ interface AckFormProps {
 }
 
 function AckForm(props: AckFormProps) {
-  // What the user saw when the form opened, whatever others do meanwhile.
+  // Keep the alerts that the user saw when the form opened, even if others acknowledge some of them meanwhile.
   const [{ alerts, own }] = useState(props);
   const [problem, setProblem] = useState<string | null>(null);
   const [terms, setTerms] = useState({

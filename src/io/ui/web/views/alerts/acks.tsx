@@ -1,4 +1,6 @@
-/** Acknowledgements in the list: who has an alert, and the button of a row. */
+/**
+ * The acknowledgement parts of the alert list: the Ack button of a row, and the terms of an existing acknowledgement.
+ */
 
 import type { RenderableProps } from 'preact';
 import type { AckAnswer } from '../../../../api/acks.ts';
@@ -10,7 +12,7 @@ import { asked } from '../../core/past.ts';
 import './acks.css';
 import type { Row } from './rows.ts';
 
-/** The fingerprints of the firing alerts that nobody has. */
+/** Returns the fingerprints of the firing alerts that nobody has acknowledged. */
 export function unacked(rows: readonly Row[]): readonly string[] {
   return rows.flatMap(({ ack, alert, pending }) => (ack || pending ? [] : alert.fingerprint));
 }
@@ -19,7 +21,7 @@ export function acksOf(rows: readonly Row[]): readonly AckAnswer[] {
   return rows.flatMap(({ ack }) => ack ?? []);
 }
 
-/** The last cell of the row of an alert or a group. */
+/** The last cell in the row of an alert or a group. It has the Ack button. */
 export function AckCell({ rows, children }: RenderableProps<{ readonly rows: readonly Row[] }>) {
   const open = unacked(rows);
   return (
@@ -38,7 +40,7 @@ export function AckCell({ rows, children }: RenderableProps<{ readonly rows: rea
   );
 }
 
-/** The end and the comment, after the name of the author. */
+/** Renders when an acknowledgement ends, and its comment. The caller renders the author before it. */
 export function AckTerms({ comment, expiresAt }: Pick<AckAnswer, 'comment' | 'expiresAt'>) {
   return (
     <>

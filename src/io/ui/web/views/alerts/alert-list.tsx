@@ -1,6 +1,6 @@
 /**
- * The table of alerts. Only the visible rows are rendered, so that 10,000 of them scroll as fast as
- * ten; one row at a time can be open and shows all details of its alert.
+ * The table of alerts. Only the visible rows are rendered, so that 10,000 alerts scroll as fast as ten. One row at a
+ * time can be opened to show all details of its alert.
  */
 
 import type { RefObject } from 'preact';
@@ -20,12 +20,12 @@ interface AlertListProps {
   readonly rows: readonly Row[];
   /** False while only the most urgent alerts have arrived. */
   readonly isWhole: boolean;
-  /** The name by which rows are grouped; empty for a flat list. */
+  /** The label by which rows are grouped, or '' for a flat list. */
   readonly by: string;
   readonly columns: readonly string[];
   /** Names of labels, in the order in which they are shown. */
   readonly labelOrder: readonly string[];
-  /** An order; a `-` before it reverses it. */
+  /** The sort key: `urgency`, `name`, `since` or a label name. A leading `-` reverses the order. */
   readonly sort: string;
   /** The fingerprint of the open alert. */
   readonly open: string | null;
@@ -41,7 +41,7 @@ type Item =
       readonly kind: 'alert';
       readonly key: string;
       readonly row: Row;
-      /** Whether it is below the header of its group. */
+      /** Whether the row is shown below the header of a group. */
       readonly isMember: boolean;
     }
   | {
@@ -52,16 +52,16 @@ type Item =
       readonly isOpen: boolean;
     };
 
-/** Whether a group is open, for those that were opened or closed. */
+/** The groups that the user has opened (true) or closed (false), by their label value. */
 type Toggled = ReadonlyMap<string, boolean>;
 
-/** Up to this number of rows, groups are open at first. */
+/** Groups start out open if the list has at most this many alerts. */
 const OPEN_ROWS_MAX = 60;
 
-/** Heights of `.alert-table tbody tr` in alerts.css. */
+/** The heights of a row in pixels. They must match `.alert-table tbody tr` in alerts.css. */
 const ROW_HEIGHT = 46;
 const PHONE_ROW_HEIGHT = 84;
-/** Pixels between an edge of the window and a row that the page scrolls to. */
+/** When the page scrolls to a row, it keeps this many pixels between the row and the edge of the window. */
 const MARGIN = 140;
 const phone = matchMedia('(max-width: 720px)');
 
@@ -70,7 +70,7 @@ export function AlertList(props: AlertListProps) {
     props;
   const [toggled, setToggled] = useState<Toggled>(new Map());
   const [openHeight, setOpenHeight] = useState(0);
-  // A key, because places change whenever an alert begins or ends.
+  // The keyboard cursor is stored as a key, because indexes shift whenever an alert fires or resolves.
   const [cursorKey, setCursorKey] = useState<string | null>(null);
   const rowHeight = usePhone() ? PHONE_ROW_HEIGHT : ROW_HEIGHT;
   const body = useRef<HTMLTableSectionElement>(null);
@@ -91,7 +91,7 @@ export function AlertList(props: AlertListProps) {
 
   const toggle = (key: string, isOpen: boolean): void =>
     setToggled(new Map(toggled).set(key, isOpen));
-  // A link may name an alert in a closed group.
+  // A link may open an alert that is inside a closed group, so open that group.
   useEffect(() => {
     if (open === null || by === '' || openIndex >= 0) return;
     const [group] = grouped(
@@ -174,7 +174,7 @@ export function AlertList(props: AlertListProps) {
     const button = body.current?.querySelector<HTMLElement>('tr.current button.open');
     button?.focus({ preventScroll: true });
   }, [cursorKey]);
-  // A link may name an alert far down the list, where no row is rendered.
+  // Scroll to the open alert. A link may open an alert that is far down the list and not rendered yet.
   useEffect(() => {
     if (openIndex < 0) return;
     const y = (body.current?.getBoundingClientRect().top ?? 0) + openIndex * rowHeight;
@@ -260,13 +260,16 @@ export function AlertList(props: AlertListProps) {
   );
 }
 
-/** The listed rows; of thousands of alerts only the visible ones become items. */
+/**
+ * The rows of the table. In a flat list, an item is created only when it is accessed, because there may be thousands of
+ * alerts.
+ */
 interface Items {
   readonly count: number;
   readonly at: (index: number) => Item | undefined;
-  /** The place of an alert, or -1. */
+  /** Returns the index of the alert with this fingerprint, or -1. */
   readonly indexOf: (fingerprint: string) => number;
-  /** The place of the item with this key, or -1. */
+  /** Returns the index of the item with this key, or -1. */
   readonly placeOf: (key: string) => number;
 }
 
@@ -301,7 +304,7 @@ function alertItem(row: Row): Item {
   return { kind: 'alert', key: row.alert.fingerprint, row, isMember: false };
 }
 
-/** A group with one alert is shown as that alert. */
+/** Returns the items of a grouped list. A group with only one alert is shown as that alert, without a header. */
 function groupItems(rows: readonly Row[], by: string, toggled: Toggled): Item[] {
   return grouped(rows, by).flatMap(({ value, rows: members }): Item[] => {
     const [only] = members;
@@ -365,8 +368,8 @@ function reveal(list: HTMLElement | null, y: number): void {
 }
 
 /**
- * Keeps the open alert where the user reads it while rows above it come and go. A browser does so
- * only as long as the row remains rendered.
+ * Keeps the open alert at the same position on the screen while rows above it are added or removed. The browser's
+ * scroll anchoring does this only as long as the row stays rendered.
  */
 function useKeptInPlace(
   body: RefObject<HTMLElement | null>,
@@ -377,7 +380,7 @@ function useKeptInPlace(
   const before = useRef({ open, index });
   const isSame = before.current.open === open && before.current.index >= 0 && index >= 0;
   const moved = isSame ? index - before.current.index : 0;
-  // Measured before the rows change.
+  // Measure during rendering, before the rows change in the DOM.
   const target = moved !== 0 && isReadBelowTop(body.current) ? scrollY + moved * rowHeight : null;
   useLayoutEffect(() => {
     before.current = { open, index };
@@ -385,7 +388,7 @@ function useKeptInPlace(
   });
 }
 
-/** Whether the open alert is on the screen and the beginning of the list is not. */
+/** Returns whether the open alert is on the screen while the top of the list is scrolled out of view. */
 function isReadBelowTop(list: HTMLElement | null): boolean {
   const part = list?.querySelector('.open-part')?.getBoundingClientRect();
   if (list === null || part === undefined) return false;

@@ -1,6 +1,6 @@
 /**
- * The firing and pending alerts: filter, groups, columns, and for each alert the reasons for sent and withheld
- * notifications.
+ * The Alerts view. It lists the firing and pending alerts, with filters, grouping and columns. An opened alert shows
+ * why its notifications were sent or withheld.
  */
 
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
@@ -35,7 +35,7 @@ import { isWithheld, ordered, prepareSearch, wanted, type Row, type Sorted } fro
 import { silenceLink } from './silence-link.ts';
 import { Unwatched } from './unwatched.tsx';
 
-/** Names of labels with a separate column. */
+/** The names of the labels that get a separate column, separated by commas. */
 const columns = remembered('columns', '');
 const breakdown = remembered('breakdown', innerWidth > 1_000 ? 'open' : 'closed', [
   'open',
@@ -57,8 +57,7 @@ export function Alerts({ path, query }: Route) {
   const [selected, setSelected] = useState<ReadonlySet<string>>(new Set());
   const [isChoosing, setChoosing] = useState(false);
 
-  // Sorted before filtering, because a filter keeps the order, and each typed key then needs only
-  // one pass.
+  // Sort before filtering. Filtering keeps the order, so each typed key then costs only one pass over the rows.
   const before = useRef<Sorted>({ given: NO_ROWS, rows: NO_ROWS, sort });
   const { rows: sorted } = useMemo(
     () => (before.current = ordered(before.current, rows ?? NO_ROWS, sort)),
@@ -74,13 +73,13 @@ export function Alerts({ path, query }: Route) {
   );
   const counts = (isWhole && (shown === sorted ? counted : some)) || NO_FACETS;
   const isCounted = counted !== null;
-  // Until all alerts are counted, the first ones determine the list of labels.
+  // Until all alerts have been counted, take the list of labels from the first alerts.
   const all = useMemo(
     () => counted ?? new Facets().of(sorted.slice(0, COUNTED_AT_ONCE_MAX)),
     [counted, isCounted || sorted],
   );
   const known = useMemo(() => new Map(all.map(({ name, values }) => [name, values])), [all]);
-  // The same array as long as its content is the same.
+  // Going through a string keeps the identity of `labelOrder` stable as long as its content is the same.
   const order = telling(all).join('\n');
   const labelOrder = useMemo(() => order.split('\n'), [order]);
   const chosenColumns = useMemo(
@@ -88,7 +87,7 @@ export function Alerts({ path, query }: Route) {
     [columns.value],
   );
 
-  /** The address with these changes; the open alert stays open. */
+  /** Navigates to this view with changed parameters. The open alert stays open. */
   const change = (changes: Readonly<Record<string, string>>, replace = false): void => {
     const all = { filter: filtersText(filters), q: text, sort, by, ...changes };
     const kept = Object.entries(all).filter(([, value]) => value !== '' && value !== 'urgency');
@@ -227,11 +226,11 @@ export function Alerts({ path, query }: Route) {
 interface HeadlineProps {
   readonly rows: readonly Row[];
   readonly total: number;
-  /** Pending alerts that have no row. */
+  /** The number of pending alerts that the server did not list. */
   readonly unlisted: number;
 }
 
-/** The summary that a user reads first. */
+/** The heading of the view, with the counts of alerts. */
 function Headline({ rows, total, unlisted }: HeadlineProps) {
   const firing = rows.filter(({ pending }) => pending === null);
   const pending = rows.length - firing.length;
@@ -239,9 +238,10 @@ function Headline({ rows, total, unlisted }: HeadlineProps) {
   const acked = acksOf(firing).length;
   const active = firing.length - withheld;
   const critical = firing.filter((row) => row.tone === 'bad' && !isWithheld(row)).length;
-  // "No active alert" would mislead above a list from which a filter has taken them.
+  // If a filter leaves only pending alerts, count those. "No active alert" would mislead, because the filter may hide
+  // active alerts.
   const isOfPending = pending > 0 && firing.length === 0 && rows.length < total;
-  // The title, for the tabs of a browser and the list of a phone.
+  // Show the count in the page title, so that it is visible in the browser's tabs.
   useEffect(() => {
     document.title = `${active === 0 ? '' : `(${active}) `}Alerts · Tocsin`;
   }, [active]);
@@ -267,7 +267,7 @@ function Headline({ rows, total, unlisted }: HeadlineProps) {
   );
 }
 
-/** The most urgent alerts are shown already; a number would be wrong. */
+/** The heading while only the most urgent alerts have arrived. It has no count, because the count would be wrong. */
 function Counting() {
   return (
     <div class="headline">
@@ -287,7 +287,8 @@ function Nothing({
   readonly onClear: () => void;
 }) {
   if (!isFiltered) {
-    // Without a leader nothing can fire, a deferred alert would, and a blind check might.
+    // Say "All quiet" only if it is certain. Without a leader nothing can fire, a deferred alert should be firing, and
+    // a check without data might be in breach.
     const isWell = applied.value?.leader !== null && !applied.value?.deferred;
     const isQuiet = past !== null || (isWell && troubles.value.length === 0);
     return (
@@ -304,7 +305,7 @@ function Nothing({
   );
 }
 
-/** Names of labels, first those that distinguish alerts. */
+/** Returns the label names, ordered so that labels with more distinct values come first. */
 function telling(all: readonly Facet[]): readonly string[] {
   const labels = all.filter(({ name }) => !name.startsWith('@'));
   return labels.toSorted((a, b) => b.values.size - a.values.size).map(({ name }) => name);

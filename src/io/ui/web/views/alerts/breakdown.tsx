@@ -1,4 +1,4 @@
-/** How many alerts have which value of which label; a click filters by it. */
+/** The sidebar that counts the alerts by the values of each label. A click on a value filters by it. */
 
 import { isSame, type Filter } from '../../core/filters.ts';
 import type { Facet } from './facets.ts';
@@ -15,7 +15,7 @@ const FACETS_MAX = 10;
 export function Breakdown({ facets, filters, total, onPick }: BreakdownProps) {
   const isChosen = (name: string, value: string): boolean =>
     filters.some((each) => isSame(each, { name, operator: '=', value }));
-  // Counts of a label that differs for each alert are useless.
+  // Omit labels whose counts say nothing, because every alert has a different value or all have the same.
   const telling = facets.filter(
     ({ first, name, values }) =>
       (name.startsWith('@') && (name !== '@acked' || values.has('true'))) ||

@@ -1,16 +1,16 @@
-/** The choice of labels with a separate column. */
+/** The dialog for choosing which labels get a separate column. */
 
 import type { Signal } from '@preact/signals';
 import { Dialog } from '../../components/dialog.tsx';
 
 interface ColumnsProps {
   readonly names: readonly string[];
-  /** Names with commas between them, in the order of the columns. */
+  /** The chosen label names, separated by commas, in the order of the columns. */
   readonly chosen: Signal<string>;
   readonly onClose: () => void;
 }
 
-/** More do not fit next to the name. */
+/** The maximum number of label columns. More would not fit next to the alert's name. */
 const COLUMNS_MAX = 6;
 
 export function Columns({ names, chosen, onClose }: ColumnsProps) {

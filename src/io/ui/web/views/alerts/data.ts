@@ -1,4 +1,7 @@
-/** The alerts of the server as rows, kept up to date. */
+/**
+ * Loads the firing and pending alerts with their acknowledgements, converts them to rows, and keeps the rows up to
+ * date.
+ */
 
 import { useMemo, useRef, useState } from 'preact/hooks';
 import type { AckAnswer } from '../../../../api/acks.ts';
@@ -11,24 +14,27 @@ import { filterText, needsServer, type Filter } from '../../core/filters.ts';
 import { pendingRowOf, rowOf, type Row } from './rows.ts';
 
 export interface AlertsData {
-  /** Null before the first answer. */
+  /** The rows, or null before the first answer. */
   readonly rows: readonly Row[] | null;
-  /** Whether these are all alerts: of thousands, the most urgent are loaded first. */
+  /** Whether `rows` has all alerts. With thousands of alerts, the most urgent are loaded and shown first. */
   readonly isWhole: boolean;
-  /** Pending alerts beyond {@link PENDING_MAX}, which have no row. */
+  /** The number of pending alerts beyond {@link PENDING_MAX}. They have no row. */
   readonly unlisted: number;
-  /** Whether the rows are still those of other filters. */
+  /** Whether `rows` still reflects the previous filters, because the answer for the current filters has not arrived. */
   readonly isOld: boolean;
-  /** The error if newer data could not be read. */
+  /** The error message if the latest request failed. */
   readonly problem: string | null;
-  /** Why the server does not accept the filters. */
+  /** The server's message if it rejected the filters. */
   readonly refusal: string | null;
   readonly refresh: () => void;
 }
 
 type AlertAnswers = readonly AlertAnswer[];
 
-/** Regular expressions are applied by the server; `rows` applies the other filters. */
+/**
+ * Loads the alerts. The server applies the filters with regular expressions; the caller applies the others, with
+ * rows.ts.
+ */
 export function useAlerts(filters: readonly Filter[]): AlertsData {
   const filter = filters.filter(needsServer).map(filterText);
   const topics = ['alerts', 'silences', 'config'] as const;
@@ -42,9 +48,9 @@ export function useAlerts(filters: readonly Filter[]): AlertsData {
     (before, changed) => (before.length < PATCHED_FROM ? null : patchFor(changed, filter)),
   );
   hasAll.current = value !== null;
-  // A short list is complete at once, so a second request is not necessary.
+  // Show the first answer only if it is a full screen. Otherwise the complete list is short and arrives at once.
   const known = value ?? (first.value?.length === FIRST ? first.value : null);
-  // The server applies all filters on labels to these, because it lists only the first.
+  // For pending alerts the server applies all label filters, because it lists only the first `PENDING_MAX` matches.
   const onLabels = filters.filter(({ name }) => !name.startsWith('@')).map(filterText);
   const waiting = useData<PendingListAnswer>(
     isBegun ? withQuery('tocsin/v1/pending', { filter: onLabels, limit: PENDING_MAX }) : null,
@@ -75,10 +81,13 @@ export function useAlerts(filters: readonly Filter[]): AlertsData {
   };
 }
 
-/** The most that the server lists. */
+/** The maximum number of pending alerts that the server lists. */
 const PENDING_MAX = 1_000;
 
-/** The two lists are read at different times, so an alert that has just fired can be in both. */
+/**
+ * Appends the pending rows that are not also firing. The two lists are loaded at different times, so an alert that has
+ * just fired can be in both.
+ */
 function withPending(firing: readonly Row[], pending: readonly Row[]): readonly Row[] {
   if (pending.length === 0) return firing;
   const others = new Map(pending.map((row) => [row.alert.fingerprint, row]));
@@ -86,15 +95,21 @@ function withPending(firing: readonly Row[], pending: readonly Row[]): readonly 
   return [...firing, ...others.values()];
 }
 
-/** Enough to fill a screen, before thousands of others have arrived. */
+/** The number of alerts in the first request. It fills a screen while thousands of other alerts are still loading. */
 const FIRST = 30;
 
-/** A shorter list is read completely, which is as fast and always correct. */
+/**
+ * A list of at least this length is patched after a change. A shorter list is reloaded completely, which is just as
+ * fast and always correct.
+ */
 const PATCHED_FROM = 500;
-/** ALERTS_ASKED_MAX of src/io/api/alertmanager.ts. */
+/** The maximum number of alerts in one patch. It must match `ALERTS_ASKED_MAX` in src/io/api/alertmanager.ts. */
 const PATCHED_MAX = 200;
 
-/** Reads only the changed alerts, unless another change may affect all of them. */
+/**
+ * Returns a patch that loads only the changed alerts. Returns null if the whole list must be reloaded, such as after a
+ * change of a silence or the configuration.
+ */
 function patchFor(changed: Changed, filter: readonly string[]): Patch<AlertAnswers> | null {
   const { alerts, config, silences } = changed;
   if (alerts === null || alerts.length > PATCHED_MAX || config) return null;
@@ -114,7 +129,8 @@ const ACK_FIELDS = ['at', 'author', 'comment', 'expiresAt'] as const;
 const rows = new WeakMap<AlertAnswer, Row>();
 
 /**
- * Unchanged alerts remain the same objects, so that they are neither computed nor rendered again.
+ * Returns the row for an alert. An unchanged alert keeps its row object, so that it is neither recomputed nor rendered
+ * again.
  */
 function knownRow(alert: AlertAnswer, ack: AckAnswer | null): Row {
   const known = rows.get(alert);

@@ -1,4 +1,4 @@
-/** The warning of deferred alerts. */
+/** The warning about deferred alerts, which would fire if there were capacity for them. */
 
 import { Icon } from '../../components/icon.tsx';
 import { counted } from '../../core/counted.ts';
@@ -6,7 +6,6 @@ import { applied } from '../../core/live.ts';
 import { asked } from '../../core/past.ts';
 import { linkTo } from '../../core/router.ts';
 
-/** Alerts that would fire if there were capacity. */
 export function Deferred() {
   const count = asked === null ? (applied.value?.deferred ?? 0) : 0;
   if (count === 0) return null;

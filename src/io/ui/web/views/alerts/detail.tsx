@@ -1,4 +1,4 @@
-/** The details of one alert, below its row. */
+/** The panel with the details of one alert, shown below its row. */
 
 import type { ExplanationAnswer } from '../../../../api/notifications.ts';
 import { Button } from '../../components/button.tsx';
@@ -22,13 +22,13 @@ import { Why } from './why.tsx';
 export function AlertDetail({ row }: { readonly row: Row }) {
   const { ack, alert, since } = row;
   const { annotations, fingerprint, generatorURL, labels } = alert;
-  // The source of an alert of a check is this view.
+  // Show no Source link if it would lead back here, as it does for the alert of a check.
   const source = generatorURL.endsWith(`#/alerts/${fingerprint}`) ? null : safeUrl(generatorURL);
   const explanation = useData<ExplanationAnswer>(
     withQuery('tocsin/v1/explain', { alert: fingerprint }),
     ['alerts', 'pending', 'notifications', 'silences', 'config', 'acks', 'escalations'],
   );
-  // A decision that notifies nobody changes none of these topics.
+  // Poll as well, because a decision that notifies nobody changes none of these topics.
   usePolling(explanation.refresh, asked === null);
   const pending = row.pending && (explanation.value?.pending[0] ?? row.pending);
   const origin = pending ?? explanation.value?.alerts[0]?.origin ?? null;
@@ -113,13 +113,15 @@ export function AlertDetail({ row }: { readonly row: Row }) {
 
 const FIRST = ['summary', 'message', 'description'];
 
-/** Sentences first, then the others in their order. */
+/**
+ * Returns the annotations with `summary`, `message` and `description` first, and the others in their original order.
+ */
 function inOrder(annotations: Readonly<Record<string, string>>): readonly [string, string][] {
   const rank = (name: string): number => (FIRST.includes(name) ? FIRST.indexOf(name) : 9);
   return Object.entries(annotations).toSorted(([a], [b]) => rank(a) - rank(b));
 }
 
-/** A web address in an annotation becomes a link; everything else is text. */
+/** Renders an annotation as a link if it is an http or https URL, and otherwise as plain text. */
 function Annotation({ text }: { readonly text: string }) {
   const url = safeUrl(text);
   if (url === null) return <bdi>{text}</bdi>;
@@ -136,7 +138,7 @@ async function copyLink(fingerprint: string): Promise<void> {
     await navigator.clipboard.writeText(link);
     say('The link is copied.');
   } catch {
-    // A browser allows the clipboard only for pages over HTTPS.
+    // Browsers allow clipboard access only over HTTPS. Show the link instead, so that the user can copy it.
     say(link);
   }
 }

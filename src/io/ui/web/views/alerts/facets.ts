@@ -1,7 +1,7 @@
 /**
- * How many alerts have each value of each label.
+ * Counts how many alerts have each value of each label.
  *
- * Promise: after a change only the changed alerts are counted, for any number of alerts.
+ * The counts are updated incrementally: after a change, only the added and removed alerts are counted.
  */
 
 import { difference, mostFrequent, type Counted, type Counts } from '../../core/lists.ts';
@@ -9,7 +9,7 @@ import type { Row } from './rows.ts';
 
 export interface Facet {
   readonly name: string;
-  /** Valid until the next list is counted. */
+  /** The count of each value. The map is updated in place, so it is valid only until the next list is counted. */
   readonly values: Counts;
   /** The most frequent values. */
   readonly first: readonly Counted[];
@@ -17,12 +17,12 @@ export interface Facet {
 
 const FIRST_MAX = 5;
 
-/** These are listed first. */
+/** Returns empty counts. The names that it already has are listed first. */
 function noCounts(): Map<string, Map<string, number>> {
   return new Map(['@state', '@acked', 'severity', '@receiver'].map((name) => [name, new Map()]));
 }
 
-/** Counts one list after another. */
+/** Counts successive versions of a list of alerts, and reuses the counts of the previous version. */
 export class Facets {
   #counts = noCounts();
   #counted: readonly Row[] = [];

@@ -1,4 +1,7 @@
-/** The history of an alert from the whole log, read only while it is open. */
+/**
+ * A collapsible section with the history of an alert from the whole log. The history is loaded only when the section is
+ * opened.
+ */
 
 import { useState } from 'preact/hooks';
 import type { Stories, StoryLine } from '../../../../api/stories.ts';
@@ -11,7 +14,7 @@ const SHOWN_MAX = 60;
 
 interface HistoryProps {
   readonly fingerprint: string;
-  /** Whether it is open from the beginning. */
+  /** Whether the section starts out open. */
   readonly isFirst?: boolean;
 }
 
@@ -54,7 +57,7 @@ function HistoryLines({ fingerprint }: { readonly fingerprint: string }) {
 
 function HistoryLine({ line }: { readonly line: StoryLine }) {
   const { at, index, receiver, text, times, what } = line;
-  // Some texts begin with the word that is already before them.
+  // Some texts begin with the kind of the event, which is already shown before them.
   const rest = text.startsWith(`${what}: `) ? text.slice(what.length + 2) : text;
   return (
     <li>

@@ -1,4 +1,7 @@
-/** The parts about chosen alerts. Their code is loaded when one is first shown, so that the list comes sooner. */
+/**
+ * Lazy wrappers for the components that appear only once the user picks an alert. Their code is loaded on first use, so
+ * that the list appears sooner.
+ */
 
 import type { ComponentType } from 'preact';
 import { useEffect, useState } from 'preact/hooks';

@@ -19,7 +19,7 @@ const SEVERITY_ICONS: Readonly<Record<Tone, IconName>> = {
 };
 
 interface Shared {
-  /** Its place in the list, from 0. */
+  /** The index of the row in the list, starting at 0. */
   readonly index: number;
   readonly isCurrent: boolean;
   readonly isOpen: boolean;
@@ -37,8 +37,8 @@ interface AlertRowProps extends Shared {
 }
 
 /**
- * Rendered again only when its properties change, because most changes of a long list are not
- * visible.
+ * The row of one alert. It is rendered again only when its own data changes, because most changes to a long list do not
+ * affect a given row.
  */
 export function AlertRow(props: AlertRowProps) {
   const { columns, index, isCurrent, isMember, isOpen, isSelected, labelOrder, row } = props;
@@ -135,7 +135,7 @@ function Drawn(props: AlertRowProps) {
   );
 }
 
-/** A shape and a word for each severity; the colour only repeats them. */
+/** Renders a severity as an icon and a word, so that it does not depend on colour alone. */
 export function Severity({ tone, name }: { readonly tone: Tone; readonly name: string }) {
   return (
     <span class={`severity-mark ink-${tone}`}>

@@ -1,4 +1,7 @@
-/** The alert of a link that has no row in the list. */
+/**
+ * The card that is shown when a link points to an alert that is not in the list. It says whether the alert is pending,
+ * resolved or replaced.
+ */
 
 import type { ExplanationAnswer } from '../../../../api/notifications.ts';
 import { Labels } from '../../components/labels.tsx';
@@ -10,7 +13,6 @@ import './detail.css';
 import { History } from './history.tsx';
 import { Waiting } from './origin.tsx';
 
-/** The alert of a link. */
 export function NotFiring({ fingerprint }: { readonly fingerprint: string }) {
   const { value } = useData<ExplanationAnswer>(
     withQuery('tocsin/v1/explain', { alert: fingerprint }),

@@ -1,4 +1,6 @@
-/** What raises an alert: a check, a heartbeat or a rule, and the values behind it. */
+/**
+ * Shows the origin of an alert, such as a check, a heartbeat or a Prometheus rule, and the values that made it fire.
+ */
 
 import type { DefinitionItem } from '../../../../api/definitions.ts';
 import type { ExplainedAlert, PendingAlert } from '../../../../api/notifications.ts';
@@ -13,7 +15,7 @@ import { Readings } from './readings.tsx';
 
 export type Origin = NonNullable<ExplainedAlert['origin']> | PendingAlert;
 
-/** Items of the list of facts. */
+/** Renders the origin as entries of the alert's definition list. */
 export function OriginFacts({ origin }: { readonly origin: Origin }) {
   const { check, evaluation, kind = 'check' } = origin;
   if (kind === 'sender') {
@@ -60,7 +62,7 @@ export function OriginFacts({ origin }: { readonly origin: Origin }) {
   );
 }
 
-/** Missing readings and missing pings have no value that counts. */
+/** Returns whether the alert has a value worth showing. An alert about missing readings or missing pings has none. */
 function hasValue(origin: Origin): boolean {
   if (origin.evaluation !== undefined) return linesOf(origin.evaluation.levels).length > 0;
   if (origin.kind === 'heartbeat') return false;
@@ -85,7 +87,7 @@ function LastPing({ name }: { readonly name: string }) {
 interface OriginValuesProps {
   readonly origin: Origin;
   readonly fingerprint: string;
-  /** Epoch milliseconds. */
+  /** When the alert began, in epoch milliseconds. */
   readonly since: number;
 }
 
@@ -106,7 +108,7 @@ export function OriginValues({ fingerprint, origin, since }: OriginValuesProps) 
   );
 }
 
-/** Why nobody is notified of a pending or deferred alert. */
+/** Explains why nobody is notified of a pending or deferred alert. */
 export function Waiting({ firesAt, kind, limit, state }: PendingAlert) {
   if (state === 'deferred') {
     return (

@@ -22,7 +22,10 @@ type LabelSet = Readonly<Record<string, string>>;
 
 const DURATIONS_MS = [0.5, 1, 2, 4, 8, 24].map((hours) => hours * 3_600_000);
 const COMMENT = 'Silenced from the list of alerts';
-/** A silence needs an author, and typing one would be a third step. */
+/**
+ * The author of a silence if the user gives no name. The API requires an author, but requiring one here would slow the
+ * user down.
+ */
 const NOBODY = 'anonymous';
 
 interface DurationsProps {
@@ -41,7 +44,7 @@ export function Durations({ labels, onClose }: DurationsProps) {
       const filters = await onlyFor(labels);
       const answer = await send<SilenceIdAnswer>('POST', 'api/v2/silences', {
         matchers: filters.map(({ name, value }) => ({ name, value, isRegex: false })),
-        // Without a time it begins at once, by the clock of the server.
+        // An empty start means now on the server's clock.
         startsAt: '',
         endsAt: new Date(Date.now() + ms).toISOString(),
         createdBy: known || typed.trim() || NOBODY,
@@ -97,10 +100,13 @@ function equalTo(labels: LabelSet): readonly Filter[] {
   return Object.entries(labels).map(([name, value]) => ({ name, operator: '=', value }));
 }
 
-/** The labels of an alert also match firing alerts with further labels, so those must be empty. */
+/**
+ * Returns matchers that select only this alert. Its labels alone would also match firing alerts that have additional
+ * labels, so the matchers require those additional labels to be empty.
+ */
 async function onlyFor(labels: LabelSet): Promise<readonly Filter[]> {
   const path = withQuery('tocsin/v1/silences/preview', { filter: equalTo(labels).map(filterText) });
-  // Very long labels do not fit into an address; they can still be silenced.
+  // The preview fails if very long labels do not fit into a URL. The alert can still be silenced without it.
   const preview = await read<SilencePreview>(path).catch(() => null);
   const names = preview?.alerts.flatMap((alert) => Object.keys(alert.labels)) ?? [];
   return equalTo({ ...Object.fromEntries(names.map((name) => [name, ''])), ...labels });

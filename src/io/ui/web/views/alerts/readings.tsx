@@ -1,4 +1,4 @@
-/** The readings around the breach of an alert, as text and as a plot. */
+/** Shows the readings around the breach of an alert, as text and as a plot. */
 
 import { useMemo } from 'preact/hooks';
 import type { ReadingsAnswer } from '../../../../api/history.ts';
@@ -13,11 +13,11 @@ import { now } from '../../core/time.ts';
 interface ReadingsProps {
   readonly series: string;
   readonly lines: readonly Line[];
-  /** Epoch milliseconds. */
+  /** When the alert began, in epoch milliseconds. */
   readonly since: number;
 }
 
-/** The time before the breach is half as long as the time after it, but at least this long. */
+/** The minimum time shown before the breach. Normally that time is half as long as the time since the breach. */
 const BEFORE_MIN_MS = 5 * 60_000;
 const STEPS = 300;
 
@@ -29,13 +29,13 @@ export function Readings({ lines, series, since }: ReadingsProps) {
     return withQuery('tocsin/v1/readings', {
       series,
       from: new Date(from).toISOString(),
-      // A page of the past ends at its time; one of the present goes on.
+      // On a page that shows the past, the range ends at that time. Otherwise it extends to the present.
       to: asked === null ? null : new Date(to).toISOString(),
       step: `${step}s`,
     });
   }, [series, since]);
   const { value, problem } = useData<ReadingsAnswer>(path);
-  // The log is read once, while the value of the alert goes on changing.
+  // Show when the readings were loaded. They are loaded only once, while the value of the alert keeps changing.
   const readAt = useMemo(() => now.peek(), [path]);
   const kept = useMemo(() => lines, [JSON.stringify(lines)]);
   return (
@@ -62,7 +62,7 @@ export function Readings({ lines, series, since }: ReadingsProps) {
   );
 }
 
-/** The same data as text for screen readers. */
+/** Summarizes the plot in words, for its caption and for screen readers. */
 function wordsOf({ last, max, min }: ReadingsAnswer): string {
   const format = new Intl.NumberFormat('en', { maximumSignificantDigits: 5 });
   const number = (value: number): string => format.format(value);

@@ -1,4 +1,4 @@
-/** Alerts as rows: their fields, filters, order and groups. */
+/** Converts alerts to the rows of the list, and filters, sorts and groups those rows. */
 
 import type { AckAnswer } from '../../../../api/acks.ts';
 import type { AlertAnswer } from '../../../../api/alertmanager.ts';
@@ -22,12 +22,12 @@ export interface Row {
   readonly severity: string;
   readonly tone: Tone;
   readonly state: AlertState;
-  /** Null for an alert that fires. */
+  /** The details of a pending or deferred alert. Null for a firing alert. */
   readonly pending: PendingAlert | null;
   readonly ack: AckAnswer | null;
-  /** Epoch milliseconds. */
+  /** When the alert began, in epoch milliseconds. */
   readonly since: number;
-  /** The searchable text, once it was needed. */
+  /** The cached text for the full-text search. Null until it is first needed. */
   text: string | null;
 }
 
@@ -54,7 +54,9 @@ export function rowOf(alert: AlertAnswer, ack: AckAnswer | null = null): Row {
   };
 }
 
-/** A pending alert has only labels: annotations and receivers follow when it fires. */
+/**
+ * Returns the row for a pending alert. Such an alert has only labels; it gets annotations and receivers when it fires.
+ */
 export function pendingRowOf(pending: PendingAlert): Row {
   const { fingerprint, labels, state } = pending;
   const at = pending.since ?? '';
@@ -79,12 +81,15 @@ function stateOf({ status }: AlertAnswer): AlertState {
   return status.state === 'unprocessed' ? 'unprocessed' : 'active';
 }
 
-/** Whether notifications are sent for it. */
+/** Returns whether a silence, an inhibition or a time interval withholds the alert's notifications. */
 export function isWithheld({ state }: Row): boolean {
   return state === 'silenced' || state === 'inhibited' || state === 'muted';
 }
 
-/** The rows that match the filters and the text; the server has applied regular expressions. */
+/**
+ * Returns the rows that match the filters and contain every word of `text`. Regular expressions on labels are skipped,
+ * because the server has applied them.
+ */
 export function wanted(
   rows: readonly Row[],
   filters: readonly Filter[],
@@ -98,11 +103,14 @@ export function wanted(
   let found = rows;
   for (const each of exact) found = found.filter((row) => selects(each, valuesOf(row, each.name)));
   for (const word of words) found = found.filter((row) => textOf(row).includes(word));
-  // The same list is not counted again.
+  // Return the same array if nothing was filtered out, so that its facets are not counted again.
   return found.length === rows.length ? rows : found;
 }
 
-/** The values of a name: a label has one, `@receiver` may have several, and `@acked` has the author, too. */
+/**
+ * Returns the values that a filter on `name` is compared with. A label has one value, and `@receiver` may have several.
+ * For an acknowledged alert, `@acked` has both `true` and the author.
+ */
 export function valuesOf({ ack, alert, pending, state }: Row, name: string): readonly string[] {
   if (name === '@acked') return ack === null ? ['false'] : ['true', ack.author];
   if (name === '@receiver') return alert.receivers.map((receiver) => receiver.name);
@@ -113,16 +121,16 @@ export function valuesOf({ ack, alert, pending, state }: Row, name: string): rea
   return [alert.labels[name] ?? ''];
 }
 
-/** The number of texts that are created at once, within less than a millisecond. */
+/** The number of search texts that are built in one batch. A batch takes less than a millisecond. */
 const TEXTS_AT_ONCE = 200;
 
 /**
- * Creates the texts of all rows between other work, so that they exist when the first key is typed.
- * Returns a function that stops it.
+ * Builds the search texts of all rows in the background, so that they exist when the user types the first key. Returns
+ * a function that cancels the work.
  */
 export function prepareSearch(all: readonly Row[]): () => void {
   const rows = all.filter(({ text }) => text === null);
-  // After a change only a few texts are missing, which does not delay typing.
+  // A few missing texts, as after a small change, can be built on demand without delaying typing.
   if (rows.length < TEXTS_AT_ONCE) return () => undefined;
   let at = 0;
   let timer: ReturnType<typeof setTimeout>;
@@ -135,7 +143,7 @@ export function prepareSearch(all: readonly Row[]): () => void {
   return () => clearTimeout(timer);
 }
 
-/** The searchable text, in lower case. */
+/** Returns the text that the full-text search looks in, in lower case. */
 function textOf(row: Row): string {
   if (row.text !== null) return row.text;
   const { annotations, labels, receivers } = row.alert;
@@ -147,27 +155,27 @@ function textOf(row: Row): string {
 }
 
 /**
- * `urgency`: first alerts with notifications, then pending and withheld ones; each by severity, then the newest; `since`; `name`;
- * or the name of a label.
+ * A sort key: `urgency`, `since`, `name`, or the name of a label.
+ *
+ * `urgency` lists notifying alerts first, then pending alerts, then withheld alerts. Within each of these, it sorts by
+ * severity and then newest first.
  */
 export type Order = string;
 
 const byText = new Intl.Collator('en', { numeric: true }).compare;
 
 export interface Sorted {
-  /** The same rows in the order in which they came. */
+  /** The unsorted input, for finding what has changed next time. */
   readonly given: readonly Row[];
   readonly rows: readonly Row[];
-  /** An {@link Order}; a `-` before it reverses it. */
+  /** An {@link Order}. A leading `-` reverses it. */
   readonly sort: string;
 }
 
-/** If more than one row in this number has changed, all rows are sorted again. */
+/** If more than one in this many rows is new, all rows are sorted from scratch. */
 const CHANGED_SHARE = 20;
 
-/**
- * Sorts `rows`; rows that were already sorted in `before` are not compared with each other again.
- */
+/** Sorts `rows`. If only a few rows are new since `before`, they are inserted into the previous result instead. */
 export function ordered(before: Sorted, rows: readonly Row[], sort: string): Sorted {
   const compare = comparisonBy(sort);
   const { added, removed } = difference(before.given, rows);
@@ -183,7 +191,7 @@ function partOf(row: Row): number {
   return isWithheld(row) ? 2 : row.pending === null ? 0 : 1;
 }
 
-/** Of pending alerts, those that fire soonest come first. */
+/** Returns the sort key that puts the pending alerts that fire soonest first. */
 function firesAtOf({ pending }: Row): number {
   if (pending?.state !== 'pending') return 0;
   return pending.firesAt === null ? Number.MAX_SAFE_INTEGER : Date.parse(pending.firesAt);
@@ -195,7 +203,7 @@ function rankOf({ severity }: Row): number {
 
 type Comparison = (a: Row, b: Row) => number;
 
-/** How many of the sorted rows come before `row`. */
+/** Returns the index at which `row` belongs in `sorted`. */
 function placeFor(row: Row, sorted: readonly Row[], compare: Comparison): number {
   let [low, high] = [0, sorted.length];
   while (low < high) {
@@ -239,7 +247,10 @@ export interface Group {
   readonly rows: readonly Row[];
 }
 
-/** Groups by the value of a name, each in the order of its rows, the groups in the order of their first. */
+/**
+ * Groups rows by their value for `name`. Rows keep their order within a group, and groups are ordered by their first
+ * row.
+ */
 export function grouped(rows: readonly Row[], name: string): readonly Group[] {
   const groups = new Map<string, Row[]>();
   for (const row of rows) {

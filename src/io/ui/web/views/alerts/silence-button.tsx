@@ -1,4 +1,4 @@
-/** Silences one alert in two taps: this button, then a duration. */
+/** The button that silences one alert in two taps: first this button, then a duration in the dialog that it opens. */
 
 import { signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
@@ -7,7 +7,7 @@ import { asked } from '../../core/past.ts';
 
 interface SilenceButtonProps {
   readonly labels: Readonly<Record<string, string>>;
-  /** Only the icon, for a row. */
+  /** Whether to show only the icon, as in a row of the list. */
   readonly isSmall?: boolean;
 }
 
@@ -29,7 +29,10 @@ export function SilenceButton({ labels, isSmall = false }: SilenceButtonProps) {
   );
 }
 
-/** The properties of the dialog, while it is open. It is not part of a row, which may move out of sight. */
+/**
+ * Returns the props of the quick-silence dialog while it is open, and otherwise null. The dialog is not rendered inside
+ * a row, because the row may scroll out of view and be unmounted.
+ */
 export function useSilenced() {
   useEffect(() => onClose, []);
   return chosen.value && { labels: chosen.value, onClose };

@@ -1,13 +1,16 @@
-/** The link to a new silence for some alerts: the labels that they share, and the values of the others. */
+/**
+ * Builds the link to the form for a new silence that covers the given alerts. A label that they share becomes an
+ * equality matcher, and a label that differs becomes a regular expression of its values.
+ */
 
 import type { AlertAnswer } from '../../../../api/alertmanager.ts';
 import { filtersText, type Filter } from '../../core/filters.ts';
 import { linkTo } from '../../core/router.ts';
 
-/** More values than this would create an unreadable expression. */
+/** A label with more distinct values than this gets no matcher, because its regular expression would be unreadable. */
 const VALUES_MAX = 20;
 
-/** The form shows which alerts the matchers select, which may be more than these. */
+/** Returns the link. Its matchers may also select other alerts; the form shows which. */
 export function silenceLink(alerts: readonly AlertAnswer[]): string {
   const [first] = alerts;
   const filters: Filter[] = [];

@@ -1,4 +1,7 @@
-/** The warning that alerts may be missing, because a check matches nothing or has no value, or a monitor or rule fails. */
+/**
+ * The warning that alerts may be missing from the list. It appears if a check matches nothing or has no value, or if a
+ * monitor or a Prometheus rule fails.
+ */
 
 import { Icon } from '../../components/icon.tsx';
 import { troubles, watchedLink } from '../../core/attention.ts';

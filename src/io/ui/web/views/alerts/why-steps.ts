@@ -1,29 +1,37 @@
-/** The notifications that the why panel lists for one group, without repetition. */
+/**
+ * Selects the notifications that the "why" panel lists for one group, and collapses repeated notifications into runs.
+ */
 
 import type { ExplainedGroup, NotificationAnswer } from '../../../../api/notifications.ts';
 
-/** Routes with the same matchers give their groups the same text. */
+/**
+ * Returns whether a notification belongs to the group `of`. The group's text is not enough to tell, because routes with
+ * the same matchers give their groups the same text.
+ */
 export function isOfGroup(notification: NotificationAnswer, of: ExplainedGroup): boolean {
   const { group, integration, onCall, receiver } = notification;
   const isOwn = receiver === of.receiver || of.further?.includes(integration) === true;
-  // A digest is about several groups.
+  // A digest covers several groups, so only its receiver is compared.
   if (onCall?.digest !== undefined) return isOwn;
   const isByStep = of.policy !== undefined && onCall?.escalation === of.policy;
   return group === of.group && (isOwn || isByStep || onCall?.fallbackFor !== undefined);
 }
 
-/** Notifications to one integration that follow each other and fared alike. */
+/** Consecutive notifications to one integration that had the same kind of outcome. */
 export interface Run {
   readonly first: NotificationAnswer;
   readonly last: NotificationAnswer;
   readonly count: number;
   readonly tries: number;
   readonly isUncertain: boolean;
-  /** The newest answer, which a notification that was just decided does not have yet. */
+  /**
+   * The most recent answer from the integration. It may come from an earlier notification of the run, because a new
+   * notification has no answer yet.
+   */
   readonly lastResult: string;
 }
 
-/** Takes and returns the oldest decision first. */
+/** Collapses notifications into runs. Both the input and the result are ordered oldest first. */
 export function runsOf(notifications: readonly NotificationAnswer[]): readonly Run[] {
   const runs: Run[] = [];
   const open = new Map<string, number>();

@@ -1,6 +1,6 @@
 /**
- * Why notifications of an alert were sent or not: for each receiver the steps from its start over
- * each decision and attempt to the next step, with the log index of each.
+ * The "why" panel, which explains why the notifications of an alert were sent or withheld. For each receiver, it lists
+ * the start of the alert, each decision and attempt with its log index, and what happens next.
  */
 
 import type { ComponentChildren } from 'preact';
@@ -45,7 +45,7 @@ interface GroupStoryProps {
   readonly group: ExplainedGroup;
 }
 
-/** What has happened, by time; then what holds now; then what comes next. */
+/** Renders the story of the alert in one group: past events in order, then the current state, then what comes next. */
 function GroupStory({ alert, group }: GroupStoryProps) {
   const { last } = group;
   const startsAt = alert.startsAt ?? '';
@@ -62,7 +62,7 @@ function GroupStory({ alert, group }: GroupStoryProps) {
         />
       ));
   const { kind, notified = [] } = group.blocker ?? {};
-  // A decision before the start of the alert says nothing about it.
+  // Show the last decision only if it came after the alert began. An earlier decision says nothing about this alert.
   const isLastNew =
     last !== null && (last.at ?? '') >= startsAt && !own.some(({ index }) => index === last.index);
   return (
@@ -92,7 +92,10 @@ function GroupStory({ alert, group }: GroupStoryProps) {
   );
 }
 
-/** Notifications through groups that a reload has taken from the alert. */
+/**
+ * Lists notifications that were sent through groups to which the alert no longer belongs, because a reload changed the
+ * routes.
+ */
 function Earlier({ groups, notifications }: ExplainedAlert) {
   const others = notifications.filter((each) => !groups.some((group) => isOfGroup(each, group)));
   if (others.length === 0) return null;
@@ -126,7 +129,10 @@ function routeName({ routeMatchers }: ExplainedGroup) {
 
 const CONFIGURATION = linkTo(['cluster'], { show: 'file' });
 
-/** The blocker that the server has found, with the receiver and a link to the cause. */
+/**
+ * The heading of a group's story. It names the receiver and the blocker that the server found, with a link to the
+ * cause.
+ */
 function Heading({ alert, group }: GroupStoryProps) {
   const { blocker, policy } = group;
   const receiver = <bdi>{group.receiver}</bdi>;
@@ -185,7 +191,7 @@ function Heading({ alert, group }: GroupStoryProps) {
   }
 }
 
-/** A link to what mutes an alert. The steps below the heading list every cause. */
+/** Renders a link to the first cause that mutes the alert. The list below the heading has all causes. */
 function MuteCause(alert: ExplainedAlert) {
   const [[silence], [inhibitor]] = [alert.silencedBy, alert.inhibitors];
   if (silence !== undefined) return <a href={linkTo(['silences', silence])}>Silenced</a>;
@@ -202,7 +208,10 @@ function MuteCause(alert: ExplainedAlert) {
 
 type Inhibitor = ExplainedAlert['inhibitors'][number];
 
-/** The levels of a check have one name, so a higher one is called by its severity. */
+/**
+ * Renders a link to an inhibiting alert. A higher level of the same check has the same name, so it is identified by its
+ * severity.
+ */
 function AlertLink({ fingerprint, labels, of }: Inhibitor & { readonly of: ExplainedAlert }) {
   const isLevel = of.origin?.evaluation?.levels.some((level) => level.fingerprint === fingerprint);
   return (
@@ -254,7 +263,10 @@ function RunStep(run: Run & { readonly namesReceiver?: boolean }) {
   );
 }
 
-/** The step, the failed integration or the digest that a run is about. */
+/**
+ * Renders the on-call context of a run: its escalation step, the failed integration that it is a fallback for, or its
+ * digest.
+ */
 function OnCall({ first, last }: Run) {
   const { digest, fallbackFor, round = 1, schedule, step } = first.onCall ?? {};
   const lastRound = last.onCall?.round ?? round;
@@ -277,7 +289,7 @@ function OnCall({ first, last }: Run) {
   );
 }
 
-/** Who has the alert, and whom the escalation of its group reaches next. */
+/** Renders who has acknowledged the alert, and whom the escalation of its group notifies next. */
 function Escalation({ alert: { ack }, group }: GroupStoryProps) {
   const { escalation, last, pausedEscalation: paused, policy } = group;
   const { name, nextAt = null, reached = [], round, step } = escalation ?? {};
@@ -332,7 +344,7 @@ function Escalation({ alert: { ack }, group }: GroupStoryProps) {
   );
 }
 
-/** The current reasons why notifications of the alert are withheld. */
+/** Renders the current reasons why the alert's notifications are withheld. */
 function Withheld({ alert, group }: GroupStoryProps) {
   return (
     <>

@@ -1,4 +1,4 @@
-/** All checks with their conditions and counts, problems first. */
+/** The list of all checks with their conditions and counts. Checks with problems come first. */
 
 import { useMemo } from 'preact/hooks';
 import type { DefinitionItem } from '../../../../api/definitions.ts';
@@ -13,7 +13,7 @@ import { Listing, some, type TabProps } from './listing.tsx';
 import { conditionText, patternsOf } from './words.ts';
 
 interface Check extends DefinitionItem<'checks'> {
-  /** Among the checks with its name. */
+  /** The index of this check among the checks that have the same name. */
   readonly position: number;
 }
 

@@ -1,4 +1,4 @@
-/** One check: its status, its instances, and its definition. */
+/** The page of one check, with its status, its instances and its definition. */
 
 import { useEffect, useMemo } from 'preact/hooks';
 import type { DefinitionItem } from '../../../../api/definitions.ts';
@@ -21,7 +21,7 @@ import { conditionText, patternsOf } from './words.ts';
 
 interface CheckPageProps extends TabProps {
   readonly name: string;
-  /** Among the checks with that name. */
+  /** The index of this check among the checks that have the same name. */
   readonly position: number;
 }
 
@@ -29,7 +29,7 @@ type Item = DefinitionItem<'checks'>;
 
 const NAMESAKES_MAX = 5;
 const PAGE_ROWS = 20;
-/** The most instances that the server skips. */
+/** The largest offset that the server accepts for a list of instances. */
 const OFFSET_MAX = 10_000;
 
 export function CheckPage({ name, position, query }: CheckPageProps) {
@@ -37,7 +37,8 @@ export function CheckPage({ name, position, query }: CheckPageProps) {
   const search = useCalm(typed);
   const offset = Math.min(OFFSET_MAX, offsetOf(query, PAGE_ROWS));
   const wanted = { check: name, position, search, offset, limit: PAGE_ROWS };
-  // States come from memory at once; readings come from the log, which can take long.
+  // Load states and readings separately. States come from memory at once, but readings come from the log, which can
+  // take long.
   const states = useWatched<InstancesAnswer>(
     withQuery('tocsin/v1/instances', { ...wanted, readings: 'false' }),
   );
@@ -127,7 +128,10 @@ export function CheckPage({ name, position, query }: CheckPageProps) {
   );
 }
 
-/** The state keeps no value of a plain check's series outside a breach. */
+/**
+ * Fills in the value of an instance from the answer that has readings. The state has no value for the series of a plain
+ * check unless it is in breach.
+ */
 function withReadings(instance: EvaluationAnswer, read: InstancesAnswer | null): EvaluationAnswer {
   const other = read?.instances.find(({ name }) => name === instance.name);
   if (other === undefined || (instance.readAt !== null && instance.value !== null)) return instance;
@@ -135,7 +139,10 @@ function withReadings(instance: EvaluationAnswer, read: InstancesAnswer | null):
   return isSame && (other.readAt ?? '') >= (instance.readAt ?? '') ? other : instance;
 }
 
-/** Alerts and series name a check only by its name, which several can have. */
+/**
+ * Links to the other checks that have this name. Links from alerts and series identify a check only by its name, so
+ * they may lead to the wrong check.
+ */
 function Namesakes({
   all,
   position,
@@ -161,7 +168,7 @@ function Namesakes({
   );
 }
 
-/** A link may name a series that is not on the first page. */
+/** Searches for the series that a link wants to open, if it is not on the first page of instances. */
 function useLinkedSeries(answer: InstancesAnswer | null, query: URLSearchParams): void {
   useEffect(() => {
     const [open, first] = [query.get('open'), answer?.instances[0]];

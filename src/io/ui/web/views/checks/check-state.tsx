@@ -1,4 +1,7 @@
-/** The status of a check: its state, its counts, the patterns that match nothing, and its unknown instances. */
+/**
+ * Renders the status of a check: its state, its counts, its patterns that match nothing, and its instances without a
+ * value.
+ */
 
 import type { CheckStatus } from '../../../../api/definitions.ts';
 import { InstanceMark } from '../../components/evaluation.tsx';
@@ -11,7 +14,7 @@ export function isBlind({ unmatched = [] }: CheckStatus): boolean {
   return unmatched.length > 0;
 }
 
-/** Whether its patterns match, and yet every instance is unknown. */
+/** Returns whether the check's patterns match series, but every instance is unknown. */
 export function hasNoValue(status: CheckStatus): boolean {
   return (
     !isBlind(status) && status.unknown !== undefined && status.unknown.count === status.unknown.of
@@ -55,7 +58,7 @@ export function seriesLink(text: string): string {
   return linkTo(['checks'], { show: 'series', q: text });
 }
 
-/** `editor` is the link to the editor of the check. */
+/** Renders a warning for each pattern that matches no series. `editor` is the link to the editor of the check. */
 export function Unmatched({ editor, unmatched = [] }: CheckStatus & { readonly editor: string }) {
   return (
     <>
@@ -76,7 +79,7 @@ export function Unmatched({ editor, unmatched = [] }: CheckStatus & { readonly e
   );
 }
 
-/** Why a check whose patterns match has no value at all. */
+/** Explains why a check has no value at all, although its patterns match. */
 export function Unknown(status: CheckStatus) {
   if (status.unknown === undefined || !hasNoValue(status)) return null;
   const { count, instance, reason } = status.unknown;

@@ -1,4 +1,7 @@
-/** What is watched: checks, heartbeats, monitors, the rules of Prometheus, and series; and the other definitions. */
+/**
+ * The Checks view. It has tabs for checks, heartbeats, monitors, Prometheus rules, series, receivers and time
+ * intervals.
+ */
 
 import { useEffect, useState } from 'preact/hooks';
 import { ButtonLink } from '../../components/button.tsx';
@@ -49,7 +52,10 @@ function LazyEditor(props: EditorProps) {
   return Loaded === null ? <Loading /> : <Loaded {...props} />;
 }
 
-/** From the search of series, a new check begins with the pattern that was searched. */
+/**
+ * The button that creates a definition. On the Series tab, the new check starts with the pattern that the user searched
+ * for.
+ */
 function New({ query, tab }: { readonly tab: string; readonly query: URLSearchParams }) {
   const kind = isKind(tab) ? tab : 'checks';
   const pattern = tab === 'series' ? (query.get('q') ?? '').trim() : '';

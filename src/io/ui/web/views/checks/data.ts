@@ -1,4 +1,7 @@
-/** Reads what changes without an event: values, new series, pings and polls. */
+/**
+ * Loads data and polls it. This is for data whose changes cause no event: values, new series, pings and the polls of
+ * monitors.
+ */
 
 import { useEffect } from 'preact/hooks';
 import { useData, type Data } from '../../core/data.ts';
@@ -6,7 +9,10 @@ import { asked } from '../../core/past.ts';
 
 const PAUSE_MIN_MS = 2_000;
 const PAUSE_MAX_MS = 30_000;
-/** The pause is this many times as long as the request, so that a long list does not keep the server busy. */
+/**
+ * The pause between polls is this many times the duration of the last request, so that a long list does not keep the
+ * server busy.
+ */
 const PAUSE_FACTOR = 15;
 
 export function useWatched<T>(path: string | null): Data<T> {

@@ -1,4 +1,4 @@
-/** A definition as the configuration has it, its owner, and the link to its alerts. */
+/** Renders a definition as YAML, and who owns it. Also builds the link to the alerts of a definition. */
 
 import type { DefinitionItem, DefinitionKind } from '../../../../api/definitions.ts';
 import { ButtonLink } from '../../components/button.tsx';
@@ -36,7 +36,7 @@ export function Owner({ owner }: Pick<DefinitionItem, 'owner'>) {
   );
 }
 
-/** The firing and pending alerts with this `alertname`. */
+/** Returns the link to the firing and pending alerts with this `alertname`. */
 export function alertsLink(name: string): string {
   const filter: Filter = { name: 'alertname', operator: '=', value: name };
   return linkTo(['alerts'], { filter: filtersText([filter]) });

@@ -1,4 +1,6 @@
-/** The heartbeats: which jobs have pinged, when each is due, and how a job pings. */
+/**
+ * The list of heartbeats. It shows when each job last pinged, when its next ping is due, and how a job sends a ping.
+ */
 
 import type { DefinitionItem } from '../../../../api/definitions.ts';
 import { Mark } from '../../components/mark.tsx';
@@ -20,7 +22,7 @@ const REASONS: Readonly<Record<string, string>> = {
   overrun: 'the job started and has not ended in time',
 };
 
-/** Past its due time, and within the grace. */
+/** Returns whether a ping is overdue, but the heartbeat is still within its grace period. */
 function isLate({ status: { dueAt, state } }: Heartbeat, at: number): boolean {
   return state !== 'down' && dueAt !== null && Date.parse(dueAt) < at;
 }

@@ -1,4 +1,7 @@
-/** One series or instance of a check: a line with its value, its age and a small plot, and on request the reasons. */
+/**
+ * One instance of a check in the list: a line with its value, the age of that value and a small plot. Opening the line
+ * shows the full evaluation.
+ */
 
 import { useMemo } from 'preact/hooks';
 import type { EvaluationAnswer } from '../../../../api/evaluations.ts';
@@ -14,10 +17,10 @@ import { Entry } from './listing.tsx';
 
 interface InstanceProps {
   readonly evaluation: EvaluationAnswer;
-  /** By the names of series. */
+  /** The recent points of each series, by series name. */
   readonly points: ReadonlyMap<string, Points>;
   readonly isOnly: boolean;
-  /** Whether the readings have arrived. */
+  /** Whether the readings have been loaded. */
   readonly isRead: boolean;
 }
 
@@ -63,7 +66,10 @@ export function Instance({ evaluation, isOnly, isRead, points }: InstanceProps) 
   );
 }
 
-/** What fires or is about to, why the instance is unknown, and the values of several inputs. */
+/**
+ * The small print of an instance: which level is firing or pending, why the instance is unknown, and the values of its
+ * inputs if it has several.
+ */
 function Remarks({ inputs, levels, unknown }: EvaluationAnswer) {
   const firing = levels.findLast(({ state }) => state === 'firing');
   const pending = levels.findLast(({ state }) => state === 'pending');
@@ -93,7 +99,7 @@ function Remarks({ inputs, levels, unknown }: EvaluationAnswer) {
 interface LastHourProps {
   readonly points: Points;
   readonly lines: readonly Line[];
-  /** The start of the breach. */
+  /** When the breach began, or null if there is none. */
   readonly since: string | null;
 }
 

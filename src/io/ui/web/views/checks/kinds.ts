@@ -1,4 +1,4 @@
-/** The kinds of definitions: their words, the scope that changes them, and the link to their editor. */
+/** The kinds of definitions. Each has a title, a noun, and the scope that is required to change it. */
 
 import type { DefinitionKind } from '../../../../api/definitions.ts';
 import { linkTo } from '../../core/router.ts';
@@ -15,7 +15,10 @@ export function isKind(name: string | null): name is DefinitionKind {
   return name !== null && Object.hasOwn(KINDS, name);
 }
 
-/** With `name` (and `position`) for one that exists; a new check may begin with a `series` or a `pattern`. */
+/**
+ * Returns the link to the editor. For an existing definition, `query` has its `name`, and possibly its `position`. For
+ * a new check, it may have a `series` or a `pattern` to start with.
+ */
 export function editLink(
   kind: DefinitionKind,
   query: Readonly<Record<string, string>> = {},

@@ -1,4 +1,7 @@
-/** What the lists of this view share: search, pages, keys, and rows that open. All of their state is in the address. */
+/**
+ * The parts that all lists of the Checks view share: search, pagination, keyboard shortcuts, and rows that expand. All
+ * their state is kept in the URL.
+ */
 
 import type { ComponentChildren } from 'preact';
 import { useMemo, useRef } from 'preact/hooks';
@@ -16,19 +19,19 @@ export interface TabProps {
 const PAGE_ROWS = 50;
 
 interface ListingProps<Item> extends TabProps {
-  /** `checks`. */
+  /** The plural noun for the items, such as `checks`. */
   readonly noun: string;
   readonly data: Pick<Data<unknown>, 'problem' | 'refresh'>;
-  /** Null before the first answer. */
+  /** The items, or null before the first answer. */
   readonly items: readonly Item[] | null;
-  /** Lower ranks come first; equal ones keep their order. */
+  /** Returns the sort rank of an item. Lower ranks come first, and equal ranks keep their order. */
   readonly rankOf: (item: Item) => number;
   readonly textOf: (item: Item) => string;
-  /** Counts for the line beside the search; empty texts are left out. */
+  /** Returns the counts that are shown next to the search field. Empty strings are omitted. */
   readonly summary: (items: readonly Item[]) => readonly string[];
-  /** What the list is for, shown while it has no item. */
+  /** Explains what the list is for. It is shown while the list is empty. */
   readonly none: ComponentChildren;
-  /** Draws the items of one page. */
+  /** Renders the items of one page. */
   readonly children: (items: readonly Item[]) => ComponentChildren;
 }
 
@@ -80,7 +83,7 @@ export function Listing<Item>(props: ListingProps<Item>) {
   );
 }
 
-/** `3 firing`, or empty for none. */
+/** Counts the items that satisfy `is`, and returns a phrase such as `3 firing`. Returns '' if there are none. */
 export function some<Item>(
   items: readonly Item[],
   words: string,
@@ -104,7 +107,9 @@ interface SearchProps {
   readonly placeholder?: string;
 }
 
-/** The field of `q`, and the keys of the list below it. */
+/**
+ * The search field, which edits the URL parameter `q`. It also registers the keyboard shortcuts for the list below it.
+ */
 export function Search({ name, placeholder = name, text }: SearchProps) {
   const field = useRef<HTMLInputElement>(null);
   useKeys('Checks', [
@@ -133,7 +138,7 @@ export function Search({ name, placeholder = name, text }: SearchProps) {
         }
         onKeyDown={(event) => {
           if (event.key !== 'Escape') return;
-          // A browser would also empty the field.
+          // By default, the browser would also clear a search field on Escape.
           event.preventDefault();
           event.currentTarget.blur();
         }}
@@ -192,21 +197,21 @@ export function Pager({ count, offset, offsetMax = Infinity, size }: PagerProps)
 }
 
 interface EntryProps {
-  /** The value of `open` in the address while it is open. */
+  /** The value of the URL parameter `open` while this entry is expanded. */
   readonly id: string;
-  /** Whether it is open while the address names none. */
+  /** Whether this is the only entry. It is then expanded unless the URL has an `open` parameter. */
   readonly isOnly?: boolean;
   readonly isBad?: boolean;
-  /** The cells of its line: state, name, and the rest. */
+  /** The content of the collapsed line, such as the state and the name. */
   readonly line: ComponentChildren;
   readonly children: ComponentChildren;
 }
 
-/** A line that opens to its details. */
+/** A list entry that expands to show its details. */
 export function Entry({ children, id, isBad = false, isOnly = false, line }: EntryProps) {
   const open = route.value.query.get('open');
   const isOpen = open === null ? isOnly : open === id;
-  // No row has a space as its id.
+  // To collapse the only entry, `open` must name something else. No entry has a space as its id.
   const closed = isOnly ? ' ' : null;
   return (
     <li class={isBad ? 'troubled' : undefined}>

@@ -1,4 +1,4 @@
-/** The monitors: the result of each one's last poll, and the members that poll it. */
+/** The list of monitors. It shows the result of each monitor's last poll, and which members run it. */
 
 import type { DefinitionItem } from '../../../../api/definitions.ts';
 import { Mark } from '../../components/mark.tsx';

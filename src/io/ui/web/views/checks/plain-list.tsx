@@ -1,4 +1,4 @@
-/** The definitions that have no status: receivers and time intervals. */
+/** The lists of receivers and of time intervals. These definitions have no status to show. */
 
 import type { DefinitionItem } from '../../../../api/definitions.ts';
 import { counted } from '../../core/counted.ts';

@@ -1,4 +1,4 @@
-/** The last pings of one heartbeat, each with its kind, its duration and the end of its output. */
+/** Lists the most recent pings of one heartbeat, each with its kind, its duration and the end of the job's output. */
 
 import type { DefinitionItem, PingAnswer } from '../../../../api/definitions.ts';
 import { Mark } from '../../components/mark.tsx';
@@ -14,7 +14,7 @@ const MARKS = {
   log: { tone: 'calm', icon: 'info', children: 'log' },
 } as const;
 
-/** The first group of a UUID is enough to tell runs apart. */
+/** The number of characters shown of a run id. The first group of a UUID is enough to tell runs apart. */
 const RUN_ID_SHOWN = 8;
 
 export function RecentPings({ name }: { readonly name: string }) {

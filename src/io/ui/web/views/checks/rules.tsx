@@ -1,4 +1,6 @@
-/** The alerting rules of Prometheus by their groups: state, health, and the last error. */
+/**
+ * The list of Prometheus alerting rules, by rule group. It shows the state, the health and the last error of each rule.
+ */
 
 import { useMemo } from 'preact/hooks';
 import type {
@@ -18,7 +20,7 @@ import { alertsLink } from './definition.tsx';
 import { Entry, Fact, Listing, some, type TabProps } from './listing.tsx';
 
 interface Row {
-  /** Its name, with a number after the first rule that has it. */
+  /** A unique id: the name of the rule, followed by a number if an earlier rule has the same name. */
   readonly id: string;
   readonly group: Group;
   readonly rule: Rule;
@@ -30,7 +32,10 @@ function rankOf({ health, state }: Rule): number {
   return health === 'err' ? 0 : state === 'firing' ? 1 : state === 'pending' ? 2 : 3;
 }
 
-/** Groups by their worst rule, and the rules of each by their own state. */
+/**
+ * Returns the rules with problems first. Groups are ordered by their worst rule, and the rules within a group by their
+ * own state.
+ */
 function rowsOf(groups: readonly Group[]): readonly Row[] {
   const seen = new Map<string, number>();
   const all = groups.map((group) =>
@@ -85,7 +90,7 @@ export function Rules({ query }: TabProps) {
 }
 
 function GroupPart({ group, rows }: { readonly group: Group; readonly rows: readonly Row[] }) {
-  // Prometheus' answer has the year 1 for a group that was never evaluated.
+  // As in Prometheus's API, a group that was never evaluated has a time in the year 1.
   const isEvaluated = Date.parse(group.lastEvaluation) > 0;
   return (
     <div class="rule-group">

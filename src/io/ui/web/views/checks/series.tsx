@@ -1,4 +1,4 @@
-/** The search of series by a pattern or a text, with the checks that watch each. */
+/** The Series tab. It finds series by a pattern or by part of their name, and shows which checks watch each series. */
 
 import type { SeriesSearchAnswer } from '../../../../api/watched.ts';
 import { Empty, Loading, Problem } from '../../components/notices.tsx';

@@ -1,4 +1,7 @@
-/** Definitions as text: the condition of a check, the schedule of a heartbeat, the target of a monitor, and YAML. */
+/**
+ * Formats definitions for display: the condition of a check, the schedule of a heartbeat, the target of a monitor, and
+ * a whole definition as YAML.
+ */
 
 export type Definition = Readonly<Record<string, unknown>>;
 
@@ -6,7 +9,7 @@ export function isMap(value: unknown): value is Definition {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** A scalar, or a list of them, in one line; empty for anything else. */
+/** Formats a scalar or a list of scalars on one line. Returns '' for any other value. */
 function textOf(value: unknown): string {
   if (Array.isArray(value)) return value.map(textOf).join(', ');
   if (typeof value === 'number' || typeof value === 'boolean') return String(value);
@@ -21,13 +24,15 @@ function limitText(value: unknown): string {
     .join(', ');
 }
 
-/** The patterns of a check: `servers.*.load`, or `used = servers.<host>.used`. */
+/** Returns the patterns of a check, such as `servers.*.load`, or `used = servers.<host>.used` for a named input. */
 export function patternsOf({ series }: Definition): readonly string[] {
   if (!isMap(series)) return [textOf(series)];
   return Object.entries(series).map(([name, pattern]) => `${name} = ${textOf(pattern)}`);
 }
 
-/** `avg(series, 5m) above 8 (warning), 16 (critical) in 3 of 5 readings`. */
+/**
+ * Describes the condition of a check, such as `avg(series, 5m) above 8 (warning), 16 (critical) in 3 of 5 readings`.
+ */
 export function conditionText(check: Definition): string {
   const [value, when, missing, lasts] = ['value', 'when', 'missing', 'for'].map((key) =>
     textOf(check[key]),
@@ -42,7 +47,7 @@ export function conditionText(check: Definition): string {
   return parts.filter(Boolean).join(' ');
 }
 
-/** `every 10m, grace 2m`. */
+/** Describes the schedule of a heartbeat, such as `every 10m, grace 2m`. */
 export function scheduleText({ cron, grace, interval, location }: Definition): string {
   const due =
     textOf(cron) === ''
@@ -51,7 +56,7 @@ export function scheduleText({ cron, grace, interval, location }: Definition): s
   return `${due}, grace ${textOf(grace)}`;
 }
 
-/** The key of a monitor that names its type, with its target and interval. */
+/** Returns the type of a monitor, and a line that has its type, its target and its interval. */
 export function targetOf(monitor: Definition): { readonly type: string; readonly text: string } {
   const [type = '', given] =
     Object.entries(monitor).find(([key]) => key !== 'name' && key !== 'poll_from') ?? [];
@@ -74,7 +79,7 @@ function flowText(value: unknown): string {
   if (typeof value !== 'string') return JSON.stringify(value);
   if (PLAIN.test(value) && !KEYWORD.test(value)) return value;
   if (!value.includes("'") && value.search(INVISIBLE) < 0) return `'${value}'`;
-  // JSON leaves some characters as they are that YAML refuses or takes for the end of a line.
+  // Escape more than JSON does. YAML rejects some characters that JSON leaves alone, or reads them as line breaks.
   return JSON.stringify(value).replace(INVISIBLE, (character) => {
     const code = (character.codePointAt(0) ?? 0).toString(16);
     return code.length > 4 ? `\\U${code.padStart(8, '0')}` : `\\u${code.padStart(4, '0')}`;
@@ -95,19 +100,19 @@ function blockLines(value: unknown): readonly string[] {
   });
 }
 
-/** The keys of a definition, as the editor shows them. */
+/** Returns the keys of a definition as YAML, as the editor shows them. */
 export function keysText(definition: Definition): string {
   return blockLines(definition).join('\n');
 }
 
-/** A section of the configuration with this one item. */
+/** Returns the YAML of a configuration section that has only this definition. */
 export function sectionText(kind: string, definition: Definition): string {
   return `${kind}:\n${blockLines([definition])
     .map((line) => `  ${line}\n`)
     .join('')}`;
 }
 
-/** An item of its section of the configuration. */
+/** Returns the YAML of a definition as one item of a list. */
 export function yamlText(definition: Definition): string {
   return blockLines([definition]).join('\n');
 }

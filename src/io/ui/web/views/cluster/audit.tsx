@@ -1,4 +1,4 @@
-/** The audit: actions, and the users who performed them. */
+/** Lists recent entries of the audit trail: who did what, and when. */
 
 import type { AuditAnswer } from '../../../../api/administration.ts';
 import { Time } from '../../components/time.tsx';
@@ -32,7 +32,7 @@ const WORDS: Readonly<Record<string, string>> = {
   mergeCluster: 'merged into this cluster from',
 };
 
-/** `checks/HighLoad` is `the check HighLoad`. */
+/** Renders the subject `checks/HighLoad` as "the check HighLoad", with a link unless the definition was deleted. */
 function Defined({ isGone, subject }: { readonly subject: string; readonly isGone: boolean }) {
   const [kind = ''] = subject.split('/');
   const name = subject.slice(kind.length + 1);
@@ -45,7 +45,7 @@ function Defined({ isGone, subject }: { readonly subject: string; readonly isGon
   );
 }
 
-/** Empty for users without the permission. */
+/** Renders nothing unless the user has the `admin` scope. */
 export function Audit() {
   const path = access.value?.scopes.includes('admin') ? 'tocsin/v1/audit?limit=20' : null;
   const { value } = useData<AuditAnswer>(path, [

@@ -1,6 +1,6 @@
 /**
- * The cluster: whether it can lose a member, the state of each member, and the active
- * configuration.
+ * The Cluster view. It shows whether the cluster can tolerate the loss of a member, the state of each member, and the
+ * active configuration.
  */
 
 import type { NodeStatusAnswer } from '../../../../api/status.ts';
@@ -28,7 +28,7 @@ export function Cluster({ path, query }: Route) {
     'members',
     'config',
   ]);
-  // Lag, clocks and disks change without an event.
+  // Poll as well, because lag, clock offsets and disk usage change without an event.
   usePolling(refresh);
   if (value === null) return problem === null ? <Loading /> : <Problem message={problem} />;
   return (
@@ -51,7 +51,7 @@ export function Cluster({ path, query }: Route) {
   );
 }
 
-/** A summary: whether the cluster works, and how many members may still fail. */
+/** Summarizes whether the cluster works, and how many more members may fail. */
 function Health({ leader, members, ready, role, shadow }: NodeStatusAnswer) {
   const voters = members.filter((member) => member.role !== 'learner');
   const answering = voters.filter(({ health }) => health === 'up').length;
@@ -83,7 +83,7 @@ function Health({ leader, members, ready, role, shadow }: NodeStatusAnswer) {
   );
 }
 
-/** The link to this page on the leader. */
+/** Renders a link to the same page on the leader. */
 function LeaderLink({ members }: Pick<NodeStatusAnswer, 'members'>) {
   const leader = members.find(({ role }) => role === 'leader');
   if (leader === undefined) return null;
@@ -115,10 +115,10 @@ function spareText(spare: number, voters: number): string {
   return `${spare === 1 ? 'One of them' : `${spare} of them`} may fail, and everybody is still notified.`;
 }
 
-/** About the member that answers. */
+/** Renders details of the member that serves this page. */
 function Facts(status: NodeStatusAnswer) {
   const { appliedIndex, disk, firstIndex, logBytes, name, snapshotIndex, startedAt, term } = status;
-  // A member of an earlier build behind the same address does not count them.
+  // A member of an earlier build may answer at the same address, and it omits these fields.
   const { active, upgrade }: Partial<NodeStatusAnswer> = status;
   return (
     <section class="card">
@@ -166,7 +166,7 @@ function Facts(status: NodeStatusAnswer) {
   );
 }
 
-/** The name of the user; empty when the server does not require credentials. */
+/** Renders the name and the scopes of the user, or nothing if the server requires no credentials. */
 function You() {
   const { value } = access;
   if (value === null || (value.actor.kind !== 'token' && value.actor.kind !== 'user')) return null;

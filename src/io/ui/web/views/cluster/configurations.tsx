@@ -1,4 +1,4 @@
-/** The active and earlier configurations, who applied them, and their changes. */
+/** Lists the active and the earlier configurations, who applied them, and what each one changed. */
 
 import type { ConfigAnswer, ConfigurationsAnswer } from '../../../../api/administration.ts';
 import { Diff } from '../../components/diff.tsx';
@@ -10,7 +10,7 @@ import { diffLines } from '../../core/diff.ts';
 import { linkTo, setQuery } from '../../core/router.ts';
 
 interface ConfigurationsProps {
-  /** The log index of the shown configuration; null for the active one. */
+  /** The log index of the configuration to show, or null for the active configuration. */
   readonly chosen: string | null;
   readonly query: URLSearchParams;
 }
@@ -73,7 +73,10 @@ export function Configurations({ chosen, query }: ConfigurationsProps) {
   );
 }
 
-/** Null is the active configuration, which does not need a request about the past. */
+/**
+ * Returns the path for the configuration at a log index. Null means the active configuration, which the server answers
+ * without reading the log.
+ */
 function pathOf(index: number | null): string {
   return withQuery('tocsin/v1/config', { at: index });
 }

@@ -1,4 +1,6 @@
-/** The leaders on a time line. This reads the log, so it is loaded only on request. */
+/**
+ * Shows on a timeline which member was the leader when. The data comes from the log, so it is loaded only on request.
+ */
 
 import { useState } from 'preact/hooks';
 import { Button } from '../../components/button.tsx';

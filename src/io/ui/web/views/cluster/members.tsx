@@ -1,4 +1,4 @@
-/** The members, with their state and actions. */
+/** The table of members, with their state and the buttons to transfer leadership or remove a member. */
 
 import { useState } from 'preact/hooks';
 import type { NodeStatusAnswer } from '../../../../api/status.ts';
@@ -13,9 +13,9 @@ import { spanText } from '../../core/time.ts';
 
 type Member = NodeStatusAnswer['members'][number];
 
-/** Larger differences of clocks are shown, because they make times hard to compare. */
+/** A clock offset above this is highlighted as a problem, because it makes times hard to compare. */
 const OFFSET_MS = 500;
-/** A member that lacks more entries does not count as a safe copy yet. */
+/** A lag of more entries than this is highlighted, because such a member is not yet a safe copy. */
 const LAG = 1_000;
 
 interface MembersProps {
@@ -84,7 +84,7 @@ export function Members({ onChanged, status }: MembersProps) {
             cell: ({ fitness, health }) => msText(health === 'down' ? null : fitness?.syncMs),
           },
           { title: 'Problems', cell: (member) => <Problems {...member} /> },
-          // Only a leader changes the members.
+          // Offer changes only while there is a leader, because only a leader can make them.
           ...(members.length > 1 && status.leader !== null ? [change] : []),
         ]}
       />
@@ -100,7 +100,10 @@ export function Members({ onChanged, status }: MembersProps) {
   );
 }
 
-/** The leader refuses a removal after which the remaining voters have no majority. */
+/**
+ * Returns whether a member can be removed. The leader rejects a removal unless a majority of the remaining voters is
+ * up.
+ */
 function isRemovable(member: Member, members: readonly Member[]): boolean {
   const rest = members.filter((each) => each !== member && each.role !== 'learner');
   return rest.filter(({ health }) => health !== 'down').length > rest.length / 2;

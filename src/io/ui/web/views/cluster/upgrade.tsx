@@ -1,10 +1,13 @@
-/** An upgrade that is not finalized: the versions, the way back, and when and how it ends. */
+/**
+ * The notice about an upgrade that is not finalized. It shows the versions, that members can still go back, and when
+ * and how the upgrade is finalized.
+ */
 
 import type { NodeStatusAnswer } from '../../../../api/status.ts';
 import { Icon } from '../../components/icon.tsx';
 import { Time } from '../../components/time.tsx';
 
-/** A member of an earlier release behind the same address reports none. */
+/** `upgrade` is undefined if a member of an earlier release answers at this address. */
 export function Upgrade({ upgrade }: Partial<Pick<NodeStatusAnswer, 'upgrade'>>) {
   if (upgrade?.canGoBack !== true) return null;
   const { availableVersion, command, finalizeAt, reducerVersion, waitingFor } = upgrade;

@@ -1,4 +1,4 @@
-/** One entry of the history: an event, or its repeats, which can be opened. */
+/** One entry of the History view. It is a single event, or a repeated event that expands to list its occurrences. */
 
 import { useState } from 'preact/hooks';
 import { Button } from '../../components/button.tsx';
@@ -79,7 +79,7 @@ function Word({ event }: { readonly event: Told }) {
   );
 }
 
-/** The time of an event, as a link to the state at that time. */
+/** Renders the time of an event as a link that shows the state at that time. */
 function Instant({ event }: { readonly event: Told }) {
   if (event.at === null) return <Time at={null} />;
   return (

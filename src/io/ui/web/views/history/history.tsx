@@ -1,4 +1,4 @@
-/** What fired, resolved, was sent and was changed in a range, newest first. */
+/** The History view. It lists what fired, resolved, was sent and was changed in a time range, newest first. */
 
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { Button } from '../../components/button.tsx';
@@ -26,13 +26,19 @@ const RANGES = new Map([
   ['7d', 168],
 ]);
 
-/** The steps between a reading and its alert, and between a decision and its outcome. */
+/**
+ * The kinds of events that this view never shows. Most are intermediate stages between a reading and its alert, or
+ * between a decision and its outcome.
+ */
 const ROUTINE =
   'breach,recovered,deferred,ping,overdue,rule,poll,pollers,interval,notify,withhold,attempt,leader,ignored,snapshot';
 const ALERTS = 'firing,resolved';
 const SENT = 'outcome,replaced,dropped';
 
-/** `All` and `Changes` name what they leave out, so that they show kinds that this page does not know. */
+/**
+ * The tabs. `All` and `Changes` list the kinds to exclude, so that they also show kinds of events that this page does
+ * not know.
+ */
 const KINDS = [
   { name: '', title: 'All', asks: { without: ROUTINE } },
   { name: 'alerts', title: 'Alerts', asks: { what: ALERTS } },
@@ -52,7 +58,8 @@ export function History({ query }: Route) {
     { keys: '/', does: 'Filter', run: () => search.current?.focus() },
     { keys: 'r', does: 'Read the log again', run: again },
   ]);
-  // The server replays the range for each answer, so changes do not cause a request.
+  // Load only when the query changes or the user asks, not after every change. The server replays the whole range for
+  // each request.
   useEffect(() => {
     const abort = new AbortController();
     setAnswer(null);
@@ -115,7 +122,7 @@ interface FilterFieldProps {
 
 function FilterField({ field, filter }: FilterFieldProps) {
   const [typed, setTyped] = useState(filter);
-  // A later effect would erase what is typed before the next frame.
+  // A layout effect runs at once. A normal effect could run after the user has typed, and erase the input.
   useLayoutEffect(() => setTyped(filter), [filter]);
   return (
     <input
@@ -144,7 +151,10 @@ function presetStart(query: URLSearchParams): number {
   return now.peek() - (RANGES.get(presetOf(query)) ?? 0) * HOUR_MS;
 }
 
-/** A preset ends now by the clock of the server, or at the time of a page of the past. */
+/**
+ * Returns the range to request. A preset ends at the present on the server's clock, or at the time of a page that shows
+ * the past.
+ */
 function rangeOf(query: URLSearchParams): { readonly from: string; readonly to: string } {
   const start = asked === null ? `-${presetOf(query)}` : iso(presetStart(query));
   return { from: query.get('from') ?? start, to: query.get('to') ?? '' };
@@ -203,7 +213,7 @@ function OwnTimes({ query }: Query) {
 function Entries({ events, more, unknown }: HappenedAnswer) {
   const [shown, setShown] = useState(ENTRIES_STEP);
   const folds = useMemo(() => {
-    // Parts without a record are notes above the list.
+    // Omit the events for unknown parts of the log, which are shown as notes above the list.
     const told = (events as readonly unknown[] as readonly Told[]).filter(
       ({ text }) => !unknown.includes(text),
     );

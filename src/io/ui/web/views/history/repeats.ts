@@ -1,8 +1,8 @@
-/** Folds the events of a range that say the same again, and words them. It has no markup. */
+/** Collapses the repeated events of a range into one entry each, and provides the wording for the entries. */
 
 import { counted } from '../../core/counted.ts';
 
-/** An event of `GET /history/timeline?texts=true`. Only some kinds have the optional fields. */
+/** An event from `GET /history/timeline?texts=true`. Only some kinds of events have the optional fields. */
 export interface Told {
   readonly what: string;
   readonly index: number;
@@ -15,7 +15,7 @@ export interface Told {
   readonly result?: string;
   readonly cause?: string;
   readonly id?: string;
-  /** Of a definition. */
+  /** For a `definition` event: the kind and the name of the definition, and how it changed. */
   readonly kind?: string;
   readonly name?: string;
   readonly change?: string;
@@ -24,10 +24,12 @@ export interface Told {
   readonly alerts?: readonly string[];
 }
 
-/** The newest first. */
+/** The occurrences of one repeated event, newest first. */
 export type Repeats = readonly [Told, ...Told[]];
 
-/** Each fold has the place of its newest event; `events` has the newest first. */
+/**
+ * Groups repeated events. `events` must be ordered newest first, and each group takes the position of its newest event.
+ */
 export function folded(events: readonly Told[]): ReadonlyMap<string, Repeats> {
   const folds = new Map<string, [Told, ...Told[]]>();
   for (const event of events) {
@@ -63,14 +65,14 @@ const WORDS: Readonly<Record<string, string>> = {
   stopped: 'escalation ended',
 };
 
-/** A kind without a word here is called by its name. */
+/** Returns the word that labels an event, such as `fired`. A kind that `WORDS` lacks is labelled with its own name. */
 export function wordOf({ cause, change, result, what }: Told): string {
   if (what === 'resolved' && cause === 'replaced') return 'replaced';
   if (what === 'definition') return change ?? what;
   return WORDS[what === 'outcome' ? (result ?? what) : what] ?? what;
 }
 
-/** `fired 14 times, resolved 13 times`. */
+/** Counts the occurrences in words, such as `fired 14 times, resolved 13 times`. */
 export function timesText(repeats: Repeats): string {
   const counts = new Map<string, number>();
   for (const word of repeats.map(wordOf).sort()) counts.set(word, (counts.get(word) ?? 0) + 1);
@@ -79,7 +81,7 @@ export function timesText(repeats: Repeats): string {
     .join(', ');
 }
 
-/** The fingerprints of the alerts that an event is about. */
+/** Returns the fingerprints of the alerts that an event concerns. */
 export function alertsOf({
   alerts = [],
   fingerprint,
@@ -89,7 +91,10 @@ export function alertsOf({
   return fingerprint === undefined ? [...firing, ...resolved, ...alerts] : [fingerprint];
 }
 
-/** A delivery names its alerts only by fingerprint, so the labels of its group stand for them. */
+/**
+ * Returns the description of an event. A delivery is described by the labels of its group, because the event has only
+ * the fingerprints of its alerts.
+ */
 export function textOf({
   change = '',
   firing = [],
@@ -98,7 +103,7 @@ export function textOf({
   text,
   what,
 }: Told): string {
-  // The word of the entry says the beginning.
+  // Drop the first word of the text, because the entry's label already says it.
   if (what === 'definition') return text.slice(change.length).replace(/^[:,]? /, '');
   if (what !== 'outcome' || group === '') return text.replace(/ \[[0-9a-f]{16}\]$/, '');
   const labels = group.slice(group.indexOf('}:{') + 2);

@@ -1,4 +1,7 @@
-/** The state of each receiver: failing ones come first, and the user can send a test to each. */
+/**
+ * Shows a card with the delivery status of each integration, failing integrations first. The user can send a test to a
+ * receiver from its card.
+ */
 
 import { useState } from 'preact/hooks';
 import type { IntegrationAnswer } from '../../../../api/notifications.ts';
@@ -13,7 +16,7 @@ import { send } from '../../core/request.ts';
 import { linkTo } from '../../core/router.ts';
 import { now, spanText } from '../../core/time.ts';
 
-/** More cards than this would push the list off the page. */
+/** The number of cards shown at first. More would push the list of notifications off the screen. */
 const SHOWN_MAX = 8;
 
 export function Integrations({ chosen }: { readonly chosen: string | null }) {
@@ -105,7 +108,7 @@ function Card({ isChosen, onTest, ...each }: CardProps) {
   );
 }
 
-/** `80 ms`, `1.4 s`. */
+/** Formats a short duration, such as `80 ms` or `1.4 s`. */
 export function durationText(ms: number): string {
   return ms < 1_000 ? `${Math.round(ms)} ms` : `${(ms / 1_000).toFixed(1)} s`;
 }

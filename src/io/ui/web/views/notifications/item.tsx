@@ -1,4 +1,4 @@
-/** One notification: a line, and on request its attempts and the message itself. */
+/** One notification in the list. Its line expands to show the attempts and the message itself. */
 
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { MessageAnswer, NotificationAnswer } from '../../../../api/notifications.ts';
@@ -24,7 +24,7 @@ export function Item({ isOpen, notification }: ItemProps) {
   const { decidedAt, firing, groupLabels, id, integration, reason, receiver, resolved } =
     notification;
   const line = useRef<HTMLButtonElement>(null);
-  // A link may name a notification far down the list.
+  // Scroll to an item that starts out open, because a link may open a notification far down the list.
   useLayoutEffect(() => {
     if (isOpen) line.current?.scrollIntoView({ block: 'center' });
   }, []);
@@ -143,7 +143,8 @@ function tookText({ attempts, tries }: NotificationAnswer): string {
 function Details(notification: NotificationAnswer) {
   const { attempts, firing, groupLabels, index, lastResult, nextTryAt, resolved, tries } =
     notification;
-  // An alert that has resolved is not in the list of alerts any more; its own page has its history.
+  // If there is only one alert, link to its page. A resolved alert is no longer in the list of alerts, but its page
+  // still has its history.
   const [only, ...others] = [...firing, ...resolved];
   const filters = Object.entries(groupLabels).map(
     ([name, value]) => ({ name, operator: '=', value }) as const,
@@ -191,8 +192,8 @@ function Details(notification: NotificationAnswer) {
 }
 
 /**
- * The message of an ended notification comes from the log: the state after its decision still has
- * it.
+ * Renders the message of a notification. For a finished notification it is requested as of the entry that decided it,
+ * because the current state may no longer have its alerts.
  */
 function Message({ id, index, status }: NotificationAnswer) {
   const path = `tocsin/v1/notifications/${encodeURIComponent(id)}/message`;

@@ -1,4 +1,7 @@
-/** The notifications with their receivers, reasons and results; and the state of each receiver. */
+/**
+ * The Notifications view. It lists notifications with their receivers, reasons and results, and shows the status of
+ * each integration.
+ */
 
 import type { NotificationAnswer } from '../../../../api/notifications.ts';
 import { Empty, Loading, Problem } from '../../components/notices.tsx';
@@ -12,7 +15,8 @@ import './notifications.css';
 const LIMIT = 200;
 
 const TABS = [
-  // For a failing receiver each decision replaces a notification; these would fill the list.
+  // This tab omits replaced notifications. While a receiver fails, every decision replaces one, and they would fill the
+  // list.
   { name: 'latest', title: 'Latest', status: 'owed,trying,unconfirmed,delivered,rejected' },
   { name: 'waiting', title: 'Waiting', status: 'owed,trying,unconfirmed' },
   { name: 'refused', title: 'Refused', status: 'rejected' },

@@ -1,4 +1,4 @@
-/** Five weeks of one schedule: a grid of days, which a phone shows as a list of shifts. */
+/** Shows five weeks of one schedule as a grid of days. On a phone it becomes a list of shifts. */
 
 import { computed } from '@preact/signals';
 import { useEffect, useRef, useState } from 'preact/hooks';
@@ -20,7 +20,10 @@ import { OverrideDialog, Overrides, pathOf, type Draft } from './overrides.tsx';
 import { SubscribeDialog } from './subscribe.tsx';
 
 const DAYS = 35;
-/** Days read before and after those shown, so that the shifts at the edges are whole. */
+/**
+ * Shifts are loaded for this many days before and after the visible weeks, so that the shifts at the edges are
+ * complete.
+ */
 const MARGIN_DAYS = 14;
 const SHIFTS_PER_DAY_MAX = 25;
 const TONES = ['info', 'good', 'warn', 'calm'] as const;
@@ -31,7 +34,7 @@ const minute = computed(() => Math.floor(now.value / MINUTE_MS) * MINUTE_MS);
 interface CalendarProps {
   readonly schedule: ScheduleDetails;
   readonly people: readonly string[];
-  /** Whether the address names it. */
+  /** Whether the URL names this schedule. The calendar is then scrolled into view. */
   readonly isAsked: boolean;
 }
 
@@ -81,7 +84,8 @@ export function Calendar({ schedule, people, isAsked }: CalendarProps) {
           const isListed = start >= dawn || day === first;
           const tone = person === null ? 'bad gap' : TONES[names.indexOf(person) % TONES.length];
           const part = [Math.max(start, dawn, present), Math.min(end, dusk)] as const;
-          // Nobody wants to take over a shift without a known end by one click.
+          // Offer the whole shift only if both of its ends are known. Otherwise one click could override an open-ended
+          // period, so offer only this day.
           const isWhole = end < to && (start > from || from <= present);
           const span = isWhole ? ([Math.max(start, present), end] as const) : part;
           return (
@@ -172,7 +176,10 @@ export function Calendar({ schedule, people, isAsked }: CalendarProps) {
   );
 }
 
-/** A browser sends a password with a link, but not the token of this page. */
+/**
+ * Downloads a file with the page's token. A browser adds a password to a plain link by itself, but not a token. Without
+ * a token, this does nothing and the link is followed.
+ */
 async function downloadWithToken(event: Event, path: string, download: string): Promise<void> {
   if (Object.keys(authorization()).length === 0) return;
   event.preventDefault();

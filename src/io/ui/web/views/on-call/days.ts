@@ -1,4 +1,4 @@
-/** Days of the calendar, written `2027-01-05`, in the zone that the user has chosen. */
+/** Calendar days, written like `2027-01-05`, in the time zone that the user has chosen. */
 
 import { inputText, inputTime } from '../../core/time-input.ts';
 
@@ -8,7 +8,10 @@ export function dayOf(at: number): string {
   return inputText(at).slice(0, 10);
 }
 
-/** Counts dates and not hours: a day on which clocks change has 23 or 25. */
+/**
+ * Adds `count` days to a day. It calculates with dates and not with local hours, because a day on which the clocks
+ * change has 23 or 25 hours.
+ */
 export function daysAfter(day: string, count: number): string {
   return new Date(Date.parse(day) + count * DAY_MS).toISOString().slice(0, 10);
 }
@@ -21,17 +24,17 @@ export function startOf(day: string): number {
   return inputTime(`${day}T00:00`) ?? NaN;
 }
 
-/** `Tue 5 Jan`. */
+/** Formats a day, such as `Tue 5 Jan`. */
 export function dayText(day: string): string {
   return new Date(day).toUTCString().slice(0, 11).replace(/, 0?/, ' ');
 }
 
-/** `09:00`. */
+/** Formats a time of day, such as `09:00`. */
 export function hourText(at: number): string {
   return inputText(at).slice(11);
 }
 
-/** `Tue 5 Jan 09:00`. */
+/** Formats a day and a time, such as `Tue 5 Jan 09:00`. */
 export function momentText(time: number | string): string {
   const at = new Date(time).getTime();
   return `${dayText(dayOf(at))} ${hourText(at)}`;

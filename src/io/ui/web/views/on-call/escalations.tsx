@@ -1,4 +1,4 @@
-/** The escalations that run, the one with the earliest next step first. */
+/** Lists the running escalations, ordered by when their next step is due. */
 
 import type { EscalationAnswer } from '../../../../api/acks.ts';
 import { acknowledge } from '../../components/acknowledge.ts';
@@ -15,7 +15,7 @@ import { linkTo } from '../../core/router.ts';
 import { useSome } from './some.tsx';
 
 interface EscalationsProps {
-  /** Those that match the search. */
+  /** The escalations that match the search. */
   readonly rows: readonly EscalationAnswer[];
   readonly total: number;
 }
@@ -73,7 +73,10 @@ function Running(row: EscalationAnswer) {
   );
 }
 
-/** The labels of a group may match alerts of other routes, so the server names its alerts. */
+/**
+ * Acknowledges the alerts of an escalation. The server is asked which alerts those are, because the group's labels
+ * could also match alerts of other routes.
+ */
 async function take({ escalation, group }: EscalationAnswer): Promise<void> {
   try {
     const rows = await read<EscalationAnswer[]>(withQuery('tocsin/v1/escalations', { group }));

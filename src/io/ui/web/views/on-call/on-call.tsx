@@ -1,4 +1,6 @@
-/** Who is on call now and next, the calendar of one schedule, and the escalations that run. */
+/**
+ * The On call view. It shows who is on call now and next, the calendar of one schedule, and the running escalations.
+ */
 
 import { useEffect, useState } from 'preact/hooks';
 import type { EscalationAnswer } from '../../../../api/acks.ts';
@@ -33,9 +35,9 @@ escalations:
 route:
   escalation: ops`;
 
-/** With fewer schedules and escalations than this, a search field is of no use. */
+/** The search field appears once there are at least this many schedules or escalations. */
 const SEARCHED_FROM = 6;
-/** Longer delays overflow a timer. */
+/** The longest delay that is passed to `setTimeout`, which overflows for very long delays. */
 const DELAY_MAX_MS = 86_400_000;
 
 export function OnCall({ path, query }: Route) {
@@ -49,7 +51,7 @@ export function OnCall({ path, query }: Route) {
     'silences',
     'config',
   ]);
-  // An inhibition or a time interval ends an escalation, too.
+  // Poll as well, because an inhibition or a time interval can end an escalation without an event on these topics.
   usePolling(running.refresh, asked === null);
   useHandOver(value, refresh);
   const [field, setField] = useState<HTMLInputElement | null>(null);
@@ -135,7 +137,7 @@ export function OnCall({ path, query }: Route) {
   );
 }
 
-/** No entry of the log marks the end of a shift, so no event does. */
+/** Reloads the schedules when the next shift ends. The end of a shift has no log entry, so it causes no event. */
 function useHandOver(answer: OnCallAnswer | null, refresh: () => void): void {
   useEffect(() => {
     if (answer === null || asked !== null) return undefined;

@@ -1,4 +1,4 @@
-/** Overrides of a schedule: the dialog that makes one, and the list of those that have not ended. */
+/** The dialog that creates an override of a schedule, and the list of current and future overrides. */
 
 import { useState } from 'preact/hooks';
 import type {
@@ -23,12 +23,12 @@ type Span = readonly [startsAt: number, endsAt: number];
 
 export interface Draft {
   readonly span: Span;
-  /** The chosen shift, and its part on the chosen day. */
+  /** The shift that the user clicked, and the part of it that lies on the clicked day. */
   readonly shift?: ListedShift;
   readonly part?: Span;
 }
 
-/** A search field finds the others. */
+/** The maximum number of people offered as buttons. A search field finds the others. */
 const PEOPLE_MAX = 12;
 
 export function pathOf({ name }: ScheduleDetails): string {
@@ -126,7 +126,7 @@ interface DialogProps extends Draft {
   readonly onClose: () => void;
 }
 
-/** A click on a person makes the override. */
+/** The dialog for a new override. Clicking a person creates the override at once. */
 export function OverrideDialog({ schedule, people, shift, part, onClose, ...first }: DialogProps) {
   const [span, setSpan] = useState(first.span);
   const [comment, setComment] = useState('');

@@ -1,4 +1,4 @@
-/** The beginning of a long list, and a button that shows more of it. */
+/** Limits a long list to its first items, and provides a button that shows more. */
 
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';

@@ -133,7 +133,7 @@ function NewLink({ url }: { readonly url: string }) {
       await navigator.clipboard.writeText(url);
       setNote('The link is copied.');
     } catch {
-      // A browser allows the clipboard only for pages over HTTPS.
+      // Browsers allow clipboard access only over HTTPS.
       setNote('This browser does not let the page copy. Select the link and copy it.');
     }
   };

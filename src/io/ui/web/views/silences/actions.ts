@@ -1,4 +1,4 @@
-/** The actions on silences, with requests of API v2, and the messages after them. */
+/** Creates, extends and expires silences through API v2, and shows the user the result. */
 
 import type { SilenceAnswer, SilenceIdAnswer } from '../../../../api/alertmanager.ts';
 import { say } from '../../components/messages.tsx';
@@ -13,16 +13,16 @@ export type Silence = Pick<
   'annotations' | 'comment' | 'createdBy' | 'endsAt' | 'matchers' | 'startsAt'
 >;
 
-/** The id that the silence has now: an edit may expire the old silence and create a new one. */
+/**
+ * Creates or updates a silence, and returns its id. An update can return a new id, because the server may expire the
+ * old silence and create another.
+ */
 export async function store(silence: Silence & { readonly id?: string }): Promise<string> {
   const answer = await send<SilenceIdAnswer>('POST', 'api/v2/silences', silence);
   return answer?.silenceID ?? '';
 }
 
-/**
- * Changes the end times of silences and shows the result. Resolves to whether all of them were
- * changed.
- */
+/** Moves the end of each silence `ms` later, and shows the result. Resolves to whether all of them were changed. */
 export function extend(silences: readonly SilenceAnswer[], ms: number): Promise<boolean> {
   const later = (silence: SilenceAnswer): Promise<unknown> => {
     const { annotations, comment, createdBy, id, matchers, startsAt } = silence;
@@ -77,17 +77,17 @@ export function matcherOf({ name, operator, value }: Filter): SilenceAnswer['mat
   return { name, value, isRegex: operator.endsWith('~'), isEqual: !operator.startsWith('!') };
 }
 
-/** The form with the same matchers and reason. */
+/** Returns the link to the form for a new silence with the same matchers and comment. */
 export function againLink({ comment, matchers }: Silence): string {
   return linkTo(['silences', 'new'], { filter: filtersText(matchers.map(filterOf)), comment });
 }
 
-/** The alerts that the silence matches. */
+/** Returns the link to the alerts that the silence matches. */
 export function alertsLink({ matchers }: Silence): string {
   return linkTo(['alerts'], { filter: filtersText(matchers.map(filterOf)) });
 }
 
-/** The text that a search uses. */
+/** Returns the text of a silence that the search looks in. */
 export function searchText({ comment, createdBy, matchers }: Silence): string {
   const filters = matchers.map((matcher) => filterText(filterOf(matcher)));
   return [comment, createdBy, ...filters].join(' ').toLowerCase();

@@ -1,4 +1,7 @@
-/** One silence: the matching alerts, the withheld notifications, and the actions. */
+/**
+ * The page of one silence. It shows the alerts that match, what the silence has withheld, and the buttons that change
+ * it.
+ */
 
 import type { SilenceDetails } from '../../../../api/silences.ts';
 import { Button, ButtonLink } from '../../components/button.tsx';
@@ -68,7 +71,7 @@ export function SilenceDetail({ id }: { readonly id: string }) {
   );
 }
 
-/** The elapsed part of its duration. */
+/** A progress bar that shows how much of the silence's duration has elapsed. */
 function Lifetime({ endsAt, startsAt, status }: SilenceDetails) {
   const [from, to] = [Date.parse(startsAt), Date.parse(endsAt)];
   const percent = Math.min(100, Math.max(0, (100 * (now.value - from)) / Math.max(1, to - from)));
@@ -126,7 +129,10 @@ function Withheld({ latest, withheld }: SilenceDetails) {
   );
 }
 
-/** The server gives text, because the alert may be forgotten; text that was cut is not parsed. */
+/**
+ * Parses the labels of a withheld alert, which the server keeps as a string because the alert itself may be gone. A
+ * string that was truncated cannot be parsed, and is shown as it is.
+ */
 function labelsOf(text: string): Readonly<Record<string, string>> {
   const parsed = parseFilters(text);
   if (!parsed.ok) return { labels: text };

@@ -1,4 +1,4 @@
-/** The button that expires silences, after a question: an expired silence cannot be resumed. */
+/** The button that expires silences. It asks for confirmation, because an expired silence cannot be resumed. */
 
 import { useState } from 'preact/hooks';
 import type { ListedSilence } from '../../../../api/silences.ts';

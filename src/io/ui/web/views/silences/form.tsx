@@ -1,4 +1,7 @@
-/** The form of a silence: its matchers, duration and reason. It also shows the matching alerts. */
+/**
+ * The form for creating or editing a silence, with its matchers, duration and reason. It also previews the matching
+ * alerts.
+ */
 
 import { useState } from 'preact/hooks';
 import type { SilenceAnswer } from '../../../../api/alertmanager.ts';
@@ -31,7 +34,10 @@ interface Draft {
 const HOUR_MS = 3_600_000;
 const EMPTY: Filter = { name: '', operator: '=', value: '' };
 
-/** Filled in from the address, as links of Alertmanager and of its messages do. */
+/**
+ * The form for a new silence. It is prefilled from the URL's query, which is how Alertmanager's links to a new silence
+ * work.
+ */
 export function NewSilence({ query }: { readonly query: URLSearchParams }) {
   const read = filtersOf(query);
   const filters = read.ok && read.filters.length > 0 ? read.filters : [EMPTY];
@@ -95,7 +101,7 @@ function Form({ title, draft }: FormProps) {
         ...(draft.id === undefined ? {} : { id: draft.id }),
         ...(draft.annotations === undefined ? {} : { annotations: draft.annotations }),
         matchers: named.map(matcherOf),
-        // Without a time it begins at once, by the clock of the server.
+        // An empty start means now on the server's clock.
         startsAt: span.startsAt === null ? '' : new Date(span.startsAt).toISOString(),
         endsAt: new Date(endOf(span, now)).toISOString(),
         createdBy,

@@ -1,6 +1,6 @@
 /**
- * The notifications that a silence would have withheld in the last 24 hours. This reads the log, so
- * it is loaded only on request.
+ * Shows what a silence would have withheld in the last 24 hours. The data comes from the log, so it is loaded only on
+ * request.
  */
 
 import { useEffect, useState } from 'preact/hooks';

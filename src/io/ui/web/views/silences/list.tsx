@@ -1,4 +1,4 @@
-/** All silences by their state, with search, and actions for several at once. */
+/** The list of silences, with a tab for each state, a search field, and actions for several silences at once. */
 
 import { useRef, useState } from 'preact/hooks';
 import type { ListedSilence } from '../../../../api/silences.ts';
@@ -13,7 +13,7 @@ import { againLink, extend, searchText } from './actions.ts';
 import { ExpireButton } from './expire.tsx';
 import { alertsText, Matchers, StateMark } from './parts.tsx';
 
-/** More rows than this are shown on request. */
+/** The number of rows shown at first. A button shows the rest. */
 const SHOWN_MAX = 200;
 const HOUR_MS = 3_600_000;
 
@@ -220,7 +220,7 @@ function Row({ silence, isSelected, onSelect, onChanged }: RowProps) {
 
 const ENDS = { active: 'ends', pending: 'begins', expired: 'ended' } as const;
 
-/** Its current and its past effect. */
+/** Renders how many alerts the silence matches now, and how many it has withheld so far. */
 function Figures({ silence }: { readonly silence: ListedSilence }) {
   const { matching, status, withheld } = silence;
   return (

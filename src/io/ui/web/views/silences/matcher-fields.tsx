@@ -1,4 +1,4 @@
-/** The matchers of a silence, one row each. All of them must match an alert. */
+/** The input fields for the matchers of a silence, one row for each. An alert is silenced only if all of them match. */
 
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
 import type { SilencePreview } from '../../../../api/silences.ts';
@@ -23,12 +23,13 @@ interface MatcherFieldsProps {
 export function MatcherFields({ filters, onChange, preview }: MatcherFieldsProps) {
   const list = useId();
   const known = valuesOf(preview);
-  // Given matchers are seldom changed, and their fields would fill the screen of a phone.
+  // Show prefilled matchers as compact chips until the user asks to edit them. They are rarely changed, and their
+  // fields would fill a phone's screen.
   const [isEdited, setEdited] = useState(false);
   const isCompact = !isEdited && filters.every(({ name }) => name !== '');
   const fields = useRef<HTMLFieldSetElement>(null);
   useEffect(() => {
-    // The button that had the focus is gone.
+    // The Edit button had the focus and has disappeared, so move the focus to the first field.
     if (isEdited && document.activeElement === document.body) {
       fields.current?.querySelector('input')?.focus();
     }
@@ -118,7 +119,7 @@ export function MatcherFields({ filters, onChange, preview }: MatcherFieldsProps
   );
 }
 
-/** How many of the alerts in the preview have each value, by label. */
+/** For each label, how many alerts in the preview have each of its values. */
 type Known = ReadonlyMap<string, ReadonlyMap<string, number>>;
 
 function valuesOf(preview: SilencePreview | null): Known {
@@ -132,7 +133,10 @@ function valuesOf(preview: SilencePreview | null): Known {
   return known;
 }
 
-/** Labels with more values than this identify single alerts, not groups of them. */
+/**
+ * A label with more distinct values than this is not offered, because it identifies single alerts rather than groups of
+ * them.
+ */
 const VALUES_MAX = 4;
 const OFFERED_MAX = 6;
 
@@ -140,7 +144,10 @@ interface NarrowerProps extends MatcherFieldsProps {
   readonly known: Known;
 }
 
-/** Values that differ among the matching alerts: one click excludes some of them. */
+/**
+ * Offers label values that only some of the matching alerts have. A click adds that value as a matcher, which narrows
+ * the silence.
+ */
 function Narrower({ filters, known, onChange, preview }: NarrowerProps) {
   if (preview === null || preview.matching < 2) return null;
   const named = new Set(filters.map(({ name }) => name));

@@ -1,4 +1,4 @@
-/** Parts that the list and the page of a silence share. */
+/** Components that the list of silences and the page of one silence share. */
 
 import type { ListedSilence } from '../../../../api/silences.ts';
 import { Mark } from '../../components/mark.tsx';
@@ -6,7 +6,10 @@ import { counted } from '../../core/counted.ts';
 import type { Silence } from './actions.ts';
 import { filterOf } from './actions.ts';
 
-/** Some expressions list hundreds of hosts; the form for editing shows all of them. */
+/**
+ * The maximum length shown of a matcher's value. Some regular expressions list hundreds of hosts; the edit form shows
+ * the whole value.
+ */
 const SHOWN_MAX = 160;
 
 function shortened(value: string): string {
@@ -56,7 +59,7 @@ export function StateMark({ matching, status }: Pick<ListedSilence, 'matching' |
   }
 }
 
-/** `1 alert`, `4 alerts`. */
+/** Returns a phrase such as `1 alert` or `4 alerts`. */
 export function alertsText(count: number): string {
   return counted(count, 'alert');
 }

@@ -1,4 +1,4 @@
-/** The alerts that a silence would match, according to the server. */
+/** Shows the alerts that a silence would match, according to the server. */
 
 import type { MatchedAlert, SilencePreview } from '../../../../api/silences.ts';
 import { Problem } from '../../components/notices.tsx';
@@ -11,12 +11,12 @@ import { alertsText } from './parts.tsx';
 
 interface PreviewProps {
   readonly data: Data<SilencePreview>;
-  /** Whether there are matchers at all. */
+  /** Whether the form has any matchers yet. */
   readonly isAsked: boolean;
   readonly filters: readonly Filter[];
 }
 
-/** A silence for a larger part of all firing alerts may lack a matcher. */
+/** If a silence matches more than this share of all firing alerts, the preview warns that a matcher may be missing. */
 const WIDE = 0.5;
 
 export function Preview({ data, filters, isAsked }: PreviewProps) {

@@ -1,4 +1,7 @@
-/** Silences: the list, one of them, and the form for a new one or an edit. */
+/**
+ * The Silences view. Depending on the route, it shows the list, one silence, or the form for creating or editing a
+ * silence.
+ */
 
 import type { Route } from '../../core/router.ts';
 import { SilenceDetail } from './detail.tsx';

@@ -1,16 +1,20 @@
-/** The duration of a silence: buttons for the usual durations, a field for others. */
+/** The fields for the period of a silence: buttons for common durations, and time fields for any other period. */
 
 import { useId, useState } from 'preact/hooks';
 import { TimeField } from '../../components/time-field.tsx';
 import { dateTimeText, now, spanText, zoneName } from '../../core/time.ts';
 
-/** A start of null is the time at which the silence is stored. */
+/**
+ * The period of a silence, given by a duration or by an end. A null start means the moment when the silence is saved.
+ */
 export type Span = { readonly startsAt: number | null } & (
   | { readonly ms: number }
   | { readonly endsAt: number }
 );
 
-/** The duration of a silence that has begun counts from now. */
+/**
+ * Returns the end of the period in epoch milliseconds. If the silence has already begun, a duration counts from now.
+ */
 export function endOf(span: Span, nowMs: number): number {
   return 'ms' in span ? Math.max(span.startsAt ?? nowMs, nowMs) + span.ms : span.endsAt;
 }
@@ -89,7 +93,9 @@ export function SpanFields({ span, onChange }: SpanFieldsProps) {
   );
 }
 
-/** 09:00 in the time zone of this browser: the usual start of work. */
+/**
+ * Returns the next 09:00 in this browser's time zone that is more than an hour away. That is when work usually starts.
+ */
 function nextMorning(nowMs: number): number {
   const morning = new Date(nowMs);
   morning.setHours(9, 0, 0, 0);

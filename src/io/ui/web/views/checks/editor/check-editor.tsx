@@ -1,4 +1,4 @@
-/** The form of a check, with its plot, its preview and its text. */
+/** The editor of a check. It has a form, a plot with a preview, and the same check as YAML. */
 
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
 import { Button } from '../../../components/button.tsx';
@@ -27,7 +27,7 @@ import { extentOf, useRecorded } from './recorded.ts';
 import { hasStatus } from './requests.ts';
 import { SeriesField } from './series-field.tsx';
 
-/** Key, title and example of the plain fields behind "More". */
+/** The text fields in the "More" section, each with its key, its title and an example. */
 const MORE = [
   ['severity', 'Severity', 'critical'],
   ['keep_firing_for', 'Keep firing for', '10m'],
@@ -112,13 +112,16 @@ function withPattern(check: Definition, input: string | null, pattern: string): 
   );
 }
 
-/** The name follows the series and the condition until the user types another. */
+/**
+ * Returns `after` with a newly suggested name. The name follows the series and the condition until the user types a
+ * different name.
+ */
 function renamed(before: Definition, after: Definition): Definition {
   const isSuggested = before['name'] === suggestedName(before) && after['name'] === before['name'];
   return isSuggested ? withKey(after, 'name', suggestedName(after)) : after;
 }
 
-/** The threshold follows the readings until the user sets another. */
+/** Keeps the threshold just beyond the range of the readings, until the user sets a different threshold. */
 function useSuggestedThreshold(
   extent: Extent | null,
   first: Definition,
@@ -213,7 +216,8 @@ function More({ form }: { readonly form: Form }) {
   const hasFault = MORE_KEYS.some((key) => form.faultsOf(key).length > 0);
   const used = MORE_KEYS.filter((key) => key in form.check);
   const open = (): void => details.current?.setAttribute('open', '');
-  // Before the effects, one of which moves the focus to the field.
+  // Open the section during rendering and not in an effect, because an effect then moves the focus to the invalid
+  // field.
   if (hasFault) open();
   return (
     <details ref={details} onInvalidCapture={open}>

@@ -1,4 +1,4 @@
-/** What the field of a series offers for a typed text: names, and patterns that cover several. It has no markup. */
+/** Computes the completions for the series field: matching series names, and patterns that cover several of them. */
 
 interface Completion {
   readonly text: string;
@@ -9,13 +9,15 @@ const PATTERNS_MAX = 3;
 const NAMES_MAX = 30;
 const WILD = /[*?[{<]/;
 
-/** The literal parts of a text, longest first. A name must contain them all. */
+/**
+ * Returns the literal parts of a typed pattern, longest first. A series name must contain all of them to be offered.
+ */
 export function fragmentsOf(typed: string): readonly string[] {
   const parts = typed.toLowerCase().split(/\[[^\]]*\]?|\{[^}]*\}?|<\w*>?|[*?;\s]/);
   return parts.filter((part) => part !== '').sort((a, b) => b.length - a.length);
 }
 
-/** The pattern that matches only this series. */
+/** Returns the pattern that matches only the series with this name. */
 export function literalPattern(name: string): string {
   return name.replace(/[*?[{]/g, '[$&]');
 }
@@ -43,7 +45,10 @@ export function completionsOf(typed: string, names: readonly string[]): readonly
   ];
 }
 
-/** The name with a star for one inner part, or for the value of one tag. */
+/**
+ * Returns the patterns that result from replacing one part of the name with `*`. That is any part but the last, or for
+ * a tagged series the value of one tag.
+ */
 function widened(name: string): readonly string[] {
   const [path = '', ...tags] = name.split(';');
   if (tags.length > 0) {
@@ -53,7 +58,10 @@ function widened(name: string): readonly string[] {
   return parts.slice(0, -1).map((_, i) => parts.with(i, '*').join('.'));
 }
 
-/** `servers.*.lo` and `servers.web1.load` give `servers.*.load`. */
+/**
+ * Completes a typed pattern from a series name. For example, `servers.*.lo` and `servers.web1.load` give
+ * `servers.*.load`.
+ */
 function continued(typed: string, name: string): readonly string[] {
   const [given, parts] = [typed.split('.'), name.split('.')];
   if (/[;\s]/.test(typed + name) || given.length > parts.length) return [];

@@ -1,4 +1,7 @@
-/** What somebody else has done to the definition in the editor, and the choice between both versions. */
+/**
+ * Shown when somebody else has changed the definition that is being edited. It shows their changes, and lets the user
+ * choose between the two versions.
+ */
 
 import type { DefinitionItem } from '../../../../../api/definitions.ts';
 import { Button } from '../../../components/button.tsx';
@@ -11,7 +14,7 @@ import type { Editing } from './editing.ts';
 
 interface ConflictProps {
   readonly editing: Editing;
-  /** Null if it is deleted. */
+  /** The version that the server now has, or null if the definition was deleted. */
   readonly theirs: DefinitionItem | null;
 }
 

@@ -1,7 +1,7 @@
 /**
- * The changes that the form makes to a check, and the defaults of a new one. It has no markup.
+ * The edits that the form makes to a check, and the defaults for a new check.
  *
- * Promise: a change touches only the keys that it names, so that keys without a field survive.
+ * An edit changes only the keys that it concerns, so keys that have no field in the form are preserved.
  */
 
 import { isMap, type Definition } from '../words.ts';
@@ -10,26 +10,26 @@ export const CONDITIONS = ['above', 'below', 'outside', 'missing'] as const;
 
 type Condition = (typeof CONDITIONS)[number];
 
-/** The least and the greatest reading. */
+/** A range of numbers, as its minimum and its maximum. */
 export type Extent = readonly [number, number];
 
-/** One number of a threshold, as it is written. */
+/** One number of a check's thresholds, as the definition has it. */
 export interface Bound {
-  /** Null without levels. */
+  /** The level that the threshold belongs to, or null if the check has no levels. */
   readonly level: string | null;
-  /** The place in the pair of `outside`; else null. */
+  /** For `outside`, the index in its pair of numbers. Otherwise null. */
   readonly place: number | null;
   readonly side: 'above' | 'below';
   readonly value: unknown;
 }
 
-/** Undefined removes the key. */
+/** Returns a copy of `map` with `key` set to `value`. Undefined removes the key. */
 export function withKey(map: Definition, key: string, value: unknown): Definition {
   const entries = Object.entries({ ...map, [key]: value });
   return Object.fromEntries(entries.filter(([, each]) => each !== undefined));
 }
 
-/** A scalar as the text of a field. */
+/** Converts a value to the text of an input field. */
 export function fieldText(value: unknown): string {
   if (value === undefined || value === null) return '';
   return typeof value === 'string' ? value : JSON.stringify(value);
@@ -39,7 +39,7 @@ export function conditionOf(check: Definition): Condition | null {
   return CONDITIONS.find((key) => (check[key] ?? null) !== null) ?? null;
 }
 
-/** The patterns by input; a single pattern has the name null. */
+/** Returns the name and the pattern of each input. A check with a single pattern has one input, whose name is null. */
 export function inputsOf({ series }: Definition): readonly (readonly [string | null, string])[] {
   if (!isMap(series)) return [[null, fieldText(series)]];
   return Object.entries(series).map(([name, pattern]) => [name, fieldText(pattern)]);
@@ -60,7 +60,7 @@ export function boundsOf(check: Definition): readonly Bound[] {
   });
 }
 
-/** `Above`, `warning above`. */
+/** Returns the label of a threshold, such as `Threshold above` or `warning above`. */
 export function boundName({ level, side }: Bound): string {
   return level === null ? `Threshold ${side}` : `${level} ${side}`;
 }
@@ -80,7 +80,10 @@ export function withBound(check: Definition, { level, place }: Bound, value: unk
   );
 }
 
-/** Another condition in the place of the present one, just beyond the readings. `recover` belongs to the old one. */
+/**
+ * Replaces the condition of a check, and sets its threshold just beyond the range of the readings. `recover` is
+ * removed, because it belonged to the old condition.
+ */
 export function withCondition(check: Definition, to: Condition, extent: Extent | null): Definition {
   const from = conditionOf(check);
   const [low, high] = beyond(extent ?? [10, 90]);
@@ -94,11 +97,14 @@ function beyond([least, greatest]: Extent): Extent {
   const margin = Math.max(greatest - least, Math.abs(greatest) / 2) / 5 || 1;
   const step = roundStep(margin / 2);
   const low = snapped(least - margin, step);
-  // A series that is never negative would never be below such a threshold.
+  // A positive series would never fall below a threshold of zero or less, so use half of its minimum instead.
   return [least > 0 && low <= 0 ? tidy(least / 2) : low, snapped(greatest + margin, step)];
 }
 
-/** One threshold becomes `warning`, with `critical` beyond it; levels become the first of them. */
+/**
+ * Adds or removes levels. A single threshold becomes `warning`, and a `critical` threshold is added beyond it. When
+ * levels are removed, the first level's threshold is kept.
+ */
 export function withLevelsToggled(check: Definition): Definition {
   const key = conditionOf(check) ?? 'above';
   const given = check[key];
@@ -118,7 +124,7 @@ export function withLevelsToggled(check: Definition): Definition {
   return recover === undefined ? levelled : withKey(levelled, 'recover', { warning: recover });
 }
 
-/** The greatest of 1, 2 or 5 times a power of ten that is at most `size`. */
+/** Returns the largest round number that is at most `size`. A round number is 1, 2 or 5 times a power of ten. */
 export function roundStep(size: number): number {
   const power = 10 ** Math.floor(Math.log10(size));
   return tidy(power * ([5, 2].find((factor) => factor * power <= size) ?? 1));
@@ -128,14 +134,14 @@ export function snapped(value: number, step: number): number {
   return tidy(Math.round(value / step) * step);
 }
 
-/** Without the noise of binary fractions, and without -0. */
+/** Removes floating-point noise, and turns -0 into 0. */
 function tidy(value: number): number {
   return Number(value.toPrecision(14)) + 0;
 }
 
 const ENDINGS = { above: 'High', below: 'Low', outside: 'OutOfRange', missing: 'Missing' } as const;
 
-/** `servers.*.load` above a threshold is `ServersLoadHigh`. */
+/** Suggests a name for a check. For example, `servers.*.load` with `above` gives `ServersLoadHigh`. */
 export function suggestedName(check: Definition): string {
   const [path = ''] = (inputsOf(check)[0]?.[1] ?? '').split(';');
   const parts = path.split('.').filter((part) => part !== '' && !/[*?[{<]/.test(part));
@@ -150,7 +156,10 @@ export function routesOf({ routes }: Definition): readonly unknown[] {
   return Array.isArray(routes) ? routes : [];
 }
 
-/** The new route comes first and continues, so that the others take the same alerts as before. */
+/**
+ * Adds a route to `receiver`. The new route comes first and has `continue`, so that the existing routes still get the
+ * same alerts.
+ */
 export function withReceiver(check: Definition, receiver: string): Definition {
   const routes = routesOf(check);
   const route = routes.length === 0 ? { receiver } : { receiver, continue: true };
@@ -161,7 +170,8 @@ export function withoutRoute(check: Definition, place: number): Definition {
   const all = routesOf(check);
   const [removed, rest] = [all[place], all.toSpliced(place, 1)];
   const last = rest.at(-1);
-  // The route that ends the list now must not pass alerts on to the routing tree, if the removed one did not.
+  // If the removed route was the last and kept alerts from reaching the routing tree, the new last route must do the
+  // same.
   const isEnd = place === rest.length && isMap(removed) && removed['continue'] !== true;
   const routes = isEnd && isMap(last) ? rest.with(-1, withKey(last, 'continue', undefined)) : rest;
   return withKey(check, 'routes', routes.length === 0 ? undefined : routes);

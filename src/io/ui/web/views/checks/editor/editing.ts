@@ -1,7 +1,8 @@
 /**
- * The state of one definition in the editor: the draft, its text, saving, and conflicts.
+ * The state of the editor for one definition: the draft, its YAML text, saving, and conflicts.
  *
- * Promise: a write names the version that the user has seen, and only the user replaces the draft.
+ * Every write names the version that the user has seen, so it never overwrites an unseen change. A change on the server
+ * never replaces the draft unless the user chooses so.
  */
 
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
@@ -20,22 +21,25 @@ import { hasStatus, readItem, writeItem } from './requests.ts';
 
 export interface Subject {
   readonly kind: DefinitionKind;
-  /** Null for a new one. */
+  /** The stored definition that is being edited, or null for a new definition. */
   readonly item: DefinitionItem | null;
-  /** The draft at the start. */
+  /** The initial draft. */
   readonly first: Definition;
 }
 
 interface Draft {
   readonly definition: Definition;
-  /** The text as it was typed; null after a change in the form. */
+  /** The YAML as the user typed it. Null after a change in the form, which regenerates the text. */
   readonly typed: string | null;
-  /** Why `typed` is no definition. `definition` is then the last one that was. */
+  /** Why `typed` cannot be parsed, or null if it can. While it cannot, `definition` is the last version that could. */
   readonly unreadable: string | null;
   readonly isTouched: boolean;
 }
 
-/** What the server has in place of the version that the draft began with; null if that is deleted. */
+/**
+ * A change that somebody else made since the draft began. `theirs` is the server's current version, or null if the
+ * definition was deleted.
+ */
 interface Conflict {
   readonly theirs: DefinitionItem | null;
 }
@@ -55,9 +59,9 @@ export function useEditing({ first, item, kind }: Subject) {
   const [conflict, setConflict] = useState<Conflict | null>(null);
   const [problems, setProblems] = useState<readonly KeyProblem[]>([]);
   const [isBusy, setBusy] = useState(false);
-  /** Counts refused writes, so that the page can move the focus to the reason. */
+  /** Counts rejected saves. Each increase makes the page move the focus to the reason. */
   const [refusals, setRefusals] = useState(0);
-  /** A save that waits for the parser. */
+  /** A save that is waiting for the YAML parser to load. */
   const [waiting, setWaiting] = useState<{ over: DefinitionItem | null } | null>(null);
   const { definition, isTouched, typed, unreadable } = draft;
   const written = useMemo(() => keysText(definition), [definition]);
@@ -77,7 +81,7 @@ export function useEditing({ first, item, kind }: Subject) {
           const isOther = theirs === null || theirs.version > base.version;
           if (own === newest && isOther && !isWriting.current) setConflict({ theirs });
         },
-        // Saving finds the conflict, too.
+        // Ignore the failure. Saving detects the conflict too.
         () => undefined,
       );
     });
@@ -136,9 +140,12 @@ export function useEditing({ first, item, kind }: Subject) {
     isBusy,
     refusals,
     problems,
-    // That of a new definition ends when it gets another name.
+    // For a new definition, a conflict is about its name, so renaming the draft clears the conflict.
     conflict: base === null && conflict?.theirs?.name !== name ? null : conflict,
-    /** A change in the form. A suggestion is not the user's work, and never replaces typed text. */
+    /**
+     * Applies a change from the form. An automatic suggestion does not count as an unsaved change, and never replaces
+     * typed YAML.
+     */
     change: (edit: (before: Definition) => Definition, isSuggestion = false): void => {
       if (!isSuggestion) setProblems([]);
       setDraft((before) =>

@@ -1,4 +1,7 @@
-/** The editor of a definition: `#/checks?edit=KIND&name=NAME`, without a name for a new one. Loaded on demand. */
+/**
+ * The entry point of the definition editor, which is loaded on demand. Its route is `#/checks?edit=KIND&name=NAME`;
+ * without a name, it creates a new definition.
+ */
 
 import { useState } from 'preact/hooks';
 import type { DefinitionKind } from '../../../../../api/definitions.ts';
@@ -21,7 +24,10 @@ export interface EditorProps {
   readonly query: URLSearchParams;
 }
 
-/** Addresses are empty, so that nothing is called that the user has not typed. */
+/**
+ * The initial drafts of new definitions. Their URLs are empty, so that Tocsin never calls a URL that the user has not
+ * typed.
+ */
 const EXAMPLES: Readonly<Record<Exclude<DefinitionKind, 'checks'>, Definition>> = {
   heartbeats: { name: 'nightly-job', interval: '1d', grace: '1h' },
   monitors: { name: 'shop', http: { url: '', interval: '30s' } },

@@ -1,11 +1,14 @@
-/** The fields of the form: texts, numbers, and maps such as labels, each with the problems of its key. */
+/**
+ * The input fields of the check form, for strings, numbers, and maps such as labels. Each field shows the errors for
+ * its key.
+ */
 
 import { useId, useState } from 'preact/hooks';
 import { Button } from '../../../components/button.tsx';
 import { isMap, type Definition } from '../words.ts';
 import { fieldText, withKey } from './draft.ts';
 
-/** The check in the form. */
+/** What the fields share: the draft of the check, a way to change it, and the errors for each key. */
 export interface Form {
   readonly check: Definition;
   readonly change: (edit: (before: Definition) => Definition) => void;
@@ -24,11 +27,11 @@ export function Faults({ id, texts }: { readonly id: string; readonly texts: rea
 
 interface KeyFieldProps {
   readonly form: Form;
-  /** The key of the check. */
+  /** The key of the definition that this field edits. */
   readonly name: string;
   readonly title: string;
   readonly placeholder?: string;
-  /** Keeps the key while the field is empty. */
+  /** If set, an empty field keeps its key with an empty value. Otherwise the key is removed. */
   readonly isRequired?: boolean;
   readonly isCode?: boolean;
 }
@@ -61,9 +64,12 @@ export function KeyField({ form, isCode, isRequired, name, placeholder, title }:
 interface NumberFieldProps {
   readonly title: string;
   readonly value: unknown;
-  /** The id of its problems while it has any. */
+  /** The id of the element that shows this field's errors, or undefined if it has none. */
   readonly faultsId: string | undefined;
-  /** A text that is no number is passed on, so that the server says what is wrong with it. */
+  /**
+   * Called with the number. Input that is not a number is passed as a string, so that the server can say what is wrong
+   * with it.
+   */
   readonly onChange: (value: number | string) => void;
 }
 
@@ -72,7 +78,7 @@ function numberOf(text: string): number | string {
 }
 
 export function NumberField({ faultsId, onChange, title, value }: NumberFieldProps) {
-  // `0.` and `0.10` are on the way to other numbers, so they stay as they were typed.
+  // Keep the text as it was typed. Normalizing `0.` or `0.10` would prevent the user from typing further digits.
   const [typed, setTyped] = useState('');
   return (
     <label class="field number">
@@ -111,7 +117,7 @@ export function PairsField({ example, form, name, title }: PairsFieldProps) {
   const id = useId();
   const given = form.check[name];
   const map = isMap(given) ? given : {};
-  // A map cannot hold an empty row, or two with one name.
+  // Keep the rows as they were typed, because a map cannot hold an empty row or two rows with the same name.
   const [typed, setTyped] = useState<readonly Pair[]>([]);
   const rows = JSON.stringify(mapOf(typed)) === JSON.stringify(map) ? typed : Object.entries(map);
   const set = (next: readonly Pair[]): void => {

@@ -1,4 +1,7 @@
-/** What the editors of all kinds share: the heading, the text, the conflict, the buttons, and the warning before leaving. */
+/**
+ * The parts that the editors of all kinds share: the heading, the YAML panel, the conflict notice, the buttons, and the
+ * warning about leaving with unsaved changes.
+ */
 
 import type { ComponentChildren } from 'preact';
 import { useEffect, useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
@@ -22,7 +25,7 @@ interface FrameProps {
   readonly children: ComponentChildren;
 }
 
-/** Null if the user can save. */
+/** Returns why the user cannot save, or null if they can. */
 function whyNoSaving({ base, conflict, kind }: Editing): string | null {
   const { noun, scope } = KINDS[kind];
   if (asked !== null) return 'This page shows the past, where nothing can be saved.';
@@ -32,7 +35,7 @@ function whyNoSaving({ base, conflict, kind }: Editing): string | null {
   return refusalOf(scope)?.replace(/^This/, 'Saving') ?? null;
 }
 
-/** `refusal` says why the draft is known to be invalid. */
+/** The frame around an editor. `refusal` is the server's message if the draft is known to be invalid. */
 export function Frame({
   children,
   editing,
@@ -72,7 +75,8 @@ export function Frame({
       onKeyDown={(event) => {
         if (event.key !== 'Enter') return;
         const isSaving = event.ctrlKey || event.metaKey;
-        // Enter alone ends the typing of a value; it must not save what can page somebody.
+        // Enter alone must not submit the form. Users press it to finish typing a value, and a saved check can notify
+        // somebody.
         if (isSaving || event.target instanceof HTMLInputElement) event.preventDefault();
         if (isSaving && dialog === null && heldLink === null) form.current?.requestSubmit();
       }}
@@ -148,7 +152,10 @@ export function Frame({
   );
 }
 
-/** The link that waits for the user's consent, and its setter. */
+/**
+ * Intercepts navigation while there are unsaved changes. Returns the link that awaits the user's confirmation, and its
+ * setter.
+ */
 function useLeaving(isUnsaved: boolean) {
   const held = useState<string | null>(null);
   useLayoutEffect(() => {
@@ -178,7 +185,7 @@ function Yaml({ onClose, onCopied, refusal, text }: YamlProps) {
     onCopied();
   };
   useEffect(() => {
-    // A browser has this clipboard only for pages over HTTPS.
+    // Browsers provide the clipboard API only over HTTPS.
     (navigator.clipboard as Clipboard | undefined)
       ?.writeText(text)
       .then(markCopied, () => undefined);
@@ -205,11 +212,11 @@ function Yaml({ onClose, onCopied, refusal, text }: YamlProps) {
 }
 
 interface TextPanelProps extends FrameProps {
-  /** Those that no field shows. */
+  /** The errors that no field of the form shows. */
   readonly problems: readonly KeyProblem[];
 }
 
-/** The whole definition as YAML; `children` is the hint below it. */
+/** The text area with the whole definition as YAML. `children` is the hint below it. */
 export function TextPanel({ children, editing, problems }: TextPanelProps) {
   const id = useId();
   const { text, unreadable } = editing;

@@ -1,4 +1,6 @@
-/** Whom a check notifies: the receivers of its own routes, or without any the routing tree. */
+/**
+ * The field that chooses whom a check notifies. It edits the check's own routes; without any, the routing tree decides.
+ */
 
 import { useId } from 'preact/hooks';
 import type { DefinitionItem } from '../../../../../api/definitions.ts';
@@ -18,7 +20,7 @@ export function NotifyField({
 }) {
   const id = useId();
   const known = useData<readonly { readonly name: string }[]>('api/v2/receivers', ['config']).value;
-  // The file can name only its own receivers.
+  // A check in the configuration file cannot name a receiver that the API owns, so those receivers are not offered.
   const owned = useData<readonly DefinitionItem[]>(
     isOfFile && asked === null ? 'tocsin/v1/receivers' : null,
     ['config'],
@@ -65,7 +67,8 @@ export function NotifyField({
         aria-invalid={faults.length > 0}
         aria-describedby={`${id}-faults`}
         onKeyDown={(event) => {
-          // In a closed list these keys would choose, and so add each receiver that they pass.
+          // In a closed `select`, these keys change the selection, which would add every receiver that they pass. Open
+          // the list instead.
           const isChoosing = /^(?:Arrow\w+|Page\w+|Home|End|\S)$/.test(event.key);
           if (
             !isChoosing ||

@@ -1,4 +1,7 @@
-/** The plot of a draft, the choice of its range, and what the draft would have done in it. */
+/**
+ * The preview of a draft check: a plot of its readings, a choice of the time range, and the alerts that the draft would
+ * have fired.
+ */
 
 import type { Preview as PreviewAnswer } from '../../../../../api/preview.ts';
 import { Button } from '../../../components/button.tsx';
@@ -19,7 +22,7 @@ import { ThresholdPlot } from './threshold-plot.tsx';
 interface PreviewProps {
   readonly form: Form;
   readonly recorded: Recorded;
-  /** Whether a field shows why there is no preview. */
+  /** Whether the server rejected the draft, and a field of the form already shows the reason. */
   readonly isRefused: boolean;
   readonly hours: number;
   readonly onHours: (hours: number) => void;
@@ -34,7 +37,7 @@ const RANGES = [
 ] as const;
 const LISTED_MAX = 20;
 
-/** Whether the thresholds have the unit of the readings. */
+/** Returns whether the thresholds have the same unit as the readings, so that the plot can show them. */
 export function judgesReadings(check: Definition): boolean {
   return inputsOf(check).length === 1 && keepsUnit(fieldText(check['value']) || 'series');
 }
@@ -127,7 +130,7 @@ export function Preview({ form, hours, isRefused, onHours, onRefresh, recorded }
   );
 }
 
-/** As a sentence, with times in the user's zone. */
+/** Formats a warning of the server as a sentence, with its times in the user's zone. */
 function warningText(warning: string): string {
   const text = warning.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (time) =>
     Number.isFinite(Date.parse(time)) ? dateTimeText(Date.parse(time)) : time,

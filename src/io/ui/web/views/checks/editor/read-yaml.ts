@@ -1,7 +1,9 @@
 /**
- * The text of the editor as a definition. Loaded with the first key in the text, because the parser is large.
+ * Parses the editor's YAML into a definition. The parser is large, so this file is loaded only when the user enters the
+ * text area.
  *
- * Promise: as in the file, a scalar becomes a number only if that changes no text: `007` remains `007`.
+ * As in the configuration file, a scalar becomes a number only if that preserves its text: `007` stays the string
+ * `007`. Thresholds are the exception, and are always numbers.
  */
 
 import { isPair, isScalar, parseDocument, visit } from 'yaml';
@@ -16,7 +18,10 @@ type ReadText = { readonly definition: Definition } | { readonly problem: string
 
 const THRESHOLDS: readonly unknown[] = ['above', 'below', 'outside', 'recover'];
 
-/** Takes the keys of an item, the item of a list, or the section `kind` with one item. */
+/**
+ * Parses one definition. The text may be the keys of the item, a list with one item, or the section `kind` with one
+ * item.
+ */
 export function readYaml(text: string, kind: string): ReadText {
   const document = parseDocument(text, { merge: true, stringKeys: true });
   const [error] = document.errors;
@@ -26,7 +31,8 @@ export function readYaml(text: string, kind: string): ReadText {
     if (message !== null) return { problem: `Line ${line}: ${message}; ${QUOTES_HINT}.` };
     return { problem: `${error.message.split(/:?\n/)[0]}.` };
   }
-  // The editor has no place for warnings, and what YAML drops here is gone after saving.
+  // Reject YAML that silently drops part of a value. The editor cannot show warnings, and the dropped text would be
+  // gone after saving.
   const [loss] = yamlLosses(text, document.contents);
   if (loss !== undefined) {
     const line = text.slice(0, loss.at).split('\n').length;

@@ -1,4 +1,4 @@
-/** What the log says of a draft: the series that it matches, their readings, and its preview. */
+/** Loads the recorded data for a draft check: the series that it matches, their readings, and its preview. */
 
 import type { ReadingsAnswer } from '../../../../../api/history.ts';
 import type { Preview as PreviewAnswer } from '../../../../../api/preview.ts';
@@ -12,7 +12,7 @@ import { hasStatus, request } from './requests.ts';
 import { useAnswer, type Answer } from './use-answer.ts';
 
 export interface Recorded {
-  /** For each input; undefined for an empty or malformed pattern. */
+  /** The matching series for each input. An entry is undefined if its pattern is empty or malformed. */
   readonly matched: Answer<readonly (SeriesSearchAnswer | undefined)[]>;
   readonly readings: Answer<readonly ReadingsAnswer[]>;
   readonly preview: Answer<PreviewAnswer>;
@@ -23,13 +23,13 @@ interface Range {
   readonly to?: string;
 }
 
-/** Each is a query of the log, and a plot with more lines cannot be read. */
+/** The maximum number of series in the plot. Each costs a query of the log, and more lines would be unreadable. */
 const PLOTTED_MAX = 6;
 const STEPS = 300;
 const TYPING_MS = 200;
 const PREVIEW_PAUSE_MS = 400;
 
-/** A change of `round` asks again. */
+/** Loads the data for the last `hours` hours. Changing `round` loads everything again. */
 export function useRecorded(check: Definition, hours: number, round: number): Recorded {
   const patterns = inputsOf(check).map(([, pattern]) => pattern);
   const matched = useAnswer(JSON.stringify([patterns, round]), TYPING_MS, (signal) =>
@@ -43,7 +43,7 @@ export function useRecorded(check: Definition, hours: number, round: number): Re
   const readings = useAnswer(isKnown ? JSON.stringify([names, range, round]) : null, 0, (signal) =>
     readingsOf(names, range ?? { from: '' }, hours, signal),
   );
-  // A text that matches nothing is mostly the beginning of a name.
+  // Request no preview for a pattern that matches nothing, because it is usually a half-typed name.
   const isMalformed = !matched.isBusy && patterns[0] !== '' && matched.value?.[0] === undefined;
   const isWorthAsking = range !== null && (isKnown || isMalformed || patterns.length > 1);
   const body = { check, ...range };
@@ -64,7 +64,10 @@ async function matching(match: string, signal: AbortSignal) {
   });
 }
 
-/** In the present it is relative, because the clock of a browser may be wrong. Null until the past is known. */
+/**
+ * Returns the range to load. For the present it is relative, because the browser's clock may be wrong. For the past it
+ * is null until the page's time is known.
+ */
 function rangeOf(hours: number): Range | null {
   if (asked === null) return { from: `-${hours}h` };
   const to = shownAt.value;
@@ -72,7 +75,9 @@ function rangeOf(hours: number): Range | null {
   return { from: new Date(to - hours * 3_600_000).toISOString(), to: new Date(to).toISOString() };
 }
 
-/** One after the other, as the server answers them. */
+/**
+ * Loads the readings of each series. The requests are sequential, because the server answers them one at a time anyway.
+ */
 async function readingsOf(
   names: readonly string[],
   range: Range,
@@ -87,12 +92,13 @@ async function readingsOf(
     }
     return all;
   };
-  // The server keeps summaries of whole minutes.
+  // Ask for a resolution of whole minutes first, because the server keeps summaries for those.
   const coarse = await readAll(range.from, `${Math.ceil((hours * 60) / STEPS)}m`);
   const first = Math.min(...coarse.map(({ at }) => at[0] ?? Infinity));
   const { from = 0, to = 0 } = coarse[0] ?? {};
   if (first === Infinity || to - first > (to - from) / 5) return coarse;
-  // Young series would be a few points at the edge.
+  // The series began recently, and would be only a few points at the edge of the plot. Load just that part at a finer
+  // resolution.
   const seconds = Math.max(1, Math.ceil((to - first) / STEPS / 1_000));
   const step = seconds > 30 ? `${Math.ceil(seconds / 60)}m` : `${seconds}s`;
   return readAll(new Date(first).toISOString(), step);

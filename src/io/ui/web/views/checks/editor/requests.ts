@@ -1,4 +1,4 @@
-/** The requests of the editor. Definitions are always those of the present, also on a page of the past. */
+/** The API requests of the editor. They always concern the current definitions, even on a page that shows the past. */
 
 import type { DefinitionItem, DefinitionKind } from '../../../../../api/definitions.ts';
 import { answered, RequestError } from '../../../core/request.ts';
@@ -26,12 +26,15 @@ export function hasStatus(error: unknown, status: number): boolean {
 }
 
 function pathOf(kind: DefinitionKind, name: string): string {
-  // A browser would resolve dots as a path, and ask for something else.
+  // A browser would resolve an empty name, `.` or `..` as part of the path, and request a different resource.
   if (/^\.{0,2}$/.test(name)) throw new RequestError(400, 'name: type a name.');
   return `tocsin/v1/${kind}/${encodeURIComponent(name.toWellFormed())}`;
 }
 
-/** Null if there is none. `position` counts among checks of the file with one name. */
+/**
+ * Returns the stored definition, or null if there is none. `position` selects among checks of the file that share a
+ * name.
+ */
 export async function readItem(
   kind: DefinitionKind,
   name: string,
@@ -47,7 +50,10 @@ export async function readItem(
   });
 }
 
-/** Changes only the version of `over`; with null only if the name is free. A null definition deletes. */
+/**
+ * Saves a definition, or deletes it if `definition` is null. The write succeeds only if the server still has the
+ * version `over`; if `over` is null, only if the name is unused.
+ */
 export async function writeItem(
   kind: DefinitionKind,
   name: string,

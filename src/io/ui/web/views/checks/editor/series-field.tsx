@@ -1,4 +1,4 @@
-/** The field of a series pattern: a combobox with completions, and the number of series that match. */
+/** The input field for a series pattern. It offers completions, and shows how many series match. */
 
 import { useEffect, useId, useMemo, useRef, useState } from 'preact/hooks';
 import type { SeriesSearchAnswer } from '../../../../../api/watched.ts';
@@ -12,14 +12,14 @@ import { useAnswer } from './use-answer.ts';
 interface SeriesFieldProps {
   readonly title: string;
   readonly pattern: string;
-  /** Undefined while it is not known. */
+  /** The series that match the pattern, or undefined while that is not known. */
   readonly matched: SeriesSearchAnswer | undefined;
   readonly faults: readonly string[];
   readonly onChange: (pattern: string) => void;
 }
 
 const PAUSE_MS = 120;
-/** The most names that the server gives. */
+/** The maximum number of series names that the server returns. */
 const SEARCHED_MAX = 1_000;
 
 export function SeriesField({ faults, matched, onChange, pattern, title }: SeriesFieldProps) {
@@ -61,7 +61,7 @@ export function SeriesField({ faults, matched, onChange, pattern, title }: Serie
     if (event.key === 'Enter') pick((isOpen ? options[active]?.text : undefined) ?? pattern);
     if (event.key === 'Escape') show(false);
   };
-  // A part of a name is no mistake while its completions are shown.
+  // Hide errors while completions are shown, because the user is still typing the name.
   const shownFaults = isOpen ? [] : faults;
   return (
     <div class="field series-field">
@@ -103,7 +103,7 @@ export function SeriesField({ faults, matched, onChange, pattern, title }: Serie
           aria-label="Series and patterns"
           tabIndex={-1}
           hidden={!isOpen}
-          // The focus stays in the field.
+          // Keep the focus in the input field.
           onMouseDown={(event) => event.preventDefault()}
         >
           {options.map(({ isPattern, text }, i) => (

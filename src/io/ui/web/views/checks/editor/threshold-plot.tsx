@@ -1,7 +1,6 @@
 /**
- * The readings of a draft with its thresholds, which are sliders, and the times in which it would have fired.
- *
- * Promise: the scale does not move during a drag.
+ * Plots the readings of a draft check, and shades the periods in which it would have fired. The user can drag the
+ * thresholds like sliders. The scale stays fixed during a drag.
  */
 
 import { useMemo, useRef, useState } from 'preact/hooks';
@@ -14,10 +13,10 @@ import { extentOf } from './recorded.ts';
 import './threshold-plot.css';
 
 interface ThresholdPlotProps {
-  /** At least one has a reading. */
+  /** The readings of each series. At least one series has a reading. */
   readonly readings: readonly ReadingsAnswer[];
   readonly bounds: readonly Bound[];
-  /** From and to, in epoch milliseconds. */
+  /** The start and the end of each period in which the check would have fired, in epoch milliseconds. */
   readonly fired: readonly Extent[];
   readonly isFiredOld: boolean;
   readonly onMove: (bound: Bound, value: number) => void;
@@ -26,17 +25,20 @@ interface ThresholdPlotProps {
 type Slider = Bound & { readonly value: number };
 
 const SPAN_MIN_MS = 30_000;
-/** Up to this number, readings are also drawn as points. */
+/** With fewer readings than this, each reading is also drawn as a dot. */
 const FEW = 40;
 
-/** Percent of the plot; all is drawn in these units. */
+/** Returns the position of `value` in a range, in percent. The whole plot is drawn in these units. */
 function share(value: number, [low, high]: Extent): number {
   return Math.round(((value - low) / (high - low)) * 10_000) / 100;
 }
 
 export function ThresholdPlot({ bounds, fired, isFiredOld, onMove, readings }: ThresholdPlotProps) {
   const area = useRef<HTMLDivElement>(null);
-  /** The place of the plot when the drag began: a message above it may shift it meanwhile. */
+  /**
+   * The rectangle of the plot when the drag began. It is kept because a message above the plot may shift it during the
+   * drag.
+   */
   const [dragged, setDragged] = useState<DOMRect | null>(null);
   const setDragging = (isDragging: boolean): void =>
     setDragged((isDragging && area.current?.getBoundingClientRect()) || null);
@@ -114,7 +116,10 @@ export function ThresholdPlot({ bounds, fired, isFiredOld, onMove, readings }: T
   );
 }
 
-/** It includes the thresholds, and stays while they fit, so that a slider remains where it was put. */
+/**
+ * Returns the range of the y axis, which includes the thresholds. It is kept as long as everything fits, so that a
+ * slider stays where the user put it.
+ */
 function useScale(
   readings: readonly ReadingsAnswer[],
   sliders: readonly Slider[],
@@ -147,7 +152,7 @@ interface ThresholdProps {
 function Threshold(props: ThresholdProps) {
   const { bound, isHighest, onMove, place, scale, setDragging, step, top, valueAt } = props;
   const { level, side, value } = bound;
-  /** The distance between the pointer and the line, while it is dragged. */
+  /** The vertical distance between the pointer and the line during a drag, and otherwise null. */
   const grip = useRef<number | null>(null);
   const [least, greatest] = [snapped(scale[0], step), snapped(scale[1], step)];
   const byKey: Readonly<Record<string, number>> = {
@@ -192,7 +197,7 @@ function Threshold(props: ThresholdProps) {
         setDragging(false);
       }}
     >
-      {/* Side by side, so that each can be gripped where lines are close. */}
+      {/* The handles are staggered, so that each can be grabbed even if the lines are close together. */}
       <span class="grip" style={{ left: `${2 + (place % 4) * 17}%` }}>
         <svg viewBox="0 0 8 12" aria-hidden="true">
           <path d="M4 0l4 4.500H0zM4 12l4-4.500H0z" />
@@ -210,7 +215,7 @@ interface LineProps {
   readonly span: Extent;
 }
 
-/** The last value of each step, in the band between its least and its greatest. */
+/** Draws one series: a line through the last value of each interval, and a band between the minimum and the maximum. */
 function Line({ each: { at, last, max, min }, i, scale, span }: LineProps) {
   const points = (values: readonly number[]): readonly string[] =>
     values.map((value, j) => `${share(at[j] ?? 0, span)},${100 - share(value, scale)}`);
@@ -224,7 +229,10 @@ function Line({ each: { at, last, max, min }, i, scale, span }: LineProps) {
   );
 }
 
-/** In percent, without overlaps, and wide enough to be seen. */
+/**
+ * Converts the firing periods to percent of the width. Overlapping periods are merged, and short ones are widened to be
+ * visible.
+ */
 function merged(fired: readonly Extent[], span: Extent): readonly Extent[] {
   const all: [number, number][] = [];
   for (const [from, to] of fired.toSorted((a, b) => a[0] - b[0])) {
@@ -257,7 +265,7 @@ function timeTicks([from, to]: Extent): readonly (readonly [number, string])[] {
   const ms = (TICK_SECONDS.find((each) => (to - from) / each <= 5_000) ?? 172_800) * 1_000;
   const offset = zone.value === 'utc' ? 0 : new Date(to).getTimezoneOffset() * 60_000;
   const [start, end] = ms >= 86_400_000 ? [5, 10] : [11, ms < 60_000 ? 19 : 16];
-  // A label at the very edge would leave the plot.
+  // Skip labels at the very edges, which would stick out of the plot.
   const inset = (to - from) / 20;
   return multiples(ms, [from - offset + inset, to - offset - inset]).map((local) => [
     local + offset,

@@ -1,21 +1,21 @@
 /**
- * The answer to a query that changes while the user types or drags.
+ * Runs a query that changes while the user types or drags.
  *
- * Promise: a query starts only after a pause, the next one aborts it, and an aborted one sets nothing.
+ * A query starts only after a pause. The next query aborts it, and an aborted query never changes the result.
  */
 
 import { useEffect, useState } from 'preact/hooks';
 
 export interface Answer<T> {
-  /** That of the last query that ended; null if it failed. */
+  /** The result of the last query that finished, or null if that query failed. */
   readonly value: T | null;
-  /** The failure of the present query; else null. */
+  /** The error of the current query, or null. */
   readonly error: unknown;
-  /** Whether the present query has no answer yet. */
+  /** Whether the current query has not finished yet. */
   readonly isBusy: boolean;
 }
 
-/** `key` identifies the query; null asks nothing. */
+/** Calls `ask` once `key` has stayed the same for `pauseMs`. `key` identifies the query, and null runs none. */
 export function useAnswer<T>(
   key: string | null,
   pauseMs: number,
