@@ -18,7 +18,7 @@ import { INITIAL_STATE } from '../src/projections/initial.ts';
 import { Projection } from '../src/projections/projection.ts';
 import { REDUCERS_MAX } from '../src/projections/reducers.ts';
 import { pagesOf, storedPage } from '../src/projections/tables/snapshot-pages.ts';
-import { finished, type Steps } from '../src/projections/store/steps.ts';
+import { runToCompletion, type Steps } from '../src/projections/store/steps.ts';
 import { hasDue } from '../src/projections/store/timers.ts';
 import { freezeStates } from '../src/projections/transaction.ts';
 import {
@@ -140,7 +140,7 @@ class History {
     for (let entry = 0; entry < entries; entry++) {
       const points = this.nextPoints(50);
       const before = process.cpuUsage();
-      finished(this.fold(points));
+      runToCompletion(this.fold(points));
       const { system, user } = process.cpuUsage(before);
       microseconds += system + user;
     }
@@ -219,7 +219,7 @@ function report(
 function costOfTimes(): { readonly speedRatio: number; readonly bytes: number } {
   const [timed, untimed] = [new History(null, SERIES), new History(null, SERIES)];
   untimed.hasTimes = false;
-  for (const history of [timed, untimed]) finished(history.create());
+  for (const history of [timed, untimed]) runToCompletion(history.create());
   let [timedNs, untimedNs] = [Infinity, Infinity];
   for (let round = 0; round < 10; round++) {
     timedNs = Math.min(timedNs, timed.nsPerReading(MEASURED_STEPS * SERIES));
@@ -240,7 +240,7 @@ function speedOf(
   fillingSteps = FILLING_STEPS,
 ): { readonly ns: number; readonly bytes: number } {
   // Caches of the last fold would keep the previous case in the heap.
-  finished(new History(sketch, 1).create());
+  runToCompletion(new History(sketch, 1).create());
   const empty = heapBytes();
   const history = new History(sketch && { ...sketch, for: '1h' }, series);
   longestPiece(history.create());

@@ -22,7 +22,7 @@ import { INITIAL_STATE } from '../src/projections/initial.ts';
 import { configOf } from '../src/projections/match/routing.ts';
 import { Projection } from '../src/projections/projection.ts';
 import { REDUCERS_MAX } from '../src/projections/reducers.ts';
-import { finished } from '../src/projections/store/steps.ts';
+import { runToCompletion } from '../src/projections/store/steps.ts';
 import { freezeStates } from '../src/projections/transaction.ts';
 import { check, config } from '../test/support/scenario-config.ts';
 
@@ -112,7 +112,7 @@ async function timed(previewer: Previewer, written: Record<string, unknown>): Pr
   const context = { applied: configOf(state).command, classicNames: false };
   const read = readPreviewed({ check: written }, context);
   if (!read.ok) throw new Error(read.message);
-  const query = finished(previewQueryOf(state, { ...read, from: '-1d', to: undefined }));
+  const query = runToCompletion(previewQueryOf(state, { ...read, from: '-1d', to: undefined }));
   const opened = await openRecording(folder);
   if (typeof query === 'string' || !opened.ok) throw new Error('there is nothing to preview');
   const now = BEGIN + ENTRIES * 1_000;

@@ -19,7 +19,7 @@ import { notifiedAlert } from '../src/projections/notifications/contents.ts';
 import { INITIAL_STATE } from '../src/projections/initial.ts';
 import { Projection } from '../src/projections/projection.ts';
 import type { NotifiedAlert } from '../src/projections/state.ts';
-import { finished, type Steps } from '../src/projections/store/steps.ts';
+import { runToCompletion, type Steps } from '../src/projections/store/steps.ts';
 import { entries } from '../src/projections/store/table.ts';
 import { freezeStates } from '../src/projections/transaction.ts';
 import { configCommand, pushed, silence } from '../test/node/world.ts';
@@ -69,7 +69,7 @@ oneGroup();
 
 const about = notification({ alerts: notifiedAlerts() });
 measure('describe all alerts for one notification', templateDataInSteps(about, ''));
-const data = finished(templateDataInSteps(about, ''));
+const data = runToCompletion(templateDataInSteps(about, ''));
 measure('write its webhook', webhookPayload(about, data, 0));
 
 /** A machine that is slow, or busy, finds thousands of alerts waiting when it makes the next entry. */
@@ -92,12 +92,12 @@ function oneGroup(): void {
 
 function decideAndDeliver(what: string, now: number): void {
   const options = { localTimeIn, senders: new Set(['webhook']), groupsMax: 1 };
-  const decided = finished(decide(projection.state, now, options));
+  const decided = runToCompletion(decide(projection.state, now, options));
   measure(`fold a decision about all alerts, which ${what}`, foldAt(now, decided));
   for (const [notification, { status }] of entries(projection.state.notifications)) {
     if (status !== 'owed') continue;
     const attempt = { notification, try: 1 } as const;
-    finished(foldAt(now, [{ kind: 'attempt', ...attempt, node: 'n1' }]));
+    runToCompletion(foldAt(now, [{ kind: 'attempt', ...attempt, node: 'n1' }]));
     const outcome = { kind: 'outcome', ...attempt, result: 'delivered', status: 200 } as const;
     measure('fold its delivery', foldAt(now, [{ ...outcome, detail: '', tookMs: 1 }]));
   }

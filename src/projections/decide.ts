@@ -28,8 +28,8 @@ import { selectionFor } from './on-call/announced.ts';
 import { DigestCounts } from './on-call/digest-verdicts.ts';
 import { HELD, integrationOfTimer } from './on-call/digest-windows.ts';
 import { planEscalation } from './on-call/escalation-plan.ts';
-import { withFallbackVerdicts } from './on-call/fallback-verdicts.ts';
-import { withFurtherVerdicts } from './on-call/further-verdicts.ts';
+import { addFallbackVerdicts } from './on-call/fallback-verdicts.ts';
+import { addEscalationVerdicts } from './on-call/escalation-verdicts.ts';
 import { usesOnCall } from './on-call/group-parts.ts';
 import { groupOfTimer, offTickAt } from './on-call/off-ticks.ts';
 import { OnCallNow } from './on-call/on-call-now.ts';
@@ -103,12 +103,12 @@ export function* decideGroups(
   const suppressions = yield* Suppressions.at({ state, now, localTimeIn: options.localTimeIn });
   const isEnough = options.startBudget?.();
   const onCall = new OnCallNow(state, now, options.localTimeIn);
-  const turn = { suppressions, digests: new DigestCounts(state), onCall };
+  const context = { suppressions, digests: new DigestCounts(state), onCall };
   const flushes: Flush[] = [];
   for (const key of keys) {
     const group = get(state.groups, groupOfTimer(key));
     if (group === undefined) continue;
-    flushes.push(yield* flushOf(state, now, key, group, turn, options));
+    flushes.push(yield* flushOf(state, now, key, group, context, options));
     if (isEnough?.() === true) break;
     yield;
   }
@@ -118,7 +118,7 @@ export function* decideGroups(
 const REPLACED: Reason = 'every alert was replaced, and its successor still fires';
 
 /** The caches and counters that all decisions of one call share. */
-interface Turn {
+interface SharedContext {
   readonly suppressions: Suppressions;
   readonly digests: DigestCounts;
   readonly onCall: OnCallNow;
@@ -129,14 +129,14 @@ function* flushOf(
   now: number,
   timer: string,
   group: Group,
-  { digests, onCall, suppressions }: Turn,
+  { digests, onCall, suppressions }: SharedContext,
   { onOmitted, senders }: Pick<DecideOptions, 'onOmitted' | 'senders'>,
 ): Steps<Flush> {
   const { config } = configOf(state).command;
   const key = groupOfTimer(timer);
   const isTick = key === timer;
   const node = routeOfGroup(state, group);
-  const { alerts, count, isOnlyReplaced, muted, mutedEnds, mutedFiring, replaced } =
+  const { alerts, count, isOnlyReplaced, muted, mutedResolved, mutedFiring, replaced } =
     yield* alertsNow(state, group, suppressions);
   const { firing, resolved } = alerts;
   const receiver = routingOf(config).receivers.get(group.receiver);
@@ -183,17 +183,17 @@ function* flushOf(
       firing: replaced.size === 0 ? firing : firing.filter((each) => !replaced.has(each)),
       isTick,
     });
-    const further = { state, group, alerts, plan, senders, isTick };
-    const { overdue, verdicts: all } = yield* withFallbackVerdicts(
-      yield* withFurtherVerdicts(verdicts, further),
+    const input = { state, group, alerts, plan, senders, isTick };
+    const { overdue, verdicts: all } = yield* addFallbackVerdicts(
+      yield* addEscalationVerdicts(verdicts, input),
       {
-        ...further,
+        ...input,
         now,
         asReceiver: (name, { integration }, selection) =>
           reasonFor(state, now, { ...selection, group, name, node, integration }),
       },
     );
-    verdicts = yield* digests.applied(all.slice(0, VERDICTS_MAX), group, firing);
+    verdicts = yield* digests.applyLimits(all.slice(0, VERDICTS_MAX), group, firing);
     // A group without alerts exists only to send owed resolutions. Do not record verdicts that merely withhold a
     // notification.
     if (group.alerts.length === 0)
@@ -204,12 +204,12 @@ function* flushOf(
     if (plan.change !== undefined) about = { ...about, escalation: plan.change };
     if (!isTick) about = { ...about, tick: offTickAt(group), isOffTick: true };
   }
-  let flush = fittedFlush({ ...about, muted: named(muted), verdicts });
-  if (flush.muted.length < muted.length && mutedEnds.length > 0) {
+  let flush = fittedFlush({ ...about, muted: fitMuted(muted), verdicts });
+  if (flush.muted.length < muted.length && mutedResolved.length > 0) {
     // Not all muted alerts fit into the decision. List the resolved ones first, because a resolved alert can leave its
     // group only if a decision lists it.
     yield;
-    flush = fittedFlush({ ...about, muted: named(mutedEnds.concat(mutedFiring)), verdicts });
+    flush = fittedFlush({ ...about, muted: fitMuted(mutedResolved.concat(mutedFiring)), verdicts });
   }
   const omitted = count - muted.length - flush.firing.length - flush.resolved.length;
   if (omitted > 0) onOmitted?.(omitted);
@@ -220,14 +220,14 @@ function* flushOf(
  * Truncates the muted alerts and their causes to what a decision can hold, because a decision that exceeds the size of
  * an entry could never be committed. The omitted alerts stay muted.
  */
-function named(muted: readonly Muted[]): readonly Muted[] {
+function fitMuted(muted: readonly Muted[]): readonly Muted[] {
   const causesMax = Math.max(1, Math.floor(LIMITS.causesPerDecision / (muted.length + 1)));
   return muted
     .slice(0, LIMITS.causesPerDecision)
     .map(({ fingerprint, by }) => ({ fingerprint, by: by.slice(0, causesMax) }));
 }
 
-interface Case {
+interface ReasonInput {
   readonly group: Group;
   /** The integration's key. */
   readonly name: string;
@@ -241,7 +241,7 @@ interface Case {
  * Returns the reason to notify an integration, or the reason not to. The checks follow the order of Alertmanager's
  * `DedupStage.needsUpdate`.
  */
-function reasonFor(state: State, now: number, each: Case): Reason {
+function reasonFor(state: State, now: number, each: ReasonInput): Reason {
   const { group, name, node, integration, firing, resolved } = each;
   const owedId = group.owed[name];
   const owed = owedId === undefined ? undefined : get(state.notifications, owedId);
@@ -249,10 +249,11 @@ function reasonFor(state: State, now: number, each: Case): Reason {
   if (firing.length === 0 && resolved.length === 0) return 'every alert is muted';
   const told = group.told[name];
   const doubt = group.doubts?.[name];
-  if (firing.length === 0) return allResolved(told, doubt, integration, resolved);
+  if (firing.length === 0) return reasonWhenAllResolved(told, doubt, integration, resolved);
   if (told === undefined) return 'first notification';
   if (hasNew(firing, certainlyNotified(told, doubt))) return 'new alerts added';
-  if (integration.sendResolved && hasEnded(resolved, told, doubt)) return 'some alerts resolved';
+  if (integration.sendResolved && hasNewResolution(resolved, told, doubt))
+    return 'some alerts resolved';
   if (repeatsAt(state, node, told.at) > now) return 'nothing new, repeat interval not elapsed';
   // An alert that an edit has replaced may be listed as firing, but never causes a repeat.
   const open = firing.filter((fingerprint) => get(state.alerts, fingerprint)?.resolved !== true);
@@ -280,7 +281,7 @@ export function repeatsAt(
  * Returns the reason for a group whose alerts have all resolved. If the receiver may have been notified of a firing
  * alert, it must be notified of the resolution.
  */
-function allResolved(
+function reasonWhenAllResolved(
   told: LastNotified | undefined,
   doubt: UncertainDelivery | undefined,
   integration: Integration,
@@ -299,7 +300,7 @@ function allResolved(
  * Whether a resolution still has to be notified. That includes a resolution that was notified before, if an attempt
  * with an unknown outcome may have reported the alert as firing again since.
  */
-function hasEnded(
+function hasNewResolution(
   resolved: readonly string[],
   told: LastNotified,
   doubt: UncertainDelivery | undefined,

@@ -20,7 +20,7 @@ import { decideDigests } from './on-call/digest-decisions.ts';
 import { hasPending } from './time/gaps.ts';
 import type { LocalTimeIn } from './suppressors/muting.ts';
 import type { State } from './state.ts';
-import { finished, type Steps } from './store/steps.ts';
+import { runToCompletion, type Steps } from './store/steps.ts';
 import { existing } from './store/table.ts';
 import { nextTimer } from './store/timers.ts';
 import { notificationId } from './transaction.ts';
@@ -120,7 +120,7 @@ function* dueAttempts(
 
 /** Like {@link nextCommandsInSteps}, but runs to completion without yielding. Used by test scenarios and tools. */
 export function nextCommands(state: State, now: number, options: NextOptions): readonly Command[] {
-  return finished(nextCommandsInSteps(state, now, options));
+  return runToCompletion(nextCommandsInSteps(state, now, options));
 }
 
 /**

@@ -53,14 +53,14 @@ import { followSuccessors } from './reload/successor-escalations.ts';
 import { hasRule } from './rules.ts';
 import { beginRequest } from './cluster/requests.ts';
 import { importedDue, importNotified, shortenImported } from './notifications/imported.ts';
-import { takeOver } from './shards/take-over.ts';
+import { acceptHandOver } from './shards/accept-hand-over.ts';
 import { senderDue, senderSignal } from './senders/senders.ts';
 import { forgetSeries } from './series/series-forgetting.ts';
 import { fireDeferred, pendingDue } from './series/breaches.ts';
 import { missingDue, observe } from './series/series.ts';
 import { expireSilence, postponeSilences, setSilence, silenceDue } from './suppressors/silences.ts';
 import type { State } from './state.ts';
-import { finished, type Steps } from './store/steps.ts';
+import { runToCompletion, type Steps } from './store/steps.ts';
 import { allDue, hasDue } from './store/timers.ts';
 import { Transaction, type SeriesIndex } from './transaction.ts';
 import type { Transition } from './transitions.ts';
@@ -99,7 +99,7 @@ export class Projection {
   constructor(
     state: State,
     build: Build = THIS_BUILD,
-    ids: NameIndex = finished(seriesIdsOf(state)),
+    ids: NameIndex = runToCompletion(seriesIdsOf(state)),
   ) {
     this.#state = state;
     this.#build = build;
@@ -138,7 +138,7 @@ export class Projection {
    */
   applyExpanding(index: number, batch: Batch): Applied {
     const expansions: Transaction['expansions'] = new Map();
-    const { transitions } = finished(this.foldInSteps(index, batch, expansions));
+    const { transitions } = runToCompletion(this.foldInSteps(index, batch, expansions));
     if (expansions.size === 0) return { batch, transitions };
     const commands = batch.commands.map((each) =>
       each.kind === 'refresh' ? (expansions.get(each) ?? each) : each,
@@ -150,13 +150,13 @@ export class Projection {
   applyAttempts(index: number, at: number, attempts: readonly Attempt[]): readonly Transition[] {
     const tx = new Transaction(this.#state, this.#series, { index, at });
     for (const command of attempts) attempt(tx, command);
-    this.#state = finished(tx.finish());
+    this.#state = runToCompletion(tx.finish());
     return tx.transitions;
   }
 
   /** Folds the entry at `index`. Throws `UnsupportedReducerVersion` when this build is too old for the log. */
   fold(index: number, batch: Batch): Applied {
-    return finished(this.foldInSteps(index, batch));
+    return runToCompletion(this.foldInSteps(index, batch));
   }
 
   /**
@@ -243,7 +243,7 @@ function* fireTimers(tx: Transaction): Steps<void> {
   if (!hasDue(tx.base.foldTimers, tx.at)) return;
   const enough = hasRule(tx, 'deadlineLimit') ? DEADLINES_PER_ENTRY : Infinity;
   for (const { key, at } of yield* allDue(tx.base.foldTimers, tx.at, enough)) {
-    yield* tx.pauseAmong('foldTimers');
+    yield* tx.yieldWithTimers('foldTimers');
     tx.clearTimer('foldTimers', key, at);
     const [kind, ...rest] = key.split(':');
     const id = rest.join(':');
@@ -294,17 +294,17 @@ function* fireTimers(tx: Transaction): Steps<void> {
 }
 
 /**
- * Shifts the stored times after log time has jumped forward by `stepMs`, so that the jump neither makes anything due
+ * Shifts the stored times after log time has jumped forward by `jumpMs`, so that the jump neither makes anything due
  * earlier nor shortens it.
  */
-function* postpone(tx: Transaction, stepMs: number): Steps<void> {
-  if (stepMs <= 0) return;
-  yield* postponeAlerts(tx, stepMs);
-  yield* postponeSilences(tx, stepMs);
-  yield* postponeGroups(tx, stepMs);
-  yield* postponeAcks(tx, stepMs);
-  yield* postponeOverrides(tx, stepMs);
-  yield* postponeHeartbeats(tx, stepMs);
+function* postpone(tx: Transaction, jumpMs: number): Steps<void> {
+  if (jumpMs <= 0) return;
+  yield* postponeAlerts(tx, jumpMs);
+  yield* postponeSilences(tx, jumpMs);
+  yield* postponeGroups(tx, jumpMs);
+  yield* postponeAcks(tx, jumpMs);
+  yield* postponeOverrides(tx, jumpMs);
+  yield* postponeHeartbeats(tx, jumpMs);
 }
 
 function* reduce(
@@ -402,7 +402,7 @@ function* reduce(
       yield* senderSignal(tx, command);
       return;
     case 'takeOver':
-      yield* takeOver(tx, command);
+      yield* acceptHandOver(tx, command);
       return;
     case 'schedule':
       schedule(tx, command);

@@ -96,7 +96,7 @@ export class Transaction {
    */
   readonly escalationsToReview = new Set<string>();
   /** The fingerprints of the alerts that were newly acknowledged in this entry. */
-  readonly answeredAlerts = new Set<string>();
+  readonly acknowledgedAlerts = new Set<string>();
   /** The names of the schedules whose overrides this entry has changed. */
   readonly changedSchedules = new Set<string>();
   /** Whether this entry has resolved an alert whose inhibition had paused an escalation. */
@@ -340,7 +340,7 @@ export class Transaction {
     for (const directories of Object.values(all)) {
       for (const [key, at] of entries({ size: 0, directories })) {
         if (key.startsWith(prefix)) this.clearTimer(timers, key, at);
-        yield* this.pauseAmong(timers);
+        yield* this.yieldWithTimers(timers);
       }
     }
   }
@@ -349,7 +349,7 @@ export class Transaction {
    * Yields to the event loop in a scan that changes a timer for each row. If many timer changes are buffered, it
    * applies them first, because millions of buffered changes would take more memory than the timers themselves.
    */
-  *pauseAmong(timers: TimersName): Steps<void> {
+  *yieldWithTimers(timers: TimersName): Steps<void> {
     if ((this.#timers[timers]?.length ?? 0) >= TIMER_CHANGES_MAX) yield* this.#makeChanges(timers);
     yield;
   }

@@ -15,7 +15,7 @@ import { limitReached } from './alerts/deferrals.ts';
 import { waitingAlertsInSteps } from './sources/registry.ts';
 import type { WaitingAlert } from './sources/source.ts';
 import type { Alert, Member, Notification, State } from './state.ts';
-import { finished, type Steps } from './store/steps.ts';
+import { runToCompletion, type Steps } from './store/steps.ts';
 import type { Suppressions } from './suppressors/suppressions.ts';
 import { entries, existing, get } from './store/table.ts';
 import type { Origin } from './tables/alerts.ts';
@@ -152,7 +152,7 @@ export function* openAttemptsInSteps(state: State): Steps<readonly OpenAttempt[]
 
 /** Like {@link openAttemptsInSteps}, but runs to completion without yielding. Used by tools and tests. */
 export function openAttempts(state: State): readonly OpenAttempt[] {
-  return finished(openAttemptsInSteps(state));
+  return runToCompletion(openAttemptsInSteps(state));
 }
 
 export interface MemberView extends Member {

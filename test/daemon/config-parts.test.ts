@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import type { ApplyConfig } from '../../src/commands/config.ts';
 import { fromParts, inParts } from '../../src/io/daemon/config/config-parts.ts';
 import { decodeBatch, encodeBatch, encodeCommands, joinBatch } from '../../src/log/codec.ts';
-import { finished } from '../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../src/projections/store/steps.ts';
 import { check, config, route } from '../support/scenario-config.ts';
 
 const many = <Item>(count: number, item: (name: string) => Item): readonly Item[] =>
@@ -28,7 +28,7 @@ const COMMAND: ApplyConfig = {
   }),
 };
 
-const sent = (): ApplyConfig => finished(fromParts(structuredClone(inParts(COMMAND))));
+const sent = (): ApplyConfig => runToCompletion(fromParts(structuredClone(inParts(COMMAND))));
 
 it('has the same bytes, and is folded as the other members read it', () => {
   const { batch, data } = joinBatch(1, [encodeCommands([sent()])]);

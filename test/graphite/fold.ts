@@ -3,7 +3,7 @@
 import { readConfig } from '../../src/io/config/read.ts';
 import { instancesOfCheck } from '../../src/io/queries/instances.ts';
 import { checksNamed, type AnyCheck } from '../../src/projections/census/checks.ts';
-import { finished } from '../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../src/projections/store/steps.ts';
 import { BASE } from '../config/reading.ts';
 import { Desk } from '../support/scenario.ts';
 import { STEP_SECONDS, type Delivery } from './points.ts';
@@ -31,7 +31,7 @@ export function deliver(desk: Desk, { points, step }: Pick<Delivery, 'points' | 
 
 export function valuesOf({ now, state }: Desk, name: string): Values {
   const check = checksNamed(state, name)[0] as AnyCheck;
-  const { items } = finished(
+  const { items } = runToCompletion(
     instancesOfCheck(state, check, { text: '', offset: 0, countMax: 100 }, now),
   );
   return Object.fromEntries(items.map((instance) => [instance.name, instance.value]));

@@ -10,7 +10,7 @@ import type { State } from '../../src/projections/state.ts';
 import { entries, get } from '../../src/projections/store/table.ts';
 import { definedIn, fileConfigOf, isInFile } from '../../src/projections/definitions/lists.ts';
 import { positionsOf } from '../../src/projections/match/own-routes.ts';
-import { referable } from '../../src/projections/definitions/refusals.ts';
+import { referenceTestOf } from '../../src/projections/definitions/refusals.ts';
 
 /** One line for each thing that does not hold. */
 export function* faultsOfDefinitions(state: State): Generator<string> {
@@ -36,7 +36,7 @@ export function* faultsOfDefinitions(state: State): Generator<string> {
   )
     yield `the lists have ${listed.join()}, and the rows differ`;
   if (config.defined === undefined) return;
-  const isKnown = referable(config);
+  const isKnown = referenceTestOf(config);
   for (const [key, { kind, name, uses }] of rows) {
     if (isInFile(fileConfigOf(config), kind, name)) yield `${key} has two owners`;
     for (const use of uses) if (!isKnown(use)) yield `${key} uses ${use}, which does not exist`;

@@ -48,7 +48,7 @@ import { deferredCount, limitReached } from '../../src/projections/alerts/deferr
 import { heartbeatsOf } from '../../src/projections/heartbeats/definitions.ts';
 import { expectsPings, heartbeatTimer } from '../../src/projections/heartbeats/heartbeats.ts';
 import { senderTimer } from '../../src/projections/senders/senders.ts';
-import { NOT_OURS } from '../../src/projections/notifications/imported.ts';
+import { IMPORTED_NOTIFICATION_ID } from '../../src/projections/notifications/imported.ts';
 import { ruleIndexOf } from '../../src/projections/prometheus/definitions.ts';
 import { ruleTimer } from '../../src/projections/prometheus/evaluations.ts';
 import { routeOfGroup } from '../../src/projections/match/routing.ts';
@@ -304,7 +304,7 @@ export function checkLastNotified(
   { told }: Group,
 ): void {
   for (const [integration, { notification, unconfirmed }] of Object.entries(told)) {
-    if (notification === '' || notification === NOT_OURS) continue;
+    if (notification === '' || notification === IMPORTED_NOTIFICATION_ID) continue;
     const row = get(state.notifications, notification);
     // It is removed a day after its delivery, and a group may last longer.
     if (row === undefined) continue;

@@ -10,7 +10,7 @@ import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { decide } from '../../src/projections/decide.ts';
 import { deliveriesInSteps } from '../../src/projections/notifications/deliveries.ts';
 import { Projection } from '../../src/projections/projection.ts';
-import { finished, type Steps } from '../../src/projections/store/steps.ts';
+import { runToCompletion, type Steps } from '../../src/projections/store/steps.ts';
 import { entries } from '../../src/projections/store/table.ts';
 import { freezeStates } from '../../src/projections/transaction.ts';
 import { Turns } from '../../src/io/lib/turns.ts';
@@ -99,7 +99,7 @@ test('one entry with thousands of alerts, and all that is folded about their one
   };
   const decided = (): readonly Command[] => {
     const options = { localTimeIn, senders: new Set(['webhook']), groupsMax: 1 };
-    return finished(decide(projection.state, (at += 60_000), options));
+    return runToCompletion(decide(projection.state, (at += 60_000), options));
   };
   const delivered = (): readonly Command[] =>
     Array.from(entries(projection.state.notifications))
@@ -170,11 +170,11 @@ test('thousands of owed notifications are summed in steps', () => {
   projection.apply(1, { at: START, commands: [grouped, ...froms.map(alerts)] });
   const options = { localTimeIn, senders: new Set(['webhook']), groupsMax: ALERTS };
   const at = START + 60_000;
-  projection.apply(2, { at, commands: finished(decide(projection.state, at, options)) });
+  projection.apply(2, { at, commands: runToCompletion(decide(projection.state, at, options)) });
   // when
   const most = mostRowsOf(deliveriesInSteps(projection.state));
   // then
-  expect(finished(deliveriesInSteps(projection.state))).toMatchObject([{ owed: ALERTS }]);
+  expect(runToCompletion(deliveriesInSteps(projection.state))).toMatchObject([{ owed: ALERTS }]);
   expect(most).toBeGreaterThan(0);
   expect(most).toBeLessThan(1_000);
   freezeStates(true);

@@ -8,7 +8,7 @@ import { machineZone, machineZoneName } from '../../src/io/lib/time/machine-zone
 import { timeZones } from '../../src/io/lib/time/template-zones.ts';
 import { forgetZones } from '../../src/io/lib/time/zone-database.ts';
 import { localTimeIn, offsetAt, zoneNamed } from '../../src/io/lib/time/zone.ts';
-import { firstShowing } from '../../src/projections/on-call/schedules.ts';
+import { firstInstantAtLocalTime } from '../../src/projections/on-call/schedules.ts';
 import { scratch } from '../blackbox/program.ts';
 import { BASE, configOf, problemsOf, warningsOf } from '../config/reading.ts';
 
@@ -49,7 +49,7 @@ test('the file of a zone wins over Node.js, also after an update of the file', a
   for (const hours of [-7, -5]) {
     await installZone(zone, 'XST', hours);
     const nine = JANUARY + (9 - hours) * HOUR_MS;
-    expect(firstShowing(JANUARY + 9 * HOUR_MS, zone, localTimeIn)).toBe(nine);
+    expect(firstInstantAtLocalTime(JANUARY + 9 * HOUR_MS, zone, localTimeIn)).toBe(nine);
     expect(nextCronTime({ expression: '0 9 * * *', zone }, JANUARY)).toBe(nine);
     expect(localTimeIn(nine, zone).minuteOfDay).toBe(540);
     expect(localTimeIn(nine, 'america/vancouver').minuteOfDay).toBe(540);

@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { describe, expect, test, vi } from 'vitest';
 import { failingReplicas } from '../../src/io/metrics/replica-gauges.ts';
-import { finished } from '../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../src/projections/store/steps.ts';
 import {
   failure,
   marked,
@@ -190,7 +190,7 @@ test('a failing replica is the problem of its monitor and is in the metrics, wit
   const { after } = poller();
   const shown = async (ms: number) => [
     (await after(ms)).problem,
-    finished(failingReplicas(node.view().state)),
+    runToCompletion(failingReplicas(node.view().state)),
   ];
   expect(await shown(0)).toEqual([null, []]);
   expect(await shown(10_000)).toEqual([

@@ -6,7 +6,7 @@ import { previewMessage } from '../../src/io/notify/message-preview.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
 import { withSortedAlerts } from '../../src/io/notify/template-data.ts';
 import type { NotifiedAlert } from '../../src/projections/state.ts';
-import { finished } from '../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../src/projections/store/steps.ts';
 import { entries } from '../../src/projections/store/table.ts';
 import { configOf } from '../config/reading.ts';
 import { Desk } from '../support/scenario.ts';
@@ -51,7 +51,7 @@ describe('the alerts of a message', () => {
       { a: '2', c: '1' },
     ].map((labels) => alert(labels));
     for (const alerts of [ordered, ordered.toReversed()]) {
-      expect(finished(withSortedAlerts(notification({ alerts }))).alerts).toEqual(ordered);
+      expect(runToCompletion(withSortedAlerts(notification({ alerts }))).alerts).toEqual(ordered);
     }
   });
 

@@ -4,13 +4,13 @@ import { alertLink } from '../../src/io/lib/alert-link.ts';
 import { templateData } from '../../src/io/notify/template-data.ts';
 import { webhookPayload } from '../../src/io/notify/webhook/payload.ts';
 import type { Notification } from '../../src/projections/state.ts';
-import { finished } from '../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../src/projections/store/steps.ts';
 import { alert, notification, STARTED } from './notifications.ts';
 
 function payload(others: Partial<Notification>, alertsMax = 0) {
   const sent = notification(others);
   const data = templateData(sent, 'http://tocsin.example.com');
-  const text = finished(webhookPayload(sent, data, alertsMax)).toString();
+  const text = runToCompletion(webhookPayload(sent, data, alertsMax)).toString();
   return JSON.parse(text) as Record<string, unknown> & {
     readonly alerts: readonly Record<string, unknown>[];
   };
@@ -21,7 +21,9 @@ describe('the body of a webhook', () => {
     const annotations = ['text', '€<'.repeat(5_000)];
     const alerts = Array.from({ length: 10 }, (_, i) => alert({ host: `h${i}` }, { annotations }));
     const sent = notification({ alerts });
-    expect(Buffer.isBuffer(finished(webhookPayload(sent, templateData(sent, ''), 0)))).toBe(true);
+    expect(Buffer.isBuffer(runToCompletion(webhookPayload(sent, templateData(sent, ''), 0)))).toBe(
+      true,
+    );
     expect(payload({ alerts }).alerts).toMatchObject(
       alerts.map((_, i) => ({ labels: { host: `h${i}` }, annotations: { text: annotations[1] } })),
     );

@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { LIMITS } from '../../src/commands/limits.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { decide } from '../../src/projections/decide.ts';
-import { finished } from '../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../src/projections/store/steps.ts';
 import { config, receiver, route } from '../support/scenario-config.ts';
 import { Desk } from '../support/scenario.ts';
 
@@ -58,7 +58,7 @@ it('alerts beyond the limit of a group are counted, and are not new at each tick
   const omitted: number[] = [];
   const onOmitted = (count: number): void => void omitted.push(count);
   const options = { localTimeIn, senders: new Set(['webhook']), groupsMax: 1, onOmitted };
-  const flushes = finished(decide(state, now + 600_000, options));
+  const flushes = runToCompletion(decide(state, now + 600_000, options));
   expect(flushes).toMatchObject([{ verdicts: [{ notify: false }] }]);
   expect(omitted).toEqual([3]);
 });
@@ -66,11 +66,13 @@ it('alerts beyond the limit of a group are counted, and are not new at each tick
 it('groups that are always due do not keep an older group waiting', () => {
   const desk = new Desk({ config: config({ route: route({ by: 'all' }) }) });
   desk.push({ alertname: 'Oldest' });
-  const { group } = finished(
+  const { group } = runToCompletion(
     decide(desk.state, desk.now + 600_000, { localTimeIn, senders: new Set(), groupsMax: 1 }),
   )[0]!;
   desk.at('0:01');
   for (let n = 0; n < 200; n++) desk.push({ alertname: 'Busy', n: String(n) });
   const options = { localTimeIn, senders: new Set(['webhook']), groupsMax: 1 };
-  expect(finished(decide(desk.state, desk.now + 600_000, options))).toMatchObject([{ group }]);
+  expect(runToCompletion(decide(desk.state, desk.now + 600_000, options))).toMatchObject([
+    { group },
+  ]);
 });

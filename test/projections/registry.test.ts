@@ -8,7 +8,7 @@ import { rowsOfPage } from '../../src/projections/store/page-rows.ts';
 import { changedPages } from '../../src/projections/store/pages.ts';
 import { pagesOf } from '../../src/projections/tables/snapshot-pages.ts';
 import { changedTable, emptyTable } from '../../src/projections/store/table.ts';
-import { finished } from '../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../src/projections/store/steps.ts';
 import { TABLES, type State, type TableName } from '../../src/projections/tables.ts';
 import { changedTimers } from '../../src/projections/store/timers.ts';
 import { Transaction } from '../../src/projections/transaction.ts';
@@ -85,7 +85,7 @@ describe('a recipe', () => {
     tx.update('members', 'node-1', (row) => {
       row.removed = false;
     });
-    expect(finished(tx.finish())).toBe(base);
+    expect(runToCompletion(tx.finish())).toBe(base);
   });
 
   test('for a row that is not there is an error that names the row', () => {

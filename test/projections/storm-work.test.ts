@@ -10,7 +10,7 @@ import { IndexPart, MatcherIndex } from '../../src/projections/match/matcher-ind
 import { matchesAll } from '../../src/projections/match/matching.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { routesOf, routingOf } from '../../src/projections/match/routing.ts';
-import { finished } from '../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../src/projections/store/steps.ts';
 import {
   activeTargetsOf,
   inhibitionRulesOf,
@@ -45,7 +45,7 @@ function partOf(length: number, textsOf: (i: number) => readonly string[]): Inde
 
 describe('an index of matchers', () => {
   it('takes expressions whose quoted text lasts to their end', () => {
-    const index = finished(MatcherIndex.of([partOf(9, (i) => [`instance=~\\Qweb-${i}`])]));
+    const index = runToCompletion(MatcherIndex.of([partOf(9, (i) => [`instance=~\\Qweb-${i}`])]));
     expect(index.matching(LABELS)).toEqual([7]);
   });
 
@@ -54,14 +54,14 @@ describe('an index of matchers', () => {
     ['share an expression', (i) => ['job=~.+', `instance=~.*-${i}`]],
     ['are negative', (i) => [`instance!~(x${i}|${i === 7 ? 'db' : 'web'}).*`]],
   ])('does not test lists one by one that %s', (_, textsOf) => {
-    const index = finished(MatcherIndex.of([partOf(200, textsOf)]));
+    const index = runToCompletion(MatcherIndex.of([partOf(200, textsOf)]));
     uses = 0;
     expect(index.matching(LABELS)).toEqual([7]);
     expect(uses).toBeLessThan(10);
   });
 
   it('tests many lists once for an alert, however many decisions and requests ask', () => {
-    const index = finished(
+    const index = runToCompletion(
       MatcherIndex.of([partOf(200, (i) => [`job=~[n${i}]${i === 7 ? '.+' : ''}`, `zone!=${i}`])]),
     );
     const ask = (): readonly number[] => {
@@ -75,7 +75,7 @@ describe('an index of matchers', () => {
   });
 
   it('pauses between alerts for lists without an expression', () => {
-    const index = finished(MatcherIndex.of([partOf(2_000, (i) => [`instance!=x${i}`])]));
+    const index = runToCompletion(MatcherIndex.of([partOf(2_000, (i) => [`instance!=x${i}`])]));
     let most = 0;
     uses = 0;
     for (let i = 0; i < 50; i++) {
@@ -90,9 +90,9 @@ describe('an index of matchers', () => {
   it('compiles only the expressions near a changed part again, however many there are', () => {
     const part = (n: number) => partOf(40, (i) => [`l${n}_${i % 10}=~[${n}][${i}].`]);
     const parts = Array.from({ length: 16 }, (_, n) => part(n));
-    finished(MatcherIndex.of(parts));
+    runToCompletion(MatcherIndex.of(parts));
     const added = vi.spyOn(RE2Set.prototype, 'add');
-    finished(MatcherIndex.of(parts.with(3, part(99))));
+    runToCompletion(MatcherIndex.of(parts.with(3, part(99))));
     const count = added.mock.calls.length;
     added.mockRestore();
     expect(count).toBeLessThanOrEqual(160);
@@ -104,10 +104,10 @@ it('an inhibition rule is tested only while it has a source', () => {
     inhibit(`alertname=A${i}`, `job!=${i}`),
   );
   const desk = new Desk({ config: config({ inhibitRules }) });
-  const rules = finished(inhibitionRulesOf(config({ inhibitRules })));
+  const rules = runToCompletion(inhibitionRulesOf(config({ inhibitRules })));
   const targeting = (): readonly number[] => {
-    const { counts } = finished(sourcesOf(desk.state.alerts, rules));
-    return finished(activeTargetsOf(rules, counts))
+    const { counts } = runToCompletion(sourcesOf(desk.state.alerts, rules));
+    return runToCompletion(activeTargetsOf(rules, counts))
       .matching(LABELS)
       .map(({ position }) => position);
   };

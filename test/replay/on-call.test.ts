@@ -21,7 +21,7 @@ import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { explain } from '../../src/io/queries/explain.ts';
 import { openRecording } from '../../src/io/replay/recording/recording.ts';
 import { stateAt } from '../../src/io/replay/recording/state-at.ts';
-import { finished } from '../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../src/projections/store/steps.ts';
 import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
 import type { Desk } from '../support/scenario.ts';
@@ -271,7 +271,7 @@ test('a live explanation has the escalation and the acknowledgement', () => {
   const desk = deskWith(FILE).push({ alertname: 'Disk' }).at('1:00');
   const explained = () => {
     const view = { state: desk.state, now: desk.now, localTimeIn };
-    const answer = finished(explain(view, { fingerprint: keyOf('Disk') }, ''));
+    const answer = runToCompletion(explain(view, { fingerprint: keyOf('Disk') }, ''));
     return explanationSchema.parse({ index: 1, term: 1, now: null, ...answer }).alerts[0];
   };
   expect(explained()?.groups[0]).toMatchObject({
@@ -290,7 +290,7 @@ test('a live explanation has a paused escalation in place of a running one', () 
   desk.push({ alertname: 'Disk' }, { from: '0:00', until: '1:00' });
   const group = () => {
     const view = { state: desk.state, now: desk.now, localTimeIn };
-    const answer = finished(explain(view, { fingerprint: keyOf('Disk') }, ''));
+    const answer = runToCompletion(explain(view, { fingerprint: keyOf('Disk') }, ''));
     return explanationSchema.parse({ index: 1, term: 1, now: null, ...answer }).alerts[0]
       ?.groups[0];
   };

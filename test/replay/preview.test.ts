@@ -13,7 +13,7 @@ import { limitedTo, openRecording } from '../../src/io/replay/recording/recordin
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
-import { finished } from '../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../src/projections/store/steps.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
 import {
   check,
@@ -61,7 +61,9 @@ async function resultOf(
   const opened = await openRecording(folder ?? (await written(desk)));
   if (!opened.ok || definition === null) throw new Error('nothing to preview');
   onTestFinished(() => opened.recording.close());
-  const query = finished(previewQueryOf(desk.state, { ...PLAIN, name, definition, from, to }));
+  const query = runToCompletion(
+    previewQueryOf(desk.state, { ...PLAIN, name, definition, from, to }),
+  );
   const { now } = desk;
   const moment = { appliedIndex: desk.log.length, now, offsetMs: 0, listenedAt: now, elapsedMs };
   const recording = limitedTo(opened.recording, desk.log.length);
@@ -331,7 +333,7 @@ describe('a preview', () => {
       from: '-1h',
       to: undefined,
     };
-    expect(finished(previewQueryOf(desk.state, asked))).toContain('over 10000 series');
+    expect(runToCompletion(previewQueryOf(desk.state, asked))).toContain('over 10000 series');
   });
 
   it.each([

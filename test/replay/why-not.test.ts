@@ -5,7 +5,7 @@ import { storiesSchema } from '../../src/io/api/stories.ts';
 import { explainCommand } from '../../src/io/cli/history/explain.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { explain } from '../../src/io/queries/explain.ts';
-import { finished } from '../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../src/projections/store/steps.ts';
 import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
 import { blockerText, STAGES, waitsUntil } from '../../src/io/queries/why-not/blocker.ts';
 import { firstBlocker } from '../../src/io/queries/why-not/first-blocker.ts';
@@ -85,7 +85,7 @@ describe('`explain` and the API', () => {
 
   function blockerOfApi({ now, state }: Desk) {
     const selector = { fingerprint: fingerprint(labels) };
-    const { alerts } = finished(explain({ state, now, localTimeIn }, selector, 'data'));
+    const { alerts } = runToCompletion(explain({ state, now, localTimeIn }, selector, 'data'));
     return alerts[0]?.groups[0]?.blocker;
   }
 

@@ -17,7 +17,7 @@ import {
   ruleStatus,
 } from '../../src/projections/prometheus/views.ts';
 import type { State } from '../../src/projections/state.ts';
-import { finished } from '../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../src/projections/store/steps.ts';
 import { evaluationCommands, type RuleOutcome } from '../../src/projections/prometheus/changes.ts';
 import type { AppliedEntry } from '../../src/io/ports/node.ts';
 import { LawBroken } from './checker.ts';
@@ -74,7 +74,7 @@ export class RulePollers {
     if (at <= (groupStatus(state, group.id)?.evaluatedAt ?? 0)) return;
     const rules = group.rules.map((rule) => this.#outcomeOf(rule, at));
     const outcome = { group: group.id, at, isAnswered: true, rules };
-    void node.propose(finished(evaluationCommands(state, outcome)));
+    void node.propose(runToCompletion(evaluationCommands(state, outcome)));
   }
 
   #outcomeOf(rule: AlertingRule, at: number): RuleOutcome {

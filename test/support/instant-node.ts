@@ -16,7 +16,7 @@ import type { AppliedListener, LogTime, NodeHandle, View } from '../../src/io/po
 import type { FitnessReport, NodeStatus } from '../../src/io/ports/status.ts';
 import type { Clock } from '../../src/io/ports/system.ts';
 import { decide } from '../../src/projections/decide.ts';
-import { finished } from '../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../src/projections/store/steps.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { readableCommands } from '../../src/projections/readable-commands.ts';
 import { hasRule } from '../../src/projections/rules.ts';
@@ -102,7 +102,7 @@ export class InstantNode implements NodeHandle {
   decide(senders: readonly string[] = ['webhook']): void {
     this.fold([{ kind: 'clock' }]);
     const options = { localTimeIn, senders: new Set(senders), groupsMax: 1_000 };
-    const decisions = finished(decide(this.view().state, this.#at, options));
+    const decisions = runToCompletion(decide(this.view().state, this.#at, options));
     if (decisions.length > 0) this.fold(decisions);
   }
 

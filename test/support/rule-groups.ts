@@ -7,7 +7,7 @@ import type { RuleGroup } from '../../src/commands/rule-groups.ts';
 import { evaluationCommands, type RuleOutcome } from '../../src/projections/prometheus/changes.ts';
 import { indexRules } from '../../src/projections/prometheus/definitions.ts';
 import type { State } from '../../src/projections/state.ts';
-import { finished } from '../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../src/projections/store/steps.ts';
 import { span } from './scenario-config.ts';
 
 export interface RuleSketch {
@@ -69,5 +69,7 @@ export function evaluationOf(
       alerts: new Map(alerts),
     };
   });
-  return finished(evaluationCommands(state, { group: group.id, at, isAnswered: true, rules }));
+  return runToCompletion(
+    evaluationCommands(state, { group: group.id, at, isAnswered: true, rules }),
+  );
 }

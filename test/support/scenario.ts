@@ -27,7 +27,7 @@ import { Projection } from '../../src/projections/projection.ts';
 import { seriesGenerationOf } from '../../src/projections/series/series-ids.ts';
 import { DEFAULT_STATE_LIMITS } from '../../src/projections/state-limits.ts';
 import type { NotifiedAlert, State } from '../../src/projections/state.ts';
-import { finished } from '../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../src/projections/store/steps.ts';
 import { Suppressions } from '../../src/projections/suppressors/suppressions.ts';
 import { entries, get } from '../../src/projections/store/table.ts';
 import { nextTimer } from '../../src/projections/store/timers.ts';
@@ -335,13 +335,13 @@ export class Desk {
   /** What would be decided now. */
   decisions(): readonly Flush[] {
     const options = { localTimeIn, senders: this.#senders, groupsMax: 1_000 };
-    return finished(decide(this.state, this.#now, options));
+    return runToCompletion(decide(this.state, this.#now, options));
   }
 
   /** The firing alerts as the API shows them, sorted by fingerprint. */
   firing(): readonly AlertView[] {
     const firing = [...entries(this.state.alerts)].filter(([, alert]) => isFiring(alert, this.now));
-    const suppressions = finished(
+    const suppressions = runToCompletion(
       Suppressions.at({ state: this.state, now: this.now, localTimeIn }),
     );
     return firing

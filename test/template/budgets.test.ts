@@ -8,7 +8,7 @@ import { notificationTexts } from '../../src/io/notify/notification-texts.ts';
 import type { Clock } from '../../src/io/ports/system.ts';
 import { alertTexts } from '../../src/io/template/alert-texts.ts';
 import { TEMPLATE_LIMITS } from '../../src/io/template/limits.ts';
-import { finished } from '../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../src/projections/store/steps.ts';
 import { BASE, warningsOf } from '../config/reading.ts';
 import { alert, notification, STARTED } from '../notify/notifications.ts';
 import { CONTEXT } from './sample.ts';
@@ -76,7 +76,7 @@ it('the labels and annotations of a rule share a budget for each sample', () => 
   const rule = { name: 'A', expr: 'up', forMs: 0, labels: [], annotations };
   const made = new RuleAlerts(rule as unknown as AlertingRule, []);
   const expansion = { nowMs: 0, zones: CONTEXT.zones, externalUrl: '', answers: new Map() };
-  expect(finished(made.add([{ labels: LABELS, value: 1 }], expansion))).toBeNull();
+  expect(runToCompletion(made.add([{ labels: LABELS, value: 1 }], expansion))).toBeNull();
   const texts = [...made.alerts.values()].flatMap((each) => [...labelPairs(each.annotations)]);
   expect(texts).toHaveLength(100);
   for (const [, text] of texts) expect(text).toMatch(/^<error expanding template: .* characters/);

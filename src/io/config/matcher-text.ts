@@ -7,7 +7,7 @@
  */
 
 import type { Matcher } from '../../commands/matchers.ts';
-import { expressionFault, listFault } from '../../projections/match/expressions.ts';
+import { regexpFault, listFault } from '../../projections/match/regexps.ts';
 import { matches } from '../../projections/match/matching.ts';
 import { compareStrings } from '../../projections/store/compare-strings.ts';
 import { bad, good, type Parsed } from '../lib/parsed.ts';
@@ -45,7 +45,7 @@ const SHOWN = 200;
 
 /** Validates a regular expression in RE2 syntax. When it is used, it must match the whole value. */
 export function checkExpression(value: string): Parsed<string> {
-  const why = expressionFault(value);
+  const why = regexpFault(value);
   if (why === null) return good(value);
   const shown = value.length > SHOWN ? `${value.slice(0, SHOWN)}…` : value;
   return bad(`"${shown}" is not a regular expression: ${why}`, expressionHint(why));

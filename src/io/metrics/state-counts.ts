@@ -15,7 +15,7 @@ import type {
   Silence,
   State,
 } from '../../projections/state.ts';
-import { finished, type Steps } from '../../projections/store/steps.ts';
+import { runToCompletion, type Steps } from '../../projections/store/steps.ts';
 import type { RowPage } from '../../projections/store/row-page.ts';
 import { get, pagesOf, type Table } from '../../projections/store/table.ts';
 import { isFiring } from '../../projections/views.ts';
@@ -36,7 +36,7 @@ export function stateCounter(): (state: State, now: number) => StateCounts {
     const second = Math.floor(now / 1000);
     let last = answers.get(state);
     if (last?.second !== second) {
-      last = { second, counts: finished(countsInSteps(state, now)) };
+      last = { second, counts: runToCompletion(countsInSteps(state, now)) };
       answers.set(state, last);
     }
     return last.counts;

@@ -7,7 +7,7 @@
 
 import type { Notification, NotifiedAlert } from '../../projections/state.ts';
 import { labelsObject } from '../../projections/views.ts';
-import { finished } from '../../projections/store/steps.ts';
+import { runToCompletion } from '../../projections/store/steps.ts';
 import type { Delivery } from '../ports/notifier.ts';
 import type { Clock } from '../ports/system.ts';
 import type { Spend } from '../template/alert-texts.ts';
@@ -179,7 +179,7 @@ function valueOfSome(
   spend: Spend,
 ): GoValue {
   const { alerts } = notification;
-  const chosen = new Set(finished(byPriority(alerts)).slice(0, SHOWN_MAX));
+  const chosen = new Set(runToCompletion(byPriority(alerts)).slice(0, SHOWN_MAX));
   const shown = alerts.filter((alert) => chosen.has(alert));
   const data = { ...templateData(notification, ExternalURL, shown), RouteLabels, Tocsin };
   return templateValue(data, shown, spend);

@@ -8,7 +8,7 @@
 
 import { byAlertLabels } from '../../projections/alerts/alert-order.ts';
 import type { Notification, NotifiedAlert } from '../../projections/state.ts';
-import { finished, sorted, type Steps } from '../../projections/store/steps.ts';
+import { runToCompletion, sortInSteps, type Steps } from '../../projections/store/steps.ts';
 import { labelsObject } from '../../projections/views.ts';
 import { alertLink } from '../lib/alert-link.ts';
 import { alertTexts, type Spend } from '../template/alert-texts.ts';
@@ -33,7 +33,9 @@ export type GroupData = Omit<TemplateData, 'Alerts'>;
  * decision.
  */
 export function* withSortedAlerts(notification: Notification): Steps<Notification> {
-  const alerts = yield* sorted(notification.alerts, (a, b) => byAlertLabels(a.labels, b.labels));
+  const alerts = yield* sortInSteps(notification.alerts, (a, b) =>
+    byAlertLabels(a.labels, b.labels),
+  );
   return { ...notification, alerts };
 }
 
@@ -43,7 +45,7 @@ export function templateData(
   externalUrl: string,
   alerts: readonly NotifiedAlert[] = notification.alerts,
 ): GroupData {
-  return finished(templateDataInSteps(notification, externalUrl, alerts));
+  return runToCompletion(templateDataInSteps(notification, externalUrl, alerts));
 }
 
 /** Like {@link templateData}, but yields, because a group may have thousands of alerts. */

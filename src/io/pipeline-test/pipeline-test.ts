@@ -6,7 +6,7 @@ import type { NOTIFY_REASONS, WITHHOLD_REASONS } from '../../commands/decisions.
 import type { Ping } from '../../commands/heartbeats.ts';
 import type { Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
-import type { PlacedRule } from '../../projections/prometheus/definitions.ts';
+import type { ConfiguredRule } from '../../projections/prometheus/definitions.ts';
 import type { Span } from './test-times.ts';
 import type { Samples } from './series-notation.ts';
 
@@ -72,7 +72,7 @@ export interface TestPing {
 }
 
 /** What the query of a Prometheus rule returns during the span `at`: one sample, or an error. */
-export interface TestResult extends PlacedRule {
+export interface TestResult extends ConfiguredRule {
   readonly at: Span;
   readonly labels: Labels;
   readonly value: number;

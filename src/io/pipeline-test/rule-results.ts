@@ -9,9 +9,9 @@ import { labelsText, type Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
 import type { AlertingRule, RuleGroup } from '../../commands/rule-groups.ts';
 import { matchesAll } from '../../projections/match/matching.ts';
-import { indexRules, type PlacedRule } from '../../projections/prometheus/definitions.ts';
+import { indexRules, type ConfiguredRule } from '../../projections/prometheus/definitions.ts';
 import type { State } from '../../projections/state.ts';
-import { finished } from '../../projections/store/steps.ts';
+import { runToCompletion } from '../../projections/store/steps.ts';
 import { missingName } from '../config/nearest.ts';
 import { bad, good, type Parsed } from '../lib/parsed.ts';
 import { timeZones } from '../lib/time/template-zones.ts';
@@ -37,7 +37,7 @@ interface RuleName {
 export function ruleNamed(
   config: Config,
   { group, rule, where = [] }: RuleName,
-): Parsed<PlacedRule> {
+): Parsed<ConfiguredRule> {
   const all = [...indexRules(config).rules.values()];
   const named = all.filter((each) => each.rule.name === rule);
   if (named.length === 0) {
@@ -49,7 +49,7 @@ export function ruleNamed(
   const meant = named.filter(
     (each) => (group ?? each.group.name) === each.group.name && matchesAll(where, each.rule.labels),
   );
-  const textsOf = (rules: readonly PlacedRule[]): readonly string[] => [
+  const textsOf = (rules: readonly ConfiguredRule[]): readonly string[] => [
     ...new Set(rules.map((each) => `${labelsText(each.rule.labels)} in ${each.group.name}`)),
   ];
   const [first] = meant;
@@ -104,7 +104,7 @@ export class RuleEvaluations {
           const own = present.filter((result) => result.rule.id === rule.id);
           return this.#outcomeOf(rule, own, at);
         });
-        return finished(
+        return runToCompletion(
           evaluationCommands(state, { group: group.id, at, isAnswered: true, rules }),
         );
       });
@@ -125,7 +125,7 @@ export class RuleEvaluations {
     const answers = new Map<string, string>();
     const expansion = { answers, externalUrl: '', nowMs, zones: timeZones };
     for (;;) {
-      const stop = finished(made.add(results, expansion));
+      const stop = runToCompletion(made.add(results, expansion));
       if (stop === null) return { ...empty, alerts: made.alerts };
       if ('error' in stop) return { ...empty, error: stop.error };
       answers.set(stop.query, 'a test runs no query');

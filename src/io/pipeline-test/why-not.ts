@@ -3,7 +3,7 @@
 import { fingerprint, type Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
 import type { State } from '../../projections/state.ts';
-import { finished } from '../../projections/store/steps.ts';
+import { runToCompletion } from '../../projections/store/steps.ts';
 import { durationText } from '../lib/time/durations.ts';
 import { explainedChecks } from '../queries/explained-checks.ts';
 import { receiverOf } from '../queries/wording/names.ts';
@@ -63,7 +63,7 @@ export function whyNotNotified(
  * expression check.
  */
 function seenAtEnd(matchers: readonly Matcher[], state: State, at: number): string | null {
-  const [check] = finished(explainedChecks(state, matchers, at)).checks;
+  const [check] = runToCompletion(explainedChecks(state, matchers, at)).checks;
   const all = state.config?.command.config.expressionChecks ?? [];
   if (check === undefined || !all.some(({ name }) => name === check.name)) return null;
   const [instance] = check.instances;

@@ -8,7 +8,7 @@ import { isOccurrenceBefore } from '../../projections/on-call/acks.ts';
 import { receiverOfKey } from '../../projections/on-call/directory.ts';
 import type { Group, State } from '../../projections/state.ts';
 import { compareStrings } from '../../projections/store/compare-strings.ts';
-import { sorted, type Steps } from '../../projections/store/steps.ts';
+import { sortInSteps, type Steps } from '../../projections/store/steps.ts';
 import { entries, get } from '../../projections/store/table.ts';
 import { Suppressions } from '../../projections/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../projections/suppressors/suppressor.ts';
@@ -49,7 +49,7 @@ export function* ackRows(state: State, now: number): Generator<AckAnswer | null 
     all.push(entry);
     yield;
   }
-  const ordered = yield* sorted(all, ([a, x], [b, y]) => y.at - x.at || compareStrings(a, b));
+  const ordered = yield* sortInSteps(all, ([a, x], [b, y]) => y.at - x.at || compareStrings(a, b));
   for (const [fingerprint] of ordered) yield ackRow(state, now, fingerprint);
 }
 
@@ -109,7 +109,7 @@ export function* escalationRows(at: StateAtTime, key?: string): Generator<Escala
     const open = yield* openAlerts(at, suppressions, group.route, escalation, countMax);
     if (open.length > 0) running.push([group, escalation, open]);
   }
-  const ordered = yield* sorted(
+  const ordered = yield* sortInSteps(
     running,
     ([a, x], [b, y]) => x.nextAt - y.nextAt || (a.text < b.text ? -1 : 1),
   );

@@ -5,7 +5,7 @@
  * and their number is limited.
  */
 
-import { firstShowing } from '../../projections/on-call/schedules.ts';
+import { firstInstantAtLocalTime } from '../../projections/on-call/schedules.ts';
 import {
   isSameShift,
   partsOf,
@@ -125,5 +125,5 @@ function* wholeStart(roster: Roster, shift: Shift): Steps<number> {
   const starts = schedule.rotations
     .filter(({ people }) => people.includes(shift.person ?? ''))
     .map(({ start }) => start);
-  return Math.max(0, firstShowing(Math.min(...starts), schedule.zone, localTimeIn));
+  return Math.max(0, firstInstantAtLocalTime(Math.min(...starts), schedule.zone, localTimeIn));
 }

@@ -11,10 +11,10 @@ import {
   isNamedEvaluated,
   isSeriesEvaluated,
   isUnknown,
-  levelVerdicts,
+  levelStatuses,
   mostUrgent,
-  type Verdict,
-} from '../../projections/census/verdicts.ts';
+  type InstanceStatus,
+} from '../../projections/census/statuses.ts';
 import {
   labelsOfLevel,
   type CompiledExpressionCheck,
@@ -148,7 +148,7 @@ export class Evaluator {
       ]),
     );
     const isEvaluated = yield* this.#isEvaluated(view);
-    const verdicts = levelVerdicts({ compiled, instance, evaluation, isEvaluated });
+    const verdicts = levelStatuses({ compiled, instance, evaluation, isEvaluated });
     const contexts = verdicts.map((each, level) =>
       this.#contextOf(view, level, each, {
         inputs,
@@ -164,7 +164,7 @@ export class Evaluator {
       }),
     );
     const levels = contexts.map((each, level) =>
-      this.#level(view, each, verdicts[level] as Verdict),
+      this.#level(view, each, verdicts[level] as InstanceStatus),
     );
     const verdict = mostUrgent(verdicts);
     // Show the highest level that has an alert. If no level has an alert, show the lowest, which would be reached
@@ -233,7 +233,7 @@ export class Evaluator {
   #contextOf(
     { compiled, instance }: InstanceView,
     level: number,
-    verdict: Verdict,
+    verdict: InstanceStatus,
     results: Pick<LevelContext, 'inputs' | 'value' | 'when' | 'heldInputs' | 'isOpen'>,
   ): LevelContext {
     return {
@@ -248,7 +248,11 @@ export class Evaluator {
     };
   }
 
-  #level({ compiled, values }: InstanceView, context: LevelContext, verdict: Verdict): LevelAnswer {
+  #level(
+    { compiled, values }: InstanceView,
+    context: LevelContext,
+    verdict: InstanceStatus,
+  ): LevelAnswer {
     const { alert, check, level } = context;
     const { severity = null, threshold = null } = check.levels[level] ?? {};
     const labels = labelsOfLevel(compiled, values, level);
@@ -290,7 +294,7 @@ export function instanceName({
 }
 
 /** Returns the state that the API shows for a verdict. Both kinds of unknown instance are shown as `no-data`. */
-export function stateOf(verdict: Verdict): InstanceState {
+export function stateOf(verdict: InstanceStatus): InstanceState {
   return isUnknown(verdict) ? 'no-data' : verdict;
 }
 

@@ -22,7 +22,7 @@ import { fingerprint as fingerprintOf, type Labels } from '../../commands/labels
 import { recordedKeys } from '../../projections/on-call/announced.ts';
 import { receiverOfKey } from '../../projections/on-call/directory.ts';
 import { isAlertStale } from '../../projections/prometheus/stale.ts';
-import { hasReached, isOnlyTried } from '../../projections/notifications/followed.ts';
+import { hasReached, isUnconfirmedAlert } from '../../projections/notifications/followed.ts';
 import { notifiedAndTried } from './acks.ts';
 import { hasRule } from '../../projections/rules.ts';
 import type { Alert, Group, Notification, State } from '../../projections/state.ts';
@@ -294,7 +294,7 @@ function groupJson(
       notification: told.notification === '' ? null : told.notification,
       asFiring: told.firing.includes(fingerprint),
       asResolved: told.resolved.includes(fingerprint),
-      ...(isOnlyTried(told, fingerprint) && {
+      ...(isUnconfirmedAlert(told, fingerprint) && {
         delivery: told.unconfirmed?.isUndelivered === true ? 'undelivered' : 'unconfirmed',
       }),
     })),

@@ -2,8 +2,12 @@
 
 import { fingerprint, type Labels } from '../../commands/labels.ts';
 import type { AnyCheck } from '../../projections/census/checks.ts';
-import { namedInstancesOf, Verdicts } from '../../projections/census/unknown.ts';
-import { isUnknown, VERDICTS, type Verdict } from '../../projections/census/verdicts.ts';
+import { namedInstancesOf, InstanceStatuses } from '../../projections/census/unknown.ts';
+import {
+  isUnknown,
+  INSTANCE_STATUSES,
+  type InstanceStatus,
+} from '../../projections/census/statuses.ts';
 import {
   labelsOfLevel,
   type CompiledExpressionCheck,
@@ -49,13 +53,13 @@ export interface LastReading {
 }
 
 interface Ranked {
-  /** The index in {@link VERDICTS}. */
+  /** The index in {@link INSTANCE_STATUSES}. */
   readonly rank: number;
   readonly name: string;
 }
 
 const byRank = (a: Ranked, b: Ranked): number => a.rank - b.rank || compareStrings(a.name, b.name);
-const rankOf = (verdict: Verdict): number => VERDICTS.indexOf(verdict);
+const rankOf = (verdict: InstanceStatus): number => INSTANCE_STATUSES.indexOf(verdict);
 
 /** Returns the selected instances of a check, and their total number. `at` is a log time. */
 export function* instancesOfCheck(
@@ -80,10 +84,10 @@ export function* plainSeries(
   at: number,
 ): Steps<First<FoundSeries>> {
   const end = offset + countMax;
-  const verdicts = new Verdicts(state, at);
+  const verdicts = new InstanceStatuses(state, at);
   const selector = { glob: compiled.glob, text };
   function* withoutBreach(countMax: number): Steps<First<FoundSeries>> {
-    const first = (wants: (verdict: Verdict) => boolean): Steps<First<FoundSeries>> =>
+    const first = (wants: (verdict: InstanceStatus) => boolean): Steps<First<FoundSeries>> =>
       firstSeries(state, selector, countMax, (id) => wants(verdicts.ofSeries(compiled, id)));
     const { count, items } = yield* first(isUnknown);
     return { count, items: [...items, ...(yield* first((each) => each === 'ok')).items] };
@@ -135,7 +139,7 @@ export function plainInstance(
   const value =
     last?.value ?? (hasValue ? valueOfBreach(state, breach, rowAt(state.values, id)) : null);
   const readAt = timeOrNull(last?.at ?? 0);
-  const stored = new Verdicts(state, at).ofSeries(compiled, id);
+  const stored = new InstanceStatuses(state, at).ofSeries(compiled, id);
   // Before reducer version 9, the state does not show that an edited check has yet to evaluate a series. Only a reading
   // from the log that is in breach reveals it.
   const isUnseen = stored === 'ok' && value !== null && inBreach(condition, value, false);
@@ -228,7 +232,12 @@ function* expressionInstances(
   const selector = { glob: null, text };
   const candidatesOf = compiled.check.isNamed ? namedCandidates : seriesCandidates;
   let count = 0;
-  for (const candidates of candidatesOf(state, compiled, evaluator, new Verdicts(state, at))) {
+  for (const candidates of candidatesOf(
+    state,
+    compiled,
+    evaluator,
+    new InstanceStatuses(state, at),
+  )) {
     for (const candidate of candidates ?? []) {
       if (!isSelected(selector, candidate.name)) continue;
       count++;
@@ -257,7 +266,7 @@ function* seriesCandidates(
   state: State,
   compiled: CompiledExpressionCheck,
   evaluator: Evaluator,
-  verdicts: Verdicts,
+  verdicts: InstanceStatuses,
 ): Generator<readonly Candidate[]> {
   for (const [position, page] of pagesIn(state.tracks)) {
     const candidates: Candidate[] = [];
@@ -279,7 +288,7 @@ function* namedCandidates(
   state: State,
   compiled: CompiledExpressionCheck,
   evaluator: Evaluator,
-  verdicts: Verdicts,
+  verdicts: InstanceStatuses,
 ): Generator<readonly Candidate[] | void> {
   for (const instance of namedInstancesOf(state, compiled)) {
     const values = instance.captures;

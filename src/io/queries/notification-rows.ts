@@ -3,7 +3,7 @@
  */
 
 import type { Notification, NotificationStatus, State } from '../../projections/state.ts';
-import { sorted, type Steps } from '../../projections/store/steps.ts';
+import { sortInSteps, type Steps } from '../../projections/store/steps.ts';
 import { entries } from '../../projections/store/table.ts';
 import { labelsObject } from '../../projections/views.ts';
 import { NOTIFICATION_STATUSES, type NotificationAnswer } from '../api/notifications.ts';
@@ -36,7 +36,7 @@ export function* notificationRows(
     if (isWanted(entry[1])) wanted.push(entry);
     yield;
   }
-  const latest = yield* sorted(wanted, ([a], [b]) => byDecision(b, a));
+  const latest = yield* sortInSteps(wanted, ([a], [b]) => byDecision(b, a));
   return latest.slice(0, countMax).map(([id, row]) => notificationJson(id, row));
 }
 

@@ -3,7 +3,7 @@
 import { labelValue, sameLabels, type Labels } from '../../commands/labels.ts';
 import { checksByName } from '../../projections/census/checks.ts';
 import { alertLabels } from '../../projections/match/checks.ts';
-import { ruleIndexOf, type PlacedRule } from '../../projections/prometheus/definitions.ts';
+import { ruleIndexOf, type ConfiguredRule } from '../../projections/prometheus/definitions.ts';
 import { awaitsEvaluation, ruleStatus } from '../../projections/prometheus/views.ts';
 import { valueOf } from '../../projections/series/values.ts';
 import type { Alert, State } from '../../projections/state.ts';
@@ -73,7 +73,7 @@ export function heartbeatText(state: State, name: string): string | undefined {
     : `The heartbeat ${name} is down (${reason}): ${ping}, and only a success resolves it`;
 }
 
-export function ruleText(state: State, { group, monitor, rule }: PlacedRule): string {
+export function ruleText(state: State, { group, monitor, rule }: ConfiguredRule): string {
   const subject = `The rule ${rule.name} (monitor ${monitor}, group ${group.name})`;
   const row = ruleStatus(state, rule.id);
   if (row === undefined) return `${subject} has not been evaluated yet`;

@@ -4,7 +4,7 @@
  */
 
 import {
-  literalSteps,
+  literalOfTokens,
   partMatches,
   tagValues,
   type Glob,
@@ -96,7 +96,7 @@ function scorerOf(part: Part): PartScorer {
   // For an alternative with a wildcard, only the characters before the first wildcard are compared.
   const starts = part.alternatives.slice(0, ALTERNATIVES_MAX).map((steps) => {
     const end = steps.findIndex(({ kind }) => kind !== 'char');
-    return { text: literalSteps(end < 0 ? steps : steps.slice(0, end)) ?? '', isWhole: end < 0 };
+    return { text: literalOfTokens(end < 0 ? steps : steps.slice(0, end)) ?? '', isWhole: end < 0 };
   });
   const computeCost = (text: string): number => {
     if (partMatches(part, text, 0, text.length)) return 0;

@@ -1,6 +1,6 @@
 /** Presents schedules as the API and the command line show them. All times are wall-clock times, not log times. */
 
-import { isHonoured } from '../../projections/on-call/schedules.ts';
+import { isOverrideInEffect } from '../../projections/on-call/schedules.ts';
 import {
   listShifts,
   RANGE_DAYS_MAX,
@@ -67,7 +67,7 @@ export function* scheduleDetails(roster: Roster, now: number): Steps<ScheduleDet
       author: each.author,
       comment: each.comment,
       createdAt: iso(each.at),
-      ignored: !isHonoured(config, each),
+      ignored: !isOverrideInEffect(config, each),
     })),
   };
 }

@@ -1,6 +1,6 @@
 /** Explains in words why the state of an instance of a check is unknown. */
 
-import { editOf, type UnknownCause } from '../../projections/census/verdicts.ts';
+import { editOf, type UnknownCause } from '../../projections/census/statuses.ts';
 import type { CompiledCheck } from '../../projections/match/checks.ts';
 import { hasRule } from '../../projections/rules.ts';
 import { NOT_READ, readTimeOf, staleAfterOf } from '../../projections/series/read-times.ts';

@@ -8,7 +8,7 @@
 import { MalformedCommand } from '../../commands/schema.ts';
 import { decodeCanonical } from '../../log/codec.ts';
 import { restoredPage } from '../../projections/tables/snapshot-pages.ts';
-import { finished } from '../../projections/store/steps.ts';
+import { runToCompletion } from '../../projections/store/steps.ts';
 import type { Manifest } from '../ports/snapshots.ts';
 import type { ReadableKeyValues } from './key-value.ts';
 import {
@@ -149,7 +149,7 @@ async function readParts(db: ReadableKeyValues, hash: string, count: number): Pr
     bytes.set(part.bytes, place * PART_BYTES);
     hashing.next();
   }
-  return finished(hashing) === hash ? { ok: true, bytes } : ANOTHER_HASH;
+  return runToCompletion(hashing) === hash ? { ok: true, bytes } : ANOTHER_HASH;
 }
 
 export async function readManifest(db: ReadableKeyValues, index: number): Promise<DecodedManifest> {

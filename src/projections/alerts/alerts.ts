@@ -18,22 +18,22 @@ import {
 import { passToNextSource, withPushInFront } from '../life-cycle/shared-alerts.ts';
 import {
   isOver,
-  nextLookAt,
+  nextSuccessorCheckAt,
   withContinuation,
   withPredecessors,
   withSettledSuccessors,
 } from '../life-cycle/successors.ts';
 import { countCheckAlert } from './deferrals.ts';
-import { hold, isHeld } from './holds.ts';
+import { holdAlert, isHeld } from './holds.ts';
 import { lostSince } from '../time/gaps.ts';
-import { joinGroups, joinToEnd } from './groups.ts';
+import { joinGroups, joinForResolution } from './groups.ts';
 import { isNearEnd, isPushedEnd } from './pushed-ends.ts';
-import { pushOf, takesRefresh } from './refreshes.ts';
+import { pushOf, acceptsRefresh } from './refreshes.ts';
 import { endAck } from '../on-call/acks.ts';
 import { dipEndOf, withDip } from '../on-call/dips.ts';
 import { directoryOf } from '../on-call/directory.ts';
 import { afterFiring } from '../on-call/returns.ts';
-import { alertsPerStep } from '../match/routing.ts';
+import { alertsPerYield } from '../match/routing.ts';
 import type { Alert } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
@@ -46,9 +46,9 @@ export const RESOLVED_KEEP_MS = 15 * 60_000;
 /** Folds pushed alerts. */
 export function* pushAlerts(tx: Transaction, command: PushAlerts): Steps<void> {
   const clock = byClientClock(hasRule(tx, 'clockOffsets') ? command.offsetMs : 0);
-  const perStep = alertsPerStep(tx);
+  const perYield = alertsPerYield(tx);
   for (const [i, alert] of command.alerts.entries()) {
-    if (i > 0 && i % perStep === 0) yield;
+    if (i > 0 && i % perYield === 0) yield;
     const key = fingerprint(alert.labels);
     pushAlert(tx, key, tx.get('alerts', key), alert, clock, command.source);
   }
@@ -57,14 +57,14 @@ export function* pushAlerts(tx: Transaction, command: PushAlerts): Steps<void> {
 /** Folds a `refresh` command by expanding each of its alerts to the full push that it stands for. */
 export function* refreshAlerts(tx: Transaction, command: RefreshAlerts): Steps<void> {
   const clock = byClientClock(command.offsetMs);
-  const perStep = alertsPerStep(tx);
+  const perYield = alertsPerYield(tx);
   const alerts: PushedAlert[] = [];
   for (let i = 0; i < command.ends.length; i++) {
-    if (i > 0 && i % perStep === 0) yield;
+    if (i > 0 && i % perYield === 0) yield;
     const key = command.fingerprints[i] as string;
     const endsAt = command.ends[i] as number;
     const row = tx.get('alerts', key);
-    if (row === undefined || !takesRefresh(row, endsAt)) continue;
+    if (row === undefined || !acceptsRefresh(row, endsAt)) continue;
     const pushed = pushOf(row, endsAt);
     if (tx.expansions !== null) alerts.push(pushed);
     pushAlert(tx, key, row, pushed, clock, command.source);
@@ -88,7 +88,7 @@ function pushAlert(
   if (own.resolved && (isShared || before?.replacedBy !== undefined)) return;
   if (before === undefined) tx.added.alerts++;
   else if (isRaised) countCheckAlert(tx, -1);
-  let after = merged(tx, before, own);
+  let after = mergePush(tx, before, own);
   if (isShared && !before.resolved) after = withPushInFront(tx, key, before, after);
   const begins = !after.resolved && (before === undefined || before.resolved);
   if (begins) {
@@ -100,7 +100,11 @@ function pushAlert(
     if (!passToNextSource(tx, key, after)) resolveAlert(tx, key, after, 'pushed', pushedBy);
   } else {
     const row = withWakeUp(tx, key, after);
-    tx.put('alerts', key, before === undefined ? { ...row, groups: joinToEnd(tx, key, row) } : row);
+    tx.put(
+      'alerts',
+      key,
+      before === undefined ? { ...row, groups: joinForResolution(tx, key, row) } : row,
+    );
   }
 }
 
@@ -136,7 +140,7 @@ function rowOfPushed(tx: Transaction, pushed: PushedAlert, clock: ByClientClock)
  * explicit `endsAt` survives a push that has none. If they do not overlap, the push replaces the alert. Times are
  * compared as the client sent them, and converted to log time with the clock offset of the last push.
  */
-function merged(tx: Transaction, before: Alert | undefined, pushed: Alert): Alert {
+function mergePush(tx: Transaction, before: Alert | undefined, pushed: Alert): Alert {
   if (before === undefined) return pushed;
   const { generatorUrl, offsetMs, origin, resolved, updatedAt } = pushed;
   const { endsAt, endsByTimeout, startsAt } = mergedTimes(tx, before, pushed);
@@ -222,12 +226,12 @@ export function beginFiring(tx: Transaction, key: string, alert: Alert, source: 
   const wakeAt = wakeUpAt(tx, key, alert);
   const row = { ...withPredecessors(tx, key, alert), wakeAt, groups: joinGroups(tx, key, alert) };
   tx.begunAlerts?.set(key, 0);
-  tx.put('alerts', key, hasFurtherRecipients(tx) ? { ...row, firedIndex: tx.index } : row);
+  tx.put('alerts', key, hasEscalationsOrFallbacks(tx) ? { ...row, firedIndex: tx.index } : row);
   afterFiring(tx, key, before);
 }
 
-function hasFurtherRecipients({ config }: Transaction): boolean {
-  return config !== null && directoryOf(config.command.config).hasFurtherRecipients;
+function hasEscalationsOrFallbacks({ config }: Transaction): boolean {
+  return config !== null && directoryOf(config.command.config).hasEscalationsOrFallbacks;
 }
 
 /** Ends the current occurrence of an alert. `ended` is the alert's row, already marked as resolved. */
@@ -251,7 +255,8 @@ export function resolveAlert(
   tx.put('alerts', key, withWakeUp(tx, key, alert));
   if (alert.replaces !== undefined) tx.endedSuccessors.set(key, alert.replaces);
   endAck(tx, key, alert.dip?.suspended === undefined ? 'resolved' : 'suspended');
-  if (hasFurtherRecipients(tx)) for (const group of alert.groups) tx.escalationsToReview.add(group);
+  if (hasEscalationsOrFallbacks(tx))
+    for (const group of alert.groups) tx.escalationsToReview.add(group);
 }
 
 function withWakeUp(tx: Transaction, key: string, alert: Alert): Alert {
@@ -267,7 +272,7 @@ function withWakeUp(tx: Transaction, key: string, alert: Alert): Alert {
 function wakeUpAt(tx: Transaction, key: string, alert: Alert): number {
   const { wakeAt } = alert;
   const dueAt = alert.resolved
-    ? (nextLookAt(tx, alert) ?? tx.at + RESOLVED_KEEP_MS)
+    ? (nextSuccessorCheckAt(tx, alert) ?? tx.at + RESOLVED_KEEP_MS)
     : logTimeOf(alert.endsAt, alert);
   if (dueAt === 0) return wakeAt;
   if (wakeAt !== 0 && wakeAt <= dueAt) return wakeAt;
@@ -286,7 +291,7 @@ export function alertDue(tx: Transaction, key: string): void {
   const alert = withSettledSuccessors(tx, key, { ...stored, wakeAt: 0 });
   const expiresAt = isHeld(alert) ? tx.at : expiryOf(tx, alert);
   const hasExpired = !alert.resolved && expiresAt !== 0 && expiresAt <= tx.at;
-  const heldUntil = hasExpired ? hold(tx, key, alert) : 0;
+  const heldUntil = hasExpired ? holdAlert(tx, key, alert) : 0;
   if (heldUntil !== 0) {
     tx.setTimer('foldTimers', alertTimer(key), heldUntil);
     tx.put('alerts', key, { ...alert, endsAt: 0, wakeAt: heldUntil });
@@ -331,12 +336,12 @@ function expiryOf(tx: Transaction, alert: Alert): number {
   return Math.max(endsAt, Math.min(endsAt + lostMs, latest));
 }
 
-/** Delays the expiry of all firing pushed alerts after log time has jumped forward by `stepMs`. */
-export function* postponeAlerts(tx: Transaction, stepMs: number): Steps<void> {
+/** Delays the expiry of all firing pushed alerts after log time has jumped forward by `jumpMs`. */
+export function* postponeAlerts(tx: Transaction, jumpMs: number): Steps<void> {
   for (const [key, alert] of tx.entries('alerts')) {
     yield;
     if (alert.endsAt === 0 || alert.resolved) continue;
-    tx.update('alerts', key, (row) => postponeRow(row, stepMs));
+    tx.update('alerts', key, (row) => postponeRow(row, jumpMs));
   }
 }
 

@@ -11,7 +11,7 @@ import { isOver } from '../life-cycle/successors.ts';
 import { gapsSince } from '../time/gaps.ts';
 import {
   intervalOf,
-  MEMBERS_PER_STEP,
+  MEMBERS_PER_YIELD,
   removeDeparted,
   removeMembers,
   removeResolved,
@@ -20,15 +20,15 @@ import { catchUp, STILL_SENDING } from './missed-ticks.ts';
 import { oweNotification, replaceNotification } from '../notifications/notifications.ts';
 import { withSupersededDoubt } from '../notifications/uncertain-deliveries.ts';
 import { Contents } from '../notifications/contents.ts';
-import { isPromisedEnds, withoutAwaited } from '../on-call/announced.ts';
+import { isGuaranteedResolutions, withoutOwedResolutions } from '../on-call/announced.ts';
 import { awaitedOf } from '../on-call/departed.ts';
-import { isHoldOvertaken, windowMs, withHeld } from '../on-call/digest-windows.ts';
+import { isHoldOutdated, windowMs, withHeld } from '../on-call/digest-windows.ts';
 import { directoryOf, receiverOfKey, recipientOf, type Recipient } from '../on-call/directory.ts';
-import { withDecided } from '../on-call/escalation-decisions.ts';
+import { applyEscalationChange } from '../on-call/escalation-decisions.ts';
 import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
-import { isOvertaken } from '../on-call/escalations.ts';
+import { isEscalationOutdated } from '../on-call/escalations.ts';
 import {
-  isFallbackOvertaken,
+  isFallbackOutdated,
   withDeadline,
   withFallbacks,
   withoutIdleDeadlines,
@@ -45,7 +45,7 @@ import type { GivenUp } from '../transitions.ts';
 import { countWithheld } from '../suppressors/withheld.ts';
 
 /** How long a group keeps trying to deliver a resolution to an integration that does not accept it. */
-const END_OFFERED_MS = 24 * 3_600_000;
+const RESOLUTION_RETRY_MS = 24 * 3_600_000;
 const ALERTS_DROPPED: GivenUp = { cause: 'alerts dropped', replacedBy: null };
 
 /**
@@ -71,37 +71,37 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
     tx.note({ kind: 'ignored', command: 'flush', subject: key, why });
     return;
   }
-  if (yield* isOvertakenByDefinition(tx, group, command)) {
+  if (yield* isOutdatedByDefinition(tx, group, command)) {
     const why = `a definition has changed the alerts or the integrations of its group: ${key}`;
     tx.note({ kind: 'ignored', command: 'flush', subject: key, why });
     return;
   }
   if (
     (command.escalation ?? group.escalation) !== undefined &&
-    (yield* isOvertaken(tx, group, command))
+    (yield* isEscalationOutdated(tx, group, command))
   ) {
     const why = `the escalation of its group has changed: ${key}`;
     tx.note({ kind: 'ignored', command: 'flush', subject: key, why });
     return;
   }
-  if (isFallbackOvertaken(group, command)) {
+  if (isFallbackOutdated(group, command)) {
     const why = `an integration of its group has delivered in time: ${key}`;
     tx.note({ kind: 'ignored', command: 'flush', subject: key, why });
     return;
   }
-  if (isHoldOvertaken(group, command)) {
+  if (isHoldOutdated(group, command)) {
     const why = `a digest has delivered what its group was holding: ${key}`;
     tx.note({ kind: 'ignored', command: 'flush', subject: key, why });
     return;
   }
   const escalated = withHeld(
     tx,
-    withFallbacks(tx, yield* withDecided(tx, group, command), command),
+    withFallbacks(tx, yield* applyEscalationChange(tx, group, command), command),
     command,
   );
   yield* command.isOffTick === true
-    ? offTick(tx, escalated, command)
-    : tick(tx, escalated, command);
+    ? foldOffTick(tx, escalated, command)
+    : foldTick(tx, escalated, command);
   if (group.departed !== undefined) yield* reviewDeparted(tx, key);
 }
 
@@ -109,7 +109,7 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
  * Folds a decision that was made between two ticks. It affects only the integrations that it notifies. If it ends the
  * escalation, the escalation's undelivered notifications are dropped too.
  */
-function* offTick(tx: Transaction, group: Group, command: Flush): Steps<void> {
+function* foldOffTick(tx: Transaction, group: Group, command: Flush): Steps<void> {
   const { group: key, verdicts } = command;
   const ids = verdicts.map(({ notify }) => (notify ? tx.newNotificationId() : null));
   const owed = { ...group.owed };
@@ -119,7 +119,7 @@ function* offTick(tx: Transaction, group: Group, command: Flush): Steps<void> {
     if (replaceNotification(tx, before, { cause: 'newer decision', replacedBy }))
       delete owed[integration];
   }
-  const after = { ...(yield* oweDecided(tx, group, command, ids, owed)), owed };
+  const after = { ...(yield* createNotifications(tx, group, command, ids, owed)), owed };
   tx.put('groups', key, after.escalation === undefined ? withoutOwedSteps(tx, after) : after);
 }
 
@@ -128,7 +128,7 @@ function* offTick(tx: Transaction, group: Group, command: Flush): Steps<void> {
  * unless `owed` already has one for that integration. Returns the group with updated delivery deadlines and uncertain
  * deliveries.
  */
-function* oweDecided(
+function* createNotifications(
   tx: Transaction,
   group: Group,
   command: Flush,
@@ -161,7 +161,7 @@ function* oweDecided(
 }
 
 /** Folds a decision that was made at a tick of the group, and schedules the next tick. */
-function* tick(tx: Transaction, group: Group, command: Flush): Steps<void> {
+function* foldTick(tx: Transaction, group: Group, command: Flush): Steps<void> {
   const key = command.group;
   const owed: Record<string, string> = {};
   const keeps = new Set(
@@ -202,7 +202,7 @@ function* tick(tx: Transaction, group: Group, command: Flush): Steps<void> {
       notification: null,
     });
   }
-  const decided = yield* oweDecided(tx, group, command, ids, owed);
+  const decided = yield* createNotifications(tx, group, command, ids, owed);
   for (const { integration, reason } of command.verdicts) {
     if (reason !== 'resolved notices are off for this integration') continue;
     const { firing, resolved } = command;
@@ -276,12 +276,12 @@ function withoutVerdict(tx: Transaction, group: Group, integration: string): Giv
  */
 function* leavingMembers(tx: Transaction, group: Group, command: Flush): Steps<readonly string[]> {
   const waits = (key: string, { receiver }: Recipient): boolean =>
-    isPromisedEnds(group, key, receiver) &&
+    isGuaranteedResolutions(group, key, receiver) &&
     !command.verdicts.some(
       ({ integration, notify, reason }) =>
         integration === key && (notify || reason === 'this build has no such integration'),
     );
-  return withoutAwaited(
+  return withoutOwedResolutions(
     configOf(tx).command.config,
     group,
     yield* resolvedMembers(tx, command),
@@ -314,14 +314,14 @@ function isForOtherIntegrations(tx: Transaction, group: Group, command: Flush): 
  * or moving one of its alerts. Such a change does not restart the group's ticks, so the content of the decision must be
  * checked.
  */
-function* isOvertakenByDefinition(tx: Transaction, group: Group, command: Flush): Steps<boolean> {
+function* isOutdatedByDefinition(tx: Transaction, group: Group, command: Flush): Steps<boolean> {
   const { config } = configOf(tx).command;
   if (config.defined === undefined) return false;
   const isGone = ({ integration }: Verdict): boolean =>
     receiverOfKey(integration) === group.receiver && recipientOf(config, integration) === undefined;
   if (command.verdicts.some(isGone)) return true;
   for (const [i, fingerprint] of command.firing.entries()) {
-    if (i % MEMBERS_PER_STEP === 0) yield;
+    if (i % MEMBERS_PER_YIELD === 0) yield;
     if (tx.get('alerts', fingerprint)?.groups.includes(command.group) !== true) return true;
   }
   return false;
@@ -334,14 +334,14 @@ function* isOvertakenByDefinition(tx: Transaction, group: Group, command: Flush)
  */
 function* dropOverdue(tx: Transaction, command: Flush, group: Group): Steps<void> {
   const { group: key } = command;
-  const offeredMs = offeredMsOf(tx, group);
+  const retryMs = resolutionRetryMsOf(tx, group);
   const overdue: string[] = [];
   for (const [i, fingerprint] of (yield* resolvedMembers(tx, command)).entries()) {
-    if (i % MEMBERS_PER_STEP === 0) yield;
+    if (i % MEMBERS_PER_YIELD === 0) yield;
     const alert = tx.get('alerts', fingerprint);
     // The alert may have left the group since the leader decided.
     if (alert === undefined || !alert.groups.includes(key)) continue;
-    if (!isOverdue(tx, alert, offeredMs)) continue;
+    if (!isOverdue(tx, alert, retryMs)) continue;
     overdue.push(fingerprint);
     const { receiver } = group;
     tx.note({ kind: 'dropped', fingerprint, labels: alert.labels, group: key, receiver });
@@ -356,17 +356,17 @@ function* dropOverdue(tx: Transaction, command: Flush, group: Group): Steps<void
  * Returns how long the group tries to deliver a resolution before it drops the alert: a day, but at least two ticks and
  * two digest windows.
  */
-function offeredMsOf(tx: Transaction, group: Group): number {
+function resolutionRetryMsOf(tx: Transaction, group: Group): number {
   const heldMs = Math.max(0, ...Object.keys(group.held ?? {}).map((each) => windowMs(tx, each)));
-  return Math.max(END_OFFERED_MS, 2 * intervalOf(tx, group), 2 * heldMs);
+  return Math.max(RESOLUTION_RETRY_MS, 2 * intervalOf(tx, group), 2 * heldMs);
 }
 
 /**
- * Whether an alert has been resolved for `offeredMs`. Gaps in which no node was running do not count, because nothing
+ * Whether an alert has been resolved for `retryMs`. Gaps in which no node was running do not count, because nothing
  * could be sent then.
  */
-function isOverdue(tx: Transaction, { updatedAt }: Alert, offeredMs: number): boolean {
-  return tx.at - updatedAt - gapsSince(tx.facts, updatedAt) >= offeredMs;
+function isOverdue(tx: Transaction, { updatedAt }: Alert, retryMs: number): boolean {
+  return tx.at - updatedAt - gapsSince(tx.facts, updatedAt) >= retryMs;
 }
 
 /**
@@ -377,13 +377,13 @@ function* reviewDeparted(tx: Transaction, key: string): Steps<void> {
   const group = tx.get('groups', key);
   if (group?.departed === undefined) return;
   const awaited = new Set(yield* awaitedOf(tx, group, group.departed));
-  const offeredMs = offeredMsOf(tx, group);
+  const retryMs = resolutionRetryMsOf(tx, group);
   const done: string[] = [];
   for (const [i, fingerprint] of group.departed.entries()) {
-    if (i % MEMBERS_PER_STEP === 0) yield;
+    if (i % MEMBERS_PER_YIELD === 0) yield;
     const alert = tx.get('alerts', fingerprint);
     if (alert !== undefined && awaited.has(fingerprint)) {
-      if (!isOver(alert) || !isOverdue(tx, alert, offeredMs)) continue;
+      if (!isOver(alert) || !isOverdue(tx, alert, retryMs)) continue;
       const { receiver } = group;
       tx.note({ kind: 'dropped', fingerprint, labels: alert.labels, group: key, receiver });
     }
@@ -404,7 +404,7 @@ function* resolvedMembers(tx: Transaction, command: Flush): Steps<readonly strin
   const members: string[] = [];
   const all = [...resolved, ...muted.map((each) => each.fingerprint)];
   for (const [i, fingerprint] of all.entries()) {
-    if (i % MEMBERS_PER_STEP === 0) yield;
+    if (i % MEMBERS_PER_YIELD === 0) yield;
     const alert = tx.get('alerts', fingerprint);
     if (alert === undefined || !isOver(alert)) continue;
     // The alert may have left the group since the leader decided.

@@ -12,21 +12,21 @@ import { onlyForwards } from '../notifications/forwards.ts';
 import type { DecidedAlerts } from '../on-call/announced.ts';
 import type { Alert, Group, State } from '../state.ts';
 import { compareStrings } from '../store/compare-strings.ts';
-import { sorted, type Steps } from '../store/steps.ts';
+import { sortInSteps, type Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
 import type { Suppressions } from '../suppressors/suppressions.ts';
 
 /** The number of alerts to classify before yielding to the event loop. */
-const ALERTS_PER_STEP = 500;
+const ALERTS_PER_YIELD = 500;
 
 export interface GroupAlerts {
   readonly alerts: DecidedAlerts;
   /** All muted alerts. The next two fields split them into resolved and firing alerts. */
   readonly muted: readonly Muted[];
-  readonly mutedEnds: readonly Muted[];
+  readonly mutedResolved: readonly Muted[];
   readonly mutedFiring: readonly Muted[];
   /** The resolved alerts among the alerts that a reload has routed out of the group. */
-  readonly departedEnds: readonly string[];
+  readonly departedResolved: readonly string[];
   /**
    * The alerts in `alerts.firing` that an edit has replaced. They are listed as firing, but trigger neither a
    * notification nor an escalation.
@@ -44,7 +44,7 @@ export function* alertsNow(
   suppressions: Suppressions,
 ): Steps<GroupAlerts> {
   const muted: Muted[] = [];
-  const mutedEnds: Muted[] = [];
+  const mutedResolved: Muted[] = [];
   const mutedFiring: Muted[] = [];
   let firing: string[] = [];
   const replaced = new Set<string>();
@@ -71,12 +71,12 @@ export function* alertsNow(
     } else if (causes.length > 0) {
       const each = { fingerprint, by: causes.slice(0, LIMITS.causesPerAlert).map(causeText) };
       muted.push(each);
-      (alert.resolved ? mutedEnds : mutedFiring).push(each);
+      (alert.resolved ? mutedResolved : mutedFiring).push(each);
     } else {
       const list = alert.resolved ? resolved : firing;
       if (list.length < LIMITS.alertsPerGroup) list.push(fingerprint);
     }
-    if (++visited % ALERTS_PER_STEP === 0) yield;
+    if (++visited % ALERTS_PER_YIELD === 0) yield;
   }
   // Replaced alerts are listed as firing only alongside other alerts, where they keep a notification from saying "all
   // resolved" while the problem continues. If there are no other alerts, list nothing.
@@ -85,13 +85,22 @@ export function* alertsNow(
     replaced.clear();
   }
   const departed = group.departed === undefined ? [] : yield* rowsOf(state, group.departed);
-  const departedEnds = departed.filter(([, alert]) => isOver(alert)).map(([key]) => key);
-  const ends = mutedEnds.map(({ fingerprint }) => fingerprint).concat(departedEnds);
+  const departedResolved = departed.filter(([, alert]) => isOver(alert)).map(([key]) => key);
+  const ends = mutedResolved.map(({ fingerprint }) => fingerprint).concat(departedResolved);
   const departedFiring = departed.filter(([, alert]) => !isOver(alert)).map(([key]) => key);
-  const alerts = { firing, resolved, mutedEnds: ends, departedFiring };
+  const alerts = { firing, resolved, mutedResolved: ends, departedFiring };
   const count = visited - waiting + replaced.size;
   const isOnlyReplaced = waiting > 0 && count === 0;
-  return { alerts, muted, mutedEnds, mutedFiring, departedEnds, replaced, isOnlyReplaced, count };
+  return {
+    alerts,
+    muted,
+    mutedResolved,
+    mutedFiring,
+    departedResolved,
+    replaced,
+    isOnlyReplaced,
+    count,
+  };
 }
 
 /** Returns the alerts that any integration of the group may currently believe to be firing. */
@@ -121,9 +130,9 @@ function* rowsOf(state: State, fingerprints: readonly string[]): Steps<readonly 
   for (const fingerprint of fingerprints) {
     const alert = get(state.alerts, fingerprint);
     if (alert !== undefined) alerts.push([fingerprint, alert]);
-    if (++count % (8 * ALERTS_PER_STEP) === 0) yield;
+    if (++count % (8 * ALERTS_PER_YIELD) === 0) yield;
   }
-  return yield* sorted(
+  return yield* sortInSteps(
     alerts,
     ([a, left], [b, right]) => left.startsAt - right.startsAt || compareStrings(a, b),
   );

@@ -28,13 +28,13 @@ import {
 import {
   announcedTo,
   withLeftUntold,
-  withoutAwaited,
+  withoutOwedResolutions,
   withUnresolved,
 } from '../on-call/announced.ts';
 import { countAwaited } from '../on-call/departed.ts';
 import { postponeDigests } from '../on-call/digest-windows.ts';
 import { emptiedRowOf, isEmptied } from '../on-call/emptied-groups.ts';
-import { postponed, withoutEscalation } from '../on-call/escalations.ts';
+import { postponedEscalation, withoutEscalation } from '../on-call/escalations.ts';
 import { postponedDeadlines, withDelivery, withFallbackSent } from '../on-call/fallbacks.ts';
 import { withDeparted } from '../on-call/group-parts.ts';
 import { moveOffTick } from '../on-call/off-ticks.ts';
@@ -50,24 +50,24 @@ import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 import { withFields } from '../store/with-fields.ts';
 
-/** Delays the ticks, escalations and deadlines of all groups after log time has jumped forward by `stepMs`. */
-export function* postponeGroups(tx: Transaction, stepMs: number): Steps<void> {
+/** Delays the ticks, escalations and deadlines of all groups after log time has jumped forward by `jumpMs`. */
+export function* postponeGroups(tx: Transaction, jumpMs: number): Steps<void> {
   for (const [key, group] of tx.entries('groups')) {
     yield;
-    const nextFlush = group.nextFlush + stepMs;
+    const nextFlush = group.nextFlush + jumpMs;
     tx.clearTimer('flushTimers', key, group.nextFlush);
     tx.setTimer('flushTimers', key, nextFlush);
     const after = tx.update('groups', key, (row) => {
       row.nextFlush = nextFlush;
-      if (row.regularTick !== undefined) row.regularTick += stepMs;
+      if (row.regularTick !== undefined) row.regularTick += jumpMs;
       if (group.escalation !== undefined)
-        row.escalation = castDraft(postponed(group.escalation, stepMs));
+        row.escalation = castDraft(postponedEscalation(group.escalation, jumpMs));
       if (group.deadlines !== undefined)
-        row.deadlines = postponedDeadlines(group.deadlines, stepMs);
+        row.deadlines = postponedDeadlines(group.deadlines, jumpMs);
     });
     moveOffTick(tx, key, group, after);
   }
-  yield* postponeDigests(tx, stepMs);
+  yield* postponeDigests(tx, jumpMs);
 }
 
 /**
@@ -94,7 +94,11 @@ export function joinGroups(tx: Transaction, fingerprint: string, alert: Alert): 
  * notification reported it as firing, because those receivers are owed the resolution. Returns the keys of these
  * groups.
  */
-export function joinToEnd(tx: Transaction, fingerprint: string, alert: Alert): readonly string[] {
+export function joinForResolution(
+  tx: Transaction,
+  fingerprint: string,
+  alert: Alert,
+): readonly string[] {
   if (tx.config === null || !tx.mayHaveRows('imported')) return alert.groups;
   const routing = routingOf(tx.config.command.config);
   return routesOfAlert(routing, alert)
@@ -249,7 +253,7 @@ function* withReplaced(
   const ended: string[] = [];
   let count = 0;
   for (const fingerprint of announcedTo(group, integration)) {
-    if (++count % MEMBERS_PER_STEP === 0) yield;
+    if (++count % MEMBERS_PER_YIELD === 0) yield;
     // Test `resolved` rather than `replacedBy`, which is cleared if the successors resolved while the attempt was
     // running.
     if (tx.get('alerts', fingerprint)?.resolved === true) ended.push(fingerprint);
@@ -292,7 +296,7 @@ function* settle(
   tx.put('groups', key, settled);
   if (Object.keys(owed).length > 0) return;
   const isUnknown = hasRule(tx, 'missedTicks') && settled.leaving.length === 0;
-  const leaving = isUnknown ? yield* endsNotifiedToAll(tx, settled, integration) : [];
+  const leaving = isUnknown ? yield* resolutionsNotifiedToAll(tx, settled, integration) : [];
   yield* removeResolved(tx, key, leaving.length === 0 ? settled : { ...settled, leaving });
 }
 
@@ -301,28 +305,28 @@ function* settle(
  * group. A decision lets no alert leave while an attempt is running. Without this check, every notification to a slow
  * receiver would repeat the same resolutions.
  */
-function* endsNotifiedToAll(
+function* resolutionsNotifiedToAll(
   tx: Transaction,
   group: Group,
   integration: string,
 ): Steps<readonly string[]> {
   const { doubts, receiver, told } = group;
-  let ends = told[integration]?.resolved ?? [];
-  if (ends.length === 0 || (doubts ?? group.held) !== undefined) return [];
+  let resolutions = told[integration]?.resolved ?? [];
+  if (resolutions.length === 0 || (doubts ?? group.held) !== undefined) return [];
   for (const each of integrationsOf(routingOf(configOf(tx).command.config), receiver)) {
     if (!each.sendResolved) continue;
     const known = new Set(told[integrationKey(receiver, each)]?.resolved);
-    ends = ends.filter((fingerprint) => known.has(fingerprint));
+    resolutions = resolutions.filter((fingerprint) => known.has(fingerprint));
     yield;
   }
-  return withoutAwaited(configOf(tx).command.config, group, ends, () => true);
+  return withoutOwedResolutions(configOf(tx).command.config, group, resolutions, () => true);
 }
 
 /**
  * The number of a group's alerts to read before yielding to the event loop. A group can have a quarter of a million
  * alerts.
  */
-export const MEMBERS_PER_STEP = 1_024;
+export const MEMBERS_PER_YIELD = 1_024;
 
 /** Removes the resolved alerts in `group.leaving`, and removes the group if it is then empty. */
 export function* removeResolved(tx: Transaction, key: string, group: Group): Steps<void> {
@@ -340,7 +344,7 @@ export function* removeMembers(
 ): Steps<void> {
   const left = new Set<string>();
   for (const [i, fingerprint] of members.entries()) {
-    if (i % MEMBERS_PER_STEP === 0) yield;
+    if (i % MEMBERS_PER_YIELD === 0) yield;
     const alert = tx.get('alerts', fingerprint);
     if (alert !== undefined && !isOver(alert)) continue;
     left.add(fingerprint);
@@ -353,11 +357,11 @@ export function* removeMembers(
   const isRunning = group.escalation?.pause === undefined;
   const noted = hasRule(tx, 'pauses') ? withLeftUntold(group, left) : group;
   if (alerts.length === 0 && group.departed === undefined)
-    return removeUnlessPaused(tx, key, forgotten(noted, left));
+    return removeUnlessPaused(tx, key, withoutNotified(noted, left));
   const rest =
     alerts.length === 0 && isRunning ? withoutEscalation(tx, key, noted, 'resolved') : noted;
   const leaving = group.leaving.filter((fingerprint) => !left.has(fingerprint));
-  tx.put('groups', key, { ...forgotten(rest, left), alerts, leaving });
+  tx.put('groups', key, { ...withoutNotified(rest, left), alerts, leaving });
 }
 
 /**
@@ -374,8 +378,8 @@ export function* removeDeparted(
   const left = new Set(done);
   const departed = (group.departed ?? []).filter((fingerprint) => !left.has(fingerprint));
   if (departed.length + group.alerts.length === 0)
-    removeUnlessPaused(tx, key, forgotten(group, left));
-  else tx.put('groups', key, withDeparted(forgotten(group, left), departed));
+    removeUnlessPaused(tx, key, withoutNotified(group, left));
+  else tx.put('groups', key, withDeparted(withoutNotified(group, left), departed));
 }
 
 /**
@@ -389,7 +393,7 @@ export function withoutMembers(
 ): Group {
   const [left, kept] = [new Set(members), new Set(awaited)];
   return {
-    ...forgotten(group, new Set(members.filter((each) => !kept.has(each)))),
+    ...withoutNotified(group, new Set(members.filter((each) => !kept.has(each)))),
     alerts: group.alerts.filter((each) => !left.has(each)),
     leaving: group.leaving.filter((each) => !left.has(each)),
   };
@@ -425,7 +429,7 @@ export function intervalOf(state: Pick<State, 'config'>, group: Group): number {
  * Returns the group with the alerts in `left` erased from its records of past notifications. If such an alert fires
  * again, it is notified again.
  */
-function forgotten(group: Group, left: ReadonlySet<string>): Group {
+function withoutNotified(group: Group, left: ReadonlySet<string>): Group {
   if (left.size === 0) return group;
   const told = Object.entries(group.told).map(([integration, each]): [string, LastNotified] => {
     const firing = each.firing.filter((fingerprint) => !left.has(fingerprint));

@@ -11,7 +11,7 @@ import { SENDER_KEEP_MS, senderOf } from '../../commands/senders.ts';
 import { hasRule } from '../rules.ts';
 import { gapsSince, listeningTime } from '../time/gaps.ts';
 import type { Alert } from '../state.ts';
-import type { Sender } from '../tables/senders.ts';
+import type { ForwardingShard } from '../tables/senders.ts';
 import type { Transaction } from '../transaction.ts';
 import { isMoving } from '../senders/moves.ts';
 
@@ -27,7 +27,7 @@ export function isHeld({ endsAt, origin, resolved }: Alert): boolean {
 }
 
 /** Whether a sender's periodic announcement is overdue at `now`, which is a listening time. */
-export function isSilent({ since, state, terms }: Sender, now: number): boolean {
+export function isSilent({ since, state, terms }: ForwardingShard, now: number): boolean {
   return state === 'up' ? now - since > 1.5 * terms.periodMs : state !== 'left';
 }
 
@@ -35,7 +35,7 @@ export function isSilent({ since, state, terms }: Sender, now: number): boolean 
  * Decides whether to hold an alert that would expire now. Returns the log time at which to check again, or 0 to let the
  * alert expire.
  */
-export function hold(tx: Transaction, fingerprint: string, alert: Alert): number {
+export function holdAlert(tx: Transaction, fingerprint: string, alert: Alert): number {
   const sender = senderOf(alert.generatorUrl);
   const row = sender === null ? undefined : tx.get('senders', sender);
   if (sender === null || row === undefined) return 0;

@@ -20,7 +20,7 @@ import { get } from '../store/table.ts';
  * refresh never revives a resolved alert, never replaces the alert of a check, and never resolves an alert with the
  * `endsAt` of an earlier occurrence.
  */
-export function takesRefresh(row: Alert, endsAt: number): boolean {
+export function acceptsRefresh(row: Alert, endsAt: number): boolean {
   if (row.origin !== null) return false;
   if (endsAt === NO_TIMES) return !row.resolved;
   if (row.resolved) return endsAt === row.endsAt;
@@ -48,7 +48,7 @@ export function expandRefresh(state: Pick<State, 'alerts'>, refresh: RefreshAler
   const { ends, fingerprints, offsetMs, source } = refresh;
   const alerts = fingerprints.flatMap((key, i) => {
     const [row, endsAt] = [get(state.alerts, key), ends[i] as number];
-    return row !== undefined && takesRefresh(row, endsAt) ? [pushOf(row, endsAt)] : [];
+    return row !== undefined && acceptsRefresh(row, endsAt) ? [pushOf(row, endsAt)] : [];
   });
   return { kind: 'alerts', source, alerts, ...(offsetMs === undefined ? {} : { offsetMs }) };
 }
@@ -57,7 +57,7 @@ export function expandRefresh(state: Pick<State, 'alerts'>, refresh: RefreshAler
 export function isRefreshOf(row: Alert, pushed: PushedAlert): boolean {
   return (
     pushed.endsAt !== NO_TIMES &&
-    takesRefresh(row, refreshEndOf(pushed)) &&
+    acceptsRefresh(row, refreshEndOf(pushed)) &&
     keepsStart(row, pushed) &&
     row.generatorUrl === pushed.generatorUrl &&
     sameLabels(row.annotations, pushed.annotations)

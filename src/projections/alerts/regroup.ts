@@ -27,12 +27,17 @@ import {
   type Routing,
 } from '../match/routing.ts';
 import { RELOAD } from '../reload/merges.ts';
-import { continuations, settleEmptied } from '../reload/continuations.ts';
+import { findContinuations, settleEmptied } from '../reload/continuations.ts';
 import { newName, type Pairing, type Renames } from '../reload/pairing.ts';
 import { hasRule } from '../rules.ts';
-import { awaitedOf, awaitsEnds, countAwaited, withOwedEnds } from '../on-call/departed.ts';
+import {
+  awaitedOf,
+  awaitsResolutions,
+  countAwaited,
+  withOwedResolutions,
+} from '../on-call/departed.ts';
 import { listHeld, unlistHeld } from '../on-call/digest-windows.ts';
-import { filtered, usesOnCall, withPart } from '../on-call/group-parts.ts';
+import { filterRecord, usesOnCall, withPart } from '../on-call/group-parts.ts';
 import { moveOffTick } from '../on-call/off-ticks.ts';
 import type { Alert, Group } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
@@ -51,7 +56,7 @@ export function* regroup(
   /** The keys of the old groups, followed by the keys of the new groups that alerts join. */
   const keys = new LargeMap<string, true>();
   for (const row of tx.walk('groups')) {
-    yield* tx.pauseAmong('flushTimers');
+    yield* tx.yieldWithTimers('flushTimers');
     if (row === undefined) continue;
     const [key, group] = row;
     previous.add(key, group);
@@ -63,12 +68,12 @@ export function* regroup(
   }
   yield* unlistHeld(tx);
   for (const row of tx.walk('alerts')) {
-    yield* tx.pauseAmong('flushTimers');
+    yield* tx.yieldWithTimers('flushTimers');
     if (row === undefined) continue;
     const [fingerprint, alert] = row;
     if (!isGrouped(alert)) continue;
     const ungrouped = { ...alert, groups: [] };
-    const joined = placesOf(tx, routing, alert, previous, pairing).map(([node, identity]) => {
+    const joined = targetGroupsOf(tx, routing, alert, previous, pairing).map(([node, identity]) => {
       keys.set(identity.key, true);
       return joinGroup(tx, node, fingerprint, ungrouped, identity);
     });
@@ -78,7 +83,7 @@ export function* regroup(
     // unchanged, because the order of writes determines the order of the next scan in this entry.
     tx.put('alerts', fingerprint, isSame ? alert : { ...alert, groups: joined });
   }
-  const moved = yield* continuations(tx, { before, keys, pairing, previous });
+  const moved = yield* findContinuations(tx, { before, keys, pairing, previous });
   for (const [key] of keys) {
     yield;
     const group = tx.get('groups', key);
@@ -86,7 +91,7 @@ export function* regroup(
     const old =
       moved === null ? previous.of(group.receiver, group.text)?.shift() : moved.byKey.get(key);
     if (old === undefined) continue;
-    const owing = yield* withOwedEnds(tx, old, group.alerts);
+    const owing = yield* withOwedResolutions(tx, old, group.alerts);
     inherit(tx, key, group, owing, yield* departedFrom(tx, owing, group));
   }
   for (const key of moved?.emptied ?? []) yield settleEmptied(tx, key);
@@ -96,7 +101,7 @@ export function* regroup(
   for (const groups of moved?.removed ?? previous.all) {
     yield;
     for (const each of groups) {
-      const old = yield* withOwedEnds(tx, each, []);
+      const old = yield* withOwedResolutions(tx, each, []);
       const { escalation, labels, owed, route, text } = old;
       if (escalation !== undefined) {
         tx.note({
@@ -107,10 +112,10 @@ export function* regroup(
           cause: 'reload',
         });
       }
-      const running = filtered(owed, (_, id) => !replaceNotification(tx, id, RELOAD));
+      const running = filterRecord(owed, (_, id) => !replaceNotification(tx, id, RELOAD));
       if (!usesOnCall(configOf(tx).command.config, old)) continue;
       const key = `${position} ${text}`.slice(0, LIMITS.groupKey).toWellFormed();
-      if (yield* keepForEnds(tx, key, { ...old, owed: running })) position++;
+      if (yield* keepForResolutions(tx, key, { ...old, owed: running })) position++;
     }
   }
 }
@@ -161,39 +166,39 @@ class PreviousGroups {
   }
 }
 
-type Place = readonly [node: RouteNode, identity: GroupIdentity];
+type GroupTarget = readonly [node: RouteNode, identity: GroupIdentity];
 
 /**
  * Returns the groups that an alert belongs in after the reload. A resolved alert stays in its groups on routes that the
  * API defined, because a reload of the file does not change these routes.
  */
-function placesOf(
+function targetGroupsOf(
   tx: Transaction,
   routing: Routing,
   alert: Alert,
   previous: PreviousGroups,
   { receivers }: Pairing,
-): readonly Place[] {
-  const places: Place[] = [];
+): readonly GroupTarget[] {
+  const targets: GroupTarget[] = [];
   for (const key of alert.resolved ? alert.groups : []) {
     const old = previous.defined.get(key) ?? null;
     const node = old === null ? undefined : routeAt(routing, old.route);
     if (old !== null && node !== undefined)
-      places.push([node, { key, text: old.text, labels: old.labels }]);
+      targets.push([node, { key, text: old.text, labels: old.labels }]);
   }
-  if (places.length > 0 && places.length === alert.groups.length) return places;
+  if (targets.length > 0 && targets.length === alert.groups.length) return targets;
   const joinsNoGroup =
     alert.replacedBy !== undefined ||
     (alert.resolved && alert.origin !== null && hasRule(tx, 'successors'));
   const others = routesOfAlert(routing, alert)
-    .filter((node) => !places.some(([kept]) => kept === node))
-    .map((node): Place => [node, sharedIdentity(node, alert, previous)])
+    .filter((node) => !targets.some(([kept]) => kept === node))
+    .map((node): GroupTarget => [node, sharedIdentity(node, alert, previous)])
     // A resolved or replaced alert that Tocsin raised joins no new group, because no new group has notified it. Its old
     // groups are kept to send its resolution.
     .filter(
       ([{ route }, { text }]) => !joinsNoGroup || wasIn(tx, alert, receivers, route.receiver, text),
     );
-  return places.concat(others);
+  return targets.concat(others);
 }
 
 function wasIn(
@@ -238,7 +243,7 @@ function* departedFrom(tx: Transaction, old: Group, successor?: Group): Steps<re
  * Keeps a removed group under `key`, without alerts, so that it can send the resolutions that it owes. Returns false
  * and keeps nothing if it owes none.
  */
-function* keepForEnds(tx: Transaction, key: string, old: Group): Steps<boolean> {
+function* keepForResolutions(tx: Transaction, key: string, old: Group): Steps<boolean> {
   const departed = yield* departedFrom(tx, old);
   if (departed.length === 0) return false;
   const {
@@ -250,11 +255,11 @@ function* keepForEnds(tx: Transaction, key: string, old: Group): Steps<boolean> 
     ...rest
   } = old;
   const waits = (each: string): boolean =>
-    awaitsEnds(tx, old, each) || old.held?.[each] !== undefined;
+    awaitsResolutions(tx, old, each) || old.held?.[each] !== undefined;
   const before = routingOf((tx.base.config ?? configOf(tx)).command.config);
   const formerIntervalMs =
     old.formerIntervalMs ?? (routeAt(before, old.route) ?? before.root).route.groupIntervalMs;
-  const uncertain = filtered(doubts, waits);
+  const uncertain = filterRecord(doubts, waits);
   const kept: Group = {
     ...rest,
     route: 0,
@@ -262,8 +267,8 @@ function* keepForEnds(tx: Transaction, key: string, old: Group): Steps<boolean> 
     leaving: [],
     nextFlush: Math.max(tx.at, old.nextFlush),
     formerIntervalMs,
-    told: filtered(old.told, waits),
-    owed: filtered(old.owed, waits),
+    told: filterRecord(old.told, waits),
+    owed: filterRecord(old.owed, waits),
     ...(Object.keys(uncertain).length === 0 ? {} : { doubts: uncertain }),
   };
   tx.setTimer('flushTimers', key, kept.nextFlush);

@@ -116,7 +116,7 @@ const NO_MATCHES: Matches = { all: 0, byInput: [] };
 const counted = new WeakMap<object, Counted>();
 
 /** The number of names and rows to visit before yielding to the event loop. That takes about a millisecond. */
-const WORK_PER_STEP = 1_024;
+const WORK_PER_YIELD = 1_024;
 
 export function* seriesCounts(state: State): Steps<SeriesCounts> {
   const plain = yield* plainCounts(checksOf(state.config, state.facts), state.series);
@@ -211,16 +211,16 @@ function* forChangedNames(
   after: State['series'],
   take: (name: string, change: number) => void,
 ): Steps<void> {
-  let [work, pauseAt] = [0, 0];
+  let [work, yieldAt] = [0, 0];
   for (const [from, to, change] of [
     [before, after, 1],
     [after, before, -1],
   ] as const) {
     for (const [id, isChanged] of comparedRows(from, to)) {
       if (isChanged) take(rowAt(to, id) ?? '', change);
-      if (++work + rowsVisited() < pauseAt) continue;
+      if (++work + rowsVisited() < yieldAt) continue;
       yield;
-      pauseAt = work + rowsVisited() + WORK_PER_STEP;
+      yieldAt = work + rowsVisited() + WORK_PER_YIELD;
     }
   }
 }
@@ -250,7 +250,7 @@ export function* unmatchedChecks(state: State): Steps<readonly string[]> {
   let seen = 0;
   for (const [name, checks] of checksByName(state)) {
     if (checks.some((each) => unmatchedInputs(state, each, counts).length > 0)) names.push(name);
-    if (++seen % WORK_PER_STEP === 0) yield;
+    if (++seen % WORK_PER_YIELD === 0) yield;
   }
   return names;
 }

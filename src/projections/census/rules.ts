@@ -7,8 +7,8 @@ import type { Steps } from '../store/steps.ts';
 /** Returns the distinct names of the rules whose last evaluation failed. */
 export function* failingRuleNames(state: State): Steps<readonly string[]> {
   const names = new Set<string>();
-  for (const placed of failingRules(state)) {
-    if (placed !== undefined) names.add(placed.rule.name);
+  for (const configured of failingRules(state)) {
+    if (configured !== undefined) names.add(configured.rule.name);
     yield;
   }
   return [...names];

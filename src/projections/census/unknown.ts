@@ -34,13 +34,13 @@ import {
   isNamedEvaluated,
   isSeriesEvaluated,
   isUnknown,
-  levelVerdicts,
+  levelStatuses,
   mostUrgent,
-  plainVerdict,
-  verdictWithoutBreach,
+  plainStatus,
+  statusWithoutBreach,
   type UnknownCause,
-  type Verdict,
-} from './verdicts.ts';
+  type InstanceStatus,
+} from './statuses.ts';
 
 export interface UnknownInstances {
   count: number;
@@ -53,7 +53,7 @@ export interface UnknownInstances {
 export type UnknownTally = ReadonlyMap<number, Readonly<UnknownInstances>>;
 
 /** The number of rows to visit before yielding to the event loop. That takes about a millisecond. */
-const ROWS_PER_STEP = 1_024;
+const ROWS_PER_YIELD = 1_024;
 /** With more series than this, a count is reused for one millisecond per `SERIES_PER_REUSED_MS` series. */
 const EXACT_SERIES_MAX = 50_000;
 const SERIES_PER_REUSED_MS = 100;
@@ -61,7 +61,7 @@ const SERIES_PER_REUSED_MS = 100;
 const lastCounts = new WeakMap<AppliedConfig, readonly [at: number, tally: UnknownTally]>();
 
 /** Computes the status of the instances of checks, in one state and at one log time. */
-export class Verdicts {
+export class InstanceStatuses {
   readonly #state: State;
   readonly #now: number;
   readonly #shared: SharedResults = new Map();
@@ -72,13 +72,17 @@ export class Verdicts {
   }
 
   /** Returns the status of a series under a plain check, or under an expression check with a single pattern. */
-  ofSeries(compiled: AnyCheck, id: number): Verdict {
-    if ('glob' in compiled) return plainVerdict(this.#state, compiled, id, this.#now);
+  ofSeries(compiled: AnyCheck, id: number): InstanceStatus {
+    if ('glob' in compiled) return plainStatus(this.#state, compiled, id, this.#now);
     const track = rowAt(this.#state.tracks, id)?.find(({ checkId }) => checkId === compiled.id);
     return track === undefined ? 'ok' : this.ofTrack(compiled, id, track);
   }
 
-  ofTrack(compiled: CompiledExpressionCheck, id: number, { instance, samples }: Track): Verdict {
+  ofTrack(
+    compiled: CompiledExpressionCheck,
+    id: number,
+    { instance, samples }: Track,
+  ): InstanceStatus {
     if (typeof instance === 'string') throw new Error(`series ${id} belongs to ${instance}`);
     visitRows(compiled.formula.cost);
     const evaluation = evaluationOfSeries(
@@ -91,15 +95,15 @@ export class Verdicts {
     );
     const readAt = samples[READ_AT_LOG_TIME] as number;
     const isEvaluated = isSeriesEvaluated(this.#state, compiled, readAt, this.#now);
-    return mostUrgent(levelVerdicts({ compiled, instance, evaluation, isEvaluated }));
+    return mostUrgent(levelStatuses({ compiled, instance, evaluation, isEvaluated }));
   }
 
-  *ofNamed(compiled: CompiledExpressionCheck, instance: NamedInstance): Steps<Verdict> {
+  *ofNamed(compiled: CompiledExpressionCheck, instance: NamedInstance): Steps<InstanceStatus> {
     const rows = rowsOfState(this.#state);
     const evaluation = yield* evaluationOf(rows, compiled, instance, this.#now, this.#shared);
     const seriesOf = seriesOfInputs(rows, compiled, instance);
     const isEvaluated = yield* isNamedEvaluated(this.#state, compiled, instance, seriesOf);
-    return mostUrgent(levelVerdicts({ compiled, instance, evaluation, isEvaluated }));
+    return mostUrgent(levelStatuses({ compiled, instance, evaluation, isEvaluated }));
   }
 }
 
@@ -129,13 +133,13 @@ type Tally = Map<number, UnknownInstances>;
 function add(
   tally: Tally,
   checkId: number,
-  verdict: Verdict,
+  status: InstanceStatus,
   example: UnknownInstances['example'],
   count = 1,
 ): void {
-  if (!isUnknown(verdict)) return;
+  if (!isUnknown(status)) return;
   const known = tally.get(checkId);
-  if (known === undefined) tally.set(checkId, { count, example, cause: verdict });
+  if (known === undefined) tally.set(checkId, { count, example, cause: status });
   else known.count += count;
 }
 
@@ -144,14 +148,14 @@ function add(
  */
 export function* unknownCountOf(state: State, compiled: AnyCheck, at: number): Steps<UnknownTally> {
   const tally: Tally = new Map();
-  const verdicts = new Verdicts(state, at);
+  const statuses = new InstanceStatuses(state, at);
   if ('formula' in compiled && compiled.check.isNamed) {
-    yield* addNamed(tally, state, compiled, verdicts);
+    yield* addNamed(tally, state, compiled, statuses);
     return tally;
   }
   const globs = inputsOf(compiled).map(({ glob }) => glob);
   yield* forCandidates(state.series, globs, (_, id) =>
-    add(tally, compiled.id, verdicts.ofSeries(compiled, id), id),
+    add(tally, compiled.id, statuses.ofSeries(compiled, id), id),
   );
   return tally;
 }
@@ -164,11 +168,11 @@ export function* unknownCounts(state: State, at: number): Steps<UnknownTally> {
   const [lastAt = -Infinity, last = tally] = lastCounts.get(state.config) ?? [];
   if (total > EXACT_SERIES_MAX && at >= lastAt && at - lastAt < total / SERIES_PER_REUSED_MS)
     return last;
-  const verdicts = new Verdicts(state, at);
+  const statuses = new InstanceStatuses(state, at);
   yield* addPlain(tally, state, listeningTime(state.facts, at));
-  yield* addTracks(tally, state, verdicts);
+  yield* addTracks(tally, state, statuses);
   for (const compiled of expressionChecksOf(state).all) {
-    if (compiled.check.isNamed) yield* addNamed(tally, state, compiled, verdicts);
+    if (compiled.check.isNamed) yield* addNamed(tally, state, compiled, statuses);
   }
   lastCounts.set(state.config, [at, tally]);
   return tally;
@@ -178,16 +182,16 @@ function* addNamed(
   tally: Tally,
   state: State,
   compiled: CompiledExpressionCheck,
-  verdicts: Verdicts,
+  statuses: InstanceStatuses,
 ): Steps<void> {
   for (const instance of namedInstancesOf(state, compiled)) {
-    yield add(tally, compiled.id, yield* verdicts.ofNamed(compiled, instance), instance.captures);
+    yield add(tally, compiled.id, yield* statuses.ofNamed(compiled, instance), instance.captures);
   }
 }
 
-function* addTracks(tally: Tally, state: State, verdicts: Verdicts): Steps<void> {
+function* addTracks(tally: Tally, state: State, statuses: InstanceStatuses): Steps<void> {
   const { byId } = expressionChecksOf(state);
-  let pauseAt = rowsVisited() + ROWS_PER_STEP;
+  let yieldAt = rowsVisited() + ROWS_PER_YIELD;
   for (const [position, page] of pagesIn(state.tracks)) {
     yield;
     for (let row = 0; row < page.rows.length; row++) {
@@ -195,11 +199,11 @@ function* addTracks(tally: Tally, state: State, verdicts: Verdicts): Steps<void>
       for (const track of page.rows[row] ?? []) {
         const compiled = typeof track.instance === 'string' ? undefined : byId.get(track.checkId);
         if (compiled !== undefined)
-          add(tally, compiled.id, verdicts.ofTrack(compiled, id, track), id);
+          add(tally, compiled.id, statuses.ofTrack(compiled, id, track), id);
       }
-      if (rowsVisited() < pauseAt) continue;
+      if (rowsVisited() < yieldAt) continue;
       yield;
-      pauseAt = rowsVisited() + ROWS_PER_STEP;
+      yieldAt = rowsVisited() + ROWS_PER_YIELD;
     }
   }
 }
@@ -223,7 +227,7 @@ function* addPlain(tally: Tally, state: State, now: number): Steps<void> {
   const byPage = matched.get(checks) ?? new WeakMap<Page<string>, (Watching | undefined)[]>();
   matched.set(checks, byPage);
   const groups = new Map<Watching, Map<number, Alike>>();
-  let pauseAt = rowsVisited() + ROWS_PER_STEP;
+  let yieldAt = rowsVisited() + ROWS_PER_YIELD;
   for (const [position, page] of pagesIn(state.series)) {
     yield;
     let ofNames = byPage.get(page);
@@ -238,17 +242,17 @@ function* addPlain(tally: Tally, state: State, now: number): Steps<void> {
       } else {
         visitRows(watching.checks.length);
         for (const each of watching.checks)
-          add(tally, each.id, plainVerdict(state, each, id, now), id);
+          add(tally, each.id, plainStatus(state, each, id, now), id);
       }
-      if (rowsVisited() < pauseAt) continue;
+      if (rowsVisited() < yieldAt) continue;
       yield;
-      pauseAt = rowsVisited() + ROWS_PER_STEP;
+      yieldAt = rowsVisited() + ROWS_PER_YIELD;
     }
   }
   for (const [watching, byTime] of groups) {
     for (const [readTime, { count, firstId }] of byTime) {
       for (const each of watching.checks)
-        add(tally, each.id, verdictWithoutBreach(state, each, readTime, now), firstId, count);
+        add(tally, each.id, statusWithoutBreach(state, each, readTime, now), firstId, count);
       yield;
     }
   }

@@ -12,7 +12,7 @@ import { GlobList } from '../match/glob-list.ts';
 import type { Glob } from '../match/glob.ts';
 import type { AppliedConfig, Facts, State } from '../state.ts';
 import { positionsIn } from '../store/list-changes.ts';
-import { finished, type Steps } from '../store/steps.ts';
+import { runToCompletion, type Steps } from '../store/steps.ts';
 import { compileFormula, type Formula } from './formula.ts';
 import { quietRangeOf, type QuietRange } from './quiet-series.ts';
 
@@ -39,7 +39,7 @@ export interface ExpressionChecks {
 
 export type Configured = Pick<State, 'config' | 'facts'>;
 
-const NONE: ExpressionChecks = { ...finished(indexed([], [], null)), feedsOf: () => [] };
+const NONE: ExpressionChecks = { ...runToCompletion(indexed([], [], null)), feedsOf: () => [] };
 const cache = new WeakMap<AppliedConfig, ExpressionChecks>();
 
 /** What makes a check the same one after a reload: all that decides the labels of its alerts. */
@@ -52,7 +52,7 @@ export function expressionCheckKey({ inputs, isNamed, labels, levels }: Expressi
 export function expressionChecksOf(state: Configured): ExpressionChecks {
   const { config } = state;
   if (config?.command.config.expressionChecks === undefined) return NONE;
-  return cache.get(config) ?? finished(compileExpressionChecks(state));
+  return cache.get(config) ?? runToCompletion(compileExpressionChecks(state));
 }
 
 /** What has changed since the checks before: a definition leaves most of them the same objects, and their index is extended. */

@@ -6,7 +6,7 @@
  */
 
 import { endOfWait, RETURN_MS, type Resumptions } from '../time/gaps.ts';
-import { sorted, type Steps } from '../store/steps.ts';
+import { sortInSteps, type Steps } from '../store/steps.ts';
 import type { Instance } from '../tables/conditions.ts';
 import { valueOfBuckets } from '../windows/buckets.ts';
 import { EMPTY_STEP_WINDOW, endOfPointsUntil, hasPointTimes, pointsAt } from '../windows/layout.ts';
@@ -212,7 +212,7 @@ export class Evaluation implements Horizon {
     if (this.#series === -1) this.#doubts |= DOUBTS.unread;
     this.#series = -1;
     this.samples[input] = outside;
-    const ordered = name === 'median' ? yield* sorted(values, (a, b) => a - b) : null;
+    const ordered = name === 'median' ? yield* sortInSteps(values, (a, b) => a - b) : null;
     return {
       value: ordered ? medianOf(weight, (rank) => ordered[rank]) : resultOf(name, total, weight),
       range: rangeBetween(resultOf(name, low, weight), resultOf(name, high, weight)),

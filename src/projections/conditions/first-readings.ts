@@ -6,7 +6,7 @@
 
 import type { Observe } from '../../commands/observe.ts';
 import { checksOf, checksOfSeries, inBreach } from '../match/checks.ts';
-import { finished } from '../store/steps.ts';
+import { runToCompletion } from '../store/steps.ts';
 import { rowsVisited, visitNodes } from '../store/visited.ts';
 import type { Instance } from '../tables/conditions.ts';
 import { expressionChecksOf, type Configured, type Feed } from './compiled-checks.ts';
@@ -53,7 +53,7 @@ function breachesAlone([{ check, formula }, input]: Feed, reading: number): bool
   samples[input] = own;
   const evaluation = new Evaluation(check.staleAfterMs, NEW_INSTANCE, 0, samples);
   if (formula.aggregates.length > 0) {
-    finished(evaluation.aggregate(formula, (of) => (of === input ? [[0, own]] : [])));
+    runToCompletion(evaluation.aggregate(formula, (of) => (of === input ? [[0, own]] : [])));
   }
   const value = evaluation.valueOf(formula.value);
   const when = formula.when === null ? 1 : evaluation.valueOf(formula.when);

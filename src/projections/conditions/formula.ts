@@ -6,7 +6,7 @@
  */
 
 import type { ExpressionCheck } from '../../commands/expression-checks.ts';
-import { excluding } from '../match/exclusions.ts';
+import { withExclusions } from '../match/exclusions.ts';
 import {
   Mistake,
   parseExpression,
@@ -152,7 +152,7 @@ class Compiler {
       const input = (isNamed ? namedPattern : singlePattern)(pattern);
       this.#inputs.push({
         ...input,
-        glob: excluding(input.glob, exclude),
+        glob: withExclusions(input.glob, exclude),
         name,
         windows: [],
         keepMs: 0,

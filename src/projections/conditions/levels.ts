@@ -13,13 +13,13 @@ import {
   fireAlert,
   labelsOfAlert,
   makePending,
-  type Content,
+  type AlertContent,
   type SourceAlert,
 } from '../life-cycle/life-cycle.ts';
 import { inBreach } from '../match/checks.ts';
 import { hasRule } from '../rules.ts';
 import { gapsSince, listeningTime } from '../time/gaps.ts';
-import { expectsTakeOvers, hasRecover } from '../series/undecided.ts';
+import { expectsHandOvers, hasRecover } from '../series/undecided.ts';
 import type { Facts } from '../state.ts';
 import type { Instance, LevelAlert } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';
@@ -76,7 +76,7 @@ export function judged<Row extends Instance>(
     let result = resultOfLevel(check, level, value, when, before);
     if (result === 0 && before?.phase === 'firing' && hasRule(tx, 'successors')) {
       if (lacksEvidence(check, instance, before, evaluation, doubts)) continue;
-      if (expectsTakeOvers(tx) && awaitsWindows(check, before, evaluation)) continue;
+      if (expectsHandOvers(tx) && awaitsWindows(check, before, evaluation)) continue;
     }
     const hasValue = !Number.isNaN(result);
     hadValue ||= hasValue;
@@ -129,7 +129,7 @@ export function mayPresume(
 ): boolean {
   if (hadValue) return presumed !== undefined;
   // Any other check fires by itself if the cause of a moved alert lasts.
-  return expectsTakeOvers(tx) && (usesLastResults(check) || check.keepFiringMs + formula.holds > 0);
+  return expectsHandOvers(tx) && (usesLastResults(check) || check.keepFiringMs + formula.holds > 0);
 }
 
 function usesLastResults({ among, levels }: ExpressionCheck): boolean {
@@ -348,7 +348,7 @@ export function fireLevel(
   tx: Transaction,
   subject: Subject,
   alert: LevelAlert,
-  edit?: Pick<Content, 'continues' | 'startsAt'>,
+  edit?: Pick<AlertContent, 'continues' | 'startsAt'>,
 ): 'deferred' | 'firing' {
   const { levels } = subject.compiled.check;
   const annotations =

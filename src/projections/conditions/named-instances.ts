@@ -107,7 +107,7 @@ export function* judgeInstances(tx: Transaction): Steps<void> {
   const rows = rowsIn(tx);
   // A shared row adds its instances, and the iteration reaches them.
   for (const [key, occasion] of tx.instancesToJudge) {
-    yield* tx.pauseAmong('foldTimers');
+    yield* tx.yieldWithTimers('foldTimers');
     tx.instancesToJudge.delete(key);
     const before = tx.get('instances', key);
     if (before === undefined) continue;

@@ -19,7 +19,7 @@ import { requireSeries, watchers } from '../series/series.ts';
 import { LargeMap } from '../store/large-map.ts';
 import { listChanges } from '../store/list-changes.ts';
 import { EMPTY_LIST, itemsOf } from '../store/sorted-list.ts';
-import { sorted, type Steps } from '../store/steps.ts';
+import { sortInSteps, type Steps } from '../store/steps.ts';
 import {
   newInstance,
   type Instance,
@@ -119,7 +119,7 @@ export class ConditionsReload {
   *#stopBreaches(): Steps<void> {
     const tx = this.#tx;
     for (const row of tx.rowsAmong('breaches', this.#series)) {
-      yield* tx.pauseAmong('foldTimers');
+      yield* tx.yieldWithTimers('foldTimers');
       if (row === undefined) continue;
       const [id, breaches] = row;
       const watching = watchers(tx, id);
@@ -177,7 +177,7 @@ export class ConditionsReload {
   *#stopInstances(): Steps<void> {
     const tx = this.#tx;
     for (const entry of this.#series === null ? tx.walk('instances') : this.#changedInstances()) {
-      yield* tx.pauseAmong('foldTimers');
+      yield* tx.yieldWithTimers('foldTimers');
       if (entry === undefined || this.#isUnchanged(entry[1].checkId)) continue;
       const [key, row] = entry;
       const compiled = checkWithId(this.#before, row.checkId);
@@ -221,7 +221,7 @@ export class ConditionsReload {
   *#stopTracks(): Steps<void> {
     const tx = this.#tx;
     for (const row of tx.rowsAmong('tracks', this.#series)) {
-      yield* tx.pauseAmong('foldTimers');
+      yield* tx.yieldWithTimers('foldTimers');
       if (row === undefined) continue;
       const [id, tracks] = row;
       for (const { checkId, instance } of tracks) {
@@ -236,7 +236,7 @@ export class ConditionsReload {
   *#startTracks(): Steps<void> {
     const tx = this.#tx;
     for (const row of tx.rowsAmong('series', this.#series)) {
-      yield* tx.pauseAmong('foldTimers');
+      yield* tx.yieldWithTimers('foldTimers');
       if (row === undefined) continue;
       const [id, name] = row;
       const before = tx.rowAt('tracks', id) ?? [];
@@ -357,10 +357,10 @@ export class ConditionsReload {
     }
     // The order of a table differs between members, and a successor lists its predecessors.
     if (this.#succession !== null)
-      left = [...(yield* sorted(left, ([a], [b]) => compareStrings(a, b)))];
+      left = [...(yield* sortInSteps(left, ([a], [b]) => compareStrings(a, b)))];
     const others: Orphan[] = [];
     for (const [, orphan] of left) {
-      yield* this.#tx.pauseAmong('foldTimers');
+      yield* this.#tx.yieldWithTimers('foldTimers');
       if (this.#givesToPlainCheck(orphan)) continue;
       if (this.#succession === null) yield* this.#settle(orphan);
       else others.push(orphan);
@@ -384,7 +384,7 @@ export class ConditionsReload {
 
   *#settle(orphan: Orphan): Steps<void> {
     const { alert, labels, shape } = orphan;
-    yield* this.#tx.pauseAmong('foldTimers');
+    yield* this.#tx.yieldWithTimers('foldTimers');
     if (this.#succession !== null) return yield* this.#succession.settle(orphan);
     endAlert(
       this.#tx,

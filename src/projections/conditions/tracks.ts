@@ -8,7 +8,7 @@
 import { endAlert } from '../life-cycle/life-cycle.ts';
 import { listeningTime, type Resumptions } from '../time/gaps.ts';
 import { seriesName } from '../series/series-ids.ts';
-import { finished } from '../store/steps.ts';
+import { runToCompletion } from '../store/steps.ts';
 import { visitRows } from '../store/visited.ts';
 import { newInstance, type Instance, type Track } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';
@@ -218,7 +218,7 @@ export function evaluationOfSeries(
   const evaluation = new Evaluation(check.staleAfterMs, instance, now, [samples], gaps);
   evaluation.step = step;
   if (formula.aggregates.length > 0) {
-    finished(evaluation.aggregate(formula, () => [[id, samples]]));
+    runToCompletion(evaluation.aggregate(formula, () => [[id, samples]]));
   }
   return evaluation;
 }

@@ -16,7 +16,7 @@ import {
 import { ConditionsReload } from '../conditions/reload.ts';
 import { fileConfigOf } from '../definitions/lists.ts';
 import { refusalOfFile } from '../definitions/refusals.ts';
-import { definitionsOf, withDefinitions } from '../definitions/take-over.ts';
+import { definitionsOf, withDefinitions } from '../definitions/claims.ts';
 import { heartbeatsOf } from '../heartbeats/definitions.ts';
 import { endHeartbeats, reloadHeartbeats } from '../heartbeats/heartbeats.ts';
 import { checkKey, checksOf, recompileChecks, type Checks } from '../match/checks.ts';
@@ -83,7 +83,7 @@ export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void>
 }
 
 /** The number of checks to process before yielding to the event loop. */
-const CHECKS_PER_STEP = 2_048;
+const CHECKS_PER_YIELD = 2_048;
 
 function* keysOfChecks({ checks, expressionChecks = [] }: Config): Generator<string> {
   for (const check of checks) yield checkKey(check);
@@ -100,7 +100,7 @@ function* withCheckIds(facts: Facts, keys: Iterable<string>, forgetsGone: boolea
   let { nextCheckId } = facts;
   let count = 0;
   for (const key of keys) {
-    if (count++ % CHECKS_PER_STEP === 0) yield;
+    if (count++ % CHECKS_PER_YIELD === 0) yield;
     if (Object.hasOwn(checkIds, key)) continue;
     checkIds[key] = Object.hasOwn(before, key) ? (before[key] as number) : nextCheckId++;
   }
@@ -135,7 +135,7 @@ function* watchMissing(tx: Transaction, checks: Checks): Steps<void> {
   yield* tx.clearTimersOf('foldTimers', MISSING_TIMER);
   for (const { glob } of missing) requireSeries(tx, glob.literal);
   for (const row of tx.rows('series')) {
-    yield* tx.pauseAmong('foldTimers');
+    yield* tx.yieldWithTimers('foldTimers');
     if (row === undefined) continue;
     const [series] = row;
     const watching = watchers(tx, series);

@@ -124,7 +124,7 @@ function* watchMissing(
   const started = come.filter((each) => !running.has(timingOf(each)));
   const only = new Set(started.map(({ id }) => id));
   for (const id of ids) {
-    yield* tx.pauseAmong('foldTimers');
+    yield* tx.yieldWithTimers('foldTimers');
     const watching = watchers(tx, id);
     if (watching.some(isMissing)) watch(tx, id, watching, only);
     else if (tx.rowAt('seen', id) !== undefined) tx.removeRow('seen', id);

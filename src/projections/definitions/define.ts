@@ -28,12 +28,12 @@ import { changedLists, countsOf, withLists } from './lists.ts';
 import {
   FIRST_DEFINED_ROUTE,
   groupAlike,
-  RoutePlacer,
+  RouteResolver,
   withoutUnusedRoutes,
 } from '../match/own-routes.ts';
 import { refusalOfDefine, usesOf } from './refusals.ts';
 import { reroute } from './reroute.ts';
-import { definitionsOf } from './take-over.ts';
+import { definitionsOf } from './claims.ts';
 
 /**
  * The number of request ids of successful `define` commands that the state remembers. A member looks its id up after
@@ -123,26 +123,26 @@ function* changedConfig(
     routes: [],
     nextRoute: FIRST_DEFINED_ROUTE,
   };
-  const placer = new RoutePlacer(config.route, before.nextRoute);
+  const resolver = new RouteResolver(config.route, before.nextRoute);
   const rerouted = new Set<string>();
   const all = [...before.routes];
   for (const { definition, kind, name } of changes) {
     if (kind !== 'checks' && kind !== 'heartbeats') continue;
     yield;
-    const place = all.findIndex((each) => each.name === name && each.kind === kind);
-    const old = all[place];
+    const position = all.findIndex((each) => each.name === name && each.kind === kind);
+    const old = all[position];
     const had = [...(old?.routes ?? []), ...(old?.removed ?? [])];
-    const routes = definition === null ? null : placer.place(name, definition.routes, had);
+    const routes = definition === null ? null : resolver.resolve(name, definition.routes, had);
     const isAlike = routes !== null && groupAlike(old?.routes ?? [], routes);
     if (!isAlike && routes !== null && (old?.routes ?? null) !== null) rerouted.add(name);
     const own = { kind, name, routes, removed: isAlike ? (old?.removed ?? []) : had };
-    all[place < 0 ? all.length : place] = own;
+    all[position < 0 ? all.length : position] = own;
   }
   const isSame = all.length === before.routes.length && all.every((x, i) => x === before.routes[i]);
   const defined = {
     ofFile: before.ofFile,
     routes: isSame ? before.routes : yield* withoutUnusedRoutes(tx, all),
-    nextRoute: placer.next,
+    nextRoute: resolver.next,
     index: tx.index,
     at: tx.at,
   };

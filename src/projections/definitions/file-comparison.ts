@@ -19,7 +19,7 @@ import type { Steps } from '../store/steps.ts';
 import type { DefinedRoute, MergedConfig } from '../tables/config.ts';
 import type { DefinitionRow } from '../tables/definitions.ts';
 import { definedIn, itemsIn, LIST_NAMES } from './lists.ts';
-import { RoutePlacer } from '../match/own-routes.ts';
+import { RouteResolver } from '../match/own-routes.ts';
 
 interface Named {
   readonly name: string;
@@ -28,7 +28,7 @@ interface Named {
 /** Items keyed by `LIST/NAME`. Each value is a list, because several checks in a file can have the same name. */
 type ItemsByName = ReadonlyMap<string, readonly Named[]>;
 
-const ITEMS_PER_STEP = 2_048;
+const ITEMS_PER_YIELD = 2_048;
 
 /** Returns a function that tells whether a definition of the API means the same as its namesake in the new `file`. */
 export function* fileComparison(
@@ -51,8 +51,8 @@ export function* fileComparison(
       );
     if (!isSameData(meaningIn(ofApi), meaningIn(ofFile))) return false;
     if (kind !== 'checks' && kind !== 'heartbeats') return true;
-    const placed = new RoutePlacer(file.route, 0).place(name, routes, []);
-    return isSameData(placed.map(ofDefined), (ownRoutes.get(name) ?? []).map(ofNode));
+    const resolved = new RouteResolver(file.route, 0).resolve(name, routes, []);
+    return isSameData(resolved.map(ofDefined), (ownRoutes.get(name) ?? []).map(ofNode));
   };
 }
 
@@ -60,7 +60,7 @@ function* itemsByName(itemsOf: (list: ListName) => readonly Named[]): Steps<Item
   const byName = new Map<string, Named[]>();
   for (const list of LIST_NAMES) {
     for (const [i, item] of itemsOf(list).entries()) {
-      if (i % ITEMS_PER_STEP === 0) yield;
+      if (i % ITEMS_PER_YIELD === 0) yield;
       addTo(byName, `${list}/${item.name}`, item);
     }
   }

@@ -102,7 +102,7 @@ export function* refusalOfDefine(
   );
   if (spread !== null) return { code: 'invalid', message: spread };
   const after = withLists(config, changedLists(config, changes));
-  const isKnown = referable(after);
+  const isKnown = referenceTestOf(after);
   for (const { definition, kind, name } of changes) {
     const unknown = definition === null ? undefined : usesOf(definition).find((u) => !isKnown(u));
     if (unknown === undefined) continue;
@@ -114,7 +114,9 @@ export function* refusalOfDefine(
   const receivers = changes.flatMap(({ definition }) => definition?.model.receivers ?? []);
   const clash = clashIn(mayClash(after, changes)) ?? clashWithSchedule(after, receivers);
   if (clash !== null) return { code: 'taken', message: clash };
-  return tooMany(fileConfigOf(config), after, changes) ?? (yield* inUse(view, changes));
+  return (
+    refusalIfTooMany(fileConfigOf(config), after, changes) ?? (yield* refusalIfInUse(view, changes))
+  );
 }
 
 function* firstSpread(
@@ -171,7 +173,7 @@ function fallbackCycle({ receivers }: Config, changes: readonly DefinitionChange
   return null;
 }
 
-function tooMany(
+function refusalIfTooMany(
   file: Config,
   after: Config,
   changes: readonly DefinitionChange[],
@@ -186,7 +188,7 @@ function tooMany(
   return { code: 'limit', message };
 }
 
-function* inUse(
+function* refusalIfInUse(
   view: DefinitionsView,
   changes: readonly DefinitionChange[],
 ): Steps<DefinitionRefusal | null> {
@@ -236,7 +238,7 @@ export function* refusalOfFile(view: DefinitionsView, file: Config): Steps<strin
   const merged = withRemaining(file, config);
   const spread = yield* firstSpread(file, merged.expressionChecks);
   if (spread !== null) return spread;
-  const isKnown = referable(merged);
+  const isKnown = referenceTestOf(merged);
   const use = yield* firstUse(view, (key, used) => {
     const row = view.get(key);
     return !isKnown(used) && row !== undefined && !isInFile(file, row.kind, row.name);
@@ -267,10 +269,10 @@ interface Named {
   readonly isPerson?: boolean;
 }
 
-const referableByList = new WeakMap<readonly Named[], ReadonlySet<string>>();
+const namesByList = new WeakMap<readonly Named[], ReadonlySet<string>>();
 
 /** Returns a function that tells whether the configuration has the object that an item of `uses` names. */
-export function referable({
+export function referenceTestOf({
   escalations = [],
   receivers,
   timeIntervals,
@@ -284,9 +286,9 @@ export function referable({
     const slash = use.indexOf('/');
     const list = lists[use.slice(0, slash)] ?? [];
     const names =
-      referableByList.get(list) ??
+      namesByList.get(list) ??
       new Set(list.filter(({ isPerson }) => isPerson !== true).map(({ name }) => name));
-    referableByList.set(list, names);
+    namesByList.set(list, names);
     return names.has(use.slice(slash + 1));
   };
 }

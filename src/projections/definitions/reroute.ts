@@ -9,7 +9,7 @@ import { labelValue } from '../../commands/labels.ts';
 import { joinGroup, removeGroup, withoutMembers } from '../alerts/groups.ts';
 import { configOf, groupOf, routeOfGroup, routesOfAlert, routingOf } from '../match/routing.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
-import { awaitedOf, countAwaited, withOwedEnds } from '../on-call/departed.ts';
+import { awaitedOf, countAwaited, withOwedResolutions } from '../on-call/departed.ts';
 import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
 import { withoutEscalation } from '../on-call/escalations.ts';
 import { usesOnCall, withDeparted } from '../on-call/group-parts.ts';
@@ -17,7 +17,7 @@ import { RELOAD } from '../reload/merges.ts';
 import { moveDips } from '../reload/rerouted-dips.ts';
 import { moveNotified } from '../reload/rerouted.ts';
 import { compareStrings } from '../store/compare-strings.ts';
-import { sorted, type Steps } from '../store/steps.ts';
+import { sortInSteps, type Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 import { FIRST_DEFINED_ROUTE } from '../match/own-routes.ts';
 
@@ -34,7 +34,7 @@ export function* reroute(tx: Transaction, names: ReadonlySet<string>): Steps<voi
     for (const key of tx.get('alerts', fingerprint)?.groups ?? []) groups.add(key);
   }
   for (const key of yield* inOrder(groups)) {
-    yield* tx.pauseAmong('flushTimers');
+    yield* tx.yieldWithTimers('flushTimers');
     followRoute(tx, key);
   }
 }
@@ -44,7 +44,7 @@ export function* moveAlerts(tx: Transaction, alerts: ReadonlySet<string>): Steps
   const routing = routingOf(configOf(tx).command.config);
   const leaving = new Map<string, string[]>();
   for (const fingerprint of yield* inOrder(alerts)) {
-    yield* tx.pauseAmong('flushTimers');
+    yield* tx.yieldWithTimers('flushTimers');
     yield* endDepartures(tx, fingerprint);
     const alert = tx.get('alerts', fingerprint);
     if (alert === undefined || alert.resolved) continue;
@@ -67,7 +67,7 @@ export function* moveAlerts(tx: Transaction, alerts: ReadonlySet<string>): Steps
 
 /** Sorts the keys, because members iterate over a table in different orders. */
 function inOrder(keys: ReadonlySet<string>): Steps<readonly string[]> {
-  return sorted([...keys], compareStrings);
+  return sortInSteps([...keys], compareStrings);
 }
 
 /**
@@ -91,12 +91,12 @@ function* endDepartures(tx: Transaction, fingerprint: string): Steps<void> {
  * removed if nothing is left.
  */
 function* leave(tx: Transaction, key: string, alerts: readonly string[]): Steps<void> {
-  yield* tx.pauseAmong('flushTimers');
+  yield* tx.yieldWithTimers('flushTimers');
   const stored = tx.get('groups', key);
   if (stored === undefined) return;
   const left = new Set(alerts);
   const staying = stored.alerts.filter((each) => !left.has(each));
-  const group = yield* withOwedEnds(tx, stored, staying);
+  const group = yield* withOwedResolutions(tx, stored, staying);
   const isInUse = usesOnCall(configOf(tx).command.config, group);
   const awaited = isInUse ? yield* awaitedOf(tx, group, alerts) : [];
   yield* countAwaited(tx, awaited, 1);

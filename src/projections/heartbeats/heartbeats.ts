@@ -13,7 +13,7 @@ import {
   endAlert,
   fireAlert,
   replaceAlert,
-  type Content,
+  type AlertContent,
   type SourceAlert,
 } from '../life-cycle/life-cycle.ts';
 import { hasRule } from '../rules.ts';
@@ -59,7 +59,7 @@ export function ping(tx: Transaction, command: Ping): void {
     cronDueAt: row.cronDueAt > tx.at ? row.cronDueAt : 0,
   };
   if (signal === 'fail') {
-    return store(tx, heartbeat, wentDown(tx, heartbeat, ended, 'failed', command));
+    return store(tx, heartbeat, markDown(tx, heartbeat, ended, 'failed', command));
   }
   const lastRun = durationMs === null ? row.lastRun : { index: tx.index, durationMs };
   store(tx, heartbeat, afterSuccess(tx, heartbeat, { ...ended, lastRun }));
@@ -86,9 +86,9 @@ function withDetails(
  */
 function afterSuccess(tx: Transaction, heartbeat: Heartbeat, row: HeartbeatRow): HeartbeatRow {
   if (row.started !== null && deadlineOf(tx.facts, heartbeat, row).at <= tx.at) {
-    return row.down?.reason === 'overrun' ? row : wentDown(tx, heartbeat, row, 'overrun');
+    return row.down?.reason === 'overrun' ? row : markDown(tx, heartbeat, row, 'overrun');
   }
-  endDown(tx, heartbeat, row, 'recovered');
+  endDownAlert(tx, heartbeat, row, 'recovered');
   return { ...row, down: null };
 }
 
@@ -136,10 +136,10 @@ export function heartbeatDue(tx: Transaction, name: string, timerAt: number): vo
   if (heartbeat === undefined || stored?.wakeAt !== timerAt) return;
   const row = { ...stored, wakeAt: 0 };
   if (row.down !== null) {
-    return store(tx, heartbeat, { ...row, down: raised(tx, heartbeat, row.down) });
+    return store(tx, heartbeat, { ...row, down: raiseDownAlert(tx, heartbeat, row.down) });
   }
   const { at, reason } = deadlineOf(tx.facts, heartbeat, row);
-  store(tx, heartbeat, at <= tx.at ? wentDown(tx, heartbeat, row, reason) : row);
+  store(tx, heartbeat, at <= tx.at ? markDown(tx, heartbeat, row, reason) : row);
 }
 
 /**
@@ -152,14 +152,14 @@ export function* reloadHeartbeats(
   all = heartbeatsOf(tx),
 ): Steps<void> {
   for (const [name, heartbeat] of all) {
-    yield* tx.pauseAmong('foldTimers');
+    yield* tx.yieldWithTimers('foldTimers');
     // A renamed heartbeat already has a row, although its name is not in `before`.
     const [last, row] = [before.get(name) ?? heartbeat, tx.get('heartbeats', name)];
     if (row === undefined) {
       store(tx, heartbeat, newRow(tx));
       continue;
     }
-    const down = row.down === null ? null : raised(tx, heartbeat, row.down);
+    const down = row.down === null ? null : raiseDownAlert(tx, heartbeat, row.down);
     const cronDueAt = isSameCron(last.cron, heartbeat.cron) ? row.cronDueAt : 0;
     const isSame = down === row.down && cronDueAt === row.cronDueAt;
     store(tx, heartbeat, isSame ? row : { ...row, down, cronDueAt });
@@ -179,14 +179,14 @@ export function* endHeartbeats(
   const hasSuccessors = hasRule(tx, 'successors');
   const renamed = hasSuccessors ? yield* renamedHeartbeats(before, after) : null;
   for (const [name, last] of before) {
-    yield* tx.pauseAmong('foldTimers');
+    yield* tx.yieldWithTimers('foldTimers');
     const heartbeat = after.get(name) ?? renamed?.get(name);
     if (heartbeat !== undefined && sameLabels(heartbeat.labels, last.labels)) continue;
     const row = tx.get('heartbeats', name);
     if (row === undefined) continue;
     if (heartbeat === undefined) removeHeartbeat(tx, last, row, 'check changed');
-    else if (hasSuccessors) passOn(tx, last, heartbeat, row);
-    else endDown(tx, last, row, 'check changed');
+    else if (hasSuccessors) passToSuccessor(tx, last, heartbeat, row);
+    else endDownAlert(tx, last, row, 'check changed');
   }
 }
 
@@ -194,14 +194,19 @@ export function* endHeartbeats(
  * Handles an edit that changes a heartbeat's labels, and perhaps its name. The heartbeat keeps its status, and its
  * alert is replaced by a successor with the new labels.
  */
-function passOn(tx: Transaction, last: Heartbeat, heartbeat: Heartbeat, row: HeartbeatRow): void {
+function passToSuccessor(
+  tx: Transaction,
+  last: Heartbeat,
+  heartbeat: Heartbeat,
+  row: HeartbeatRow,
+): void {
   let { down } = row;
   if (down?.isDeferred === false) {
     const startsAt = tx.get('alerts', fingerprint(last.labels))?.startsAt;
-    down = raised(tx, heartbeat, down, { continues: alertOf(last), startsAt });
+    down = raiseDownAlert(tx, heartbeat, down, { continues: alertOf(last), startsAt });
     replaceAlert(tx, alertOf(last), [fingerprint(heartbeat.labels)]);
   } else {
-    endDown(tx, last, row, 'check changed');
+    endDownAlert(tx, last, row, 'check changed');
   }
   removeRow(tx, last.name, row);
   const cronDueAt = isSameCron(last.cron, heartbeat.cron) ? row.cronDueAt : 0;
@@ -214,7 +219,7 @@ export function removeHeartbeat(
   row: HeartbeatRow,
   cause: 'check changed' | 'released',
 ): void {
-  endDown(tx, heartbeat, row, cause);
+  endDownAlert(tx, heartbeat, row, cause);
   removeRow(tx, heartbeat.name, row);
 }
 
@@ -240,14 +245,14 @@ export function expectsPings(
  * Shifts the times of all heartbeats after log time has jumped forward. Recorded `cron` times are cleared, because they
  * were computed with the old clock.
  */
-export function* postponeHeartbeats(tx: Transaction, stepMs: number): Steps<void> {
-  const moved = (instant: Instant): Instant => ({ ...instant, at: instant.at + stepMs });
+export function* postponeHeartbeats(tx: Transaction, jumpMs: number): Steps<void> {
+  const moved = (instant: Instant): Instant => ({ ...instant, at: instant.at + jumpMs });
   for (const [name, heartbeat] of heartbeatsOf(tx)) {
-    yield* tx.pauseAmong('foldTimers');
+    yield* tx.yieldWithTimers('foldTimers');
     const row = tx.get('heartbeats', name);
     if (row === undefined) continue;
     const [since, started] = [moved(row.since), row.started === null ? null : moved(row.started)];
-    const openRuns = row.openRuns?.map((run) => ({ ...run, at: run.at + stepMs }));
+    const openRuns = row.openRuns?.map((run) => ({ ...run, at: run.at + jumpMs }));
     store(tx, heartbeat, { ...row, since, started, ...(openRuns && { openRuns }), cronDueAt: 0 });
   }
 }
@@ -261,7 +266,7 @@ function newRow(tx: Transaction): HeartbeatRow {
   return { since: now(tx), started: null, lastRun: null, down: null, ...unset };
 }
 
-function wentDown(
+function markDown(
   tx: Transaction,
   heartbeat: Heartbeat,
   row: HeartbeatRow,
@@ -276,17 +281,17 @@ function wentDown(
   }
   const { isDeferred = false, since = tx.at } = row.down ?? {};
   const down = { since, isDeferred, reason, output, ...(outputEnd !== undefined && { outputEnd }) };
-  return { ...row, down: raised(tx, heartbeat, down) };
+  return { ...row, down: raiseDownAlert(tx, heartbeat, down) };
 }
 
 /**
  * Fires the alert of a heartbeat that is down, or updates its annotations. Returns `down` with `isDeferred` updated.
  */
-function raised(
+function raiseDownAlert(
   tx: Transaction,
   heartbeat: Heartbeat,
   down: Down,
-  edit?: Pick<Content, 'continues' | 'startsAt'>,
+  edit?: Pick<AlertContent, 'continues' | 'startsAt'>,
 ): Down {
   const pairs = [...labelPairs(heartbeat.annotations), ['reason', down.reason] as const];
   if (down.output !== '') pairs.push(['output', asTemplate(down.output)]);
@@ -312,7 +317,7 @@ export function asTemplate(text: string): string {
   return text.replaceAll('{{', '{{"{{"}}');
 }
 
-function endDown(
+function endDownAlert(
   tx: Transaction,
   heartbeat: Heartbeat,
   { down }: HeartbeatRow,

@@ -16,7 +16,7 @@ function otherLabelsOf({ labels }: Heartbeat): unknown {
  * Functions that compute a signature of a heartbeat, the most reliable first. A removed and an added heartbeat with the
  * same signature probably watch the same job. Null means that the signature does not apply.
  */
-const SIGNS: readonly ((heartbeat: Heartbeat) => string | null)[] = [
+const SIGNATURES: readonly ((heartbeat: Heartbeat) => string | null)[] = [
   ({ keyHash }) => (keyHash === '' ? null : keyHash),
   (each) => JSON.stringify([each.keyHash, scheduleOf(each), otherLabelsOf(each), each.annotations]),
   (each) => JSON.stringify([each.keyHash, scheduleOf(each)]),
@@ -33,10 +33,10 @@ export function* renamedHeartbeats(
   const removed = new Set([...before.values()].filter(({ name }) => !after.has(name)));
   const added = new Set([...after.values()].filter(({ name }) => !before.has(name)));
   const renamed = new Map<string, Heartbeat>();
-  for (const signOf of removed.size === 0 ? [] : SIGNS) {
-    const addedBySign = yield* bySign(added, signOf);
-    for (const [sign, olds] of yield* bySign(removed, signOf)) {
-      const news = addedBySign.get(sign) ?? [];
+  for (const signatureOf of removed.size === 0 ? [] : SIGNATURES) {
+    const addedBySignature = yield* groupBySignature(added, signatureOf);
+    for (const [signature, olds] of yield* groupBySignature(removed, signatureOf)) {
+      const news = addedBySignature.get(signature) ?? [];
       if (news.length !== olds.length) continue;
       for (const [i, old] of olds.entries()) {
         const heartbeat = news[i] as Heartbeat;
@@ -49,18 +49,18 @@ export function* renamedHeartbeats(
   return renamed;
 }
 
-function* bySign(
+function* groupBySignature(
   heartbeats: ReadonlySet<Heartbeat>,
-  signOf: (heartbeat: Heartbeat) => string | null,
+  signatureOf: (heartbeat: Heartbeat) => string | null,
 ): Steps<ReadonlyMap<string, readonly Heartbeat[]>> {
   const all = new Map<string, Heartbeat[]>();
   for (const heartbeat of heartbeats) {
     yield;
-    const sign = signOf(heartbeat);
-    if (sign === null) continue;
-    const same = all.get(sign) ?? [];
+    const signature = signatureOf(heartbeat);
+    if (signature === null) continue;
+    const same = all.get(signature) ?? [];
     same.push(heartbeat);
-    all.set(sign, same);
+    all.set(signature, same);
   }
   return all;
 }

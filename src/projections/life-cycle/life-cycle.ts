@@ -17,7 +17,7 @@ import { NO_SERIES, type Origin } from '../tables/alerts.ts';
 import { integrationOfSeries } from '../tables/failures.ts';
 import type { Transaction } from '../transaction.ts';
 import type { EndCause } from '../transitions.ts';
-import { raiseAlert, withdrawAlert, type Raised, type RaiseOptions } from './raised-alerts.ts';
+import { raiseAlert, withdrawAlert, type RaisedAlert, type RaiseOptions } from './raised-alerts.ts';
 import type { SourceId } from './shared-alerts.ts';
 
 /** `deferred` means that the alert should fire, but waits until the state has capacity for it. */
@@ -73,8 +73,8 @@ export function makePending(tx: Transaction, alert: SourceAlert, breach: Breach)
 }
 
 /** The content that a source gives a firing alert. */
-export interface Content
-  extends Pick<Raised, 'annotations' | 'startsAt'>, Pick<Origin, 'higher' | 'value'> {
+export interface AlertContent
+  extends Pick<RaisedAlert, 'annotations' | 'startsAt'>, Pick<Origin, 'higher' | 'value'> {
   readonly generatorUrl?: string;
   /** After an edit, the earlier alert that this alert continues. The two may or may not have the same labels. */
   readonly continues?: SourceAlert | undefined;
@@ -88,7 +88,7 @@ export function fireAlert(
   tx: Transaction,
   alert: SourceAlert,
   phase: Phase,
-  content: Content,
+  content: AlertContent,
 ): 'deferred' | 'firing' {
   const { annotations, generatorUrl = '', startsAt } = content;
   const origin = originOf(tx, alert, content);
@@ -106,7 +106,7 @@ function raiseOptions(
   tx: Transaction,
   alert: SourceAlert,
   phase: Phase,
-  { continues, value }: Content,
+  { continues, value }: AlertContent,
 ): RaiseOptions {
   const isSameAlert =
     continues !== undefined && sameLabels(labelsOfAlert(continues), labelsOfAlert(alert));
@@ -149,7 +149,11 @@ function isOfFailingIntegration(tx: Transaction, series: string): boolean {
   return integration !== null && tx.get('failures', integration) !== undefined;
 }
 
-function originOf(tx: Transaction, alert: SourceAlert, { higher = [], value }: Content): Origin {
+function originOf(
+  tx: Transaction,
+  alert: SourceAlert,
+  { higher = [], value }: AlertContent,
+): Origin {
   if (alert.kind === 'plain') return { check: alert.check.name, series: alert.seriesId, value };
   const { check, checkId, kind } = alert;
   const origin = { check, series: NO_SERIES, value, kind };

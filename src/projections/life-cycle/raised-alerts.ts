@@ -9,7 +9,7 @@ import { clientTimeOf } from '../time/client-time.ts';
 import { hasRule } from '../rules.ts';
 import { chargeLargeAlert, countCheckAlert, limitReachedIn } from '../alerts/deferrals.ts';
 import type { Alert } from '../state.ts';
-import type { Claim } from '../tables/alerts.ts';
+import type { SourceContent } from '../tables/alerts.ts';
 import type { Transaction } from '../transaction.ts';
 import type { AlertLimit, ResolvedCause } from '../transitions.ts';
 import {
@@ -21,7 +21,7 @@ import {
 } from './shared-alerts.ts';
 import { linkSuccessor } from './successors.ts';
 
-export interface Raised extends Claim, Pick<Alert, 'labels'> {
+export interface RaisedAlert extends SourceContent, Pick<Alert, 'labels'> {
   /** When the alert began. Defaults to the time of the entry. */
   readonly startsAt?: number | undefined;
 }
@@ -49,7 +49,7 @@ export interface RaiseOptions {
  */
 export function raiseAlert(
   tx: Transaction,
-  raised: Raised,
+  raised: RaisedAlert,
   options: RaiseOptions,
 ): AlertLimit | null {
   const key = fingerprint(raised.labels);
@@ -68,7 +68,7 @@ export function raiseAlert(
   return null;
 }
 
-function update(tx: Transaction, key: string, before: Alert, raised: Raised): void {
+function update(tx: Transaction, key: string, before: Alert, raised: RaisedAlert): void {
   const { generatorUrl, origin } = raised;
   const annotations = reuseIfEqual(before.annotations, raised.annotations);
   // Avoid needless writes: every evaluation of a Prometheus rule raises all its alerts again, and most are unchanged.
@@ -85,7 +85,7 @@ function begin(
   tx: Transaction,
   key: string,
   before: Alert | undefined,
-  { annotations, generatorUrl, labels, origin, startsAt = tx.at }: Raised,
+  { annotations, generatorUrl, labels, origin, startsAt = tx.at }: RaisedAlert,
   { limitFactor, reading }: RaiseOptions,
 ): AlertLimit | null {
   const needsCapacity =

@@ -11,7 +11,7 @@ import { logTimeOf } from '../time/client-time.ts';
 import { ownerOf } from '../match/routing.ts';
 import { countCheckAlert } from '../alerts/deferrals.ts';
 import type { Alert } from '../state.ts';
-import type { Claim, Origin } from '../tables/alerts.ts';
+import type { SourceContent, Origin } from '../tables/alerts.ts';
 import type { Transaction } from '../transaction.ts';
 
 /** The fields that distinguish the sources of one alert. */
@@ -34,15 +34,15 @@ export function shareAlert(
   tx: Transaction,
   key: string,
   alert: Alert,
-  claim: Claim,
+  content: SourceContent,
   id: SourceId,
 ): void {
   const { others = [] } = alert;
   const position = others.findIndex(({ origin }) => isFrom(origin, id));
   if (position >= 0) {
-    return tx.put('alerts', key, { ...alert, others: others.with(position, claim) });
+    return tx.put('alerts', key, { ...alert, others: others.with(position, content) });
   }
-  const shared = { ...alert, others: [...others, claim] };
+  const shared = { ...alert, others: [...others, content] };
   tx.put('alerts', key, { ...shared, groups: joinGroups(tx, key, shared) });
 }
 
@@ -84,7 +84,7 @@ export function leaveAlert(tx: Transaction, key: string, alert: Alert, id: Sourc
  * Returns the row with the `ended` source moved to `formerOrigins`. The alert keeps that source's routes, because their
  * receivers are still owed its resolution.
  */
-function withoutSource(row: Alert, others: readonly Claim[], ended: Origin | null): Alert {
+function withoutSource(row: Alert, others: readonly SourceContent[], ended: Origin | null): Alert {
   const { formerOrigins: before = [] } = row;
   const routesOf = (origin: Origin | null): string => (origin === null ? '' : ownerOf(origin));
   const isKnown = before.some((each) => routesOf(each) === routesOf(ended));

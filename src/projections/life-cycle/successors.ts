@@ -14,7 +14,7 @@ import { hasRule } from '../rules.ts';
 import type { Alert } from '../state.ts';
 import { compareStrings } from '../store/compare-strings.ts';
 import { LargeMap } from '../store/large-map.ts';
-import { sorted, type Steps } from '../store/steps.ts';
+import { sortInSteps, type Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 
 /** Whether the problem that an alert reported is over: the alert is resolved, and has no successor. */
@@ -100,7 +100,7 @@ export function withSettledSuccessors(tx: Transaction, key: string, alert: Alert
  * Returns when to check again whether a possible successor has fired, or undefined if the alert waits for none. The
  * delay is a quarter of the time since the edit, and at least a second.
  */
-export function nextLookAt(
+export function nextSuccessorCheckAt(
   { at }: Transaction,
   { undecidedUntil, updatedAt }: Alert,
 ): number | undefined {
@@ -169,17 +169,17 @@ function* firstAlertsOf(tx: Transaction, check: string): Steps<readonly string[]
     (each) => !each.resolved && each.origin?.check === check,
   );
   // Sort the keys, because members iterate over a table in different orders.
-  const keys = yield* sorted([...firing.keys()], compareStrings);
+  const keys = yield* sortInSteps([...firing.keys()], compareStrings);
   return keys.slice(0, AWAITED_SUCCESSORS_MAX);
 }
 
 /** The number of alerts to read before yielding to the event loop. */
-const ALERTS_PER_STEP = 1_024;
+const ALERTS_PER_YIELD = 1_024;
 
 function* stillOpen(tx: Transaction, keys: readonly string[]): Steps<readonly string[]> {
   const open: string[] = [];
   for (const [i, key] of keys.entries()) {
-    if (i % ALERTS_PER_STEP === ALERTS_PER_STEP - 1) yield;
+    if (i % ALERTS_PER_YIELD === ALERTS_PER_YIELD - 1) yield;
     const alert = tx.get('alerts', key);
     if (alert !== undefined && !isOver(alert)) open.push(key);
   }

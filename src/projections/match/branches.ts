@@ -2,13 +2,13 @@
  * Splits a regular expression into branches without compiling it, and finds the literal strings in each. For example,
  * `(web|db)-.*` has the branches `(web)-.*` and `(db)-.*`, which contain `web-` and `db-`.
  *
- * A value matches a valid regular expression if and only if it matches one of its branches. The {@link caseless} form
+ * A value matches a valid regular expression if and only if it matches one of its branches. The {@link toCaseless} form
  * of the value then contains all literal strings of that branch. Only common syntax is understood; for anything else
  * the result is null.
  */
 
 export interface Branch {
-  readonly expression: string;
+  readonly regexp: string;
   readonly texts: readonly string[];
 }
 
@@ -24,7 +24,7 @@ const GAP = '\n';
  * Longer regular expressions, and those with more than `BRANCHES_MAX` branches, are not analyzed. So an analysis takes
  * well under a millisecond.
  */
-const EXPRESSION_MAX = 512;
+const REGEXP_MAX = 512;
 const BRANCHES_MAX = 16;
 
 const FLAGS = /^\(\?[ims]+\)/;
@@ -42,21 +42,21 @@ const FOLDED: Readonly<Record<string, string>> = { '\u017F': 's', '\u212A': 'k' 
 const TO_LOWER_CASE = 0x20;
 
 /** Replaces each character that matches an ASCII letter under `(?i)` with that letter in lower case. */
-export function caseless(value: string): string {
+export function toCaseless(value: string): string {
   return value.replaceAll(
     /[A-Z\u017F\u212A]/g,
     (char) => FOLDED[char] ?? String.fromCharCode(char.charCodeAt(0) + TO_LOWER_CASE),
   );
 }
 
-export function branchesOf(expression: string): readonly Branch[] | null {
-  if (expression.length > EXPRESSION_MAX) return null;
-  const flags = FLAGS.exec(expression)?.[0] ?? '';
-  const pieces = new Reader(expression.slice(flags.length)).alternatives('');
+export function branchesOf(regexp: string): readonly Branch[] | null {
+  if (regexp.length > REGEXP_MAX) return null;
+  const flags = FLAGS.exec(regexp)?.[0] ?? '';
+  const pieces = new Reader(regexp.slice(flags.length)).alternatives('');
   if (pieces === null) return null;
   return pieces.map(({ source, text }) => ({
-    expression: flags + source,
-    texts: caseless(text)
+    regexp: flags + source,
+    texts: toCaseless(text)
       .split(GAP)
       .filter((each) => each !== ''),
   }));

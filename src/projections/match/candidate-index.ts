@@ -9,9 +9,9 @@
 import { labelValue, type Labels } from '../../commands/labels.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import type { Matcher } from '../../commands/matchers.ts';
-import { caseless } from './branches.ts';
+import { toCaseless } from './branches.ts';
 import { ByDemand, guardKey, type Demand, type NeedCounts } from './demands.ts';
-import { writtenOutSize } from './expressions.ts';
+import { writtenOutSize } from './regexps.ts';
 import { matches } from './matching.ts';
 
 /** The most guards that one index tests. Each guard is one bit of a small integer. */
@@ -120,7 +120,7 @@ export class CandidateIndex<Slot> {
     if (this.#work + work > LOOKUPS_MAX * LOOKUP_WORK) return all;
     this.#work += work;
     const byText = this.#byDemand.contains.get(name);
-    const text = caseless(value);
+    const text = toCaseless(value);
     // Use a set, because a substring may occur many times, and several substrings may lead to the same slot.
     const hits = new Set<readonly Guarded<Slot>[]>();
     for (const length of lengths) {

@@ -14,7 +14,7 @@ import type { Glob } from './glob.ts';
 import { ROW_BYTES } from '../row-bytes.ts';
 import type { AppliedConfig, Facts } from '../state.ts';
 import { positionsIn } from '../store/list-changes.ts';
-import { finished, type Steps } from '../store/steps.ts';
+import { runToCompletion, type Steps } from '../store/steps.ts';
 
 export interface CompiledCheck {
   /** The id of the check, which stays the same across reloads. */
@@ -68,7 +68,7 @@ export function breachBytes(hasTimer: boolean): number {
 }
 
 /** The number of checks to compile before yielding to the event loop. */
-const CHECKS_PER_STEP = 64;
+const CHECKS_PER_YIELD = 64;
 
 /**
  * A cache of each series' checks, by series id, filled as series are seen. It is valid for one configuration and one
@@ -81,12 +81,12 @@ export function checkKey(check: Check): string {
   return labelsText(check.labels);
 }
 
-const NO_CHECKS = finished(checksWith([], null));
+const NO_CHECKS = runToCompletion(checksWith([], null));
 const compiled = new WeakMap<AppliedConfig, Checks>();
 
 export function checksOf(config: AppliedConfig | null, facts: Facts): Checks {
   if (config === null) return NO_CHECKS;
-  return compiled.get(config) ?? finished(compileAll(config, facts, NO_CHECKS));
+  return compiled.get(config) ?? runToCompletion(compileAll(config, facts, NO_CHECKS));
 }
 
 /**
@@ -137,7 +137,7 @@ function* areCompiledIn({ all }: Checks, checks: readonly Check[]): Steps<boolea
   for (const [i, { check }] of all.entries()) {
     if (check === checks[i]) continue;
     if (JSON.stringify(check) !== JSON.stringify(checks[i])) return false;
-    if (i % CHECKS_PER_STEP === CHECKS_PER_STEP - 1) yield;
+    if (i % CHECKS_PER_YIELD === CHECKS_PER_YIELD - 1) yield;
   }
   return true;
 }
@@ -154,7 +154,7 @@ function* compileAll(config: AppliedConfig, facts: Facts, known: Checks): Steps<
       continue;
     }
     all.push(compiledCheck(check, facts, globs.get(patternKey(check))));
-    if (all.length % CHECKS_PER_STEP === 0) yield;
+    if (all.length % CHECKS_PER_YIELD === 0) yield;
   }
   const checks = yield* checksWith(all, null);
   compiled.set(config, checks);

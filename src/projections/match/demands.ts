@@ -7,7 +7,7 @@
 
 import type { Matcher } from '../../commands/matchers.ts';
 import { branchesOf } from './branches.ts';
-import { literalsOf } from './expressions.ts';
+import { literalsOf } from './regexps.ts';
 
 /**
  * Requires that the label `name` exists, and that it equals one of `values`, or contains one of them when case is
@@ -55,8 +55,8 @@ export function needsOf(matchers: readonly Matcher[]): Needs {
     } else if (!op.endsWith('~') || ++read > READ_MAX) {
       guards.push(matcher);
     } else if (op === '!~') {
-      const branches = branchesOf(value) ?? [{ expression: value }];
-      for (const { expression } of branches) guards.push({ name, op, value: expression });
+      const branches = branchesOf(value) ?? [{ regexp: value }];
+      for (const { regexp } of branches) guards.push({ name, op, value: regexp });
     } else {
       const contained = containedIn(matcher);
       demands.push(...contained);
@@ -71,7 +71,7 @@ export function needsOf(matchers: readonly Matcher[]): Needs {
  * demand has the longest substrings, the second the next longest, and so on.
  */
 function containedIn({ name, value }: Matcher): readonly Demand[] {
-  const all = branchesOf(value)?.map(({ texts }) => shortened(texts));
+  const all = branchesOf(value)?.map(({ texts }) => splitLongStrings(texts));
   if (all === undefined || all.some((texts) => texts.length === 0)) return [];
   const length = Math.min(DEMANDS_MAX, Math.max(...all.map((texts) => texts.length)));
   return Array.from({ length }, (_, i) => {
@@ -84,7 +84,7 @@ function containedIn({ name, value }: Matcher): readonly Demand[] {
  * Cuts long strings into pieces of `TEXT_MAX` characters, of which the last two may overlap. Returns all pieces, the
  * longest first.
  */
-function shortened(texts: readonly string[]): readonly string[] {
+function splitLongStrings(texts: readonly string[]): readonly string[] {
   const short: string[] = [];
   for (const text of texts) {
     for (let at = 0; at < text.length; at += TEXT_MAX) {

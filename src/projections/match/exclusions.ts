@@ -13,7 +13,7 @@ const parsedLists = new WeakMap<readonly string[], readonly Glob[]>();
  * Returns a glob that matches the same series as `glob`, except the series that `exclude` matches. Throws if a pattern
  * is invalid.
  */
-export function excluding(glob: Glob, exclude: Check['exclude']): Glob {
+export function withExclusions(glob: Glob, exclude: Check['exclude']): Glob {
   if (exclude === undefined) return glob;
   const excluded = parsedLists.get(exclude) ?? exclude.map(validGlob);
   parsedLists.set(exclude, excluded);
@@ -30,7 +30,7 @@ export function excluding(glob: Glob, exclude: Check['exclude']): Glob {
 
 /** Returns the glob of a plain check, including its exclusions. */
 export function globOfCheck({ exclude, series }: Pick<Check, 'exclude' | 'series'>): Glob {
-  return excluding(validGlob(series), exclude);
+  return withExclusions(validGlob(series), exclude);
 }
 
 /** Returns the {@link Glob.key} of a plain check's pattern, without parsing the pattern. */

@@ -14,13 +14,13 @@
 import { compareStrings } from '../store/compare-strings.ts';
 import {
   globMatches,
-  literalSteps,
+  literalOfTokens,
   outlineOfPart,
-  stepTakes,
+  tokenMatches,
   tagValues,
   type Glob,
   type Part,
-  type Step,
+  type GlobToken,
 } from './glob.ts';
 import { visitNodes } from '../store/visited.ts';
 
@@ -111,7 +111,7 @@ export class GlobIndex {
     }
     if (glob.excluded.length > 0) this.#inexact.set(position, glob);
     let nodesLeft = GLOB_NODES_MAX;
-    const fitted = (part: Part): Part => {
+    const fitPart = (part: Part): Part => {
       const nodes = part.isExpanded ? sizeOf(part, LITERAL_NODES) : Infinity;
       if (nodes <= nodesLeft) {
         nodesLeft -= nodes;
@@ -120,8 +120,8 @@ export class GlobIndex {
       this.#inexact.set(position, glob);
       return outlineOfPart(part);
     };
-    const tags = glob.tags.map(({ name, value }) => ({ name, value: fitted(value) }));
-    this.#insert({ parts: glob.parts.map(fitted), tags }, position);
+    const tags = glob.tags.map(({ name, value }) => ({ name, value: fitPart(value) }));
+    this.#insert({ parts: glob.parts.map(fitPart), tags }, position);
   }
 
   #insert({ parts, tags }: Pick<Glob, 'parts' | 'tags'>, position: number): void {
@@ -196,8 +196,8 @@ export class GlobIndex {
 /** Estimates how many nodes a part needs. An alternative with wildcards needs one node for each of its tokens. */
 function sizeOf({ alternatives }: Part, literalSize = 1): number {
   let size = 0;
-  for (const steps of alternatives)
-    size += steps.every(({ kind }) => kind === 'char') ? literalSize : steps.length;
+  for (const tokens of alternatives)
+    size += tokens.every(({ kind }) => kind === 'char') ? literalSize : tokens.length;
   return size;
 }
 
@@ -229,7 +229,7 @@ class PartSet<Node> {
   /** The nodes after the parts that match any string. */
   readonly #always: Node[] = [];
   /** The trie of the alternatives that have wildcards. */
-  #steps: StepNode<Node> | null = null;
+  #wildcards: TokenNode<Node> | null = null;
   /** The shared node after each alternative of divided parts, keyed by that alternative's list of nodes. */
   #divided: Map<readonly Node[], Node> | null = null;
   /** A counter that is incremented for each character, so that each node is visited only once per character. */
@@ -241,20 +241,20 @@ class PartSet<Node> {
     if (known !== undefined) return known;
     const node = make();
     this.#byText.set(part.text, node);
-    for (const steps of part.alternatives) this.#endsOf(steps).push(node);
+    for (const tokens of part.alternatives) this.#endsOf(tokens).push(node);
     return node;
   }
 
   /** Whether a part should be divided: it is new, and has an alternative that many other parts have too. */
   isShared({ alternatives, text }: Part): boolean {
     if (this.#byText.has(text)) return false;
-    return alternatives.some((steps) => this.#endsOf(steps).length >= SHARING_MAX);
+    return alternatives.some((tokens) => this.#endsOf(tokens).length >= SHARING_MAX);
   }
 
   /** Adds each alternative of a part separately, and returns the node after each. */
   addDivided({ alternatives }: Part, make: () => Node): readonly Node[] {
     const divided = (this.#divided ??= new Map<readonly Node[], Node>());
-    return Array.from(new Set(alternatives.map((steps) => this.#endsOf(steps))), (ends) => {
+    return Array.from(new Set(alternatives.map((tokens) => this.#endsOf(tokens))), (ends) => {
       const known = divided.get(ends);
       if (known !== undefined) return known;
       const node = make();
@@ -269,35 +269,35 @@ class PartSet<Node> {
     visitNodes(1 + this.#always.length);
     for (const node of this.#literals.get(text) ?? []) found.add(node);
     for (const node of this.#always) found.add(node);
-    if (this.#steps !== null) this.#findBySteps(this.#steps, text, found);
+    if (this.#wildcards !== null) this.#findByWildcards(this.#wildcards, text, found);
   }
 
   /** Returns the list of the nodes after an alternative, creating it if the alternative is new. */
-  #endsOf(steps: readonly Step[]): Node[] {
-    const literal = literalSteps(steps);
+  #endsOf(tokens: readonly GlobToken[]): Node[] {
+    const literal = literalOfTokens(tokens);
     if (literal !== null) {
       const ends = this.#literals.get(literal) ?? [];
       this.#literals.set(literal, ends);
       return ends;
     }
-    if (steps.every(({ kind }) => kind === 'star')) return this.#always;
-    let at = (this.#steps ??= stepNode(false));
-    for (const step of steps) at = childOf(at, step);
+    if (tokens.every(({ kind }) => kind === 'star')) return this.#always;
+    let at = (this.#wildcards ??= tokenNode(false));
+    for (const token of tokens) at = childOf(at, token);
     return at.ends;
   }
 
   /** Matches `text` against the trie of wildcard alternatives, following all possible paths at once. */
-  #findBySteps(first: StepNode<Node>, text: string, found: Set<Node>): void {
-    let reached: StepNode<Node>[] = [];
+  #findByWildcards(first: TokenNode<Node>, text: string, found: Set<Node>): void {
+    let reached: TokenNode<Node>[] = [];
     this.#visit++;
     this.#reach(first, reached);
     for (let i = 0; i < text.length && reached.length > 0; i++) {
       const char = text.charAt(i);
-      if (reached.length === 1 && staysAt(reached[0] as StepNode<Node>, char)) {
+      if (reached.length === 1 && staysAt(reached[0] as TokenNode<Node>, char)) {
         visitNodes(1);
         continue;
       }
-      const next: StepNode<Node>[] = [];
+      const next: TokenNode<Node>[] = [];
       this.#visit++;
       for (const node of reached) {
         visitNodes(1 + node.others.length);
@@ -309,8 +309,8 @@ class PartSet<Node> {
         if (node.isStar) this.#reach(node, next);
         const child = node.children.get(char);
         if (child !== undefined) this.#reach(child, next);
-        for (const [step, behind] of node.others) {
-          if (stepTakes(step, char)) this.#reach(behind, next);
+        for (const [token, behind] of node.others) {
+          if (tokenMatches(token, char)) this.#reach(behind, next);
         }
       }
       reached = next;
@@ -319,8 +319,8 @@ class PartSet<Node> {
   }
 
   /** Adds a node to `reached`. A star can match zero characters, so the node after a following star is added too. */
-  #reach(from: StepNode<Node>, reached: StepNode<Node>[]): void {
-    for (let node: StepNode<Node> | null = from; node !== null; node = node.star) {
+  #reach(from: TokenNode<Node>, reached: TokenNode<Node>[]): void {
+    for (let node: TokenNode<Node> | null = from; node !== null; node = node.star) {
       if (node.visit === this.#visit) return;
       node.visit = this.#visit;
       reached.push(node);
@@ -329,13 +329,13 @@ class PartSet<Node> {
 }
 
 /** A node of the trie over the tokens of alternatives that have wildcards. */
-interface StepNode<Node> {
+interface TokenNode<Node> {
   readonly isStar: boolean;
   /** The children by character. The children in `others` are here too, under keys longer than one character. */
-  readonly children: Map<string, StepNode<Node>>;
+  readonly children: Map<string, TokenNode<Node>>;
   /** The children after `?` and after character classes. */
-  readonly others: (readonly [step: Step, behind: StepNode<Node>])[];
-  star: StepNode<Node> | null;
+  readonly others: (readonly [token: GlobToken, behind: TokenNode<Node>])[];
+  star: TokenNode<Node> | null;
   readonly ends: Node[];
   visit: number;
 }
@@ -343,22 +343,22 @@ interface StepNode<Node> {
 /**
  * Whether matching stays at this node for `char`: the node is a star, and none of its children can match the character.
  */
-function staysAt<Node>({ children, isStar, others }: StepNode<Node>, char: string): boolean {
+function staysAt<Node>({ children, isStar, others }: TokenNode<Node>, char: string): boolean {
   return isStar && others.length === 0 && !children.has(char);
 }
 
-function childOf<Node>(node: StepNode<Node>, step: Step): StepNode<Node> {
-  if (step.kind === 'star') return node.isStar ? node : (node.star ??= stepNode(true));
-  const key = step.kind === 'char' ? step.char : JSON.stringify(step);
+function childOf<Node>(node: TokenNode<Node>, token: GlobToken): TokenNode<Node> {
+  if (token.kind === 'star') return node.isStar ? node : (node.star ??= tokenNode(true));
+  const key = token.kind === 'char' ? token.char : JSON.stringify(token);
   const known = node.children.get(key);
   if (known !== undefined) return known;
-  const child = stepNode<Node>(false);
+  const child = tokenNode<Node>(false);
   node.children.set(key, child);
-  if (step.kind !== 'char') node.others.push([step, child]);
+  if (token.kind !== 'char') node.others.push([token, child]);
   return child;
 }
 
-function stepNode<Node>(isStar: boolean): StepNode<Node> {
+function tokenNode<Node>(isStar: boolean): TokenNode<Node> {
   return { isStar, children: new Map(), others: [], star: null, ends: [], visit: 0 };
 }
 

@@ -18,7 +18,7 @@ interface Patterns {
 }
 
 /** The number of patterns to index before yielding to the event loop. */
-const ADDED_PER_STEP = 64;
+const ADDED_PER_YIELD = 64;
 /** The index is rebuilt once it has more patterns than twice the length of the list plus this number. */
 const UNUSED_MAX = 256;
 
@@ -61,7 +61,7 @@ export class GlobList {
     const known = isShared ? similar.#slotsOf(globs) : undefined;
     const slots = known ?? new Int32Array(globs.length).fill(-1);
     let next = 0;
-    while ((next = placeFrom(next, globs, patterns, slots)) < globs.length) yield;
+    while ((next = assignSlotsFrom(next, globs, patterns, slots)) < globs.length) yield;
     return new GlobList(patterns, globs, slots);
   }
 
@@ -102,7 +102,7 @@ export class GlobList {
 }
 
 /** Fills in `slots` from position `first` until it is time to yield, and returns the next position. */
-function placeFrom(
+function assignSlotsFrom(
   first: number,
   globs: readonly Glob[],
   patterns: Patterns,
@@ -114,7 +114,7 @@ function placeFrom(
     const glob = globs[position] as Glob;
     let slot = patterns.slots.get(glob.key);
     if (slot === undefined) {
-      if (added++ === ADDED_PER_STEP) return position;
+      if (added++ === ADDED_PER_YIELD) return position;
       slot = patterns.slots.size;
       patterns.slots.set(glob.key, slot);
       patterns.index.add(glob, slot);

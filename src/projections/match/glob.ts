@@ -17,7 +17,7 @@ import { visitNodes } from '../store/visited.ts';
  * One token of a pattern. Most tokens match one character. A star matches any number of characters, and braces match
  * one of their options.
  */
-export interface Step {
+export interface GlobToken {
   readonly kind: 'char' | 'any' | 'star' | 'class' | 'braces';
   readonly char: string;
   readonly class: readonly (readonly [from: string, to: string])[];
@@ -39,7 +39,7 @@ export interface Part {
   readonly isExpanded: boolean;
 }
 
-type Alternatives = readonly (readonly Step[])[];
+type Alternatives = readonly (readonly GlobToken[])[];
 
 export interface Glob {
   /** The pattern as it was written. */
@@ -73,7 +73,7 @@ const BRACE_DEPTH_MAX = 32;
 const EXPANSION_FACTOR = 4;
 const EXPANSION_EXTRA = 512;
 /** The memory overhead of one alternative, measured in tokens. */
-const ALTERNATIVE_STEPS = 4;
+const ALTERNATIVE_TOKENS = 4;
 /** Backtracking is the faster way to match if either the pattern's part or the name's part is at most this long. */
 const BACKTRACKED_MAX = 128;
 
@@ -161,7 +161,7 @@ function tagsMatch(glob: Glob, text: string): boolean {
 export function partMatches(part: Part, text: string, start: number, end: number): boolean {
   const { alternatives, isExpanded } = part;
   if (isExpanded && Math.min(part.text.length, end - start) <= BACKTRACKED_MAX) {
-    return alternatives.some((steps) => stepsMatch(steps, text, start, end));
+    return alternatives.some((tokens) => tokensMatch(tokens, text, start, end));
   }
   return matchesInParallel(alternatives, text, start, end);
 }
@@ -177,23 +177,23 @@ function matchesInParallel(
   end: number,
 ): boolean {
   const last = 1n << BigInt(end - start);
-  const masks = new Map<Step, bigint>();
-  const maskOf = (step: Step): bigint => {
-    const mask = masks.get(step) ?? positionsTakenBy(step, text, start, end);
-    masks.set(step, mask);
+  const masks = new Map<GlobToken, bigint>();
+  const maskOf = (token: GlobToken): bigint => {
+    const mask = masks.get(token) ?? positionsTakenBy(token, text, start, end);
+    masks.set(token, mask);
     return mask;
   };
   const afterAny = (options: Alternatives, reached: bigint): bigint =>
-    options.reduce((all, steps) => all | afterAll(steps, reached), 0n);
-  const afterAll = (steps: readonly Step[], before: bigint): bigint => {
+    options.reduce((all, tokens) => all | afterAll(tokens, reached), 0n);
+  const afterAll = (tokens: readonly GlobToken[], before: bigint): bigint => {
     let reached = before;
-    for (const step of steps) {
+    for (const token of tokens) {
       if (reached === 0n) break;
       visitNodes(1);
-      if (step.options !== undefined) reached = afterAny(step.options, reached);
+      if (token.options !== undefined) reached = afterAny(token.options, reached);
       // After a star, every position from the lowest reached position onwards is reachable.
-      else if (step.kind === 'star') reached = 2n * last - (reached & -reached);
-      else reached = (reached & maskOf(step)) << 1n;
+      else if (token.kind === 'star') reached = 2n * last - (reached & -reached);
+      else reached = (reached & maskOf(token)) << 1n;
     }
     return reached;
   };
@@ -201,10 +201,10 @@ function matchesInParallel(
 }
 
 /** Returns a bit mask in which bit N is set if the token matches the character at `start` + N. */
-function positionsTakenBy(step: Step, text: string, start: number, end: number): bigint {
+function positionsTakenBy(token: GlobToken, text: string, start: number, end: number): bigint {
   visitNodes((end - start) / 8);
   let bits = '0b0';
-  for (let at = end - 1; at >= start; at--) bits += stepTakes(step, text[at] as string) ? 1 : 0;
+  for (let at = end - 1; at >= start; at--) bits += tokenMatches(token, text[at] as string) ? 1 : 0;
   return BigInt(bits);
 }
 
@@ -214,50 +214,55 @@ function positionsTakenBy(step: Step, text: string, start: number, end: number):
  */
 export function outlineOfPart({ text }: Part): Part {
   const start = /^[^*?[{]{0,32}/.exec(text)?.[0] ?? '';
-  const steps = [...start.split('').map(stepOfChar), STAR];
-  return { text: `${start}*`, alternatives: [steps], isExpanded: true };
+  const tokens = [...start.split('').map(tokenOfChar), STAR];
+  return { text: `${start}*`, alternatives: [tokens], isExpanded: true };
 }
 
 /**
  * Matches with limited backtracking. When a token fails, only the most recent star needs to consume one more character,
  * because everything before that star has already matched.
  */
-function stepsMatch(steps: readonly Step[], text: string, start: number, end: number): boolean {
+function tokensMatch(
+  tokens: readonly GlobToken[],
+  text: string,
+  start: number,
+  end: number,
+): boolean {
   let at = start;
-  let step = 0;
-  let starStep = -1;
+  let token = 0;
+  let starToken = -1;
   let starAt = 0;
   while (at < end) {
-    const current = steps[step];
+    const current = tokens[token];
     if (current !== undefined && current.kind === 'star') {
-      starStep = step++;
+      starToken = token++;
       starAt = at;
-    } else if (current !== undefined && stepTakes(current, text[at] as string)) {
-      step++;
+    } else if (current !== undefined && tokenMatches(current, text[at] as string)) {
+      token++;
       at++;
-    } else if (starStep >= 0) {
-      step = starStep + 1;
+    } else if (starToken >= 0) {
+      token = starToken + 1;
       at = ++starAt;
     } else {
       return false;
     }
   }
-  while (steps[step]?.kind === 'star') step++;
-  return step === steps.length;
+  while (tokens[token]?.kind === 'star') token++;
+  return token === tokens.length;
 }
 
 /**
  * Whether a token matches this single character. Always false for a star and for braces, which callers handle
  * separately.
  */
-export function stepTakes(step: Step, char: string): boolean {
-  switch (step.kind) {
+export function tokenMatches(token: GlobToken, char: string): boolean {
+  switch (token.kind) {
     case 'char':
-      return step.char === char;
+      return token.char === char;
     case 'any':
       return true;
     case 'class':
-      return step.class.some(([from, to]) => from <= char && char <= to) !== step.negated;
+      return token.class.some(([from, to]) => from <= char && char <= to) !== token.negated;
     case 'star':
     case 'braces':
       return false;
@@ -274,32 +279,32 @@ class GlobError extends Error {
 }
 
 const NO_GLOBS: readonly Glob[] = [];
-const STAR: Step = { kind: 'star', char: '*', class: [], negated: false };
-const ANY: Step = { kind: 'any', char: '?', class: [], negated: false };
+const STAR: GlobToken = { kind: 'star', char: '*', class: [], negated: false };
+const ANY: GlobToken = { kind: 'any', char: '?', class: [], negated: false };
 /** The tokens for ASCII characters, which all patterns share to save memory. */
-const ASCII_STEPS = Array.from({ length: 128 }, (_, code): Step => ({
+const ASCII_TOKENS = Array.from({ length: 128 }, (_, code): GlobToken => ({
   ...ANY,
   kind: 'char',
   char: String.fromCharCode(code),
 }));
 
-function stepOfChar(char: string): Step {
-  return ASCII_STEPS[char.charCodeAt(0)] ?? { ...ANY, kind: 'char', char };
+function tokenOfChar(char: string): GlobToken {
+  return ASCII_TOKENS[char.charCodeAt(0)] ?? { ...ANY, kind: 'char', char };
 }
 
 /** A sequence of tokens whose braces are not expanded yet. */
 interface Sequence {
-  readonly steps: readonly Step[];
+  readonly tokens: readonly GlobToken[];
   /** The number of alternatives that the tokens expand to. `length` is the total length of these alternatives. */
   readonly count: number;
   readonly length: number;
 }
 
-function expanded(steps: readonly Step[]): Alternatives {
-  let alternatives: Step[][] = [[]];
-  for (const step of steps) {
-    const next = step.options?.flatMap(expanded);
-    if (next === undefined) for (const each of alternatives) each.push(step);
+function expandBraces(tokens: readonly GlobToken[]): Alternatives {
+  let alternatives: GlobToken[][] = [[]];
+  for (const token of tokens) {
+    const next = token.options?.flatMap(expandBraces);
+    if (next === undefined) for (const each of alternatives) each.push(token);
     else alternatives = alternatives.flatMap((before) => next.map((after) => before.concat(after)));
   }
   return alternatives;
@@ -312,7 +317,7 @@ class Parser {
   #ends = '.;';
   #depth = 0;
   #expandedLength = 0;
-  #extraStepsLeft = EXPANSION_EXTRA;
+  #extraTokensLeft = EXPANSION_EXTRA;
 
   constructor(text: string) {
     this.#text = text;
@@ -351,30 +356,30 @@ class Parser {
   /** Parses one part, up to a character of `ends` that is outside of braces and brackets. */
   #part(ends: string): Part {
     const from = this.#at;
-    const { count, length, steps } = this.#sequence(ends);
+    const { count, length, tokens } = this.#sequence(ends);
     if (this.#at === from) throw new GlobError('a part of the pattern is empty', from);
     const text = this.#text.slice(from, this.#at);
     this.#expandedLength += length;
     // Copy the array to free its spare capacity, which would be most of the memory of a short part.
-    if (count === 1) return { text, alternatives: [steps.slice()], isExpanded: true };
-    const extraSteps = length + count * ALTERNATIVE_STEPS - EXPANSION_FACTOR * text.length;
-    if (extraSteps > this.#extraStepsLeft)
-      return { text, alternatives: [steps], isExpanded: false };
-    this.#extraStepsLeft -= Math.max(0, extraSteps);
-    return { text, alternatives: expanded(steps), isExpanded: true };
+    if (count === 1) return { text, alternatives: [tokens.slice()], isExpanded: true };
+    const extraTokens = length + count * ALTERNATIVE_TOKENS - EXPANSION_FACTOR * text.length;
+    if (extraTokens > this.#extraTokensLeft)
+      return { text, alternatives: [tokens], isExpanded: false };
+    this.#extraTokensLeft -= Math.max(0, extraTokens);
+    return { text, alternatives: expandBraces(tokens), isExpanded: true };
   }
 
   #sequence(ends: string): Sequence {
-    const steps: Step[] = [];
+    const tokens: GlobToken[] = [];
     let [count, length] = [1, 0];
     for (;;) {
       const char = this.#text[this.#at];
-      if (char === undefined || ends.includes(char)) return { steps, count, length };
+      if (char === undefined || ends.includes(char)) return { tokens, count, length };
       const next = this.#item(char);
       if (count * next.count > ALTERNATIVES_MAX) {
         throw new GlobError(`braces give over ${ALTERNATIVES_MAX} alternatives`, this.#at);
       }
-      steps.push(...next.steps);
+      tokens.push(...next.tokens);
       length = length * next.count + next.length * count;
       count *= next.count;
     }
@@ -382,7 +387,11 @@ class Parser {
 
   #item(char: string): Sequence {
     const at = this.#at++;
-    const single = (step: Step): Sequence => ({ steps: [step], count: 1, length: this.#at - at });
+    const single = (token: GlobToken): Sequence => ({
+      tokens: [token],
+      count: 1,
+      length: this.#at - at,
+    });
     switch (char) {
       case '*':
         return single(STAR);
@@ -402,11 +411,11 @@ class Parser {
             at,
           );
         }
-        return single(stepOfChar(char));
+        return single(tokenOfChar(char));
     }
   }
 
-  #class(open: number): Step {
+  #class(open: number): GlobToken {
     const negated = this.#text[this.#at] === '!' || this.#text[this.#at] === '^';
     if (negated) this.#at++;
     const ranges: (readonly [string, string])[] = [];
@@ -431,11 +440,11 @@ class Parser {
     if (++this.#depth > BRACE_DEPTH_MAX) {
       throw new GlobError(`braces stand over ${BRACE_DEPTH_MAX} deep in braces`, open);
     }
-    const options: (readonly Step[])[] = [];
+    const options: (readonly GlobToken[])[] = [];
     let [count, length] = [0, 0];
     for (;;) {
       const option = this.#sequence(',}');
-      options.push(option.steps);
+      options.push(option.tokens);
       count += option.count;
       length += option.length;
       const end = this.#text[this.#at++];
@@ -446,7 +455,7 @@ class Parser {
       if (end !== '}') continue;
       this.#depth--;
       if (options.length === 1) return option;
-      return { steps: [{ ...ANY, kind: 'braces', char: '{', options }], count, length };
+      return { tokens: [{ ...ANY, kind: 'braces', char: '{', options }], count, length };
     }
   }
 }
@@ -464,11 +473,13 @@ function literalOf(parts: Glob['parts'], tags: Glob['tags']): string | null {
 }
 
 function literalPart({ alternatives }: Part): string | null {
-  const [steps = []] = alternatives;
-  return alternatives.length > 1 ? null : literalSteps(steps);
+  const [tokens = []] = alternatives;
+  return alternatives.length > 1 ? null : literalOfTokens(tokens);
 }
 
 /** Returns the string that a sequence of tokens matches, or null if it has wildcards. */
-export function literalSteps(steps: readonly Step[]): string | null {
-  return steps.every(({ kind }) => kind === 'char') ? steps.map(({ char }) => char).join('') : null;
+export function literalOfTokens(tokens: readonly GlobToken[]): string | null {
+  return tokens.every(({ kind }) => kind === 'char')
+    ? tokens.map(({ char }) => char).join('')
+    : null;
 }

@@ -14,7 +14,7 @@ import type { Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
 import { CandidateIndex } from './candidate-index.ts';
 import { NeedCounts, needsOf, type Demand, type Needs } from './demands.ts';
-import { combinedExpressions, writtenOutSize, type CombinedExpressions } from './expressions.ts';
+import { combineRegexps, writtenOutSize, type CombinedRegexps } from './regexps.ts';
 import { MatcherSet, type MatcherList } from './matcher-set.ts';
 import { matchesAll } from './matching.ts';
 import type { Steps } from '../store/steps.ts';
@@ -31,7 +31,7 @@ export class IndexPart<Item> {
    * The automata that were compiled at the end of this part when the last index was built, keyed by their regular
    * expressions. The next index reuses them.
    */
-  automata: ReadonlyMap<string, CombinedExpressions> = new Map();
+  automata: ReadonlyMap<string, CombinedRegexps> = new Map();
 
   constructor(items: Iterable<readonly [item: Item, matchers: readonly Matcher[]]>) {
     this.entries = Array.from(items, ([item, matchers]) => {
@@ -46,15 +46,15 @@ function sizeOf(matchers: readonly Matcher[]): number {
   return size;
 }
 
-interface Placed<Item> extends MatcherList {
+interface IndexedList<Item> extends MatcherList {
   readonly position: number;
   readonly item: Item;
 }
 
 /** The lists in one slot of the candidate index, which a lookup returns together. */
 interface Candidates<Item> {
-  readonly single: Placed<Item>[];
-  readonly sets: MatcherSet<Placed<Item>>[];
+  readonly single: IndexedList<Item>[];
+  readonly sets: MatcherSet<IndexedList<Item>>[];
   /** The number of lists in the slot. `size` is the sum of their sizes. */
   count: number;
   size: number;
@@ -65,7 +65,7 @@ function noCandidates<Item>(): Candidates<Item> {
 }
 
 /** The lists of each slot that are waiting to be put into a set. */
-type Waiting<Item> = Map<Candidates<Item>, Placed<Item>[]>;
+type Waiting<Item> = Map<Candidates<Item>, IndexedList<Item>[]>;
 
 /**
  * The number of regular expression instructions to run before yielding, which takes about ten milliseconds. One list
@@ -76,8 +76,8 @@ const WORK_MAX = 500_000;
 const LIST_WORK = 64;
 /** Shorter label values are counted as this long, because the first use of a regular expression also compiles it. */
 const LENGTH_MIN = 32;
-const PAUSE: readonly void[] = [undefined];
-const NO_PAUSE: readonly void[] = [];
+const ONE_YIELD: readonly void[] = [undefined];
+const NO_YIELD: readonly void[] = [];
 
 /**
  * The most lists in one set; `SET_SIZE_MAX` is the most instructions. Such a set takes a few milliseconds to compile.
@@ -155,22 +155,25 @@ export class MatcherIndex<Item> {
    * Adds a list to its slot. If `waiting` is null, the list is tested on its own; otherwise it waits there to join a
    * set.
    */
-  #add(placed: Placed<Item>, candidates: Candidates<Item>, waiting: Waiting<Item> | null): void {
-    for (const { name, op } of placed.matchers) if (op.endsWith('~')) this.#scanned.add(name);
+  #add(
+    indexed: IndexedList<Item>,
+    candidates: Candidates<Item>,
+    waiting: Waiting<Item> | null,
+  ): void {
+    for (const { name, op } of indexed.matchers) if (op.endsWith('~')) this.#scanned.add(name);
     candidates.count++;
-    candidates.size += placed.size;
+    candidates.size += indexed.size;
     const lists = waiting === null ? candidates.single : (waiting.get(candidates) ?? []);
-    lists.push(placed);
+    lists.push(indexed);
     waiting?.set(candidates, lists);
   }
 
   /** Compiles sets for every slot in which at least `countMin` lists are waiting. Called at the end of each part. */
   *#addSets(part: IndexPart<Item>, waiting: Waiting<Item>, countMin: number): Steps<void> {
-    const automata = new Map<string, CombinedExpressions>();
-    const combine = (expressions: readonly string[]): CombinedExpressions => {
-      const key = JSON.stringify(expressions);
-      const combined =
-        automata.get(key) ?? part.automata.get(key) ?? combinedExpressions(expressions);
+    const automata = new Map<string, CombinedRegexps>();
+    const combine = (regexps: readonly string[]): CombinedRegexps => {
+      const key = JSON.stringify(regexps);
+      const combined = automata.get(key) ?? part.automata.get(key) ?? combineRegexps(regexps);
       automata.set(key, combined);
       return combined;
     };
@@ -198,15 +201,15 @@ export class MatcherIndex<Item> {
    * work so far, for this alert or for earlier ones, may have taken a few milliseconds.
    */
   lookInto(labels: Labels): Iterable<void> {
-    if (this.#kept.has(labels)) return NO_PAUSE;
+    if (this.#kept.has(labels)) return NO_YIELD;
     const all = this.#candidates(labels);
     const length = all.length === 0 ? 0 : this.#longestScanned(labels);
     const work = all.reduce((sum, { count, size }) => sum + count * LIST_WORK + size * length, 0);
     if (work > WORK_MAX) return this.#inSteps(labels, length);
-    return this.#needsPauseAfter(work) ? PAUSE : NO_PAUSE;
+    return this.#shouldYieldAfter(work) ? ONE_YIELD : NO_YIELD;
   }
 
-  #needsPauseAfter(work: number): boolean {
+  #shouldYieldAfter(work: number): boolean {
     this.#work += work;
     if (this.#work <= WORK_MAX) return false;
     this.#work = 0;
@@ -218,8 +221,8 @@ export class MatcherIndex<Item> {
    * its lists run one by one, with yields between them.
    */
   *#inSteps(labels: Labels, length: number): Steps<void> {
-    const found: Placed<Item>[] = [];
-    const alone: (readonly Placed<Item>[])[] = [];
+    const found: IndexedList<Item>[] = [];
+    const alone: (readonly IndexedList<Item>[])[] = [];
     for (const { sets, single } of this.#candidates(labels)) {
       alone.push(single);
       for (const set of sets) {
@@ -228,13 +231,13 @@ export class MatcherIndex<Item> {
           continue;
         }
         set.collect(labels, found);
-        if (this.#needsPauseAfter(set.lists.length * LIST_WORK + set.size * length)) yield;
+        if (this.#shouldYieldAfter(set.lists.length * LIST_WORK + set.size * length)) yield;
       }
     }
     for (const lists of alone) {
-      for (const placed of lists) {
-        if (matchesAll(placed.matchers, labels)) found.push(placed);
-        if (this.#needsPauseAfter(LIST_WORK + placed.size * length)) yield;
+      for (const indexed of lists) {
+        if (matchesAll(indexed.matchers, labels)) found.push(indexed);
+        if (this.#shouldYieldAfter(LIST_WORK + indexed.size * length)) yield;
       }
     }
     this.#found = { labels, items: this.#keep(labels, inOrder(found)) };
@@ -261,11 +264,11 @@ export class MatcherIndex<Item> {
     if (this.#found?.labels === labels) return this.#found.items;
     const kept = this.#kept.get(labels);
     if (kept !== undefined) return kept;
-    const found: Placed<Item>[] = [];
+    const found: IndexedList<Item>[] = [];
     let tested = 0;
     for (const { count, sets, single } of this.#candidates(labels)) {
       tested += count;
-      for (const placed of single) if (matchesAll(placed.matchers, labels)) found.push(placed);
+      for (const indexed of single) if (matchesAll(indexed.matchers, labels)) found.push(indexed);
       for (const set of sets) set.collect(labels, found);
     }
     return tested < KEPT_LISTS_MIN ? inOrder(found) : this.#keep(labels, inOrder(found));
@@ -280,7 +283,7 @@ function dividesSets(demand: Demand, counts: NeedCounts): boolean {
   return demand.kind === 'contains' && demand.values.length > 1 && counts.isCommon(demand);
 }
 
-function inOrder<Item>(found: Placed<Item>[]): readonly Item[] {
+function inOrder<Item>(found: IndexedList<Item>[]): readonly Item[] {
   if (found.length > 1) found.sort((a, b) => a.position - b.position);
   return found.map(({ item }) => item);
 }

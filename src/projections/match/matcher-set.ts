@@ -5,7 +5,7 @@
 
 import { labelValue, type Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
-import type { CombinedExpressions } from './expressions.ts';
+import type { CombinedRegexps } from './regexps.ts';
 import { matchesAll } from './matching.ts';
 import type { Steps } from '../store/steps.ts';
 
@@ -25,7 +25,7 @@ interface Use {
 
 interface Automaton {
   readonly name: string;
-  readonly combined: CombinedExpressions;
+  readonly combined: CombinedRegexps;
   /** The uses of each of the automaton's regular expressions, by its index. */
   readonly uses: readonly (readonly Use[])[];
 }
@@ -56,14 +56,14 @@ export class MatcherSet<List extends MatcherList> {
    */
   static *of<List extends MatcherList>(
     lists: readonly List[],
-    combine: (expressions: readonly string[]) => CombinedExpressions,
+    combine: (regexps: readonly string[]) => CombinedRegexps,
   ): Steps<MatcherSet<List>> {
     const set = new MatcherSet(lists);
     const names = new Set<string>();
-    for (const [name, byExpression] of usesIn(lists)) {
-      const uses = [...byExpression.values()];
+    for (const [name, byRegexp] of usesIn(lists)) {
+      const uses = [...byRegexp.values()];
       if (uses.reduce((sum, { length }) => sum + length, 0) < COMBINED_MIN) continue;
-      set.#automata.push({ name, combined: combine([...byExpression.keys()]), uses });
+      set.#automata.push({ name, combined: combine([...byRegexp.keys()]), uses });
       names.add(name);
       yield;
     }
@@ -78,8 +78,8 @@ export class MatcherSet<List extends MatcherList> {
   collect(labels: Labels, found: List[]): void {
     const failing = this.#failing.slice();
     for (const { name, combined, uses } of this.#automata) {
-      for (const expression of combined.matching(labelValue(labels, name))) {
-        for (const { list, isNegative } of uses[expression] as readonly Use[]) {
+      for (const regexp of combined.matching(labelValue(labels, name))) {
+        for (const { list, isNegative } of uses[regexp] as readonly Use[]) {
           failing[list] = (failing[list] as number) + (isNegative ? 1 : -1);
         }
       }
@@ -97,10 +97,10 @@ function usesIn(lists: readonly MatcherList[]): ReadonlyMap<string, ReadonlyMap<
   for (const [list, { matchers }] of lists.entries()) {
     for (const { name, op, value } of matchers) {
       if (!op.endsWith('~')) continue;
-      const byExpression = byName.get(name) ?? new Map<string, Use[]>();
-      const uses = byExpression.get(value) ?? [];
+      const byRegexp = byName.get(name) ?? new Map<string, Use[]>();
+      const uses = byRegexp.get(value) ?? [];
       uses.push({ list, isNegative: op === '!~' });
-      byName.set(name, byExpression.set(value, uses));
+      byName.set(name, byRegexp.set(value, uses));
     }
   }
   return byName;

@@ -10,7 +10,7 @@
 import type { RE2JS } from 're2js';
 import { labelValue, type Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
-import { compiledExpression } from './expressions.ts';
+import { compileRegexp } from './regexps.ts';
 
 export function matchesAll(matchers: readonly Matcher[], labels: Labels): boolean {
   return matchers.every((matcher) => matches(matcher, labelValue(labels, matcher.name)));
@@ -23,13 +23,13 @@ export function matches(matcher: Matcher, value: string): boolean {
     case '!=':
       return value !== matcher.value;
     case '=~':
-      return meets(matcher, value);
+      return matchesRegexp(matcher, value);
     case '!~':
-      return !meets(matcher, value);
+      return !matchesRegexp(matcher, value);
   }
 }
 
-interface Expression {
+interface CompiledRegexp {
   readonly compiled: RE2JS;
   /**
    * A prefix that every matching value has. Comparing it is much faster than starting the regular expression engine.
@@ -44,15 +44,15 @@ interface Expression {
  */
 const PREFIX = /^[\w:/-]+(?=[.[][^|]*$)/;
 
-const expressions = new WeakMap<Matcher, Expression>();
+const regexps = new WeakMap<Matcher, CompiledRegexp>();
 
 /** Results are cached for values of at least this length. Matching a shorter value is as fast as looking it up. */
 const LONG_VALUE = 256;
 /** The most results that are cached for one matcher. */
 const ANSWERS_KEPT = 256;
 
-function meets(matcher: Matcher, value: string): boolean {
-  const { answers, compiled, prefix } = expressionOf(matcher);
+function matchesRegexp(matcher: Matcher, value: string): boolean {
+  const { answers, compiled, prefix } = regexpOf(matcher);
   if (!value.startsWith(prefix)) return false;
   if (value.length < LONG_VALUE) return compiled.testExact(value);
   const known = answers.get(value);
@@ -63,14 +63,14 @@ function meets(matcher: Matcher, value: string): boolean {
   return answer;
 }
 
-function expressionOf(matcher: Matcher): Expression {
-  const known = expressions.get(matcher);
+function regexpOf(matcher: Matcher): CompiledRegexp {
+  const known = regexps.get(matcher);
   if (known !== undefined) return known;
-  const expression = {
-    compiled: compiledExpression(matcher.value),
+  const regexp = {
+    compiled: compileRegexp(matcher.value),
     prefix: PREFIX.exec(matcher.value)?.[0] ?? '',
     answers: new Map<string, boolean>(),
   };
-  expressions.set(matcher, expression);
-  return expression;
+  regexps.set(matcher, regexp);
+  return regexp;
 }

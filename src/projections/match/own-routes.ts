@@ -18,7 +18,7 @@ import type { Transaction } from '../transaction.ts';
 export const FIRST_DEFINED_ROUTE = 1_000_000_000;
 
 /** Assigns positions to the routes of definitions. */
-export class RoutePlacer {
+export class RouteResolver {
   readonly #root: Route;
   #next: number;
 
@@ -36,7 +36,7 @@ export class RoutePlacer {
    * Resolves the `written` routes of the definition `name`. A route that matches one of the definition's previous
    * routes in `before` keeps its position.
    */
-  place(
+  resolve(
     name: string,
     written: readonly WrittenRoute[],
     before: readonly DefinedRoute[],
@@ -48,7 +48,7 @@ export class RoutePlacer {
       seen.add(position);
     }
     const selector = { name: 'alertname', op: '=', value: name } as const;
-    const resolved = (route: WrittenRoute, parent: Inherited, path: string): DefinedRoute => {
+    const resolveRoute = (route: WrittenRoute, parent: Inherited, path: string): DefinedRoute => {
       const own = {
         ...inherited(parent, route),
         matchers: path === '' ? [selector, ...route.matchers] : route.matchers,
@@ -59,9 +59,13 @@ export class RoutePlacer {
       };
       const ownPath = pathOf(own, path);
       const position = free.get(identityOf(own, ownPath))?.shift() ?? this.#next++;
-      return { ...own, position, routes: route.routes.map((each) => resolved(each, own, ownPath)) };
+      return {
+        ...own,
+        position,
+        routes: route.routes.map((each) => resolveRoute(each, own, ownPath)),
+      };
     };
-    return written.map((route) => resolved(route, this.#root, ''));
+    return written.map((route) => resolveRoute(route, this.#root, ''));
   }
 }
 

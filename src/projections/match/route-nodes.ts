@@ -19,7 +19,7 @@ export interface RouteNode {
 }
 
 /** The number of routes to prepare before yielding to the event loop. */
-export const PREPARED_PER_STEP = 128;
+export const PREPARED_PER_YIELD = 128;
 
 /** Builds the node of a route and the nodes of its descendants, and appends them to `nodes` depth first. */
 export function* nodeOf(
@@ -32,7 +32,7 @@ export function* nodeOf(
   const index = 'position' in route ? route.position : nodes.length;
   const children: RouteNode[] = [];
   const node: RouteNode = { index, key, route, parent, children };
-  if (nodes.push(node) % PREPARED_PER_STEP === 0) yield;
+  if (nodes.push(node) % PREPARED_PER_YIELD === 0) yield;
   for (const child of route.routes) children.push(yield* nodeOf(child, node, nodes));
   return node;
 }

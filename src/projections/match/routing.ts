@@ -18,9 +18,9 @@ import {
 } from './defined-nodes.ts';
 import { NeedCounts, needsOf, type Needs } from './demands.ts';
 import { matchesAll } from './matching.ts';
-import { nodeOf, PREPARED_PER_STEP, type RouteNode } from './route-nodes.ts';
+import { nodeOf, PREPARED_PER_YIELD, type RouteNode } from './route-nodes.ts';
 import type { Alert, AppliedConfig, Group } from '../state.ts';
-import { finished, type Steps } from '../store/steps.ts';
+import { runToCompletion, type Steps } from '../store/steps.ts';
 import type { MergedConfig, OwnRoutes } from '../tables/config.ts';
 
 export { groupKeyOf, groupOf, type GroupIdentity } from './group-identity.ts';
@@ -46,11 +46,11 @@ type ChildIndex = (labels: Labels) => readonly RouteNode[];
 /** The fewest children for which a lookup structure is built. Fewer are faster to test one by one. */
 const INDEXED_MIN = 16;
 /**
- * The most alerts to fold before yielding to the event loop. `ROUTES_PER_STEP` also limits the number of routes tested
+ * The most alerts to fold before yielding to the event loop. `ROUTES_PER_YIELD` also limits the number of routes tested
  * for them.
  */
-const ALERTS_PER_STEP = 64;
-const ROUTES_PER_STEP = 4_096;
+const ALERTS_PER_YIELD = 64;
+const ROUTES_PER_YIELD = 4_096;
 
 const routings = new WeakMap<Config, Routing>();
 // The tree and the receivers are cached separately, because a change of a definition replaces the configuration but
@@ -92,7 +92,7 @@ export function allRoutes({ defined, nodes }: Routing): readonly RouteNode[] {
 
 /** Returns the routing of a configuration. It is built once for each configuration object. */
 export function routingOf(config: Config): Routing {
-  return routings.get(config) ?? finished(routingInSteps(config));
+  return routings.get(config) ?? runToCompletion(routingInSteps(config));
 }
 
 /** Like {@link routingOf}, but yields while it builds. Use it for a configuration that may be new. */
@@ -129,11 +129,11 @@ function* indexOf(children: readonly RouteNode[]): Steps<ChildIndex> {
   for (const child of children) {
     const needs = needsOf(child.route.matchers);
     counts.add(needs);
-    if (all.push([child, needs]) % PREPARED_PER_STEP === 0) yield;
+    if (all.push([child, needs]) % PREPARED_PER_YIELD === 0) yield;
   }
   const index = new CandidateIndex<RouteNode[]>(counts, () => []);
   for (const [i, [child, { demands, guards }]] of all.entries()) {
-    if (i % PREPARED_PER_STEP === 0) yield;
+    if (i % PREPARED_PER_YIELD === 0) yield;
     index.slotOf(counts.rarestOf(demands), guards).push(child);
   }
   return (labels) => {
@@ -146,9 +146,9 @@ function* indexOf(children: readonly RouteNode[]): Steps<ChildIndex> {
  * Returns how many alerts the fold may fire before it yields to the event loop. The number is smaller if there are many
  * routes.
  */
-export function alertsPerStep({ config }: { readonly config: AppliedConfig | null }): number {
+export function alertsPerYield({ config }: { readonly config: AppliedConfig | null }): number {
   const routes = config === null ? 1 : routingOf(config.command.config).nodes.length;
-  return Math.min(ALERTS_PER_STEP, Math.ceil(ROUTES_PER_STEP / routes));
+  return Math.min(ALERTS_PER_YIELD, Math.ceil(ROUTES_PER_YIELD / routes));
 }
 
 /**

@@ -28,7 +28,7 @@ import { UNREADABLE_DETAIL, type Attempt } from '../../commands/delivery.ts';
 import { DueHeap, type Waiting } from '../store/due-heap.ts';
 import type { Failure, Notification, State } from '../state.ts';
 import { isRateLimited, isUrgent, SharedQueues, type SharedQueue } from './shared-queues.ts';
-import { finished, type Steps } from '../store/steps.ts';
+import { runToCompletion, type Steps } from '../store/steps.ts';
 import { emptyTable, existing, get } from '../store/table.ts';
 import { byTimeThenKey, changesOfTimers, type Timer, type Timers } from '../store/timers.ts';
 
@@ -68,7 +68,7 @@ const PAUSE_MS_MIN = 500;
 const PAUSE_MS_MAX = 30_000;
 
 /** The number of timer changes to apply before yielding to the event loop. */
-const CHANGES_PER_STEP = 1_024;
+const CHANGES_PER_YIELD = 1_024;
 
 type Queued = Pick<State, 'attemptTimers' | 'config' | 'failures' | 'notifications'>;
 
@@ -96,7 +96,7 @@ export class AttemptQueue {
 
   /** Like `updateInSteps`, but runs to completion without yielding. */
   update(state: Queued): this {
-    finished(this.updateInSteps(state));
+    runToCompletion(this.updateInSteps(state));
     return this;
   }
 
@@ -116,7 +116,7 @@ export class AttemptQueue {
       // A moved timer appears as a removal and an addition, in either order. Apply all removals first.
       if (change.set) added.push(change);
       else this.#remove(change.key, get(notifications, change.key), positions);
-      if (++count % CHANGES_PER_STEP === 0) yield;
+      if (++count % CHANGES_PER_YIELD === 0) yield;
     }
     for (const { key, at } of added) {
       const row = get(notifications, key);
@@ -135,7 +135,7 @@ export class AttemptQueue {
           this.#shared.of(row.integration)?.noteRateLimit(row.lastAt, hasRetryAfter);
         }
       }
-      if (++count % CHANGES_PER_STEP === 0) yield;
+      if (++count % CHANGES_PER_YIELD === 0) yield;
     }
     this.#timers = attemptTimers;
     this.#isPartial = false;

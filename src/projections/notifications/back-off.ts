@@ -17,7 +17,7 @@ const BACKOFF_LAST_MS = 30_000;
  * Returns how long to wait before retrying a failed attempt. As in Alertmanager, the back-off counts from the start of
  * the attempt, so the time that the attempt took is subtracted.
  */
-export function pauseAfter(tx: Transaction, id: string, row: Notification): number {
+export function retryDelayMs(tx: Transaction, id: string, row: Notification): number {
   const pauseMs = backoffMs(tx, id, row.tries);
   if (!hasRule(tx, 'quickRetries')) return pauseMs;
   const group = tx.get('groups', row.group);

@@ -4,7 +4,7 @@
  */
 
 import type { Flush, Reason, Verdict } from '../../commands/decisions.ts';
-import { MEMBERS_PER_STEP } from '../alerts/groups.ts';
+import { MEMBERS_PER_YIELD } from '../alerts/groups.ts';
 import { byClientClock } from '../time/client-time.ts';
 import { isOver } from '../life-cycle/successors.ts';
 import { configOf } from '../match/routing.ts';
@@ -74,14 +74,14 @@ export class Contents {
 
   *#decidedAlerts(): Steps<DecidedAlerts> {
     const { firing, muted, resolved } = this.#command;
-    const mutedEnds: string[] = [];
+    const mutedResolved: string[] = [];
     const others = muted.map(({ fingerprint }) => fingerprint).concat(this.#group.departed ?? []);
     for (const [i, fingerprint] of others.entries()) {
-      if (i % MEMBERS_PER_STEP === 0) yield;
+      if (i % MEMBERS_PER_YIELD === 0) yield;
       const alert = this.#tx.get('alerts', fingerprint);
-      if (alert !== undefined && isOver(alert)) mutedEnds.push(fingerprint);
+      if (alert !== undefined && isOver(alert)) mutedResolved.push(fingerprint);
     }
-    return { firing, resolved, mutedEnds };
+    return { firing, resolved, mutedResolved };
   }
 }
 
@@ -104,7 +104,7 @@ export function* alertsOf(tx: Transaction, { firing, resolved }: Selection): Ste
   const alerts: NotifiedAlert[] = [];
   const firingAgain: string[] = [];
   for (const [i, fingerprint] of [...firing, ...resolved].entries()) {
-    if (i % MEMBERS_PER_STEP === 0) yield;
+    if (i % MEMBERS_PER_YIELD === 0) yield;
     const alert = tx.get('alerts', fingerprint);
     if (alert === undefined) continue;
     const isResolved = isOver(alert) && ended.has(fingerprint);

@@ -10,7 +10,7 @@ import { integrationKey } from '../../commands/config.ts';
 import { pausedUntil } from './attempt-queue.ts';
 import type { RowPage } from '../store/row-page.ts';
 import type { Notification, State } from '../state.ts';
-import { finished, type Steps } from '../store/steps.ts';
+import { runToCompletion, type Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
 import { visitRows } from '../store/visited.ts';
 
@@ -41,7 +41,7 @@ export interface DeliveryView {
  * longest failure.
  */
 export function deliveries(state: State): readonly DeliveryView[] {
-  return finished(deliveriesInSteps(state));
+  return runToCompletion(deliveriesInSteps(state));
 }
 
 /** Returns the number of failing integrations. This is cheap, because it reads no notifications. */

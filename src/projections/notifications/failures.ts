@@ -30,14 +30,14 @@ export function noteAttempt(
   if (!hasRule(tx, 'failures')) return;
   const before = tx.get('failures', integration);
   if (result === 'delivered') {
-    if (before !== undefined) recovered(tx, integration, before);
+    if (before !== undefined) recordRecovery(tx, integration, before);
     return;
   }
   if (result === 'accepted') {
     // The service accepted the message, so the service works again. But if the last message failed to reach the phone,
     // acceptance does not show that the phone is reachable again, and the failure stays.
     const isPhoneOff = before?.lastResult.startsWith(`rejected: ${UNDELIVERED_DETAIL}`) === true;
-    if (before !== undefined && !isPhoneOff) recovered(tx, integration, before);
+    if (before !== undefined && !isPhoneOff) recordRecovery(tx, integration, before);
     return;
   }
   if (!isConfigured(tx, receiver, integration)) return;
@@ -52,7 +52,7 @@ export function noteAttempt(
     quietUntil: Math.max(before?.quietUntil ?? 0, retryAfterMs === 0 ? 0 : tx.at + retryAfterMs),
   };
   tx.put('failures', integration, failure);
-  read(tx, integration, count);
+  observeFailureCount(tx, integration, count);
 }
 
 /**
@@ -75,7 +75,7 @@ export function* forgetFailures(
     yield;
     if (known.has(integration)) continue;
     tx.remove('failures', integration);
-    read(tx, integration, 0);
+    observeFailureCount(tx, integration, 0);
   }
 }
 
@@ -98,24 +98,24 @@ function* moveFailures(tx: Transaction, { integrations }: Pairing): Steps<void> 
     yield tx.put('failures', key, failure);
     counts.set(key, failure.count);
   }
-  for (const [key, count] of counts) yield read(tx, key, count);
+  for (const [key, count] of counts) yield observeFailureCount(tx, key, count);
 }
 
 /**
  * Clears the failure of an integration that has delivered. An unexpired Retry-After is kept: the successful attempt may
  * have started before the receiver sent it.
  */
-function recovered(tx: Transaction, integration: string, before: Failure): void {
+function recordRecovery(tx: Transaction, integration: string, before: Failure): void {
   if (before.quietUntil <= tx.at) tx.remove('failures', integration);
   else if (before.count > 0) tx.put('failures', integration, { ...before, count: 0 });
-  if (before.count > 0) read(tx, integration, 0);
+  if (before.count > 0) observeFailureCount(tx, integration, 0);
 }
 
 /**
  * Feeds the integration's number of failures as a reading to the checks that watch its failure series. If no check
  * does, the series is not created.
  */
-function read(tx: Transaction, integration: string, count: number): void {
+function observeFailureCount(tx: Transaction, integration: string, count: number): void {
   const name = `${FAILURES_SERIES};integration=${integration}`;
   const plain = checksOfSeries(checksOf(tx.config, tx.facts), name);
   if (plain.length + expressionChecksOf(tx).feedsOf(name).length > 0) observeOwn(tx, name, count);

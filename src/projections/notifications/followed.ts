@@ -8,8 +8,8 @@
  */
 
 import { OWN_FAULT_STATUS, type FinalOutcome, type Receipt } from '../../commands/delivery.ts';
-import { noteRefusal } from '../on-call/escalations.ts';
-import { hastenDeadline, withDeadline, withoutDeadline } from '../on-call/fallbacks.ts';
+import { recordRejection } from '../on-call/escalations.ts';
+import { expireDeadline, withDeadline, withoutDeadline } from '../on-call/fallbacks.ts';
 import type { Alert, Group, LastNotified, Notification } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import { FOLLOWED_MAX } from '../tables/followed.ts';
@@ -24,7 +24,7 @@ import type { Transaction } from '../transaction.ts';
 export const UNCONFIRMED_KEPT = 16;
 
 /** The number of alerts to read before yielding to the event loop. */
-const ALERTS_PER_STEP = 1_024;
+const ALERTS_PER_YIELD = 1_024;
 
 /** Makes the leader poll the service for the status of a notification, unless too many are being polled already. */
 export function follow(tx: Transaction, id: string, receipt: Receipt | undefined): void {
@@ -55,7 +55,10 @@ export function confirmedAlerts(told: LastNotified | undefined): readonly string
 }
 
 /** Whether the last notification lists the alert, but its delivery has not been confirmed. */
-export function isOnlyTried({ resolved, unconfirmed }: LastNotified, fingerprint: string): boolean {
+export function isUnconfirmedAlert(
+  { resolved, unconfirmed }: LastNotified,
+  fingerprint: string,
+): boolean {
   if (unconfirmed === undefined) return false;
   return unconfirmed.alerts.includes(fingerprint) || resolved.includes(fingerprint);
 }
@@ -64,7 +67,7 @@ export function isOnlyTried({ resolved, unconfirmed }: LastNotified, fingerprint
  * Whether `outcome` reports the final status of a followed notification. An outcome with which a new leader merely
  * marks the attempt as interrupted does not count.
  */
-export function endsFollowing(tx: Transaction, outcome: FinalOutcome): boolean {
+export function isFinalStatusOfFollowed(tx: Transaction, outcome: FinalOutcome): boolean {
   const { notification: id, result, status } = outcome;
   return (
     tx.get('followed', id) !== undefined &&
@@ -78,7 +81,11 @@ export function endsFollowing(tx: Transaction, outcome: FinalOutcome): boolean {
  * Returns a followed notification updated with its final status. That status also becomes the result of its last
  * attempt.
  */
-export function withEnd(row: Notification, outcome: FinalOutcome, at: number): Notification {
+export function withFinalStatus(
+  row: Notification,
+  outcome: FinalOutcome,
+  at: number,
+): Notification {
   const { detail, result } = outcome;
   const status = result === 'delivered' || result === 'rejected' ? result : 'unconfirmed';
   const lastResult = `${status}${outcome.status === 0 ? '' : ` ${outcome.status}`}: ${detail}`;
@@ -114,7 +121,7 @@ export function* awaitingGroups(
 ): Steps<readonly Awaiting[]> {
   const keys = new Set([group]);
   for (const [i, fingerprint] of firing.entries()) {
-    if (i % ALERTS_PER_STEP === 0) yield;
+    if (i % ALERTS_PER_YIELD === 0) yield;
     for (const key of rows.alert(fingerprint)?.groups ?? []) keys.add(key);
   }
   const awaiting: Awaiting[] = [];
@@ -135,7 +142,7 @@ export function* settleGroups(tx: Transaction, id: string, row: Notification): S
   };
   const listed = new Set(row.firing);
   for (const awaiting of yield* awaitingGroups(rows, id, row)) {
-    yield* tx.pauseAmong('flushTimers');
+    yield* tx.yieldWithTimers('flushTimers');
     if (row.status === 'delivered') markConfirmed(tx, awaiting, id, listed);
     else markUndelivered(tx, awaiting, id, row);
   }
@@ -148,7 +155,7 @@ function markConfirmed(
   listed: ReadonlySet<string>,
 ): void {
   const group = tx.get('groups', key);
-  const { unconfirmed: before, ...told } = group?.told[integration] ?? NOT_TOLD;
+  const { unconfirmed: before, ...told } = group?.told[integration] ?? NEVER_NOTIFIED;
   if (group === undefined || before === undefined) return;
   const later = before.notifications.slice(before.notifications.indexOf(id) + 1);
   const alerts = before.alerts.filter((each) => !listed.has(each));
@@ -196,7 +203,7 @@ function stillNeeded(
   return earlier.filter((each) => firingOf(each).some((alert) => lacking.has(alert)));
 }
 
-const NOT_TOLD: LastNotified = { at: 0, firing: [], resolved: [], notification: '' };
+const NEVER_NOTIFIED: LastNotified = { at: 0, firing: [], resolved: [], notification: '' };
 
 function markUndelivered(
   tx: Transaction,
@@ -211,8 +218,8 @@ function markUndelivered(
     const last = { ...told, unconfirmed: { ...told.unconfirmed, isUndelivered: true as const } };
     tx.put('groups', key, { ...group, told: { ...group.told, [integration]: last } });
   }
-  if (isOfPresentStep(group, integration, row)) noteRefusal(tx, { group: key, integration });
-  hastenDeadline(tx, key, integration);
+  if (isOfPresentStep(group, integration, row)) recordRejection(tx, { group: key, integration });
+  expireDeadline(tx, key, integration);
 }
 
 /**

@@ -37,12 +37,12 @@ export interface Forward {
 const known = new WeakMap<Config, readonly Forward[]>();
 
 export function forwardsOf(config: Config): readonly Forward[] {
-  const forwards = known.get(config) ?? listed(config);
+  const forwards = known.get(config) ?? listForwards(config);
   known.set(config, forwards);
   return forwards;
 }
 
-function listed(config: Config): readonly Forward[] {
+function listForwards(config: Config): readonly Forward[] {
   const receivers = config.receivers.filter(({ integrations }) => integrations.some(isForward));
   if (receivers.length === 0) return [];
   const shortest = new Map<string, number>();

@@ -15,7 +15,7 @@ import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 
 /** The notification id that {@link LastNotified} stores for a notification that another alerter sent. */
-export const NOT_OURS = 'imported';
+export const IMPORTED_NOTIFICATION_ID = 'imported';
 
 /**
  * The longest time that imported notifications are kept while they wait for their alerts. It equals Alertmanager's
@@ -102,8 +102,13 @@ export function withImported(
   );
   const told: Record<string, LastNotified> = { ...group.told };
   for (const [integration, { at, firing, resolved }] of Object.entries(row.notified)) {
-    const last = told[integration] ?? { at, firing: [], resolved: [], notification: NOT_OURS };
-    if (last.notification !== NOT_OURS) continue;
+    const last = told[integration] ?? {
+      at,
+      firing: [],
+      resolved: [],
+      notification: IMPORTED_NOTIFICATION_ID,
+    };
+    if (last.notification !== IMPORTED_NOTIFICATION_ID) continue;
     const [fired, ended] = [namedIn(firing, hashes), namedIn(resolved, hashes)];
     if (fired.length === 0 && ended.length === 0) continue;
     told[integration] = {

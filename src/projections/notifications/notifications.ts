@@ -21,13 +21,19 @@ import {
 import { attemptResult } from '../tables/notifications.ts';
 import { reusableKey, repeatsContent } from './uncertain-deliveries.ts';
 import { markUncertain, markFailed, markNotified } from '../alerts/groups.ts';
-import { backoffMs, pauseAfter } from './back-off.ts';
+import { backoffMs, retryDelayMs } from './back-off.ts';
 import { noteAttempt } from './failures.ts';
-import { asUnconfirmed, endsFollowing, follow, settleGroups, withEnd } from './followed.ts';
+import {
+  asUnconfirmed,
+  isFinalStatusOfFollowed,
+  follow,
+  settleGroups,
+  withFinalStatus,
+} from './followed.ts';
 import { catchUp } from '../alerts/missed-ticks.ts';
-import { noteRefusal } from '../on-call/escalations.ts';
+import { recordRejection } from '../on-call/escalations.ts';
 import { digestOutcome } from '../on-call/digest-outcomes.ts';
-import { hastenDeadline } from '../on-call/fallbacks.ts';
+import { expireDeadline } from '../on-call/fallbacks.ts';
 import { whyNotOwed, withStepDueAgain } from '../on-call/owed-steps.ts';
 import { hasRule } from '../rules.ts';
 import { configOf, integrationsOf, routeOfGroup, routingOf } from '../match/routing.ts';
@@ -81,7 +87,7 @@ export type NotificationContent = Pick<
 >;
 
 /** What a new notification needs to know about earlier notifications to the same integration. */
-export interface Before {
+export interface EarlierAttempts {
   /** The earlier attempts whose outcome is unknown, if there are any. */
   readonly doubt: UncertainDelivery | undefined;
   readonly repeatIntervalMs: number;
@@ -95,7 +101,7 @@ export function oweNotification(
   tx: Transaction,
   id: string,
   content: NotificationContent,
-  before: Before,
+  before: EarlierAttempts,
 ): void {
   const sendResolved = content.reason === 'digest' || sendsResolved(tx, content);
   const mayBeCopy = before.doubt?.isSuperseded !== true;
@@ -123,7 +129,7 @@ export function oweNotification(
 function inheritedKey(
   tx: Transaction,
   content: NotificationContent,
-  { doubt, repeatIntervalMs }: Before,
+  { doubt, repeatIntervalMs }: EarlierAttempts,
 ): NotificationKey | null {
   if (doubt === undefined) return null;
   const row = tx.get('notifications', doubt.notification);
@@ -139,7 +145,7 @@ function inheritedKey(
 function inheritedUnreadable(
   tx: Transaction,
   content: NotificationContent,
-  { doubt, repeatIntervalMs }: Before,
+  { doubt, repeatIntervalMs }: EarlierAttempts,
 ): { readonly copies: number; readonly nextAt: number } | null {
   if (doubt === undefined || !hasRule(tx, 'unreadableAnswers')) return null;
   const row = tx.get('notifications', doubt.notification);
@@ -175,7 +181,7 @@ export function attempt(tx: Transaction, command: Attempt): void {
 export function* outcome(tx: Transaction, command: Outcome): Steps<void> {
   const id = command.notification;
   const row = tx.get('notifications', id);
-  if (row !== undefined && isFinalOutcome(command) && endsFollowing(tx, command)) {
+  if (row !== undefined && isFinalOutcome(command) && isFinalStatusOfFollowed(tx, command)) {
     return yield* endFollowedAttempt(tx, id, row, command);
   }
   if (row === undefined || row.status !== 'trying' || command.try !== row.tries) {
@@ -242,20 +248,20 @@ function* endAttempt(
     case 'rejected':
       finish(tx, id, tried, 'rejected', { outcome: command });
       if (supersededBy(tx, id, row) === null) {
-        if (row.onCall?.step !== undefined) noteRefusal(tx, row);
-        hastenDeadline(tx, row.group, row.integration);
+        if (row.onCall?.step !== undefined) recordRejection(tx, row);
+        expireDeadline(tx, row.group, row.integration);
       }
       yield* markFailed(tx, row.group, row.integration, id);
       return;
     case 'retry': {
-      const waitMs = Math.max(pauseAfter(tx, id, row), command.retryAfterMs ?? 0);
+      const waitMs = Math.max(retryDelayMs(tx, id, row), command.retryAfterMs ?? 0);
       tryAgain(tx, id, tried, command, waitMs);
       return;
     }
     case 'unknown':
       markUncertain(tx, id, tried);
-      if (isUnreadable) notUnderstood(tx, id, { ...tried, uncertain: true }, command);
-      else tryAgain(tx, id, { ...tried, uncertain: true }, command, pauseAfter(tx, id, row));
+      if (isUnreadable) retryAfterUnreadable(tx, id, { ...tried, uncertain: true }, command);
+      else tryAgain(tx, id, { ...tried, uncertain: true }, command, retryDelayMs(tx, id, row));
       return;
   }
 }
@@ -270,7 +276,7 @@ function* endFollowedAttempt(
   row: Notification,
   command: FinalOutcome,
 ): Steps<void> {
-  const ended = withEnd(row, command, tx.at);
+  const ended = withFinalStatus(row, command, tx.at);
   tx.remove('followed', id);
   tx.put('notifications', id, ended);
   note(tx, id, ended, ended.lastResult, { outcome: command, wasAccepted: true });
@@ -349,7 +355,7 @@ export function notificationDue(tx: Transaction, id: string): void {
  * Schedules the retry after a response that could not be parsed. After a few copies, retries slow down to one per
  * `repeat_interval`.
  */
-function notUnderstood(
+function retryAfterUnreadable(
   tx: Transaction,
   id: string,
   row: Notification,
@@ -405,7 +411,7 @@ function supersededBy(tx: Transaction, id: string, row: Notification): GivenUp |
  * Details for a notification's transition: the outcome of an attempt, or why it was replaced. Fields that do not apply
  * are absent.
  */
-interface Ended {
+interface TransitionDetails {
   readonly outcome?: FinalOutcome;
   readonly acceptance?: Outcome;
   readonly wasAccepted?: true;
@@ -417,7 +423,7 @@ function finish(
   id: string,
   row: Notification,
   status: Exclude<NotificationStatus, 'owed' | 'trying'>,
-  ended: Ended,
+  ended: TransitionDetails,
 ): void {
   const { size } = tx.base.notifications;
   const isStorm = hasRule(tx, 'stateLimits') && size > NOTIFICATIONS_KEPT;
@@ -459,7 +465,7 @@ function note(
   id: string,
   row: Notification,
   detail: string,
-  ended: Ended = {},
+  ended: TransitionDetails = {},
 ): void {
   tx.note({ kind: 'notification', id, row, detail, ...ended });
 }

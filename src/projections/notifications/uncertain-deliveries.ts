@@ -91,26 +91,26 @@ interface DecidedContent {
 export function reusableKey(
   id: string,
   before: Notification,
-  said: NotifiedContent,
+  content: NotifiedContent,
   { at, configAt, repeatIntervalMs }: DecidedContent,
 ): NotificationKey | null {
   const key = before.key ?? { notification: id, since: before.decidedAt };
   const isStillNew = at < key.since + repeatIntervalMs;
-  return isStillNew && repeatsContent(before, said, configAt) ? key : null;
+  return isStillNew && repeatsContent(before, content, configAt) ? key : null;
 }
 
 /** Whether a new notification has the same content, format and destination as the earlier notification `before`. */
 export function repeatsContent(
   before: Notification,
-  said: NotifiedContent,
+  content: NotifiedContent,
   configAt: number,
 ): boolean {
   return (
-    before.reason === said.reason &&
-    isSameList(before.firing, said.firing) &&
-    isSameList(before.resolved, said.resolved) &&
+    before.reason === content.reason &&
+    isSameList(before.firing, content.firing) &&
+    isSameList(before.resolved, content.resolved) &&
     // An alert that resolved and fired again has the same fingerprint, but is a new occurrence and so new content.
-    said.alerts.every((alert) => logTimeOf(alert.startsAt, alert) <= before.decidedAt) &&
+    content.alerts.every((alert) => logTimeOf(alert.startsAt, alert) <= before.decidedAt) &&
     configAt < before.decidedAt
   );
 }

@@ -12,18 +12,18 @@ import { audit } from '../cluster/audit.ts';
 import { hasRule } from '../rules.ts';
 import type { Alert, State } from '../state.ts';
 import { compareStrings } from '../store/compare-strings.ts';
-import { sorted, type Steps } from '../store/steps.ts';
+import { sortInSteps, type Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
 import type { Ack } from '../tables/acks.ts';
 import { LINK_KEY } from '../tables/secrets.ts';
 import type { Transaction } from '../transaction.ts';
 import type { AckEndCause } from '../transitions.ts';
-import { isAwaitedBack, withAnswer } from './dips.ts';
+import { isExpectedToReturn, withAckInDip } from './dips.ts';
 import { directoryOf } from './directory.ts';
-import { startSoon } from './pauses.ts';
+import { scheduleExtraTick } from './pauses.ts';
 
 /** The number of alerts to fold before yielding to the event loop. */
-const ALERTS_PER_STEP = 256;
+const ALERTS_PER_YIELD = 256;
 
 /** Folds an `ack` command. Alerts that another author has already acknowledged are skipped. */
 export function* acknowledge(tx: Transaction, command: Acknowledge): Steps<void> {
@@ -34,18 +34,18 @@ export function* acknowledge(tx: Transaction, command: Acknowledge): Steps<void>
   const terms = { author, comment, at: tx.at, expiresAt, ...(outlastsDips && { outlastsDips }) };
   const taken: Alert[] = [];
   for (const [i, fingerprint] of command.alerts.entries()) {
-    if (i % ALERTS_PER_STEP === 0) yield;
+    if (i % ALERTS_PER_YIELD === 0) yield;
     const alert = tx.get('alerts', fingerprint);
     const before = tx.get('acks', fingerprint);
-    if (isAnswerableInDip(alert, command.before, tx.at)) {
-      answerInDip(tx, fingerprint, alert, terms, actor ?? null);
+    if (canAcknowledgeInDip(alert, command.before, tx.at)) {
+      acknowledgeInDip(tx, fingerprint, alert, terms, actor ?? null);
       taken.push(alert);
       continue;
     }
     if (!isOccurrenceBefore(alert, command.before) || (before?.author ?? author) !== author)
       continue;
     if (before !== undefined) clearExpiry(tx, fingerprint, before.expiresAt);
-    else tx.answeredAlerts.add(fingerprint);
+    else tx.acknowledgedAlerts.add(fingerprint);
     const ack = { ...terms, at: before?.at ?? tx.at };
     tx.put('acks', fingerprint, ack);
     if (expiresAt !== 0) tx.setTimer('foldTimers', ackTimer(fingerprint), expiresAt);
@@ -53,7 +53,7 @@ export function* acknowledge(tx: Transaction, command: Acknowledge): Steps<void>
     for (const group of alert.groups) tx.escalationsToReview.add(group);
     taken.push(alert);
   }
-  if (taken.some(({ resolved }) => resolved)) yield* reviewAnsweredPauses(tx);
+  if (taken.some(({ resolved }) => resolved)) yield* reviewAcknowledgedPauses(tx);
   if (taken.length > 0)
     audit(tx, {
       action: 'acknowledge',
@@ -70,19 +70,19 @@ export function* acknowledge(tx: Transaction, command: Acknowledge): Steps<void>
  * Whether a resolved alert can still be acknowledged. That is the case if a paused escalation is waiting for the alert
  * to fire again, and the alert began to fire before log index `index`.
  */
-export function isAnswerableInDip(
+export function canAcknowledgeInDip(
   alert: Alert | undefined,
   index: number,
   now: number,
 ): alert is Alert & { readonly resolved: true } {
-  return isAwaitedBack(alert, now) && (alert.firedIndex ?? 0) < index;
+  return isExpectedToReturn(alert, now) && (alert.firedIndex ?? 0) < index;
 }
 
 /**
  * Acknowledges an alert that is resolved at the moment. The result is the same as if the acknowledgement had come just
  * before the resolution: it ends at once, or is suspended if it has a duration.
  */
-function answerInDip(
+function acknowledgeInDip(
   tx: Transaction,
   fingerprint: string,
   alert: Alert,
@@ -90,8 +90,8 @@ function answerInDip(
   actor: NonNullable<Acknowledge['actor']> | null,
 ): void {
   const about = { fingerprint, labels: alert.labels, ack };
-  tx.put('alerts', fingerprint, withAnswer(tx, alert, ack));
-  tx.answeredAlerts.add(fingerprint);
+  tx.put('alerts', fingerprint, withAckInDip(tx, alert, ack));
+  tx.acknowledgedAlerts.add(fingerprint);
   tx.note({ kind: 'acknowledged', ...about, actor });
   const cause = ack.outlastsDips === true ? 'suspended' : 'resolved';
   tx.note({ kind: 'unacknowledged', ...about, cause, actor: null });
@@ -101,15 +101,15 @@ function answerInDip(
  * Schedules a review of each paused escalation that has an alert which this entry has acknowledged. All groups are
  * searched, because a resolved alert may have left its groups, and then its row no longer names them.
  */
-function* reviewAnsweredPauses(tx: Transaction): Steps<void> {
+function* reviewAcknowledgedPauses(tx: Transaction): Steps<void> {
   const answered = yield* tx.selected(
     'groups',
     ({ escalation }) =>
       escalation?.pause !== undefined &&
-      escalation.alerts.some((each) => tx.answeredAlerts.has(each)),
+      escalation.alerts.some((each) => tx.acknowledgedAlerts.has(each)),
   );
   // Sort the keys, because members iterate over a table in different orders.
-  for (const key of yield* sorted([...answered.keys()], compareStrings))
+  for (const key of yield* sortInSteps([...answered.keys()], compareStrings))
     tx.escalationsToReview.add(key);
 }
 
@@ -117,7 +117,7 @@ export function* unacknowledge(tx: Transaction, command: Unacknowledge): Steps<v
   const { actor } = command;
   const freed: Alert[] = [];
   for (const [i, fingerprint] of command.alerts.entries()) {
-    if (i % ALERTS_PER_STEP === 0) yield;
+    if (i % ALERTS_PER_YIELD === 0) yield;
     const alert = tx.get('alerts', fingerprint);
     if (alert !== undefined && endAck(tx, fingerprint, 'by hand', actor)) freed.push(alert);
   }
@@ -141,7 +141,7 @@ export function linkKeyOf(state: State): string | undefined {
 export function lacksLinkKey(state: State): boolean {
   if (state.config === null || state.secrets.size > 0) return false;
   return (
-    directoryOf(state.config.command.config).hasFurtherRecipients && hasRule(state, 'ackLinks')
+    directoryOf(state.config.command.config).hasEscalationsOrFallbacks && hasRule(state, 'ackLinks')
   );
 }
 
@@ -162,7 +162,8 @@ export function endAck(
   if (cause !== 'expired') clearExpiry(tx, fingerprint, ack.expiresAt);
   tx.remove('acks', fingerprint);
   const { groups = [], labels = [] } = tx.get('alerts', fingerprint) ?? {};
-  if (cause === 'expired' || cause === 'by hand') for (const key of groups) startSoon(tx, key);
+  if (cause === 'expired' || cause === 'by hand')
+    for (const key of groups) scheduleExtraTick(tx, key);
   tx.note({ kind: 'unacknowledged', fingerprint, labels, ack, cause, actor: actor ?? null });
   return true;
 }
@@ -187,13 +188,13 @@ export function passAck(tx: Transaction, from: string, to: string): void {
 /**
  * Delays the expiry of all acknowledgements after log time has jumped forward, so that each keeps its remaining time.
  */
-export function* postponeAcks(tx: Transaction, stepMs: number): Steps<void> {
+export function* postponeAcks(tx: Transaction, jumpMs: number): Steps<void> {
   for (const [fingerprint, ack] of tx.entries('acks')) {
     yield;
     if (ack.expiresAt === 0) continue;
     clearExpiry(tx, fingerprint, ack.expiresAt);
-    tx.put('acks', fingerprint, { ...ack, expiresAt: ack.expiresAt + stepMs });
-    tx.setTimer('foldTimers', ackTimer(fingerprint), ack.expiresAt + stepMs);
+    tx.put('acks', fingerprint, { ...ack, expiresAt: ack.expiresAt + jumpMs });
+    tx.setTimer('foldTimers', ackTimer(fingerprint), ack.expiresAt + jumpMs);
   }
 }
 

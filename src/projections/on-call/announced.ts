@@ -21,11 +21,11 @@ export interface Selection {
 }
 
 /**
- * The alerts of a decision. `firing` and `resolved` are the unmuted alerts. `mutedEnds` are resolved alerts that are
+ * The alerts of a decision. `firing` and `resolved` are the unmuted alerts. `mutedResolved` are resolved alerts that are
  * muted, or that a reload has routed out of the group.
  */
 export interface DecidedAlerts extends Selection {
-  readonly mutedEnds: readonly string[];
+  readonly mutedResolved: readonly string[];
   /**
    * The alerts that a reload has routed out of the group and that still fire. Only the leader fills this in, while it
    * decides whom to notify.
@@ -49,7 +49,7 @@ export function announcedTo({ doubts, told }: Group, key: string): ReadonlySet<s
  * Whether the integration is guaranteed the resolution of every alert announced to it, even if the alert is muted or
  * routed to another group by then.
  */
-export function isPromisedEnds(
+export function isGuaranteedResolutions(
   { fallbacks, owesEnds }: Group,
   key: string,
   receiver: Receiver,
@@ -59,7 +59,7 @@ export function isPromisedEnds(
 
 /** Whether the integration gets the alerts of a decision unfiltered, as in Alertmanager. */
 function takesAll(group: Group, key: string, receiver: Receiver): boolean {
-  return receiver.name === group.receiver && !isPromisedEnds(group, key, receiver);
+  return receiver.name === group.receiver && !isGuaranteedResolutions(group, key, receiver);
 }
 
 /**
@@ -88,7 +88,7 @@ export function selectionFor(
     firing: isOwn || isActive ? all.firing : known(all.firing),
     resolved: [
       ...(isOwn ? all.resolved : known(all.resolved)),
-      ...(isPromisedEnds(group, key, receiver) ? known(all.mutedEnds) : []),
+      ...(isGuaranteedResolutions(group, key, receiver) ? known(all.mutedResolved) : []),
     ],
   };
 }
@@ -132,7 +132,7 @@ export function withLeftUntold(group: Group, left: ReadonlySet<string>): Group {
  * Returns the alerts that the integration certainly believes to be firing. Without `send_resolved`, that includes
  * alerts that have resolved for a short time and left the group, because it was never notified of that.
  */
-export function takenForFiring(
+export function alertsBelievedFiring(
   { doubts, told }: Group,
   key: string,
   { integration }: Recipient,
@@ -154,13 +154,13 @@ export function recordedKeys({ doubts = {}, owed, told }: Group): readonly strin
  * Filters a list of resolved alerts. Drops each alert whose resolution is still owed to an integration that the
  * predicate selects.
  */
-export function withoutAwaited(
+export function withoutOwedResolutions(
   config: Config,
   group: Group,
-  ends: readonly string[],
+  resolved: readonly string[],
   waits: (key: string, recipient: Recipient) => boolean,
 ): readonly string[] {
-  if (ends.length === 0 || !usesOnCall(config, group)) return ends;
+  if (resolved.length === 0 || !usesOnCall(config, group)) return resolved;
   return recordedKeys(group).reduce((rest, key) => {
     const recipient = recipientOf(config, key);
     if (recipient?.integration.sendResolved !== true || takesAll(group, key, recipient.receiver))
@@ -168,13 +168,13 @@ export function withoutAwaited(
     if (!waits(key, recipient)) return rest;
     const announced = announcedTo(group, key);
     return rest.filter((each) => !announced.has(each));
-  }, ends);
+  }, resolved);
 }
 
 /**
  * Whether an integration that an escalation has reached is notified of alerts that join the group later. It is not
  * while it waits for its `after` delay, or once its person is off call.
  */
-export function isToldOfNewAlerts({ isOffCall, status }: Reach): boolean {
+export function isNotifiedOfNewAlerts({ isOffCall, status }: Reach): boolean {
   return status !== 'waiting' && isOffCall !== true;
 }

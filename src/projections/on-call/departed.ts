@@ -10,13 +10,13 @@ import { configOf, ownerOf } from '../match/routing.ts';
 import { hasRule } from '../rules.ts';
 import type { Alert, Group } from '../state.ts';
 import { compareStrings } from '../store/compare-strings.ts';
-import { sorted, type Steps } from '../store/steps.ts';
+import { sortInSteps, type Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
-import { announcedTo, isPromisedEnds, recordedKeys } from './announced.ts';
+import { announcedTo, isGuaranteedResolutions, recordedKeys } from './announced.ts';
 import { recipientOf } from './directory.ts';
 
 /** The number of alerts to read before yielding to the event loop. */
-const ALERTS_PER_STEP = 1_024;
+const ALERTS_PER_YIELD = 1_024;
 
 /**
  * Whether a group must be kept to send the resolution of an alert that a reload takes out of it. That is so for:
@@ -26,7 +26,7 @@ const ALERTS_PER_STEP = 1_024;
  *
  * Other pushed alerts leave without a resolution, as in Alertmanager.
  */
-function staysForEnd(tx: Transaction, { receiver }: Group, alert: Alert): boolean {
+function staysForResolution(tx: Transaction, { receiver }: Group, alert: Alert): boolean {
   if ((alert.replacedBy ?? alert.continuedIn) !== undefined) return true;
   if (alert.origin === null) return false;
   if (alert.resolved) return true;
@@ -38,7 +38,7 @@ function staysForEnd(tx: Transaction, { receiver }: Group, alert: Alert): boolea
  * Returns the group with `owesEnds` set if it must be kept to send the resolution of an alert that is being routed
  * elsewhere. `staying` lists the alerts that remain in the group.
  */
-export function* withOwedEnds(
+export function* withOwedResolutions(
   tx: Transaction,
   group: Group,
   staying: readonly string[],
@@ -47,11 +47,12 @@ export function* withOwedEnds(
   const stays = new Set(staying);
   const muted = new Set(group.last?.muted.map(({ fingerprint }) => fingerprint));
   for (const [i, fingerprint] of group.alerts.entries()) {
-    if (i % ALERTS_PER_STEP === ALERTS_PER_STEP - 1) yield;
+    if (i % ALERTS_PER_YIELD === ALERTS_PER_YIELD - 1) yield;
     const alert = stays.has(fingerprint) ? undefined : tx.get('alerts', fingerprint);
     // Skip muted alerts. Their resolution must not be sent, but once an alert has departed it can no longer be muted.
     if (muted.has(fingerprint) && alert?.replacedBy === undefined) continue;
-    if (alert !== undefined && staysForEnd(tx, group, alert)) return { ...group, owesEnds: true };
+    if (alert !== undefined && staysForResolution(tx, group, alert))
+      return { ...group, owesEnds: true };
   }
   return group;
 }
@@ -60,10 +61,11 @@ export function* withOwedEnds(
  * Whether integration `key` must be sent the resolutions of the group's alerts, even after a reload has routed them to
  * other groups.
  */
-export function awaitsEnds(tx: Transaction, group: Group, key: string): boolean {
+export function awaitsResolutions(tx: Transaction, group: Group, key: string): boolean {
   const recipient = recipientOf(configOf(tx).command.config, key);
   return (
-    recipient?.integration.sendResolved === true && isPromisedEnds(group, key, recipient.receiver)
+    recipient?.integration.sendResolved === true &&
+    isGuaranteedResolutions(group, key, recipient.receiver)
   );
 }
 
@@ -82,19 +84,19 @@ export function* awaitedOf(
     const held = group.held?.[key];
     if (held !== undefined)
       for (const each of [...held.alerts, ...announcedTo(group, key)]) ofDigests.add(each);
-    if (!awaitsEnds(tx, group, key)) continue;
+    if (!awaitsResolutions(tx, group, key)) continue;
     const underWay = tx.get('notifications', group.owed[key] ?? '')?.firing ?? [];
     for (const each of [...announcedTo(group, key), ...underWay, ...(held?.sent?.firing ?? [])])
       promised.add(each);
   }
   const awaited: string[] = [];
   for (const [i, each] of alerts.entries()) {
-    if (i % ALERTS_PER_STEP === 0) yield;
+    if (i % ALERTS_PER_YIELD === 0) yield;
     if (promised.has(each) || (ofDigests.has(each) && tx.get('alerts', each)?.resolved === true))
       awaited.push(each);
   }
   // Sort the result, because the order of a group's alerts depends on whether the group was loaded from a snapshot.
-  return yield* sorted(awaited, compareStrings);
+  return yield* sortInSteps(awaited, compareStrings);
 }
 
 /** Adds `change` to `awaitedBy` of each alert, which counts the groups that list the alert as departed. */
@@ -104,7 +106,7 @@ export function* countAwaited(
   change: 1 | -1,
 ): Steps<void> {
   for (const [i, fingerprint] of alerts.entries()) {
-    if (i % ALERTS_PER_STEP === 0) yield;
+    if (i % ALERTS_PER_YIELD === 0) yield;
     const alert = tx.get('alerts', fingerprint);
     if (alert === undefined) continue;
     const { awaitedBy: before = 0, ...rest } = alert;

@@ -78,11 +78,11 @@ function* heldAlerts(
   const { config } = configOf(state).command;
   const recipient = recipientOf(config, key);
   if (recipient === undefined) return NOTHING;
-  const { alerts, departedEnds } = yield* alertsNow(state, group, suppressions);
+  const { alerts, departedResolved } = yield* alertsNow(state, group, suppressions);
   const isActive = recipientsOf(config, group).has(key);
   const { firing, resolved } = selectionFor(group, key, recipient.receiver, isActive, alerts);
   const [announced, held] = [announcedTo(group, key), new Set(group.held?.[key]?.alerts)];
-  const ofHeld = [...alerts.resolved, ...departedEnds].filter(
+  const ofHeld = [...alerts.resolved, ...departedResolved].filter(
     (each) => held.has(each) || announced.has(each),
   );
   const ends = [...new Set([...resolved, ...ofHeld])];

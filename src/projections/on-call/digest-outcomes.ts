@@ -8,13 +8,13 @@ import type { Steps } from '../store/steps.ts';
 import type { DigestWindow } from '../tables/digests.ts';
 import type { Transaction } from '../transaction.ts';
 import { announcedTo } from './announced.ts';
-import { opened, windowMs } from './digest-windows.ts';
-import { hastenDeadline } from './fallbacks.ts';
-import { filtered, withPart } from './group-parts.ts';
+import { openWindow, windowMs } from './digest-windows.ts';
+import { expireDeadline } from './fallbacks.ts';
+import { filterRecord, withPart } from './group-parts.ts';
 
 /** Returns the group without anything held back for the digest of `integration`. */
-export function released(group: Group, integration: string): Group {
-  const others = filtered(group.held, (each) => each !== integration);
+export function withoutHeld(group: Group, integration: string): Group {
+  const others = filterRecord(group.held, (each) => each !== integration);
   return withPart(group, 'held', others);
 }
 
@@ -29,7 +29,7 @@ export function* digestOutcome(
   if (window?.owed !== id || result === 'retry') return;
   const isSent = result === 'delivered' || result === 'accepted';
   for (const key of new Set(window.groups)) {
-    yield* tx.pauseAmong('flushTimers');
+    yield* tx.yieldWithTimers('flushTimers');
     const group = tx.get('groups', key);
     const { alerts = [], sent } = group?.held?.[integration] ?? {};
     if (group === undefined || sent?.notification !== id) continue;
@@ -46,12 +46,12 @@ export function* digestOutcome(
     );
     const rest = alerts.filter((each) => !done.has(each));
     const held = { ...group.held, [integration]: { alerts: rest } };
-    tx.put('groups', key, rest.length === 0 ? released(group, integration) : { ...group, held });
+    tx.put('groups', key, rest.length === 0 ? withoutHeld(group, integration) : { ...group, held });
     const told = { at: tx.at, ...sent };
     if (result === 'delivered') yield* markNotified(tx, key, integration, told);
     else if (isSent)
       yield* markNotified(tx, key, integration, asUnconfirmed(told, group.told[integration]));
-    else hastenDeadline(tx, key, integration);
+    else expireDeadline(tx, key, integration);
   }
   if (result === 'unknown') return;
   const nextAt = tx.at + (isSent ? 1 : windowMs(tx, integration));
@@ -76,5 +76,5 @@ export function* closeDigest(
   const after = { ...row, groups };
   if (row.owed !== null || row.endsAt !== 0) tx.put('digests', integration, after);
   else if (groups.length === 0) tx.remove('digests', integration);
-  else tx.put('digests', integration, opened(tx, integration, after, nextAt));
+  else tx.put('digests', integration, openWindow(tx, integration, after, nextAt));
 }

@@ -12,12 +12,12 @@ import { HELD, NO_WINDOW } from './digest-windows.ts';
 import { recipientOf } from './directory.ts';
 
 /** The number of alerts to match before yielding to the event loop. */
-const ALERTS_PER_STEP = 256;
+const ALERTS_PER_YIELD = 256;
 
 /**
  * Reasons to skip a resolved notification. They do not apply while the firing notification is held back for a digest.
  */
-const OF_UNTOLD_ENDS: ReadonlySet<Reason> = new Set([
+const SKIPPED_RESOLUTION_REASONS: ReadonlySet<Reason> = new Set([
   'resolved before anyone was told',
   'resolved notices are off for this integration',
 ]);
@@ -39,7 +39,7 @@ export class DigestCounts {
    * Returns the verdicts of one group, changed to "held for the digest" where an integration has reached its limit.
    * `firing` lists the unmuted alerts of the group; if one matches `except`, the limit does not apply.
    */
-  *applied(
+  *applyLimits(
     verdicts: readonly Verdict[],
     group: Group,
     firing: readonly string[],
@@ -51,13 +51,14 @@ export class DigestCounts {
       const { integration, notify, reason } = verdict;
       const digest = notify ? recipientOf(config, integration)?.receiver.digest : undefined;
       if (digest === undefined) {
-        const isHeld = group.held?.[integration] !== undefined && OF_UNTOLD_ENDS.has(reason);
+        const isHeld =
+          group.held?.[integration] !== undefined && SKIPPED_RESOLUTION_REASONS.has(reason);
         applied.push(isHeld ? { ...verdict, reason: HELD } : verdict);
         continue;
       }
       const { except, limit } = digest;
       if (!exempt.has(except)) exempt.set(except, yield* this.#hasMatch(except, firing));
-      applied.push(exempt.get(except) === true ? verdict : this.#limited(verdict, group, limit));
+      applied.push(exempt.get(except) === true ? verdict : this.#applyLimit(verdict, group, limit));
     }
     if (group.held === undefined || !hasRule(this.#state, 'digestsOnce')) return applied;
     return applied.map((each) =>
@@ -67,7 +68,7 @@ export class DigestCounts {
     );
   }
 
-  #limited(verdict: Verdict, group: Group, limit: number): Verdict {
+  #applyLimit(verdict: Verdict, group: Group, limit: number): Verdict {
     const { integration, reason } = verdict;
     const { count, endsAt, openedAt } = get(this.#state.digests, integration) ?? NO_WINDOW;
     const replaced = get(this.#state.notifications, group.owed[integration] ?? '');
@@ -84,7 +85,7 @@ export class DigestCounts {
   *#hasMatch(matchers: readonly Matcher[], firing: readonly string[]): Steps<boolean> {
     if (matchers.length === 0) return false;
     for (const [i, fingerprint] of firing.entries()) {
-      if (i % ALERTS_PER_STEP === 0) yield;
+      if (i % ALERTS_PER_YIELD === 0) yield;
       const alert = get(this.#state.alerts, fingerprint);
       if (alert !== undefined && matchesAll(matchers, alert.labels)) return true;
     }

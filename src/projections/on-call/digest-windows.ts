@@ -42,7 +42,7 @@ export function windowMs(tx: Transaction, integration: string): number {
 }
 
 /** Opens a window and sets its timer, unless one is open already. Returns the updated row. */
-export function opened(
+export function openWindow(
   tx: Transaction,
   integration: string,
   row: DigestWindow,
@@ -58,7 +58,7 @@ export function opened(
  * that window also replaces an earlier digest that could not be delivered.
  */
 export function listHeld(tx: Transaction, integration: string, key: string): void {
-  const row = opened(tx, integration, tx.get('digests', integration) ?? NO_WINDOW);
+  const row = openWindow(tx, integration, tx.get('digests', integration) ?? NO_WINDOW);
   const groups = tx.own(row.groups);
   groups.push(key);
   tx.put('digests', integration, { ...row, groups });
@@ -68,7 +68,7 @@ export function listHeld(tx: Transaction, integration: string, key: string): voi
  * Whether a digest was delivered after the leader made this decision but before it was folded. The decision is then
  * outdated: it would hold back the delivered alerts a second time.
  */
-export function isHoldOvertaken({ held }: Group, { verdicts }: Flush): boolean {
+export function isHoldOutdated({ held }: Group, { verdicts }: Flush): boolean {
   return verdicts.some((each) => each.wasHeld === true && held?.[each.integration] === undefined);
 }
 
@@ -87,9 +87,9 @@ export function withHeld(tx: Transaction, group: Group, command: Flush): Group {
     const before = held[integration];
     if (reason === HELD) {
       if (before === undefined) listHeld(tx, integration, key);
-      const isTold =
+      const isNotified =
         (via ?? fallbackFor) !== undefined || receiverOfKey(integration) === group.receiver;
-      const alerts = [...new Set([...(before?.alerts ?? []), ...(isTold ? firing : [])])];
+      const alerts = [...new Set([...(before?.alerts ?? []), ...(isNotified ? firing : [])])];
       held[integration] = { ...before, alerts };
     } else if (notify && (before?.sent === undefined || before.sent.notification !== row.owed)) {
       // The group is notified directly, so it no longer needs the digest. The exception is a group in a digest that is
@@ -97,11 +97,11 @@ export function withHeld(tx: Transaction, group: Group, command: Flush): Group {
       delete held[integration];
     }
     if (isCounted === true)
-      tx.put('digests', integration, { ...opened(tx, integration, row), count: row.count + 1 });
+      tx.put('digests', integration, { ...openWindow(tx, integration, row), count: row.count + 1 });
   }
   for (const integration of Object.keys(held)) {
     const row = tx.get('digests', integration) ?? NO_WINDOW;
-    if (row.endsAt === 0) tx.put('digests', integration, opened(tx, integration, row));
+    if (row.endsAt === 0) tx.put('digests', integration, openWindow(tx, integration, row));
   }
   return withPart(group, 'held', held);
 }
@@ -115,11 +115,11 @@ export function* unlistHeld(tx: Transaction): Steps<void> {
 }
 
 /** Delays the end of every open window after log time has jumped forward. */
-export function* postponeDigests(tx: Transaction, stepMs: number): Steps<void> {
+export function* postponeDigests(tx: Transaction, jumpMs: number): Steps<void> {
   for (const [integration, row] of tx.entries('digests')) {
     yield;
     if (row.endsAt === 0) continue;
-    const endsAt = row.endsAt + stepMs;
+    const endsAt = row.endsAt + jumpMs;
     tx.clearTimer('flushTimers', digestTimer(integration), row.endsAt);
     tx.setTimer('flushTimers', digestTimer(integration), endsAt);
     tx.put('digests', integration, { ...row, endsAt });

@@ -14,7 +14,7 @@ import type { NotifiedAlert } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 import { announcedTo } from './announced.ts';
-import { closeDigest, released } from './digest-outcomes.ts';
+import { closeDigest, withoutHeld } from './digest-outcomes.ts';
 import { digestTimer } from './digest-windows.ts';
 import { recipientOf, type Recipient } from './directory.ts';
 import { withDeadline } from './fallbacks.ts';
@@ -76,7 +76,7 @@ function* takeGroups(
   const all = new Map<string, NotifiedAlert>();
   let groups = 0;
   for (const part of parts) {
-    yield* tx.pauseAmong('flushTimers');
+    yield* tx.yieldWithTimers('flushTimers');
     const key = part.group;
     const group = tx.get('groups', key);
     const held = group?.held?.[integration];
@@ -85,9 +85,13 @@ function* takeGroups(
     const announced = announcedTo(group, integration);
     // A group that is held again still contains the resolved alerts that its last notification reported. Do not report
     // these resolutions twice.
-    const toldEnds = new Set(hasRule(tx, 'digestsOnce') ? group.told[integration]?.resolved : []);
-    for (const each of [...held.alerts, ...announced]) toldEnds.delete(each);
-    const news = alerts.filter((each) => !each.resolved || !toldEnds.has(each.fingerprint));
+    const notifiedResolutions = new Set(
+      hasRule(tx, 'digestsOnce') ? group.told[integration]?.resolved : [],
+    );
+    for (const each of [...held.alerts, ...announced]) notifiedResolutions.delete(each);
+    const news = alerts.filter(
+      (each) => !each.resolved || !notifiedResolutions.has(each.fingerprint),
+    );
     // Without `send_resolved`, leave out resolved alerts, except an alert that fired and resolved while it was held.
     // Otherwise the integration would never hear of that alert.
     const shown = news.filter(
@@ -97,7 +101,7 @@ function* takeGroups(
         !announced.has(each.fingerprint),
     );
     if (recipient === undefined || shown.length === 0) {
-      tx.put('groups', key, released(group, integration));
+      tx.put('groups', key, withoutHeld(group, integration));
       continue;
     }
     groups++;

@@ -33,7 +33,7 @@ export function withDip(tx: Transaction, key: string, ended: Alert): Alert {
   }
   if (alert.replacedBy !== undefined || !hasRule(tx, 'pauses')) return alert;
   const ack = tx.mayHaveRows('acks') ? tx.get('acks', key) : undefined;
-  if (ack !== undefined) return withAnswer(tx, alert, ack);
+  if (ack !== undefined) return withAckInDip(tx, alert, ack);
   if (tx.config?.command.config.escalations === undefined) return alert;
   let waitMs = 0;
   for (const each of alert.groups) {
@@ -47,14 +47,14 @@ export function withDip(tx: Transaction, key: string, ended: Alert): Alert {
  * Returns the row of a resolved alert that was acknowledged with `ack`. No escalation waits for this alert any more. If
  * the acknowledgement has a duration, it is kept as suspended.
  */
-export function withAnswer(tx: Transaction, alert: Alert, ack: Ack): Alert {
+export function withAckInDip(tx: Transaction, alert: Alert, ack: Ack): Alert {
   const { dip: _dip, ...rest } = alert;
   if (ack.outlastsDips !== true) return rest;
   return { ...rest, dip: { awaitedUntil: 0, suspended: { ack, until: tx.at + DIP_MS_MAX } } };
 }
 
 /** Whether the alert is resolved and a paused escalation is waiting for it to fire again. */
-export function isAwaitedBack(alert: Alert | undefined, now: number): alert is Alert {
+export function isExpectedToReturn(alert: Alert | undefined, now: number): alert is Alert {
   return now < (alert?.dip?.awaitedUntil ?? 0);
 }
 

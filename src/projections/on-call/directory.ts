@@ -19,7 +19,7 @@ export interface Directory {
    * Whether the configuration has escalations or fallbacks, which notify others than the receiver of a route.
    * Notifications then carry acknowledgement links.
    */
-  readonly hasFurtherRecipients: boolean;
+  readonly hasEscalationsOrFallbacks: boolean;
   /**
    * Whether the configuration uses any on-call feature: people, schedules, escalations, `ack_timeout`, `fallback`,
    * `resolved_contract` or `digest`.
@@ -38,7 +38,7 @@ export function directoryOf(config: Config): Directory {
   const known = directories.get(config);
   if (known !== undefined) return known;
   const { escalations = [], receivers, schedules = [] } = config;
-  const hasFurtherRecipients =
+  const hasEscalationsOrFallbacks =
     escalations.length > 0 || receivers.some(({ fallback }) => fallback !== undefined);
   const hasKeys = receivers.some(
     ({ digest, isPerson, resolvesAlways }) => (digest ?? isPerson ?? resolvesAlways) !== undefined,
@@ -46,9 +46,12 @@ export function directoryOf(config: Config): Directory {
   const directory = {
     schedules: new Map(schedules.map((each) => [each.name, each])),
     policies: new Map(escalations.map((each) => [each.name, each])),
-    hasFurtherRecipients,
+    hasEscalationsOrFallbacks,
     isInUse:
-      hasFurtherRecipients || hasKeys || schedules.length > 0 || config.ackTimeoutMs !== undefined,
+      hasEscalationsOrFallbacks ||
+      hasKeys ||
+      schedules.length > 0 ||
+      config.ackTimeoutMs !== undefined,
   };
   directories.set(config, directory);
   return directory;

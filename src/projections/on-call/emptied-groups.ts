@@ -11,7 +11,7 @@ import { isEmpty } from '../store/pages.ts';
 import type { Transaction } from '../transaction.ts';
 import { receiverOfKey } from './directory.ts';
 import { withAllDeadlinesPaused } from './fallbacks.ts';
-import { filtered, withPart } from './group-parts.ts';
+import { filterRecord, withPart } from './group-parts.ts';
 
 export function isEmptied({ alerts, departed }: Group): boolean {
   return alerts.length === 0 && departed === undefined;
@@ -42,7 +42,7 @@ export function emptiedRowOf(tx: Transaction, group: Group): Group | null {
     createdAt,
     nextFlush,
     flushed: false,
-    told: filtered(group.told, (each) => reached.has(each) && receiverOfKey(each) !== receiver),
+    told: filterRecord(group.told, (each) => reached.has(each) && receiverOfKey(each) !== receiver),
     owed: {},
     leaving: [],
     last: null,

@@ -12,23 +12,27 @@ import type { Escalation } from '../tables/groups.ts';
 import type { Transaction } from '../transaction.ts';
 import type { EscalationEndCause } from '../transitions.ts';
 import { isOccurrenceBefore } from './acks.ts';
-import { isAwaitedBack } from './dips.ts';
+import { isExpectedToReturn } from './dips.ts';
 import { withoutOwedSteps, withPause } from './escalation-ends.ts';
 import { withoutEscalation } from './escalations.ts';
 import { moveOffTick } from './off-ticks.ts';
 import { mutedAmong, resumeWithinMsOf, type MutedAlerts } from './pauses.ts';
 
 /** The number of alerts to read before yielding to the event loop. */
-const ALERTS_PER_STEP = 1_024;
+const ALERTS_PER_YIELD = 1_024;
 
 /**
  * Returns the group with the decision's change to its escalation applied. A decision between two ticks adds newly
  * joined alerts to the escalation only if it notifies somebody of them.
  */
-export function* withDecided(tx: Transaction, group: Group, command: Flush): Steps<Group> {
+export function* applyEscalationChange(
+  tx: Transaction,
+  group: Group,
+  command: Flush,
+): Steps<Group> {
   const { escalation: change, firing, group: key, isOffTick } = command;
   if (change === undefined) return group;
-  if (change.isPause === true) return yield* withDecidedPause(tx, group, command);
+  if (change.isPause === true) return yield* applyPause(tx, group, command);
   const before = group.escalation;
   const rest =
     change.isStart || change.next === null
@@ -89,7 +93,7 @@ function* causeOfEnd(before: Escalation | undefined, { muted }: Flush): Steps<Es
   return (yield* mutedAmong(before.alerts, muted)).silenced.size > 0 ? 'muted' : 'resolved';
 }
 
-function* withDecidedPause(tx: Transaction, group: Group, command: Flush): Steps<Group> {
+function* applyPause(tx: Transaction, group: Group, command: Flush): Steps<Group> {
   if (group.escalation === undefined) return group;
   const muted = yield* mutedAmong(group.escalation.alerts, command.muted);
   yield* markInhibitors(tx, muted);
@@ -124,7 +128,7 @@ function* withAwaited(
   const { silenced } = yield* mutedAmong(before.alerts, muted);
   const alerts = new Set(firing);
   for (const [i, fingerprint] of before.alerts.entries()) {
-    if (i % ALERTS_PER_STEP === ALERTS_PER_STEP - 1) yield;
+    if (i % ALERTS_PER_YIELD === ALERTS_PER_YIELD - 1) yield;
     if (alerts.size >= LIMITS.alertsPerGroup) break;
     if (alerts.has(fingerprint) || silenced.has(fingerprint)) continue;
     const alert = tx.get('alerts', fingerprint);
@@ -132,7 +136,7 @@ function* withAwaited(
       change?.isStart !== true &&
       isOccurrenceBefore(alert, before.index) &&
       alert.groups.includes(key);
-    if (stillFires || isAwaitedBack(alert, tx.at)) alerts.add(fingerprint);
+    if (stillFires || isExpectedToReturn(alert, tx.at)) alerts.add(fingerprint);
   }
   return alerts.size === firing.length ? firing : [...alerts];
 }

@@ -11,7 +11,7 @@ import type { Steps } from '../store/steps.ts';
 import type { Pause } from '../tables/groups.ts';
 import type { Transaction } from '../transaction.ts';
 import type { EscalationEndCause } from '../transitions.ts';
-import { isAwaitedBack } from './dips.ts';
+import { isExpectedToReturn } from './dips.ts';
 import { isEmptied } from './emptied-groups.ts';
 import { hasOpenAlert, withoutEscalation } from './escalations.ts';
 import { moveOffTick } from './off-ticks.ts';
@@ -26,28 +26,34 @@ export function* reviewEscalations(tx: Transaction): Steps<void> {
     if (group?.escalation === undefined) continue;
     const { alerts, index, pause } = group.escalation;
     const canPause = resumeWithinMsOf(tx, group.escalation) > 0;
-    const isAnswered = alerts.some((each) => tx.answeredAlerts.has(each));
+    const isNewlyAcknowledged = alerts.some((each) => tx.acknowledgedAlerts.has(each));
     if (routeOfGroup(tx, group).route.escalation === undefined) {
       end(tx, key, group, 'reload');
     } else if (pause !== undefined) {
-      if (isAnswered || !canPause) end(tx, key, group, isAnswered ? 'acknowledged' : 'reload');
+      if (isNewlyAcknowledged || !canPause)
+        end(tx, key, group, isNewlyAcknowledged ? 'acknowledged' : 'reload');
     } else if (yield* hasOpenAlert(tx, alerts, index)) {
       continue;
-    } else if (canPause && !isAnswered && (yield* hasAlertInDip(tx, alerts))) {
+    } else if (canPause && !isNewlyAcknowledged && (yield* hasAlertInDip(tx, alerts))) {
       tx.put('groups', key, withPause(tx, key, group, 'resolved'));
       // An alert that has joined the group since the last tick may resume the escalation, so let the leader decide now.
       if (yield* hasOpenAlert(tx, group.alerts, Infinity)) wake(tx, key);
     } else {
-      const isTaken = alerts.some((each) => tx.get('acks', each) !== undefined);
-      end(tx, key, group, isTaken || (canPause && isAnswered) ? 'acknowledged' : 'resolved');
+      const isAcknowledged = alerts.some((each) => tx.get('acks', each) !== undefined);
+      end(
+        tx,
+        key,
+        group,
+        isAcknowledged || (canPause && isNewlyAcknowledged) ? 'acknowledged' : 'resolved',
+      );
     }
   }
 }
 
 function* hasAlertInDip(tx: Transaction, alerts: readonly string[]): Steps<boolean> {
   for (const [i, fingerprint] of alerts.entries()) {
-    if (i % ALERTS_PER_STEP === ALERTS_PER_STEP - 1) yield;
-    if (isAwaitedBack(tx.get('alerts', fingerprint), tx.at)) return true;
+    if (i % ALERTS_PER_YIELD === ALERTS_PER_YIELD - 1) yield;
+    if (isExpectedToReturn(tx.get('alerts', fingerprint), tx.at)) return true;
   }
   return false;
 }
@@ -59,7 +65,7 @@ function end(tx: Transaction, key: string, group: Group, cause: EscalationEndCau
 }
 
 /** The number of alerts to read before yielding to the event loop. */
-const ALERTS_PER_STEP = 1_024;
+const ALERTS_PER_YIELD = 1_024;
 
 /**
  * If an edit of a check has replaced alerts of an escalation with successors in the same group, makes the escalation
@@ -70,7 +76,7 @@ function* withSuccessorsEscalated(tx: Transaction, key: string): Steps<Group | u
   if (group?.escalation === undefined || !tx.hasReplacedAlerts) return group;
   const alerts = new Set(group.escalation.alerts);
   for (const [i, fingerprint] of group.escalation.alerts.entries()) {
-    if (i % ALERTS_PER_STEP === 0) yield;
+    if (i % ALERTS_PER_YIELD === 0) yield;
     for (const each of tx.get('alerts', fingerprint)?.replacedBy ?? []) {
       if (tx.get('alerts', each)?.groups.includes(key) !== true) continue;
       alerts.delete(fingerprint);

@@ -22,9 +22,9 @@ import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
 import type { Escalation } from '../tables/groups.ts';
 import { isOccurrenceBefore } from './acks.ts';
-import { isToldOfNewAlerts, takenForFiring } from './announced.ts';
+import { isNotifiedOfNewAlerts, alertsBelievedFiring } from './announced.ts';
 import { directoryOf, receiverOfKey, recipientOf } from './directory.ts';
-import { postponed } from './escalations.ts';
+import { postponedEscalation } from './escalations.ts';
 import type { OnCallNow } from './on-call-now.ts';
 import { mutedAmong, resumeWithinMsOf } from './pauses.ts';
 
@@ -40,7 +40,7 @@ export interface EscalationPlan {
   readonly unstaffed: string | null;
 }
 
-export interface EscalationCase {
+export interface EscalationInput {
   readonly state: State;
   readonly now: number;
   readonly onCall: OnCallNow;
@@ -55,14 +55,14 @@ export interface EscalationCase {
 const NO_PLAN: EscalationPlan = { change: undefined, reasons: new Map(), unstaffed: null };
 
 /** The number of alerts to read before yielding to the event loop. */
-const ALERTS_PER_STEP = 1_024;
+const ALERTS_PER_YIELD = 1_024;
 /**
  * A group sends to an integration one attempt at a time. If a step finds an attempt running, it tries again after this
  * delay.
  */
 const BUSY_PAUSE_MS = 1_000;
 
-export function* planEscalation(each: EscalationCase): Steps<EscalationPlan> {
+export function* planEscalation(each: EscalationInput): Steps<EscalationPlan> {
   const { group, isTick, route, state } = each;
   const before = group.escalation;
   if (route.escalation === undefined && before === undefined) return NO_PLAN;
@@ -95,13 +95,13 @@ interface Fate {
   readonly open: readonly string[];
 }
 
-function* fateOf({ firing, group, muted, now, state }: EscalationCase): Steps<Fate> {
+function* fateOf({ firing, group, muted, now, state }: EscalationInput): Steps<Fate> {
   const before = group.escalation;
   const notified = new Set(before?.alerts);
   const open: string[] = [];
   let hasNotifiedOpen = false;
   for (const [i, fingerprint] of firing.entries()) {
-    if (i % ALERTS_PER_STEP === 0) yield;
+    if (i % ALERTS_PER_YIELD === 0) yield;
     if (get(state.acks, fingerprint) !== undefined) continue;
     open.push(fingerprint);
     if (before === undefined || hasNotifiedOpen) continue;
@@ -127,27 +127,27 @@ function* fateOf({ firing, group, muted, now, state }: EscalationCase): Steps<Fa
  * A receiver or person that a step notifies, and the schedule that selected them (null if the step names them
  * directly).
  */
-type Named = readonly [receiver: Receiver, schedule: string | null];
+type StepTarget = readonly [receiver: Receiver, schedule: string | null];
 
 class Planner {
   readonly reasons = new Map<string, Reason>();
-  readonly #case: EscalationCase;
+  readonly #input: EscalationInput;
   readonly #policy: EscalationPolicy;
   readonly #reached: Map<string, Reach>;
   #round: number;
   #step: number;
   #nextAt: number;
 
-  constructor(each: EscalationCase, policy: EscalationPolicy, before: Escalation | undefined) {
+  constructor(each: EscalationInput, policy: EscalationPolicy, before: Escalation | undefined) {
     const { config } = configOf(each.state).command;
     const running =
       before?.pause === undefined
         ? before
-        : postponed(before, Math.max(0, each.now - before.pause.since));
+        : postponedEscalation(before, Math.max(0, each.now - before.pause.since));
     const reached = (running?.reached ?? []).filter(
       ({ integration }) => recipientOf(config, integration) !== undefined,
     );
-    this.#case = each;
+    this.#input = each;
     this.#policy = policy;
     this.#reached = new Map(reached.map((reach) => [reach.integration, reach]));
     this.#round = running?.round ?? 1;
@@ -164,31 +164,31 @@ class Planner {
    * paused escalation resumes. If the group is waiting for `group_wait`, these notifications wait too.
    */
   *announceReturn(open: readonly string[]): Steps<void> {
-    const { group, isTick, now, state } = this.#case;
+    const { group, isTick, now, state } = this.#input;
     const dueAt = group.flushed || isTick ? now : Math.max(now, group.nextFlush);
     const isOpen = new Set(open);
     for (const [key, reach] of this.#reached) {
       yield;
       const recipient = recipientOf(configOf(state).command.config, key);
       const hasStepDue = reach.dueAt !== 0 && reach.isDueForReturn !== true;
-      if (recipient === undefined || hasStepDue || !isToldOfNewAlerts(reach)) continue;
+      if (recipient === undefined || hasStepDue || !isNotifiedOfNewAlerts(reach)) continue;
       // The route's own receiver is notified of the returned alert at the regular tick of the group.
       if (recipient.receiver.name === group.receiver) continue;
       const unconfirmed = group.told[key]?.unconfirmed;
       const lost = new Set(unconfirmed?.isUndelivered === true ? unconfirmed.alerts : []);
-      const taken = takenForFiring(group, key, recipient);
+      const taken = alertsBelievedFiring(group, key, recipient);
       if (taken.some((each) => isOpen.has(each) && !lost.has(each))) continue;
       this.#reached.set(key, { ...reach, dueAt, isDueForReturn: true });
     }
   }
 
   advance(): NonNullable<EscalationChange['next']> {
-    const isPrompt = hasRule(this.#case.state, 'promptHandOvers');
+    const isPrompt = hasRule(this.#input.state, 'promptHandOvers');
     if (isPrompt) this.#markOffCall();
-    else this.#endLaddersOfPastShifts();
-    this.#climbLadders();
-    if (this.#nextAt <= this.#case.now) this.#takeStep();
-    if (this.#case.isTick || isPrompt) this.#handOver();
+    else this.#cancelDelaysOfPastShifts();
+    this.#notifyDelayedIntegrations();
+    if (this.#nextAt <= this.#input.now) this.#takeStep();
+    if (this.#input.isTick || isPrompt) this.#handOver();
     const reviewAt = isPrompt ? this.#nextChangeOfShifts() : Infinity;
     const reached = [...this.#reached.values()].slice(-REACHED_MAX);
     return {
@@ -201,9 +201,9 @@ class Planner {
     };
   }
 
-  #climbLadders(): void {
+  #notifyDelayedIntegrations(): void {
     for (const reach of this.#reached.values()) {
-      if (reach.dueAt === 0 || reach.dueAt > this.#case.now) continue;
+      if (reach.dueAt === 0 || reach.dueAt > this.#input.now) continue;
       this.#notify(reach, reach.isDueForReturn === true ? 'new alerts added' : 'escalation step');
     }
   }
@@ -243,7 +243,7 @@ class Planner {
     for (const { isOffCall, schedule } of this.#reached.values())
       if (schedule !== null && isOffCall !== true) names.push(schedule);
     return names.reduce(
-      (first, name) => Math.min(first, this.#case.onCall.unchangedUntil(name)),
+      (first, name) => Math.min(first, this.#input.onCall.unchangedUntil(name)),
       Infinity,
     );
   }
@@ -252,7 +252,7 @@ class Planner {
    * Cancels the delayed notifications (`after`) of people whose shift has ended. This is the older behaviour: clusters
    * with the fold rule `promptHandOvers` use {@link #markOffCall}.
    */
-  #endLaddersOfPastShifts(): void {
+  #cancelDelaysOfPastShifts(): void {
     for (const [key, reach] of this.#reached) {
       if (
         reach.dueAt === 0 ||
@@ -270,7 +270,7 @@ class Planner {
    * step named them directly.
    */
   #stillHolds({ integration, schedule }: Reach): boolean {
-    return schedule === null || this.#case.onCall.person(schedule) === receiverOfKey(integration);
+    return schedule === null || this.#input.onCall.person(schedule) === receiverOfKey(integration);
   }
 
   #isReachedOtherwise(name: string): boolean {
@@ -280,7 +280,7 @@ class Planner {
   }
 
   #notify(reach: Omit<Reach, 'dueAt' | 'status'>, reason: Reason): void {
-    const { group, now, state } = this.#case;
+    const { group, now, state } = this.#input;
     const { integration } = reach;
     if (get(state.notifications, group.owed[integration] ?? '')?.status === 'trying') {
       const status = this.#reached.get(integration)?.status ?? 'waiting';
@@ -299,12 +299,12 @@ class Planner {
   #takeStep(): void {
     const { steps } = this.#policy;
     if (this.#step >= steps.length) [this.#round, this.#step] = [this.#round + 1, 0];
-    let named: readonly Named[];
+    let named: readonly StepTarget[];
     do named = this.#namedBy(++this.#step);
     while (named.length === 0 && this.#step < steps.length);
     for (const each of named) this.#reach(each, this.#step, 'escalation step');
     this.#nextAt =
-      this.#case.now + (steps[this.#step - 1]?.waitMs ?? this.#case.route.repeatIntervalMs);
+      this.#input.now + (steps[this.#step - 1]?.waitMs ?? this.#input.route.repeatIntervalMs);
   }
 
   /** Notifies each person who has come on call in a schedule that this round has already notified. */
@@ -323,7 +323,7 @@ class Planner {
     }
   }
 
-  #reach([receiver, schedule]: Named, step: number, reason: Reason): void {
+  #reach([receiver, schedule]: StepTarget, step: number, reason: Reason): void {
     for (const each of receiver.integrations) {
       const integration = integrationKey(receiver.name, each);
       const before = this.#reached.get(integration);
@@ -332,7 +332,7 @@ class Planner {
         this.#notify(reach, reason);
       } else if (before === undefined || before.dueAt === 0 || before.isDueForReturn === true) {
         const status = before === undefined || before.isOffCall === true ? 'waiting' : 'notified';
-        this.#reached.set(integration, { ...reach, status, dueAt: this.#case.now + each.afterMs });
+        this.#reached.set(integration, { ...reach, status, dueAt: this.#input.now + each.afterMs });
       }
     }
   }
@@ -341,13 +341,13 @@ class Planner {
    * Returns the receivers and people that a step notifies now, without duplicates. Receivers without integrations are
    * left out.
    */
-  #namedBy(step: number): readonly Named[] {
-    const { config } = configOf(this.#case.state).command;
-    const named = new Map<string, Named>();
+  #namedBy(step: number): readonly StepTarget[] {
+    const { config } = configOf(this.#input.state).command;
+    const named = new Map<string, StepTarget>();
     for (const name of this.#policy.steps[step - 1]?.notify ?? []) {
       const schedule = directoryOf(config).schedules.has(name) ? name : null;
       const receiver = routingOf(config).receivers.get(
-        schedule === null ? name : (this.#case.onCall.person(name) ?? ''),
+        schedule === null ? name : (this.#input.onCall.person(name) ?? ''),
       );
       if (receiver === undefined || receiver.integrations.length === 0 || named.has(receiver.name))
         continue;

@@ -19,7 +19,7 @@ import { directoryOf } from './directory.ts';
 import { moveOffTick } from './off-ticks.ts';
 
 /** The number of alerts to read before yielding to the event loop. */
-const ALERTS_PER_STEP = 1_024;
+const ALERTS_PER_YIELD = 1_024;
 
 /** Whether any of `alerts` is unacknowledged and has been firing since before log index `index`. */
 export function* hasOpenAlert(
@@ -28,7 +28,7 @@ export function* hasOpenAlert(
   index: number,
 ): Steps<boolean> {
   for (const [i, fingerprint] of alerts.entries()) {
-    if (i % ALERTS_PER_STEP === ALERTS_PER_STEP - 1) yield;
+    if (i % ALERTS_PER_YIELD === ALERTS_PER_YIELD - 1) yield;
     if (
       isOccurrenceBefore(tx.get('alerts', fingerprint), index) &&
       tx.get('acks', fingerprint) === undefined
@@ -42,7 +42,7 @@ export function* hasOpenAlert(
  * Whether the escalation part of a decision is outdated. That happens when an acknowledgement, a resolution or another
  * decision was folded after the leader made this decision.
  */
-export function* isOvertaken(
+export function* isEscalationOutdated(
   tx: Transaction,
   { escalation: running }: Group,
   { escalation, firing }: Flush,
@@ -77,7 +77,7 @@ export function withoutEscalation(
  * Records that an integration has permanently rejected a notification of the escalation. If all integrations of the
  * current step have now rejected theirs, the next step is due at once. The last step still waits before the next round.
  */
-export function noteRefusal(
+export function recordRejection(
   tx: Transaction,
   { group: key, integration }: Pick<Notification, 'group' | 'integration'>,
 ): void {
@@ -109,19 +109,19 @@ export function noteRefusal(
 }
 
 /**
- * Returns the escalation with all its times shifted later by `stepMs`. Used after log time has jumped forward, and
+ * Returns the escalation with all its times shifted later by `jumpMs`. Used after log time has jumped forward, and
  * after a pause of that length.
  */
-export function postponed(escalation: Escalation, stepMs: number): Escalation {
+export function postponedEscalation(escalation: Escalation, jumpMs: number): Escalation {
   const { nextAt, pause, reviewAt } = escalation;
   const reached = escalation.reached.map((each) =>
-    each.dueAt === 0 ? each : { ...each, dueAt: each.dueAt + stepMs },
+    each.dueAt === 0 ? each : { ...each, dueAt: each.dueAt + jumpMs },
   );
   return {
     ...escalation,
-    nextAt: nextAt + stepMs,
+    nextAt: nextAt + jumpMs,
     reached,
-    ...(reviewAt !== undefined && { reviewAt: reviewAt + stepMs }),
-    ...(pause && { pause: { ...pause, since: pause.since + stepMs, until: pause.until + stepMs } }),
+    ...(reviewAt !== undefined && { reviewAt: reviewAt + jumpMs }),
+    ...(pause && { pause: { ...pause, since: pause.since + jumpMs, until: pause.until + jumpMs } }),
   };
 }

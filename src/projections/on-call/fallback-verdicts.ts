@@ -10,10 +10,10 @@ import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
 import { selectionFor, type Selection } from './announced.ts';
 import { recipientOf, type Recipient } from './directory.ts';
-import { FALLEN_BACK, recipientsOf } from './fallbacks.ts';
-import type { FurtherCase } from './further-verdicts.ts';
+import { DEADLINE_MISSED, recipientsOf } from './fallbacks.ts';
+import type { VerdictInput } from './escalation-verdicts.ts';
 
-export interface FallbackCase extends FurtherCase {
+export interface FallbackInput extends VerdictInput {
   readonly now: number;
   /** Returns the reason to notify an integration, or not to, by the rules that apply to the route's own receiver. */
   readonly asReceiver: (key: string, recipient: Recipient, selection: Selection) => Reason;
@@ -29,28 +29,33 @@ export interface FallbackPlan {
  * Adds the verdicts for fallback integrations to the `others`, and lists the integrations that have missed their
  * deadline.
  */
-export function* withFallbackVerdicts(
+export function* addFallbackVerdicts(
   others: readonly Verdict[],
-  each: FallbackCase,
+  each: FallbackInput,
 ): Steps<FallbackPlan> {
   const { alerts, group, isTick, now, plan, state } = each;
   if (group.deadlines === undefined) return { verdicts: others, overdue: [] };
   const { config } = configOf(state).command;
   const due = Object.entries(alerts.firing.length === 0 ? {} : group.deadlines)
-    .filter(([, at]) => at !== FALLEN_BACK && at <= now)
+    .filter(([, at]) => at !== DEADLINE_MISSED && at <= now)
     .map(([key]) => key)
     .filter((key) => recipientOf(config, key)?.receiver.fallback !== undefined)
     .sort();
-  const { has, standIns } = recipientsOf(config, group, plan.change?.next?.reached ?? [], due);
+  const { has, activeFallbacks } = recipientsOf(
+    config,
+    group,
+    plan.change?.next?.reached ?? [],
+    due,
+  );
   const overdue = due.filter(has);
   const verdicts = new Map(others.map((verdict) => [verdict.integration, verdict]));
-  for (const [key, fallbackFor] of standIns) {
+  for (const [key, fallbackFor] of activeFallbacks) {
     yield;
     const isNew = overdue.includes(fallbackFor);
     if (!isNew && !isTick) continue;
     const isOwed = isNew || (group.fallbacks?.[key]?.isOwed === true && alerts.firing.length > 0);
     const other = verdicts.get(key);
-    const reason = reasonOfStandIn(each, key, other, isOwed);
+    const reason = reasonOfFallback(each, key, other, isOwed);
     if (reason === null) continue;
     const notify = isNotifyReason(reason);
     verdicts.set(key, { ...other, integration: key, notify, reason, fallbackFor });
@@ -63,8 +68,8 @@ export function* withFallbackVerdicts(
  * receiver or to an escalation step; `other` is the verdict that it got in that role. Returns null to keep that
  * verdict.
  */
-function reasonOfStandIn(
-  { alerts, asReceiver, group, senders, state }: FallbackCase,
+function reasonOfFallback(
+  { alerts, asReceiver, group, senders, state }: FallbackInput,
   key: string,
   other: Verdict | undefined,
   isOwed: boolean,

@@ -14,14 +14,14 @@ import { configOf, integrationsOf, routingOf } from '../match/routing.ts';
 import { hasRule } from '../rules.ts';
 import type { Group } from '../state.ts';
 import type { Transaction } from '../transaction.ts';
-import { isToldOfNewAlerts } from './announced.ts';
+import { isNotifiedOfNewAlerts } from './announced.ts';
 import { DIP_MS_MAX } from './dips.ts';
 import { receiverOfKey, recipientOf } from './directory.ts';
-import { filtered, withPart } from './group-parts.ts';
+import { filterRecord, withPart } from './group-parts.ts';
 import { moveOffTick } from './off-ticks.ts';
 
 /** The value stored in `deadlines` once an integration has missed its deadline and its fallback is in use. */
-export const FALLEN_BACK = 0;
+export const DEADLINE_MISSED = 0;
 
 /**
  * If an integration had missed its deadline, and the alert resolves and soon fires again, the integration gets this
@@ -40,7 +40,7 @@ export interface Recipients {
    */
   readonly has: (key: string) => boolean;
   /** Maps the key of each fallback integration in use to the key of the integration that missed its deadline. */
-  readonly standIns: ReadonlyMap<string, string>;
+  readonly activeFallbacks: ReadonlyMap<string, string>;
 }
 
 /**
@@ -55,12 +55,16 @@ export function recipientsOf(
     : [],
   overdue: readonly string[] = [],
 ): Recipients {
-  const named = new Set(reached.filter(isToldOfNewAlerts).map(({ integration }) => integration));
-  const standIns = new Map<string, string>();
+  const named = new Set(
+    reached.filter(isNotifiedOfNewAlerts).map(({ integration }) => integration),
+  );
+  const activeFallbacks = new Map<string, string>();
   const has = (key: string): boolean =>
-    receiverOfKey(key) === group.receiver || named.has(key) || standIns.has(key);
-  const fallen = Object.keys(filtered(group.deadlines, (_, at) => at === FALLEN_BACK)).sort();
-  const left = new Set([...fallen, ...overdue]);
+    receiverOfKey(key) === group.receiver || named.has(key) || activeFallbacks.has(key);
+  const missed = Object.keys(
+    filterRecord(group.deadlines, (_, at) => at === DEADLINE_MISSED),
+  ).sort();
+  const left = new Set([...missed, ...overdue]);
   /** The receivers whose fallback was added. Each is added once, however many of its integrations fail. */
   const replaced = new Set<string>();
   // A fallback can have a fallback of its own. Repeat until an iteration finds nothing new.
@@ -73,10 +77,10 @@ export function recipientsOf(
       if (fallback === undefined || replaced.has(name)) continue;
       replaced.add(name);
       for (const each of integrationsOf(routingOf(config), fallback.receiver))
-        standIns.set(integrationKey(fallback.receiver, each), key);
+        activeFallbacks.set(integrationKey(fallback.receiver, each), key);
     }
   }
-  return { has, standIns };
+  return { has, activeFallbacks };
 }
 
 function withDeadlines(
@@ -118,7 +122,7 @@ function withoutPausedDeadline(group: Group, integration: string): Group {
   return withPart(
     group,
     'pausedDeadlines',
-    filtered(group.pausedDeadlines, (each) => each !== integration),
+    filterRecord(group.pausedDeadlines, (each) => each !== integration),
   );
 }
 
@@ -133,11 +137,11 @@ function withPausedDeadlines(
 ): Group {
   if ((group.deadlines ?? group.pausedDeadlines) === undefined || !hasRule(tx, 'pauses'))
     return group;
-  const paused = filtered(group.pausedDeadlines, (_, { until }) => tx.at < until);
+  const paused = filterRecord(group.pausedDeadlines, (_, { until }) => tx.at < until);
   const stoppedAt = group.escalation?.pause?.since ?? stoppedFiringAt(tx, group);
   for (const [integration, at] of Object.entries(group.deadlines ?? {})) {
     if (kept[integration] !== undefined || stoppedAt + DIP_MS_MAX <= tx.at) continue;
-    const leftMs = at === FALLEN_BACK ? RECOVERY_MS : Math.max(1, at - stoppedAt);
+    const leftMs = at === DEADLINE_MISSED ? RECOVERY_MS : Math.max(1, at - stoppedAt);
     paused[integration] = { leftMs, until: stoppedAt + DIP_MS_MAX };
   }
   return withPart(group, 'pausedDeadlines', paused);
@@ -179,9 +183,9 @@ function withKeptDeadlines(
  * Makes the delivery deadline of an integration expire now. Called when the integration has permanently rejected a
  * notification, so that waiting is pointless.
  */
-export function hastenDeadline(tx: Transaction, key: string, integration: string): void {
+export function expireDeadline(tx: Transaction, key: string, integration: string): void {
   const group = tx.get('groups', key);
-  if (group === undefined || (group.deadlines?.[integration] ?? FALLEN_BACK) <= tx.at) return;
+  if (group === undefined || (group.deadlines?.[integration] ?? DEADLINE_MISSED) <= tx.at) return;
   const deadlines = { ...group.deadlines, [integration]: tx.at };
   tx.put('groups', key, withDeadlines(tx, key, group, deadlines));
 }
@@ -206,7 +210,7 @@ export function withoutDeadline(
   group: Group,
   integration: string,
 ): Group {
-  const others = filtered(group.deadlines, (each) => each !== integration);
+  const others = filterRecord(group.deadlines, (each) => each !== integration);
   return withDeadlines(tx, key, withoutPausedDeadline(group, integration), others);
 }
 
@@ -225,8 +229,8 @@ export function withFallbackSent(group: Group, integration: string): Group {
  * Whether a decision to use a fallback is outdated, for example because the integration delivered after the leader made
  * the decision.
  */
-export function isFallbackOvertaken({ deadlines }: Group, { overdue = [] }: Flush): boolean {
-  return overdue.some((key) => (deadlines?.[key] ?? FALLEN_BACK) === FALLEN_BACK);
+export function isFallbackOutdated({ deadlines }: Group, { overdue = [] }: Flush): boolean {
+  return overdue.some((key) => (deadlines?.[key] ?? DEADLINE_MISSED) === DEADLINE_MISSED);
 }
 
 /** Applies a decision to the group's delivery deadlines and fallbacks, and returns the updated group. */
@@ -266,11 +270,11 @@ function withResumedDeadlines(tx: Transaction, group: Group, command: Flush): Gr
 function withDecidedFallbacks(tx: Transaction, group: Group, command: Flush): Group {
   if (group.deadlines === undefined) return group;
   const { isOffTick, overdue = [], tick, verdicts } = command;
-  const deadlines = filtered(
+  const deadlines = filterRecord(
     group.deadlines,
-    (_, at) => isOffTick !== true || at === FALLEN_BACK || at > tick,
+    (_, at) => isOffTick !== true || at === DEADLINE_MISSED || at > tick,
   );
-  for (const key of overdue) deadlines[key] = FALLEN_BACK;
+  for (const key of overdue) deadlines[key] = DEADLINE_MISSED;
   const fallbacks = { ...group.fallbacks };
   for (const { fallbackFor, integration } of verdicts) {
     if (fallbackFor === undefined) continue;
@@ -288,8 +292,8 @@ export function withoutIdleDeadlines(tx: Transaction, command: Flush, group: Gro
   if (group.deadlines === undefined) return group;
   const { config } = configOf(tx).command;
   const recipients = recipientsOf(config, group);
-  const deadlines = filtered(group.deadlines, (each, at) =>
-    at === FALLEN_BACK
+  const deadlines = filterRecord(group.deadlines, (each, at) =>
+    at === DEADLINE_MISSED
       ? recipients.has(each) && recipientOf(config, each)?.receiver.fallback !== undefined
       : at <= tx.at ||
         (group.owed[each] ?? group.held?.[each]) !== undefined ||
@@ -301,9 +305,9 @@ export function withoutIdleDeadlines(tx: Transaction, command: Flush, group: Gro
 /** Returns the deadlines shifted by a forward jump of log time. Missed deadlines stay missed. */
 export function postponedDeadlines(
   deadlines: NonNullable<Group['deadlines']>,
-  stepMs: number,
+  jumpMs: number,
 ): Record<string, number> {
   return Object.fromEntries(
-    Object.entries(deadlines).map(([key, at]) => [key, at === FALLEN_BACK ? at : at + stepMs]),
+    Object.entries(deadlines).map(([key, at]) => [key, at === DEADLINE_MISSED ? at : at + jumpMs]),
   );
 }

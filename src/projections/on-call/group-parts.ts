@@ -44,7 +44,7 @@ export function usesOnCall(config: Config, group: Group): boolean {
 }
 
 /** Returns a copy of `record` with only the entries for which `keeps` returns true. */
-export function filtered<Value>(
+export function filterRecord<Value>(
   record: Readonly<Record<string, Value>> | undefined,
   keeps: (key: string, value: Value) => boolean,
 ): Record<string, Value> {

@@ -65,10 +65,10 @@ export function overridesDue(tx: Transaction, schedule: string): void {
  * Delays the removal of all overrides after log time has jumped forward. Otherwise a wrong clock could make the fold
  * delete overrides that are still needed.
  */
-export function* postponeOverrides(tx: Transaction, stepMs: number): Steps<void> {
+export function* postponeOverrides(tx: Transaction, jumpMs: number): Steps<void> {
   for (const [schedule, { list }] of tx.entries('overrides')) {
     yield;
-    const moved = list.map((each) => ({ ...each, forgetAt: each.forgetAt + stepMs }));
+    const moved = list.map((each) => ({ ...each, forgetAt: each.forgetAt + jumpMs }));
     store(tx, schedule, moved);
   }
 }

@@ -12,14 +12,14 @@ import { configOf, routeOfGroup } from '../match/routing.ts';
 import { hasRule } from '../rules.ts';
 import type { State } from '../state.ts';
 import { compareStrings } from '../store/compare-strings.ts';
-import { sorted, type Steps } from '../store/steps.ts';
+import { sortInSteps, type Steps } from '../store/steps.ts';
 import type { Escalation } from '../tables/groups.ts';
 import type { Transaction } from '../transaction.ts';
 import { directoryOf } from './directory.ts';
 import { moveOffTick } from './off-ticks.ts';
 
 /** The number of alerts to read before yielding to the event loop. */
-const ALERTS_PER_STEP = 1_024;
+const ALERTS_PER_YIELD = 1_024;
 
 /**
  * Returns how long an escalation can stay paused before it ends (`resume_within`), or 0 if it ends at once instead of
@@ -52,7 +52,7 @@ export function* mutedAmong(
   const [silenced, inhibited] = [new Set<string>(), new Map<string, string>()];
   const notified = new Set(muted.length === 0 ? [] : alerts);
   for (const [i, { by, fingerprint }] of muted.entries()) {
-    if (i % ALERTS_PER_STEP === ALERTS_PER_STEP - 1) yield;
+    if (i % ALERTS_PER_YIELD === ALERTS_PER_YIELD - 1) yield;
     if (!notified.has(fingerprint)) continue;
     const causes = by.map(causeFrom);
     if (causes.some((cause) => cause?.kind !== 'inhibition')) silenced.add(fingerprint);
@@ -98,8 +98,8 @@ export function* wakeAffected(tx: Transaction): Steps<void> {
     return tx.hasEndedInhibition && escalation.pause.cause === 'inhibited' && alerts.length > 0;
   });
   // Sort the keys, because members iterate over a table in different orders.
-  for (const key of yield* sorted([...affected.keys()], compareStrings)) {
-    yield* tx.pauseAmong('flushTimers');
+  for (const key of yield* sortInSteps([...affected.keys()], compareStrings)) {
+    yield* tx.yieldWithTimers('flushTimers');
     // Invalidate any decision in flight: a hand-over that was decided before the override changed may name the wrong
     // person.
     if (affected.get(key)?.escalation?.pause === undefined) decideAgain(tx, key);
@@ -112,7 +112,7 @@ export function* wakeAffected(tx: Transaction): Steps<void> {
  * the acknowledgement of one of its alerts has ended. The route's receiver keeps its regular ticks, as it does after a
  * missed tick (see `alerts/missed-ticks.ts`).
  */
-export function startSoon(tx: Transaction, key: string): void {
+export function scheduleExtraTick(tx: Transaction, key: string): void {
   const group = hasRule(tx, 'promptRestarts') ? tx.get('groups', key) : undefined;
   if (group === undefined || !group.flushed || group.regularTick !== undefined) return;
   const isRunning = group.escalation !== undefined && group.escalation.pause === undefined;

@@ -6,8 +6,8 @@
 import type { Alert } from '../state.ts';
 import type { Transaction } from '../transaction.ts';
 import { restoreAck } from './acks.ts';
-import { isAwaitedBack, suspendedAck } from './dips.ts';
-import { startSoon, wake } from './pauses.ts';
+import { isExpectedToReturn, suspendedAck } from './dips.ts';
+import { scheduleExtraTick, wake } from './pauses.ts';
 
 /**
  * Call this after the alert has begun to fire and has joined its groups. `before` is the alert's previous row, if it
@@ -18,7 +18,7 @@ export function afterFiring(tx: Transaction, key: string, before: Alert | undefi
   const alert = tx.get('alerts', key);
   if (alert === undefined) return;
   const ack = suspendedAck(before?.dip, tx.at);
-  const isAwaited = isAwaitedBack(before, tx.at);
+  const isAwaited = isExpectedToReturn(before, tx.at);
   let isSameOccurrence = ack !== undefined;
   for (const each of alert.groups) {
     const escalation = tx.get('groups', each)?.escalation;
@@ -26,7 +26,8 @@ export function afterFiring(tx: Transaction, key: string, before: Alert | undefi
     if (escalation?.pause !== undefined && (isAwaited || !escalation.pause.hasTicked))
       wake(tx, each);
     // The acknowledgement expired while the alert was resolved, so an escalation can start now.
-    if (ack === undefined && tx.at < (before?.dip?.suspended?.until ?? 0)) startSoon(tx, each);
+    if (ack === undefined && tx.at < (before?.dip?.suspended?.until ?? 0))
+      scheduleExtraTick(tx, each);
   }
   if (isSameOccurrence && alert.firedIndex !== undefined)
     tx.put('alerts', key, { ...alert, firedIndex: before?.firedIndex ?? 0 });

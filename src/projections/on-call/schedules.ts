@@ -30,14 +30,14 @@ export function personOnCall(
   const { config } = configOf(state).command;
   const now = localTimeIn(at, schedule.zone).epochMs;
   const override = overridesOf(state, schedule.name).findLast(
-    (each) => each.startsAt <= now && now < each.endsAt && isHonoured(config, each),
+    (each) => each.startsAt <= now && now < each.endsAt && isOverrideInEffect(config, each),
   );
   const uncorrected: LocalTimeIn = (instant, zone) => localTimeIn(instant - now + at, zone);
   return override?.person ?? personOfRotations(config, schedule, now, uncorrected);
 }
 
 /** Whether an override applies. It is ignored while its person is not in the configuration. */
-export function isHonoured(config: Config, { person }: Pick<Override, 'person'>): boolean {
+export function isOverrideInEffect(config: Config, { person }: Pick<Override, 'person'>): boolean {
   return routingOf(config).receivers.get(person)?.isPerson === true;
 }
 
@@ -48,14 +48,14 @@ export function personOfRotations(
   at: number,
   localTimeIn: LocalTimeIn,
 ): string | null {
-  const shown = latestShown(at, schedule.zone, localTimeIn);
+  const shown = latestLocalTime(at, schedule.zone, localTimeIn);
   const rotation = activeRotation(config, schedule, { at, shown }, localTimeIn);
   return rotation?.people[shiftNumber(rotation, shown) % rotation.people.length] ?? null;
 }
 
 /**
  * Returns the first rotation that is active at instant `at`, or undefined if none is. `shown` must be
- * {@link latestShown} of that instant.
+ * {@link latestLocalTime} of that instant.
  */
 export function activeRotation(
   config: Config,
@@ -82,7 +82,7 @@ export function shiftNumber({ shiftMs, start }: Rotation, shown: number): number
  * Returns the latest local time that the zone's clock has shown up to instant `at`. That is the current local time,
  * except in the hour that repeats after clocks go back: then it is the last moment before the change.
  */
-export function latestShown(at: number, zone: string, localTimeIn: LocalTimeIn): number {
+export function latestLocalTime(at: number, zone: string, localTimeIn: LocalTimeIn): number {
   const offset = offsetAt(at, zone, localTimeIn);
   const earlier = offsetAt(at - DAY_MS, zone, localTimeIn);
   if (earlier <= offset) return at + offset;
@@ -91,7 +91,11 @@ export function latestShown(at: number, zone: string, localTimeIn: LocalTimeIn):
 }
 
 /** Returns the first instant at which the zone's clock shows the local time `local` or a later one. */
-export function firstShowing(local: number, zone: string, localTimeIn: LocalTimeIn): number {
+export function firstInstantAtLocalTime(
+  local: number,
+  zone: string,
+  localTimeIn: LocalTimeIn,
+): number {
   const early = local - offsetAt(local - DAY_MS, zone, localTimeIn);
   const change = clockChange(local - DAY_MS, early, zone, localTimeIn);
   return change === null ? early : Math.max(change, local - offsetAt(change, zone, localTimeIn));

@@ -14,9 +14,9 @@ import type { Override } from '../tables/overrides.ts';
 import {
   activeRotation,
   clockChange,
-  firstShowing,
-  isHonoured,
-  latestShown,
+  firstInstantAtLocalTime,
+  isOverrideInEffect,
+  latestLocalTime,
   shiftNumber,
 } from './schedules.ts';
 
@@ -87,7 +87,9 @@ export function* uncutStart(roster: Roster, shift: Shift): Steps<number> {
 /** Yields the parts of the shifts between `from` and `to`, in order. Consecutive parts may belong to the same shift. */
 export function* partsOf(roster: Roster, from: number, to: number): Generator<Shift> {
   const newestFirst = roster.overrides
-    .filter((each) => each.startsAt < to && from < each.endsAt && isHonoured(roster.config, each))
+    .filter(
+      (each) => each.startsAt < to && from < each.endsAt && isOverrideInEffect(roster.config, each),
+    )
     .reverse();
   for (let at = from; at < to;) {
     const part = partFrom(roster, newestFirst, at, to);
@@ -121,7 +123,7 @@ function rotationPart(
   { config, localTimeIn, schedule }: Roster,
   at: number,
 ): { readonly person: string | null; readonly until: number } {
-  const shown = latestShown(at, schedule.zone, localTimeIn);
+  const shown = latestLocalTime(at, schedule.zone, localTimeIn);
   const active = activeRotation(config, schedule, { at, shown }, localTimeIn);
   let [local, until] = [active === undefined ? Infinity : nextHandOver(active, shown), Infinity];
   // Examine rotations only up to the active one. A later rotation cannot become active before the active one changes.
@@ -136,7 +138,8 @@ function rotationPart(
     }
     if (rotation === active) break;
   }
-  if (local < LOCAL_MAX) until = Math.min(until, firstShowing(local, schedule.zone, localTimeIn));
+  if (local < LOCAL_MAX)
+    until = Math.min(until, firstInstantAtLocalTime(local, schedule.zone, localTimeIn));
   const person = active?.people[shiftNumber(active, shown) % active.people.length] ?? null;
   return { person, until };
 }

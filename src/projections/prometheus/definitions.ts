@@ -19,7 +19,7 @@ export function dataSourceOf(monitor: Pick<Monitor, 'settings'>): DataSource {
 }
 
 /** A Prometheus rule, together with its group and its monitor's settings. */
-export interface PlacedRule extends DataSource {
+export interface ConfiguredRule extends DataSource {
   readonly rule: AlertingRule;
   readonly group: RuleGroup;
   /** The name of the rule's monitor. */
@@ -29,7 +29,7 @@ export interface PlacedRule extends DataSource {
 /** All rule groups and rules by id, in the order of the configuration. */
 export interface RuleIndex {
   readonly groups: ReadonlyMap<string, RuleGroup>;
-  readonly rules: ReadonlyMap<string, PlacedRule>;
+  readonly rules: ReadonlyMap<string, ConfiguredRule>;
 }
 
 const NONE: RuleIndex = { groups: new Map(), rules: new Map() };
@@ -42,7 +42,7 @@ export function ruleIndexOf({ config }: Pick<State, 'config'>): RuleIndex {
 export function indexRules({ monitors }: Pick<Config, 'monitors'>): RuleIndex {
   const known = indexes.get(monitors);
   if (known !== undefined) return known;
-  const index = { groups: new Map<string, RuleGroup>(), rules: new Map<string, PlacedRule>() };
+  const index = { groups: new Map<string, RuleGroup>(), rules: new Map<string, ConfiguredRule>() };
   for (const { name: monitor, ruleGroups, settings } of monitors) {
     if (ruleGroups === undefined) continue;
     const source = dataSourceOf({ settings });

@@ -6,10 +6,10 @@
 import { labelPairs, sameLabels, type Labels } from '../../commands/labels.ts';
 import type { Steps } from '../store/steps.ts';
 import type { RuleEdit, RuleRow } from '../tables/prometheus.ts';
-import type { PlacedRule, RuleIndex } from './definitions.ts';
-import { byLikeness, likenessOf, queryOf } from './likeness.ts';
+import type { ConfiguredRule, RuleIndex } from './definitions.ts';
+import { bySimilarity, similarityOf, queryOf } from './similarity.ts';
 
-type Key = (placed: PlacedRule) => readonly unknown[];
+type Key = (configured: ConfiguredRule) => readonly unknown[];
 
 /**
  * Where to look for a continuation, in order: in the same monitor, in monitors with the same external labels, and then
@@ -53,9 +53,9 @@ const ROUNDS: readonly Round[] = [
 export function* continuationsOf(
   before: RuleIndex,
   after: RuleIndex,
-): Steps<ReadonlyMap<string, PlacedRule>> {
-  const continuations = new Map<string, PlacedRule>();
-  const [left, free] = [new Set<PlacedRule>(), new Set(after.rules.values())];
+): Steps<ReadonlyMap<string, ConfiguredRule>> {
+  const continuations = new Map<string, ConfiguredRule>();
+  const [left, free] = [new Set<ConfiguredRule>(), new Set(after.rules.values())];
   for (const [id, last] of before.rules) {
     yield;
     const same = after.rules.get(id);
@@ -64,16 +64,17 @@ export function* continuationsOf(
   }
   if (left.size === 0) return continuations;
   const [queries, names] = [new Set<string>(), new Set<string>()];
-  for (const placed of free) {
-    queries.add(queryOf(placed).text);
-    yield void names.add(placed.rule.name);
+  for (const configured of free) {
+    queries.add(queryOf(configured).text);
+    yield void names.add(configured.rule.name);
   }
   for (const scope of SCOPES) {
     for (const { key, needsLostQuery } of ROUNDS) {
       if (left.size === 0 || free.size === 0) return continuations;
-      const keyOf = (placed: PlacedRule): string => JSON.stringify([scope(placed), key(placed)]);
-      const candidates = yield* groupedBy(free, keyOf);
-      for (const [shared, alike] of yield* groupedBy(left, keyOf)) {
+      const keyOf = (configured: ConfiguredRule): string =>
+        JSON.stringify([scope(configured), key(configured)]);
+      const candidates = yield* groupBy(free, keyOf);
+      for (const [shared, alike] of yield* groupBy(left, keyOf)) {
         const lasts = alike.filter((last) => !needsLostQuery || !queries.has(queryOf(last).text));
         for (const { last, next } of yield* rankedPairs(
           lasts,
@@ -91,9 +92,9 @@ export function* continuationsOf(
 }
 
 interface Pair {
-  readonly last: PlacedRule;
-  readonly next: PlacedRule;
-  readonly likeness: readonly number[];
+  readonly last: ConfiguredRule;
+  readonly next: ConfiguredRule;
+  readonly similarity: readonly number[];
 }
 
 /**
@@ -106,8 +107,8 @@ const PAIRS_MAX = 1_024;
  * whose name is not in `names` comes first.
  */
 function* rankedPairs(
-  lasts: readonly PlacedRule[],
-  nexts: readonly PlacedRule[],
+  lasts: readonly ConfiguredRule[],
+  nexts: readonly ConfiguredRule[],
   names: ReadonlySet<string>,
 ): Steps<readonly Pair[]> {
   const pairs: Pair[] = [];
@@ -115,14 +116,14 @@ function* rankedPairs(
   for (const [i, last] of lasts.entries()) {
     yield;
     for (const next of isFull ? nexts : nexts.slice(i, i + 1)) {
-      const likeness = [...likenessOf(last, next), Number(!names.has(last.rule.name))];
-      yield void pairs.push({ last, next, likeness });
+      const similarity = [...similarityOf(last, next), Number(!names.has(last.rule.name))];
+      yield void pairs.push({ last, next, similarity });
     }
   }
-  return pairs.sort((a, b) => byLikeness(a.likeness, b.likeness));
+  return pairs.sort((a, b) => bySimilarity(a.similarity, b.similarity));
 }
 
-export function* groupedBy<Item>(
+export function* groupBy<Item>(
   items: Iterable<Item>,
   keyOf: (item: Item) => string,
 ): Steps<ReadonlyMap<string, Item[]>> {
@@ -142,8 +143,8 @@ export function* groupedBy<Item>(
  * cannot change the rule's alerts, returns the row's existing `edit`, which is usually undefined.
  */
 export function editOf(
-  last: PlacedRule,
-  continuation: PlacedRule,
+  last: ConfiguredRule,
+  continuation: ConfiguredRule,
   row: RuleRow,
   at: number,
 ): RuleEdit | undefined {

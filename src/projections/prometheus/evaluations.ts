@@ -8,7 +8,7 @@
 
 import type { Evaluation, RuleResult } from '../../commands/evaluation.ts';
 import { duringEdit } from '../life-cycle/successors.ts';
-import { alertsPerStep } from '../match/routing.ts';
+import { alertsPerYield } from '../match/routing.ts';
 import { hasRule } from '../rules.ts';
 import { listeningTime } from '../time/gaps.ts';
 import { stateLimitsOf } from '../state-limits.ts';
@@ -18,9 +18,9 @@ import type { Steps } from '../store/steps.ts';
 import type { RuleRow } from '../tables/prometheus.ts';
 import type { Transaction } from '../transaction.ts';
 import type { EndCause } from '../transitions.ts';
-import { ruleIndexOf, type PlacedRule, type RuleIndex } from './definitions.ts';
+import { ruleIndexOf, type ConfiguredRule, type RuleIndex } from './definitions.ts';
 import { editOf, continuationsOf } from './edited-rules.ts';
-import { SetsOfRule } from './label-sets.ts';
+import { RuleLabelSets } from './label-sets.ts';
 import { clockAt } from './rule-time.ts';
 import { settleEdit } from './succession.ts';
 
@@ -47,10 +47,10 @@ export function* evaluate(tx: Transaction, command: Evaluation): Steps<void> {
   let hasEffect = at > evaluatedAt;
   for (const result of results) {
     yield;
-    const [placed, row] = [rules.get(result.rule), tx.get('alertingRules', result.rule)];
-    if (placed?.group !== group || (row !== undefined && !isNewer(at, row))) continue;
+    const [configured, row] = [rules.get(result.rule), tx.get('alertingRules', result.rule)];
+    if (configured?.group !== group || (row !== undefined && !isNewer(at, row))) continue;
     hasEffect = true;
-    yield* foldResult(tx, placed, row ?? newRow(at), at, result);
+    yield* foldResult(tx, configured, row ?? newRow(at), at, result);
   }
   if (hasEffect) tx.put('ruleGroups', id, { evaluatedAt: at, isAnswered });
   else ignore('it is outdated');
@@ -67,7 +67,7 @@ function newRow(at: number): RuleRow {
 
 function* foldResult(
   tx: Transaction,
-  placed: PlacedRule,
+  configured: ConfiguredRule,
   before: RuleRow,
   at: number,
   result: RuleResult,
@@ -79,7 +79,7 @@ function* foldResult(
     ...others,
     ...(replicas === undefined ? {} : { replicas }),
     evaluatedAt: at,
-    clock: clockAt(tx.facts, placed, before, at),
+    clock: clockAt(tx.facts, configured, before, at),
     hasMore,
     error,
     tookMs,
@@ -87,18 +87,18 @@ function* foldResult(
     resultAt: error === null ? listeningTime(tx.facts, tx.at) : before.resultAt,
   };
   if ((error === null) !== (before.error === null)) {
-    const { group, monitor, rule } = placed;
+    const { group, monitor, rule } = configured;
     tx.note({ kind: 'ruleHealth', monitor, group: group.name, rule: rule.name, error });
   }
-  if (error !== null) return store(tx, placed, row);
-  const alerts = new SetsOfRule(tx, placed, row);
+  if (error !== null) return store(tx, configured, row);
+  const alerts = new RuleLabelSets(tx, configured, row);
   yield* forEach(tx, result.vanished, (key) => alerts.vanish(key));
   yield* forEach(tx, result.updated, (each) => alerts.update(each.fingerprint, each));
   yield* forEach(tx, result.appeared, (each) => alerts.appear(each));
   if (!hasMore && row.edit !== undefined)
-    yield* duringEdit(tx, settleEdit(tx, placed, alerts, row.edit));
-  if (!hasMore) yield* forEach(tx, itemsOf(alerts.row.sets), (key) => alerts.judge(key));
-  store(tx, placed, alerts.row);
+    yield* duringEdit(tx, settleEdit(tx, configured, alerts, row.edit));
+  if (!hasMore) yield* forEach(tx, itemsOf(alerts.row.sets), (key) => alerts.evaluate(key));
+  store(tx, configured, alerts.row);
 }
 
 /** Calls `act` for each item, yielding regularly, because each call may fire or resolve an alert. */
@@ -107,21 +107,21 @@ function* forEach<Item>(
   items: Iterable<Item>,
   act: (item: Item) => void,
 ): Steps<void> {
-  const perStep = alertsPerStep(tx);
+  const perYield = alertsPerYield(tx);
   let count = 0;
   for (const item of items) {
     act(item);
-    if (++count % perStep === 0) yield* tx.pauseAmong('foldTimers');
+    if (++count % perYield === 0) yield* tx.yieldWithTimers('foldTimers');
   }
 }
 
 /** Handles the timer of a rule: ends its label sets if it has had no result for too long, or sets the timer again. */
 export function* ruleDue(tx: Transaction, id: string): Steps<void> {
-  const [placed, stored] = [ruleIndexOf(tx).rules.get(id), tx.get('alertingRules', id)];
-  if (placed === undefined || stored === undefined) return;
+  const [configured, stored] = [ruleIndexOf(tx).rules.get(id), tx.get('alertingRules', id)];
+  if (configured === undefined || stored === undefined) return;
   const row = { ...stored, wakeAt: 0 };
-  const hasExpired = expiresAt(tx, placed, row) <= tx.at;
-  store(tx, placed, hasExpired ? yield* withoutSets(tx, placed, row, 'expired') : row);
+  const hasExpired = expiresAt(tx, configured, row) <= tx.at;
+  store(tx, configured, hasExpired ? yield* withoutSets(tx, configured, row, 'expired') : row);
 }
 
 /**
@@ -137,9 +137,9 @@ export function* reloadRules(tx: Transaction, before: RuleIndex): Steps<void> {
   }
   const knowsEdits = hasRule(tx, 'ruleSuccessors');
   const continuations = knowsEdits ? yield* continuationsOf(before, after) : after.rules;
-  const moved: (readonly [PlacedRule, RuleRow])[] = [];
+  const moved: (readonly [ConfiguredRule, RuleRow])[] = [];
   for (const [id, last] of before.rules) {
-    yield* tx.pauseAmong('foldTimers');
+    yield* tx.yieldWithTimers('foldTimers');
     const [continuation, row] = [continuations.get(id), tx.get('alertingRules', id)];
     if (row === undefined) continue;
     if (continuation === undefined) {
@@ -161,7 +161,7 @@ export function* reloadRules(tx: Transaction, before: RuleIndex): Steps<void> {
   const renamed = new LargeMap<string, true>();
   for (const [continuation, row] of moved) {
     store(tx, continuation, row);
-    yield* tx.pauseAmong('foldTimers');
+    yield* tx.yieldWithTimers('foldTimers');
     for (const key of itemsOf(row.sets)) {
       yield;
       const set = tx.get('labelSets', key);
@@ -178,11 +178,11 @@ export function* reloadRules(tx: Transaction, before: RuleIndex): Steps<void> {
 
 function* withoutSets(
   tx: Transaction,
-  placed: PlacedRule,
+  configured: ConfiguredRule,
   row: RuleRow,
   cause: EndCause,
 ): Steps<RuleRow> {
-  const alerts = new SetsOfRule(tx, placed, row);
+  const alerts = new RuleLabelSets(tx, configured, row);
   yield* forEach(tx, itemsOf(row.sets), (key) => alerts.end(key, cause));
   return alerts.row;
 }
@@ -191,7 +191,7 @@ function* withoutSets(
  * Returns when a rule's label sets expire unless a result arrives first. That takes at least two intervals, so that a
  * healthy rule with a long interval keeps them.
  */
-function expiresAt(tx: Transaction, { group }: PlacedRule, { resultAt }: RuleRow): number {
+function expiresAt(tx: Transaction, { group }: ConfiguredRule, { resultAt }: RuleRow): number {
   const keptMs = Math.max(stateLimitsOf(tx).seriesExpiryMs, 2 * group.intervalMs);
   return tx.at + resultAt + keptMs - listeningTime(tx.facts, tx.at);
 }
@@ -200,9 +200,9 @@ function expiresAt(tx: Transaction, { group }: PlacedRule, { resultAt }: RuleRow
  * Stores a rule's row and its timer. A timer that is too early is left in place, so that a normal evaluation moves no
  * timer.
  */
-function store(tx: Transaction, placed: PlacedRule, row: RuleRow): void {
-  const { id } = placed.rule;
-  const dueAt = Math.max(tx.at, expiresAt(tx, placed, row));
+function store(tx: Transaction, configured: ConfiguredRule, row: RuleRow): void {
+  const { id } = configured.rule;
+  const dueAt = Math.max(tx.at, expiresAt(tx, configured, row));
   const wakeAt = row.sets.length === 0 ? 0 : Math.min(dueAt, row.wakeAt || Infinity);
   if (wakeAt !== row.wakeAt) {
     if (row.wakeAt !== 0) tx.clearTimer('foldTimers', ruleTimer(id), row.wakeAt);

@@ -19,19 +19,19 @@ import { withItem, withoutItem } from '../store/sorted-list.ts';
 import type { LabelSet, RuleAlert, RuleRow } from '../tables/prometheus.ts';
 import type { Transaction } from '../transaction.ts';
 import type { EndCause } from '../transitions.ts';
-import type { PlacedRule } from './definitions.ts';
+import type { ConfiguredRule } from './definitions.ts';
 import { isConfirmed, withLacking } from './replicas.ts';
 import { firesAtOf } from './rule-time.ts';
 
 /** Updates the label sets of one rule. The caller must store `row` afterwards. */
-export class SetsOfRule {
+export class RuleLabelSets {
   readonly #tx: Transaction;
-  readonly #placed: PlacedRule;
+  readonly #configured: ConfiguredRule;
   row: RuleRow;
 
-  constructor(tx: Transaction, placed: PlacedRule, row: RuleRow) {
+  constructor(tx: Transaction, configured: ConfiguredRule, row: RuleRow) {
     this.#tx = tx;
-    this.#placed = placed;
+    this.#configured = configured;
     this.row = row;
   }
 
@@ -40,7 +40,7 @@ export class SetsOfRule {
     const { annotations, labels, lackedBy, value } = appeared;
     const key = fingerprint(labels);
     if (this.#own(key) !== undefined) return this.update(key, appeared);
-    const { rule } = this.#placed;
+    const { rule } = this.#configured;
     const { clock, evaluatedAt, sets } = this.row;
     const alert: RuleAlert = {
       rule: rule.id,
@@ -63,7 +63,7 @@ export class SetsOfRule {
   notePending(key: string): void {
     const { alert, labels } = this.at(key);
     if (this.#set(key).alerts.length === 1)
-      this.#notePending(labels, alert, firesAtOf(this.#placed, this.row, alert));
+      this.#notePending(labels, alert, firesAtOf(this.#configured, this.row, alert));
   }
 
   /** Returns the labels and the state of one of the rule's label sets. Throws if the rule does not have it. */
@@ -81,7 +81,7 @@ export class SetsOfRule {
     const isEdited = this.row.edit !== undefined;
     return {
       kind: 'rule',
-      check: isEdited ? labelValue(labels, 'alertname') : this.#placed.rule.name,
+      check: isEdited ? labelValue(labels, 'alertname') : this.#configured.rule.name,
       labels,
     };
   }
@@ -107,13 +107,14 @@ export class SetsOfRule {
   }
 
   /** Fires, keeps or ends the alert of a label set. Called for each label set once the whole result has been folded. */
-  judge(key: string): void {
+  evaluate(key: string): void {
     const alert = this.#own(key);
     if (alert === undefined) return;
     // If only replicas that are now failing had the label set, nothing shows a recovery, so the cause is `expired`.
     if (this.hasEnded(alert))
       return this.end(key, isConfirmed(this.row, alert) ? 'recovered' : 'expired');
-    if (alert.phase === 'pending' && this.row.clock - alert.since < this.#placed.rule.forMs) return;
+    if (alert.phase === 'pending' && this.row.clock - alert.since < this.#configured.rule.forMs)
+      return;
     if (alert.phase !== 'firing' && !isConfirmed(this.row, alert)) return;
     const phase = this.#fire(key, alert);
     if (phase !== alert.phase) this.#replace(key, { ...alert, phase });
@@ -122,7 +123,9 @@ export class SetsOfRule {
   /** Whether a label set has left the result, and `keep_firing_for` no longer keeps it firing. */
   hasEnded({ absentSince, phase }: RuleAlert): boolean {
     if (absentSince === null) return false;
-    return phase === 'pending' || this.row.clock - absentSince >= this.#placed.rule.keepFiringMs;
+    return (
+      phase === 'pending' || this.row.clock - absentSince >= this.#configured.rule.keepFiringMs
+    );
   }
 
   /** Gives a successor the start time of its predecessor, so that `for` does not start again. */
@@ -189,7 +192,7 @@ export class SetsOfRule {
   }
 
   #own(key: string): RuleAlert | undefined {
-    const { id } = this.#placed.rule;
+    const { id } = this.#configured.rule;
     return this.#tx.get('labelSets', key)?.alerts.find(({ rule }) => rule === id);
   }
 

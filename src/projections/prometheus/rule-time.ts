@@ -7,10 +7,10 @@
 
 import type { Facts } from '../state.ts';
 import type { RuleAlert, RuleRow } from '../tables/prometheus.ts';
-import type { PlacedRule } from './definitions.ts';
+import type { ConfiguredRule } from './definitions.ts';
 
 /** Returns the rule time of an evaluation at `at`, given the previous evaluation in `row`. */
-export function clockAt(facts: Facts, { group }: PlacedRule, row: RuleRow, at: number): number {
+export function clockAt(facts: Facts, { group }: ConfiguredRule, row: RuleRow, at: number): number {
   const { intervalMs } = group;
   const passedMs = at - row.evaluatedAt;
   const gapMs = gapsBetween(facts, row.evaluatedAt, at);
@@ -30,7 +30,11 @@ function gapsBetween({ gaps = [] }: Facts, from: number, to: number): number {
  * Returns the time of the evaluation at which a pending alert will fire, provided that every evaluation until then
  * returns it.
  */
-export function firesAtOf({ group, rule }: PlacedRule, row: RuleRow, { since }: RuleAlert): number {
+export function firesAtOf(
+  { group, rule }: ConfiguredRule,
+  row: RuleRow,
+  { since }: RuleAlert,
+): number {
   const leftMs = Math.max(0, since + rule.forMs - row.clock);
   return row.evaluatedAt + Math.ceil(leftMs / group.intervalMs) * group.intervalMs;
 }

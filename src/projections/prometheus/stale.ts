@@ -14,9 +14,14 @@ import { KEPT_INTERVALS } from './replicas.ts';
  * count.
  */
 export function isRuleStale(state: State, ruleId: string, now: number): boolean {
-  const [placed, row] = [ruleIndexOf(state).rules.get(ruleId), get(state.alertingRules, ruleId)];
-  if (placed === undefined || row === undefined || row.sets.length === 0) return false;
-  return listeningTime(state.facts, now) - row.resultAt > KEPT_INTERVALS * placed.group.intervalMs;
+  const [configured, row] = [
+    ruleIndexOf(state).rules.get(ruleId),
+    get(state.alertingRules, ruleId),
+  ];
+  if (configured === undefined || row === undefined || row.sets.length === 0) return false;
+  return (
+    listeningTime(state.facts, now) - row.resultAt > KEPT_INTERVALS * configured.group.intervalMs
+  );
 }
 
 /** Whether an alert is fired only by Prometheus rules, and all of these rules are stale. */

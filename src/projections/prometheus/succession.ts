@@ -11,9 +11,9 @@ import { itemsOf } from '../store/sorted-list.ts';
 import type { Steps } from '../store/steps.ts';
 import type { RuleAlert, RuleEdit } from '../tables/prometheus.ts';
 import type { Transaction } from '../transaction.ts';
-import type { PlacedRule } from './definitions.ts';
-import { groupedBy } from './edited-rules.ts';
-import type { SetsOfRule } from './label-sets.ts';
+import type { ConfiguredRule } from './definitions.ts';
+import { groupBy } from './edited-rules.ts';
+import type { RuleLabelSets } from './label-sets.ts';
 import { isConfirmed, isHeld } from './replicas.ts';
 
 interface KeyedSet {
@@ -31,8 +31,8 @@ type Links = Map<KeyedSet, KeyedSet[]>;
  */
 export function* settleEdit(
   tx: Transaction,
-  placed: PlacedRule,
-  sets: SetsOfRule,
+  configured: ConfiguredRule,
+  sets: RuleLabelSets,
   edit: RuleEdit,
 ): Steps<void> {
   const former = new Set<string>();
@@ -53,8 +53,8 @@ export function* settleEdit(
   // value, if it is a template and the query has changed.
   const defined = new Set([
     ...changed,
-    ...namesOf(placed.rule.labels),
-    ...namesOf(placed.externalLabels),
+    ...namesOf(configured.rule.labels),
+    ...namesOf(configured.externalLabels),
   ]);
   for (const ignored of [changed, defined]) yield* link(links, gone, fresh, ignored);
 
@@ -71,13 +71,13 @@ export function* settleEdit(
     const successors = (links.get(old) ?? []).map(({ key }) => key);
     for (const key of old.alert.phase === 'firing' ? successors : []) {
       sets.fireAsSuccessor(key, old.labels);
-      yield* tx.pauseAmong('foldTimers');
+      yield* tx.yieldWithTimers('foldTimers');
     }
     if (successors.length > 0 || sets.hasEnded(old.alert))
       sets.end(old.key, 'check changed', successors);
     // The label set is kept by `keep_firing_for` or for a failing replica, and its successor may still appear.
     else isOver = false;
-    yield* tx.pauseAmong('foldTimers');
+    yield* tx.yieldWithTimers('foldTimers');
   }
   const { edit: _edit, ...settled } = sets.row;
   if (isOver) sets.row = settled;
@@ -105,9 +105,9 @@ function* link(
   yield* linkEqual(links, unlinked(), fresh, isCompared);
   const shapeOf = ({ labels }: KeyedSet): string =>
     JSON.stringify(namesOf(labels).filter(isCompared));
-  const oldShapes = [...(yield* groupedBy(unlinked(), shapeOf)).values()].slice(0, SHAPES_MAX);
+  const oldShapes = [...(yield* groupBy(unlinked(), shapeOf)).values()].slice(0, SHAPES_MAX);
   if (oldShapes.length === 0) return;
-  const newShapes = [...(yield* groupedBy(fresh, shapeOf)).values()].slice(0, SHAPES_MAX);
+  const newShapes = [...(yield* groupBy(fresh, shapeOf)).values()].slice(0, SHAPES_MAX);
   for (const olds of oldShapes) {
     const inOld = new Set(namesOf(olds[0]?.labels ?? []).filter(isCompared));
     for (const news of newShapes) {
@@ -131,8 +131,8 @@ function* linkEqual(
 ): Steps<void> {
   const keyOf = ({ labels }: KeyedSet): string =>
     fingerprint([...labelPairs(labels)].filter(([name]) => isCompared(name)).flat());
-  const candidates = yield* groupedBy(fresh, keyOf);
-  for (const [key, olds] of yield* groupedBy(gone, keyOf)) {
+  const candidates = yield* groupBy(fresh, keyOf);
+  for (const [key, olds] of yield* groupBy(gone, keyOf)) {
     const news = candidates.get(key) ?? [];
     const isFull = olds.length * news.length <= FULL_LINKS_MAX;
     const count = isFull ? olds.length * news.length : Math.max(olds.length, news.length);

@@ -6,7 +6,7 @@ import type { State } from '../state.ts';
 import { itemsOf } from '../store/sorted-list.ts';
 import { entries, existing, get } from '../store/table.ts';
 import type { RuleAlert, RuleGroupRow, RuleRow } from '../tables/prometheus.ts';
-import { ruleIndexOf, type PlacedRule } from './definitions.ts';
+import { ruleIndexOf, type ConfiguredRule } from './definitions.ts';
 import { finiteValue } from './label-sets.ts';
 import { firesAtOf } from './rule-time.ts';
 
@@ -64,7 +64,7 @@ export function newSetCount({ labelSets }: State, { results }: Evaluation): numb
 }
 
 /** A label set that is pending or deferred. All times are log times. */
-export interface WaitingSet extends PlacedRule {
+export interface WaitingSet extends ConfiguredRule {
   readonly labels: Labels;
   readonly since: number;
   /** The sample value; null if it is `NaN` or infinite. */
@@ -95,15 +95,17 @@ export function waitingSet(state: State, fingerprint: string): WaitingSet | unde
   const set = get(state.labelSets, fingerprint);
   if (set === undefined || set.alerts.some(({ phase }) => phase === 'firing')) return undefined;
   const all = set.alerts.flatMap((alert): WaitingSet[] => {
-    const placed = ruleIndexOf(state).rules.get(alert.rule);
-    if (placed === undefined) return [];
+    const configured = ruleIndexOf(state).rules.get(alert.rule);
+    if (configured === undefined) return [];
     const row = existing(state.alertingRules, alert.rule);
     const { activeAt: since, phase } = alert;
     const gapsMs = row.evaluatedAt - since - (row.clock - alert.since);
     const isDeferred = phase === 'deferred';
-    const firesAt = isDeferred ? since + gapsMs + placed.rule.forMs : firesAtOf(placed, row, alert);
+    const firesAt = isDeferred
+      ? since + gapsMs + configured.rule.forMs
+      : firesAtOf(configured, row, alert);
     const value = finiteValue(alert.value);
-    return [{ ...placed, labels: set.labels, since, value, firesAt, isDeferred, gapsMs }];
+    return [{ ...configured, labels: set.labels, since, value, firesAt, isDeferred, gapsMs }];
   });
   return all.sort((a, b) => a.firesAt - b.firesAt)[0];
 }
@@ -112,8 +114,8 @@ export function waitingSet(state: State, fingerprint: string): WaitingSet | unde
  * Yields the rules whose last evaluation failed, in the order of the configuration. Yields undefined for every other
  * rule, so that the caller can yield to the event loop.
  */
-export function* failingRules(state: State): Generator<PlacedRule | undefined> {
-  for (const [id, placed] of ruleIndexOf(state).rules) {
-    yield typeof ruleStatus(state, id)?.error === 'string' ? placed : undefined;
+export function* failingRules(state: State): Generator<ConfiguredRule | undefined> {
+  for (const [id, configured] of ruleIndexOf(state).rules) {
+    yield typeof ruleStatus(state, id)?.error === 'string' ? configured : undefined;
   }
 }

@@ -24,7 +24,7 @@ import type { Group } from '../state.ts';
 import type { LargeMap } from '../store/large-map.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
-import { merged, RELOAD } from './merges.ts';
+import { mergeShares, RELOAD } from './merges.ts';
 import { groupsOf, movesOf } from './moves.ts';
 import { newName, type Pairing } from './pairing.ts';
 import type { Share } from './shares.ts';
@@ -56,7 +56,7 @@ export interface Continuations {
  * Matches the old groups to the new groups. Returns null if on-call was not in use, in which case groups are matched by
  * key as in Alertmanager.
  */
-export function* continuations(tx: Transaction, reload: Reload): Steps<Continuations | null> {
+export function* findContinuations(tx: Transaction, reload: Reload): Steps<Continuations | null> {
   const { before, keys, pairing, previous } = reload;
   if (before === undefined || !hasRule(tx, 'movedGroups') || !directoryOf(before).isInUse)
     return null;
@@ -70,8 +70,8 @@ export function* continuations(tx: Transaction, reload: Reload): Steps<Continuat
     return key;
   };
   for (const group of formers) {
-    yield* tx.pauseAmong('flushTimers');
-    yield* placeAlertsInDips(tx, group, awaitedIn, create);
+    yield* tx.yieldWithTimers('flushTimers');
+    yield* routeAlertsInDips(tx, group, awaitedIn, create);
     if (group.pausedDeadlines === undefined || group.escalation !== undefined) continue;
     const node = isEmptied(group) ? routeOfEmptied(tx, before, group) : undefined;
     ofDeadlines.set(group, node && create(node, group.labels));
@@ -117,7 +117,7 @@ export function* continuations(tx: Transaction, reload: Reload): Steps<Continuat
       byKey.set(key, former);
       continue;
     }
-    const { group, remainders } = yield* merged(tx, target, all);
+    const { group, remainders } = yield* mergeShares(tx, target, all);
     byKey.set(key, group);
     if (remainders.length > 0) removed.push([...remainders]);
   }
@@ -132,7 +132,7 @@ function formerRoute(before: Config, group: Group): RouteNode | undefined {
  * Handles the alerts of an escalation that are briefly resolved and in no group. Records in `awaitedIn` which groups
  * each would join if it fired again, and creates these groups.
  */
-function* placeAlertsInDips(
+function* routeAlertsInDips(
   tx: Transaction,
   { escalation }: Group,
   awaitedIn: Map<string, readonly string[]>,
@@ -161,9 +161,9 @@ function routeOfEmptied(tx: Transaction, before: Config, group: Group): RouteNod
   const routing = routingOf(configOf(tx).command.config);
   const former = formerRoute(before, group);
   const hasReceiver = ({ route }: RouteNode): boolean => route.receiver === group.receiver;
-  const samePlace = routeAt(routing, group.route);
-  if (samePlace !== undefined && samePlace.key === former?.key && hasReceiver(samePlace))
-    return samePlace;
+  const samePosition = routeAt(routing, group.route);
+  if (samePosition !== undefined && samePosition.key === former?.key && hasReceiver(samePosition))
+    return samePosition;
   return (
     routing.nodes.find((node) => node.key === former?.key && hasReceiver(node)) ??
     routesOf(routing, group.labels).find(hasReceiver)

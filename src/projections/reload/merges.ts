@@ -18,7 +18,13 @@ import type { Escalation } from '../tables/groups.ts';
 import type { Transaction } from '../transaction.ts';
 import type { GivenUp } from '../transitions.ts';
 import { keepsIncidents } from './destinations.ts';
-import { disown, owedSteps, withDoubts, withOpenAlertsDue, withStepsDue } from './notified.ts';
+import {
+  detachNotification,
+  owedSteps,
+  withDoubts,
+  withOpenAlertsDue,
+  withStepsDue,
+} from './notified.ts';
 import { sentText, withIntegrations, withoutEscalationPart, type Share } from './shares.ts';
 
 /** The cause with which the owed notifications of a removed group are given up. */
@@ -37,8 +43,8 @@ export interface Merged {
  * Merges `all` shares into the row that the new group `target` inherits. If `target` already existed, its own share
  * must come first.
  */
-export function* merged(tx: Transaction, target: Group, all: readonly Share[]): Steps<Merged> {
-  const first = all.find(({ group, isHeir }) => isHeir && recordedKeys(group).length > 0);
+export function* mergeShares(tx: Transaction, target: Group, all: readonly Share[]): Steps<Merged> {
+  const first = all.find(({ group, isPrimary }) => isPrimary && recordedKeys(group).length > 0);
   const text = first === undefined ? target.text : sentText(first.group);
   const shares = first === undefined ? all : [first, ...all.filter((each) => each !== first)];
   const rows: Group[] = [];
@@ -46,12 +52,12 @@ export function* merged(tx: Transaction, target: Group, all: readonly Share[]): 
   const [stepsDue, withoutIncident] = [new Set<string>(), new Set<string>()];
   const owed: Record<string, string> = {};
   for (const share of shares) {
-    yield* tx.pauseAmong('attemptTimers');
+    yield* tx.yieldWithTimers('attemptTimers');
     let { group } = share;
     const incidents = recordedKeys(group).filter(keepsIncidents);
-    if (incidents.length > 0 && !(share.isHeir && sentText(group) === text)) {
+    if (incidents.length > 0 && !(share.isPrimary && sentText(group) === text)) {
       const remainder = withoutEscalationPart(withIntegrations(group, keepsIncidents));
-      if (share.isHeir) remainders.push({ ...remainder, owesEnds: true });
+      if (share.isPrimary) remainders.push({ ...remainder, owesEnds: true });
       for (const key of incidents) withoutIncident.add(key);
       group = withIntegrations(group, (key) => !keepsIncidents(key));
     }
@@ -86,7 +92,7 @@ function withOwedTaken(
     for (const key of owedSteps(tx, { [integration]: id })) stepsDue.add(key);
     const row = tx.get('notifications', id);
     if (row?.status === 'trying') doubts[integration] = withUncertain(doubts[integration], id, row);
-    disown(tx, id, RELOAD);
+    detachNotification(tx, id, RELOAD);
   }
   return withDoubts(group, doubts);
 }
@@ -97,23 +103,27 @@ function withOwedTaken(
  */
 function* unionOf(tx: Transaction, rows: readonly Group[]): Steps<Group> {
   const [first] = rows as readonly [Group];
-  const told = yield* mergedBy(rows, (row) => row.told, mergedTold);
-  const held = yield* mergedBy(rows, (row) => row.held, mergedHeld);
-  const deadlines = yield* mergedBy(rows, (row) => row.deadlines, earliest);
-  const paused = yield* mergedBy(rows, (row) => row.pausedDeadlines, shortest);
-  const fallbacks = yield* mergedBy(rows, (row) => row.fallbacks, mergedStandIn);
-  const escalation = yield* furthestOf(
+  const told = yield* mergeByIntegration(rows, (row) => row.told, mergeLastNotified);
+  const held = yield* mergeByIntegration(rows, (row) => row.held, mergeHeld);
+  const deadlines = yield* mergeByIntegration(rows, (row) => row.deadlines, earliest);
+  const paused = yield* mergeByIntegration(rows, (row) => row.pausedDeadlines, shortest);
+  const fallbacks = yield* mergeByIntegration(rows, (row) => row.fallbacks, mergeActiveFallbacks);
+  const escalation = yield* mergeEscalations(
     tx,
     rows.flatMap((row) => row.escalation ?? []),
   );
   let group: Group = {
-    ...withDoubts(withoutEscalationPart(first), yield* mergedDoubts(rows)),
-    alerts: yield* united(rows.map(({ alerts }) => alerts)),
+    ...withDoubts(withoutEscalationPart(first), yield* mergeUncertainDeliveries(rows)),
+    alerts: yield* unionOfLists(rows.map(({ alerts }) => alerts)),
     told,
     ...(escalation && { escalation }),
     ...(rows.some(({ owesEnds }) => owesEnds === true) && { owesEnds: true }),
   };
-  group = withPart(group, 'departed', yield* united(rows.map(({ departed = [] }) => departed)));
+  group = withPart(
+    group,
+    'departed',
+    yield* unionOfLists(rows.map(({ departed = [] }) => departed)),
+  );
   group = withPart(withPart(group, 'deadlines', deadlines), 'pausedDeadlines', paused);
   return withPart(withPart(group, 'fallbacks', fallbacks), 'held', held);
 }
@@ -124,7 +134,7 @@ type Some<Value> = readonly [Value, ...Value[]];
  * Merges one per-integration field of several rows. `merge` is called for each integration that has a value in more
  * than one row.
  */
-function* mergedBy<Value>(
+function* mergeByIntegration<Value>(
   rows: readonly Group[],
   recordOf: (row: Group) => Readonly<Record<string, Value>> | undefined,
   merge: (values: Some<Value>) => Steps<Value>,
@@ -145,15 +155,15 @@ function* mergedBy<Value>(
 }
 
 /** The number of fingerprints to read before yielding to the event loop. */
-const ALERTS_PER_STEP = 4_096;
+const ALERTS_PER_YIELD = 4_096;
 
-function* united(lists: readonly (readonly string[])[]): Steps<readonly string[]> {
+function* unionOfLists(lists: readonly (readonly string[])[]): Steps<readonly string[]> {
   if (lists.length === 1) return lists[0] as readonly string[];
   const all = new Set<string>();
   let count = 0;
   for (const list of lists) {
     for (const alert of list) {
-      if (count++ % ALERTS_PER_STEP === 0) yield;
+      if (count++ % ALERTS_PER_YIELD === 0) yield;
       all.add(alert);
     }
   }
@@ -174,16 +184,16 @@ function* shortest<Paused extends { readonly leftMs: number }>(all: Some<Paused>
  * Merges an integration's last notifications. The earliest time is kept, so that no repeat comes later than it would
  * have without the merge.
  */
-function* mergedTold(all: Some<LastNotified>): Steps<LastNotified> {
-  const unresolved = yield* united(all.map((each) => each.unresolved ?? []));
-  const leftUntold = yield* united(all.map((each) => each.leftUntold ?? []));
+function* mergeLastNotified(all: Some<LastNotified>): Steps<LastNotified> {
+  const unresolved = yield* unionOfLists(all.map((each) => each.unresolved ?? []));
+  const leftUntold = yield* unionOfLists(all.map((each) => each.leftUntold ?? []));
   return {
     ...all[0],
-    ...(yield* mergedUnconfirmed(all)),
+    ...(yield* mergeUnconfirmed(all)),
     ...(leftUntold.length > 0 && { leftUntold }),
     at: all.reduce((first, { at }) => Math.min(first, at), Infinity),
-    firing: yield* united(all.map(({ firing }) => firing)),
-    resolved: yield* united(all.map(({ resolved }) => resolved)),
+    firing: yield* unionOfLists(all.map(({ firing }) => firing)),
+    resolved: yield* unionOfLists(all.map(({ resolved }) => resolved)),
     ...(unresolved.length > 0 && { unresolved }),
   };
 }
@@ -192,7 +202,7 @@ function* mergedTold(all: Some<LastNotified>): Steps<LastNotified> {
  * Merges an integration's unconfirmed notifications, so that the new group waits for the status of all of them. A
  * notification that reached nobody is treated as the latest. Returns null if there are none.
  */
-function* mergedUnconfirmed(
+function* mergeUnconfirmed(
   all: Some<LastNotified>,
 ): Steps<Pick<LastNotified, 'notification' | 'unconfirmed'> | null> {
   const open = all.flatMap(({ unconfirmed }) => unconfirmed ?? []);
@@ -200,9 +210,9 @@ function* mergedUnconfirmed(
   const ordered = open.filter(({ isUndelivered }) => isUndelivered !== true).concat(undelivered);
   const notification = ordered.at(-1)?.notifications.at(-1);
   if (notification === undefined) return null;
-  const ids = yield* united(ordered.map(({ notifications }) => notifications));
-  const confirmed = new Set(yield* united(all.map(confirmedAlerts)));
-  const alerts = yield* united(open.map((each) => each.alerts));
+  const ids = yield* unionOfLists(ordered.map(({ notifications }) => notifications));
+  const confirmed = new Set(yield* unionOfLists(all.map(confirmedAlerts)));
+  const alerts = yield* unionOfLists(open.map((each) => each.alerts));
   const others = ids.filter((each) => each !== notification);
   const unconfirmed = {
     notifications: [...others.slice(1 - UNCONFIRMED_KEPT), notification],
@@ -217,35 +227,37 @@ function* mergedUnconfirmed(
  * Merges the uncertain deliveries of `rows`. If only some rows have one for an integration, the alerts that the other
  * rows have notified are added to `surely`, because their delivery is certain.
  */
-function* mergedDoubts(rows: readonly Group[]): Steps<Record<string, UncertainDelivery>> {
-  const doubts = yield* mergedBy(rows, (row) => row.doubts, mergedDoubt);
+function* mergeUncertainDeliveries(
+  rows: readonly Group[],
+): Steps<Record<string, UncertainDelivery>> {
+  const doubts = yield* mergeByIntegration(rows, (row) => row.doubts, mergeUncertainDelivery);
   for (const [key, doubt] of Object.entries(doubts)) {
     const certain = rows.map((row) => row.doubts?.[key]?.surely ?? row.told[key]?.firing ?? []);
-    doubts[key] = { ...doubt, surely: yield* united(certain) };
+    doubts[key] = { ...doubt, surely: yield* unionOfLists(certain) };
   }
   return doubts;
 }
 
-function* mergedDoubt(all: Some<UncertainDelivery>): Steps<UncertainDelivery> {
-  return { ...all[0], maybe: yield* united(all.map(({ maybe }) => maybe)) };
+function* mergeUncertainDelivery(all: Some<UncertainDelivery>): Steps<UncertainDelivery> {
+  return { ...all[0], maybe: yield* unionOfLists(all.map(({ maybe }) => maybe)) };
 }
 
 type Held = NonNullable<Group['held']>[string];
 
-function* mergedHeld(all: Some<Held>): Steps<Held> {
-  const alerts = yield* united(all.map((each) => each.alerts));
+function* mergeHeld(all: Some<Held>): Steps<Held> {
+  const alerts = yield* unionOfLists(all.map((each) => each.alerts));
   const sent = all.flatMap((each) => each.sent ?? []);
   const [first] = sent;
   if (first === undefined) return { alerts };
   const ofDigest = sent.filter(({ notification }) => notification === first.notification);
-  const firing = yield* united(ofDigest.map((each) => each.firing));
-  const resolved = yield* united(ofDigest.map((each) => each.resolved));
+  const firing = yield* unionOfLists(ofDigest.map((each) => each.firing));
+  const resolved = yield* unionOfLists(ofDigest.map((each) => each.resolved));
   return { alerts, sent: { ...first, firing, resolved } };
 }
 
-type StandIn = NonNullable<Group['fallbacks']>[string];
+type ActiveFallback = NonNullable<Group['fallbacks']>[string];
 
-function* mergedStandIn(all: Some<StandIn>): Steps<StandIn> {
+function* mergeActiveFallbacks(all: Some<ActiveFallback>): Steps<ActiveFallback> {
   yield;
   return all.find(({ isOwed }) => isOwed) ?? all[0];
 }
@@ -254,7 +266,7 @@ function* mergedStandIn(all: Some<StandIn>): Steps<StandIn> {
  * Returns the most advanced of these escalations, extended with the alerts and the reached integrations of the others.
  * Returns undefined for an empty list.
  */
-export function* furthestOf(
+export function* mergeEscalations(
   tx: Transaction,
   all: readonly Escalation[],
 ): Steps<Escalation | undefined> {
@@ -272,7 +284,7 @@ export function* furthestOf(
   }
   return {
     ...furthest,
-    alerts: yield* united(all.map(({ alerts }) => alerts)),
+    alerts: yield* unionOfLists(all.map(({ alerts }) => alerts)),
     reached: [...reached.values()].slice(0, REACHED_MAX),
     // Changing `index` makes the fold ignore any decision that the leader made before the move.
     index: tx.index,

@@ -16,7 +16,7 @@ import { receiverOfKey } from '../on-call/directory.ts';
 import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
 import type { Group } from '../state.ts';
 import { compareStrings } from '../store/compare-strings.ts';
-import { sorted, type Steps } from '../store/steps.ts';
+import { sortInSteps, type Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 import { redirectFollowed } from './notified.ts';
 import {
@@ -61,7 +61,7 @@ export function* movesOf(tx: Transaction, former: FormerGroup): Steps<readonly M
   const [ofReceiver, ofPolicy] = [new Map<string, string>(), new Map<string, string>()];
   let isDivided = false;
   for (const [i, alert] of (moves ? former.alerts : []).entries()) {
-    if (i % ALERTS_PER_STEP === 0) yield;
+    if (i % ALERTS_PER_YIELD === 0) yield;
     const keys = former.awaitedIn.get(alert) ?? groupsOf(tx, alert);
     const byPolicy = bestOf(tx, former, alert, keys, [hasPolicy, hasReceiver]);
     const byReceiver = bestOf(tx, former, alert, keys, [hasReceiver, hasPolicy]);
@@ -78,14 +78,14 @@ export function* movesOf(tx: Transaction, former: FormerGroup): Steps<readonly M
   const all = yield* withEscalationsKept(
     tx,
     former,
-    yield* divided(tx, escalating, same, ofPolicy),
+    yield* splitGroup(tx, escalating, same, ofPolicy),
     hasPolicy,
   );
   const own = isDivided ? withoutEscalationPart(withIntegrations(group, isOfReceiver)) : null;
-  const result = own === null ? all : [...(yield* divided(tx, own, same, ofReceiver)), ...all];
+  const result = own === null ? all : [...(yield* splitGroup(tx, own, same, ofReceiver)), ...all];
   for (const [key, share] of result) {
     yield;
-    if (share.isHeir) redirectFollowed(tx, share.group, former.key, key);
+    if (share.isPrimary) redirectFollowed(tx, share.group, former.key, key);
     noteMove(tx, former.key, key, share.group.escalation);
   }
   return result;
@@ -107,7 +107,7 @@ export function noteMove(
 }
 
 /** The number of alerts to route before yielding to the event loop. */
-const ALERTS_PER_STEP = 256;
+const ALERTS_PER_YIELD = 256;
 
 /**
  * Returns the keys of an alert's new groups. A replaced alert joins no new group, so the groups of its successors are
@@ -155,23 +155,23 @@ export function routeOfKey(tx: Transaction, key: string): Route | undefined {
  * unchanged group, unless all alerts have left it. Otherwise it is the group with the group key that receivers already
  * know, or else the first group by key.
  */
-function* divided(
+function* splitGroup(
   tx: Transaction,
   group: Group,
   same: string | undefined,
   targets: ReadonlyMap<string, string>,
 ): Steps<readonly Move[]> {
   // Sort the keys, because the order of a group's alerts depends on whether the group was loaded from a snapshot.
-  const keys = yield* sorted([...new Set(targets.values())], compareStrings);
+  const keys = yield* sortInSteps([...new Set(targets.values())], compareStrings);
   const hasSentText = (key: string): boolean => tx.get('groups', key)?.text === sentText(group);
   const isLeft =
     group.departed === undefined &&
     targets.size >= group.alerts.length &&
     keys.length > 0 &&
     !keys.includes(same ?? '');
-  const heir = (isLeft ? undefined : same) ?? keys.find(hasSentText) ?? keys[0] ?? '';
-  const shares = yield* sharesOf(tx, group, heir, targets);
-  return [...new Set([heir, ...keys])].map((key) => [key, shares.get(key) as Share]);
+  const primaryKey = (isLeft ? undefined : same) ?? keys.find(hasSentText) ?? keys[0] ?? '';
+  const shares = yield* sharesOf(tx, group, primaryKey, targets);
+  return [...new Set([primaryKey, ...keys])].map((key) => [key, shares.get(key) as Share]);
 }
 
 /**

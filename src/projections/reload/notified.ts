@@ -14,7 +14,7 @@ import type { GivenUp } from '../transitions.ts';
  * Detaches a notification from its group. A waiting notification is given up. A running attempt continues, but its
  * outcome no longer updates any group.
  */
-export function disown(tx: Transaction, id: string, givenUp: GivenUp): void {
+export function detachNotification(tx: Transaction, id: string, givenUp: GivenUp): void {
   const row = tx.get('notifications', id);
   if (row !== undefined && !replaceNotification(tx, id, givenUp))
     tx.put('notifications', id, { ...row, group: '' });

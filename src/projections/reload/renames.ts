@@ -22,7 +22,13 @@ import type { DigestWindow } from '../tables/digests.ts';
 import type { OnCallContext } from '../tables/notifications.ts';
 import type { Transaction } from '../transaction.ts';
 import type { GivenUp } from '../transitions.ts';
-import { disown, owedSteps, withDoubts, withOpenAlertsDue, withStepsDue } from './notified.ts';
+import {
+  detachNotification,
+  owedSteps,
+  withDoubts,
+  withOpenAlertsDue,
+  withStepsDue,
+} from './notified.ts';
 import { newKey, newName, NOTHING_CHANGED, pairingOf, type Pairing } from './pairing.ts';
 
 const INTEGRATION_GONE: GivenUp = { cause: 'integration gone', replacedBy: null };
@@ -50,12 +56,12 @@ export function* followRenames(tx: Transaction, before: Config | undefined): Ste
   const { integrations, policies, receivers, schedules } = pairing;
   if (integrations.size + policies.size + receivers.size + schedules.size === 0) return pairing;
   for (const row of tx.walk('groups')) {
-    yield* tx.pauseAmong('flushTimers');
+    yield* tx.yieldWithTimers('flushTimers');
     if (row !== undefined) renameGroup(tx, pairing, ...row);
   }
   yield* renameDigests(tx, pairing);
   for (const row of tx.walk('notifications')) {
-    yield* tx.pauseAmong('attemptTimers');
+    yield* tx.yieldWithTimers('attemptTimers');
     if (row !== undefined) renameNotification(tx, pairing, ...row);
   }
   if (receivers.size + schedules.size === 0) return pairing;
@@ -73,7 +79,7 @@ function keepsDestination({ integrations }: Pairing, key: string): boolean {
  * Returns a copy of a per-integration record that uses the new integration keys. It leaves out removed integrations,
  * and integrations whose old key `keeps` rejects.
  */
-function rekeyed<Value>(
+function rekeyByIntegration<Value>(
   pairing: Pairing,
   record: Readonly<Record<string, Value>> = {},
   keeps: (key: string) => boolean = () => true,
@@ -89,12 +95,12 @@ function rekeyed<Value>(
 function renameGroup(tx: Transaction, pairing: Pairing, key: string, group: Group): void {
   if (!isConcerned(pairing, group)) return;
   const isSame = (integration: string): boolean => keepsDestination(pairing, integration);
-  const owed = rekeyed(pairing, group.owed, isSame);
+  const owed = rekeyByIntegration(pairing, group.owed, isSame);
   const kept = new Set(Object.values(owed));
   const dropped = Object.entries(group.owed).filter(([, id]) => !kept.has(id));
   const droppedSteps = owedSteps(tx, Object.fromEntries(dropped));
-  for (const [, id] of dropped) disown(tx, id, INTEGRATION_GONE);
-  const fallbacks = Object.entries(rekeyed(pairing, group.fallbacks)).map(
+  for (const [, id] of dropped) detachNotification(tx, id, INTEGRATION_GONE);
+  const fallbacks = Object.entries(rekeyByIntegration(pairing, group.fallbacks)).map(
     ([integration, each]) =>
       [
         integration,
@@ -102,9 +108,9 @@ function renameGroup(tx: Transaction, pairing: Pairing, key: string, group: Grou
       ] as const,
   );
   let after: Group = {
-    ...withDoubts(group, rekeyed(pairing, group.doubts, isSame)),
+    ...withDoubts(group, rekeyByIntegration(pairing, group.doubts, isSame)),
     receiver: newName(pairing.receivers, group.receiver),
-    told: rekeyed(pairing, group.told, isSame),
+    told: rekeyByIntegration(pairing, group.told, isSame),
     owed,
     // A dropped notification may have listed resolved alerts. Keep them in the group until the next tick decides about
     // them again.
@@ -114,10 +120,10 @@ function renameGroup(tx: Transaction, pairing: Pairing, key: string, group: Grou
       verdicts: group.last.verdicts.flatMap((each) => renamedVerdict(pairing, each) ?? []),
     },
   };
-  after = withPart(after, 'deadlines', rekeyed(pairing, group.deadlines));
-  after = withPart(after, 'pausedDeadlines', rekeyed(pairing, group.pausedDeadlines));
+  after = withPart(after, 'deadlines', rekeyByIntegration(pairing, group.deadlines));
+  after = withPart(after, 'pausedDeadlines', rekeyByIntegration(pairing, group.pausedDeadlines));
   after = withPart(after, 'fallbacks', Object.fromEntries(fallbacks));
-  after = withPart(after, 'held', rekeyed(pairing, group.held));
+  after = withPart(after, 'held', rekeyByIntegration(pairing, group.held));
   if (group.escalation !== undefined) {
     const { name, reached } = group.escalation;
     const escalation = {

@@ -7,38 +7,38 @@
  */
 
 import { configOf, routesOfAlert, routingOf } from '../match/routing.ts';
-import { isAwaitedBack } from '../on-call/dips.ts';
+import { isExpectedToReturn } from '../on-call/dips.ts';
 import { recipientOf } from '../on-call/directory.ts';
 import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
 import { withPart } from '../on-call/group-parts.ts';
 import { hasRule } from '../rules.ts';
 import type { Alert, Group, LastNotified } from '../state.ts';
 import { compareStrings } from '../store/compare-strings.ts';
-import { sorted, type Steps } from '../store/steps.ts';
+import { sortInSteps, type Steps } from '../store/steps.ts';
 import type { Escalation } from '../tables/groups.ts';
 import type { Transaction } from '../transaction.ts';
 import { ensureGroup, settleEmptied } from './continuations.ts';
-import { furthestOf } from './merges.ts';
+import { mergeEscalations } from './merges.ts';
 import { noteMove } from './moves.ts';
 import { withoutEscalationPart } from './shares.ts';
-import { store } from './successor-escalations.ts';
+import { storeAndReview } from './successor-escalations.ts';
 
 /**
  * Moves the escalations that wait for any of `alerts`, which are all alerts of the changed definitions, by fingerprint.
  */
 export function* moveDips(tx: Transaction, alerts: ReadonlyMap<string, Alert>): Steps<void> {
   if (!hasRule(tx, 'movedGroups') || configOf(tx).command.config.escalations === undefined) return;
-  const isInDip = (each: string): boolean => isAwaitedBack(alerts.get(each), tx.at);
+  const isInDip = (each: string): boolean => isExpectedToReturn(alerts.get(each), tx.at);
   const waiting = yield* tx.selected(
     'groups',
     ({ escalation }) => escalation?.alerts.some(isInDip) === true,
   );
   const touched: string[] = [];
   // The order of a table differs between members.
-  for (const key of yield* sorted([...waiting.keys()], compareStrings))
+  for (const key of yield* sortInSteps([...waiting.keys()], compareStrings))
     yield* moveFrom(tx, key, isInDip, touched);
   for (const key of touched) {
-    yield* tx.pauseAmong('flushTimers');
+    yield* tx.yieldWithTimers('flushTimers');
     settleEmptied(tx, key);
   }
 }
@@ -59,7 +59,7 @@ function* moveFrom(
   const routing = routingOf(configOf(tx).command.config);
   const alertsByGroup = new Map<string, string[]>([[key, []]]);
   for (const fingerprint of escalation.alerts) {
-    yield* tx.pauseAmong('flushTimers');
+    yield* tx.yieldWithTimers('flushTimers');
     const alert = isInDip(fingerprint) ? tx.get('alerts', fingerprint) : undefined;
     const nodes = (alert === undefined ? [] : routesOfAlert(routing, alert)).filter(
       ({ route }) => route.escalation === escalation.name,
@@ -72,17 +72,17 @@ function* moveFrom(
   const staying = alertsByGroup.get(key) ?? [];
   alertsByGroup.delete(key);
   if (alertsByGroup.size === 0) return;
-  const untold = yield* untoldOf(tx, group, escalation);
+  const unsent = yield* unsentResolutionsOf(tx, group, escalation);
   for (const [target, alerts] of alertsByGroup) {
-    yield* tx.pauseAmong('flushTimers');
+    yield* tx.yieldWithTimers('flushTimers');
     noteMove(tx, key, target, { ...escalation, alerts });
-    yield* takeOver(tx, target, group, { ...escalation, alerts }, untold);
+    yield* adoptEscalation(tx, target, group, { ...escalation, alerts }, unsent);
   }
   const rest =
     staying.length === 0
       ? withoutOwedSteps(tx, withoutEscalationPart(group))
       : { ...group, escalation: { ...escalation, alerts: staying, index: tx.index } };
-  store(tx, key, group, rest);
+  storeAndReview(tx, key, group, rest);
   touched.push(key);
 }
 
@@ -90,37 +90,41 @@ function* moveFrom(
  * For each integration that the escalation has notified, the alerts whose resolution it was not sent and will not be
  * sent.
  */
-type Untold = ReadonlyMap<string, ReadonlySet<string>>;
+type UnsentResolutions = ReadonlyMap<string, ReadonlySet<string>>;
 
-function* untoldOf(tx: Transaction, { told }: Group, { reached }: Escalation): Steps<Untold> {
-  const untold = new Map<string, ReadonlySet<string>>();
+function* unsentResolutionsOf(
+  tx: Transaction,
+  { told }: Group,
+  { reached }: Escalation,
+): Steps<UnsentResolutions> {
+  const unsent = new Map<string, ReadonlySet<string>>();
   for (const { integration } of reached) {
     yield;
     if (told[integration] === undefined) continue;
     const { firing, leftUntold = [] } = told[integration];
     const recipient = recipientOf(configOf(tx).command.config, integration);
-    const getsEnds = recipient?.integration.sendResolved === true;
-    untold.set(integration, new Set(getsEnds ? leftUntold : leftUntold.concat(firing)));
+    const getsResolutions = recipient?.integration.sendResolved === true;
+    unsent.set(integration, new Set(getsResolutions ? leftUntold : leftUntold.concat(firing)));
   }
-  return untold;
+  return unsent;
 }
 
 /**
  * Merges the escalation `moved` into group `key`. An integration that is sent the resolution of an alert is notified
  * again if the alert fires again. For the other integrations, the alert is recorded in `leftUntold`.
  */
-function* takeOver(
+function* adoptEscalation(
   tx: Transaction,
   key: string,
   former: Group,
   moved: Escalation,
-  untold: Untold,
+  unsent: UnsentResolutions,
 ): Steps<void> {
   const before = tx.get('groups', key) as Group;
   const all = before.escalation === undefined ? [moved] : [moved, before.escalation];
-  const escalation = (yield* furthestOf(tx, all)) ?? moved;
+  const escalation = (yield* mergeEscalations(tx, all)) ?? moved;
   const told: Record<string, LastNotified> = { ...before.told };
-  for (const [integration, alerts] of untold) {
+  for (const [integration, alerts] of unsent) {
     const last = told[integration] ?? { at: tx.at, firing: [], resolved: [], notification: '' };
     const leftUntold = (last.leftUntold ?? []).concat(
       moved.alerts.filter((each) => alerts.has(each)),
@@ -128,5 +132,10 @@ function* takeOver(
     told[integration] = { ...last, ...(leftUntold.length > 0 && { leftUntold }) };
   }
   const paused = { ...former.pausedDeadlines, ...before.pausedDeadlines };
-  store(tx, key, before, withPart({ ...before, told, escalation }, 'pausedDeadlines', paused));
+  storeAndReview(
+    tx,
+    key,
+    before,
+    withPart({ ...before, told, escalation }, 'pausedDeadlines', paused),
+  );
 }

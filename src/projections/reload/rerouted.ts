@@ -12,7 +12,7 @@ import type { Group } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
 import type { Transaction } from '../transaction.ts';
-import { merged } from './merges.ts';
+import { mergeShares } from './merges.ts';
 import { movesOf } from './moves.ts';
 import { wholeShare, withIntegrations, withoutEscalationPart } from './shares.ts';
 
@@ -42,15 +42,18 @@ export function* moveNotified(
   if (moves.every(([target]) => target === key)) return alerts;
   const staying = moves.filter(([target]) => target === key).map(([, share]) => share);
   for (const [target, share] of moves) {
-    yield* tx.pauseAmong('flushTimers');
+    yield* tx.yieldWithTimers('flushTimers');
     const before = tx.get('groups', target);
     if (target === key || before === undefined) continue;
-    const { group: after, remainders } = yield* merged(tx, before, [wholeShare(before), share]);
+    const { group: after, remainders } = yield* mergeShares(tx, before, [
+      wholeShare(before),
+      share,
+    ]);
     replaceRow(tx, target, before, before, after);
     for (const each of remainders) staying.push(wholeShare(each));
   }
   const nothing = { ...withoutEscalationPart(withIntegrations(stored, () => false)), alerts: [] };
-  const rest = staying.length === 0 ? nothing : (yield* merged(tx, stored, staying)).group;
+  const rest = staying.length === 0 ? nothing : (yield* mergeShares(tx, stored, staying)).group;
   const owes = stored.owesEnds ?? rest.owesEnds;
   replaceRow(
     tx,

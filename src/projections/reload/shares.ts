@@ -6,7 +6,7 @@
  */
 
 import { withUncertain } from '../notifications/uncertain-deliveries.ts';
-import { filtered, withPart } from '../on-call/group-parts.ts';
+import { filterRecord, withPart } from '../on-call/group-parts.ts';
 import type { Group, LastNotified, UncertainDelivery } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
@@ -15,7 +15,7 @@ import { owedSteps, withDoubts } from './notified.ts';
 export interface Share {
   /** The old row, reduced to the alerts of this share. */
   readonly group: Group;
-  readonly isHeir: boolean;
+  readonly isPrimary: boolean;
   /**
    * The integrations that this share must notify again, because their undelivered escalation step went to the primary
    * share.
@@ -24,7 +24,7 @@ export interface Share {
 }
 
 export function wholeShare(group: Group): Share {
-  return { group, isHeir: true, stepsDue: [] };
+  return { group, isPrimary: true, stepsDue: [] };
 }
 
 /** Returns the Alertmanager group key that the group's notifications carry. */
@@ -34,17 +34,20 @@ export function sentText({ formerText, text }: Group): string {
 
 /**
  * Splits a group into shares, keyed by new group. `targets` maps fingerprints to the keys of their new groups. All
- * other alerts go to the primary share, whose group is `heir`.
+ * other alerts go to the primary share, whose group is `primaryKey`.
  */
 export function* sharesOf(
   tx: Transaction,
   group: Group,
-  heir: string,
+  primaryKey: string,
   targets: ReadonlyMap<string, string>,
 ): Steps<ReadonlyMap<string, Share>> {
-  const keys = new Set([heir, ...targets.values()]);
-  if (keys.size === 1) return new Map([[heir, wholeShare(group)]]);
-  const partOf = yield* partitioned(listsOf(tx, group), (alert) => targets.get(alert) ?? heir);
+  const keys = new Set([primaryKey, ...targets.values()]);
+  if (keys.size === 1) return new Map([[primaryKey, wholeShare(group)]]);
+  const partOf = yield* partitionLists(
+    listsOf(tx, group),
+    (alert) => targets.get(alert) ?? primaryKey,
+  );
   const stepsDue = owedSteps(tx, group.owed);
   const shares = new Map<string, Share>();
   for (const key of keys) {
@@ -53,7 +56,9 @@ export function* sharesOf(
     const own = withAlertsOf(group, part);
     shares.set(
       key,
-      key === heir ? wholeShare(own) : { group: copyOf(tx, own, part), isHeir: false, stepsDue },
+      key === primaryKey
+        ? wholeShare(own)
+        : { group: copyOf(tx, own, part), isPrimary: false, stepsDue },
     );
   }
   return shares;
@@ -63,13 +68,13 @@ export function* sharesOf(
 type Part = (list: readonly string[]) => readonly string[];
 
 /** The number of fingerprints to read before yielding to the event loop. */
-const ALERTS_PER_STEP = 4_096;
+const ALERTS_PER_YIELD = 4_096;
 
 /**
  * Partitions each of `lists` by target group, and returns a function that looks up one part. Each list is read only
  * once, because a group of ten thousand alerts may split into as many groups.
  */
-function* partitioned(
+function* partitionLists(
   lists: Iterable<readonly string[]>,
   targetOf: (alert: string) => string,
 ): Steps<(list: readonly string[], key: string) => readonly string[]> {
@@ -78,7 +83,7 @@ function* partitioned(
     const byKey = new Map<string, string[]>();
     parts.set(list, byKey);
     for (const [i, alert] of list.entries()) {
-      if (i % ALERTS_PER_STEP === 0) yield;
+      if (i % ALERTS_PER_YIELD === 0) yield;
       const part = byKey.get(targetOf(alert));
       if (part === undefined) byKey.set(targetOf(alert), [alert]);
       else part.push(alert);
@@ -98,7 +103,7 @@ function listsOf(tx: Transaction, group: Group): readonly (readonly string[])[] 
   return lists;
 }
 
-function mapped<From, To>(
+function mapValues<From, To>(
   record: Readonly<Record<string, From>> = {},
   map: (value: From) => To,
 ): Record<string, To> {
@@ -106,7 +111,7 @@ function mapped<From, To>(
 }
 
 function withAlertsOf(group: Group, part: Part): Group {
-  const told = mapped(group.told, (each): LastNotified => ({
+  const told = mapValues(group.told, (each): LastNotified => ({
     ...each,
     firing: part(each.firing),
     resolved: part(each.resolved),
@@ -116,12 +121,12 @@ function withAlertsOf(group: Group, part: Part): Group {
       unconfirmed: { ...each.unconfirmed, alerts: part(each.unconfirmed.alerts) },
     }),
   }));
-  const doubts = mapped(group.doubts, (each): UncertainDelivery => ({
+  const doubts = mapValues(group.doubts, (each): UncertainDelivery => ({
     ...each,
     surely: part(each.surely),
     maybe: part(each.maybe),
   }));
-  const held = mapped(group.held, ({ alerts, sent }) => ({
+  const held = mapValues(group.held, ({ alerts, sent }) => ({
     alerts: part(alerts),
     ...(sent && { sent: { ...sent, firing: part(sent.firing), resolved: part(sent.resolved) } }),
   }));
@@ -147,12 +152,12 @@ function copyOf(tx: Transaction, group: Group, part: Part): Group {
     if (row?.status === 'trying')
       doubts[integration] = withUncertain(doubts[integration], id, { firing: part(row.firing) });
   }
-  const held = filtered(group.held, (_, { alerts, sent }) =>
+  const held = filterRecord(group.held, (_, { alerts, sent }) =>
     [alerts, sent?.firing ?? [], sent?.resolved ?? []].some((list) => list.length > 0),
   );
   return {
     ...withPart(withDoubts(rest, doubts), 'held', held),
-    told: mapped(group.told, copiedTold),
+    told: mapValues(group.told, copyLastNotified),
     owed: {},
   };
 }
@@ -162,7 +167,7 @@ function copyOf(tx: Transaction, group: Group, part: Part): Group {
  * through its firing alerts when the final status of an unconfirmed notification arrives. So if it has none, it stops
  * waiting for that status.
  */
-function copiedTold({ receipt: _receipt, ...told }: LastNotified): LastNotified {
+function copyLastNotified({ receipt: _receipt, ...told }: LastNotified): LastNotified {
   const { unconfirmed, ...rest } = told;
   return unconfirmed === undefined || told.firing.length > 0 ? told : { ...rest, notification: '' };
 }
@@ -170,14 +175,14 @@ function copiedTold({ receipt: _receipt, ...told }: LastNotified): LastNotified 
 /** Returns the row with only the integrations that `keeps` selects. The escalation is not changed. */
 export function withIntegrations(group: Group, keeps: (key: string) => boolean): Group {
   let after: Group = {
-    ...withDoubts(group, filtered(group.doubts, keeps)),
-    told: filtered(group.told, keeps),
-    owed: filtered(group.owed, keeps),
+    ...withDoubts(group, filterRecord(group.doubts, keeps)),
+    told: filterRecord(group.told, keeps),
+    owed: filterRecord(group.owed, keeps),
   };
-  after = withPart(after, 'deadlines', filtered(group.deadlines, keeps));
-  after = withPart(after, 'pausedDeadlines', filtered(group.pausedDeadlines, keeps));
-  after = withPart(after, 'fallbacks', filtered(group.fallbacks, keeps));
-  return withPart(after, 'held', filtered(group.held, keeps));
+  after = withPart(after, 'deadlines', filterRecord(group.deadlines, keeps));
+  after = withPart(after, 'pausedDeadlines', filterRecord(group.pausedDeadlines, keeps));
+  after = withPart(after, 'fallbacks', filterRecord(group.fallbacks, keeps));
+  return withPart(after, 'held', filterRecord(group.held, keeps));
 }
 
 export function withoutEscalationPart(group: Group): Group {

@@ -6,16 +6,16 @@
  */
 
 import { firingSuccessors } from '../life-cycle/successors.ts';
-import { filtered, withPart } from '../on-call/group-parts.ts';
+import { filterRecord, withPart } from '../on-call/group-parts.ts';
 import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
 import { moveOffTick } from '../on-call/off-ticks.ts';
 import { wake } from '../on-call/pauses.ts';
 import { hasRule } from '../rules.ts';
 import type { Group } from '../state.ts';
 import { compareStrings } from '../store/compare-strings.ts';
-import { sorted, type Steps } from '../store/steps.ts';
+import { sortInSteps, type Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
-import { furthestOf } from './merges.ts';
+import { mergeEscalations } from './merges.ts';
 import { noteMove, routeOfKey } from './moves.ts';
 import { owedSteps, withStepsDue } from './notified.ts';
 import { withoutEscalationPart } from './shares.ts';
@@ -31,7 +31,7 @@ export function* followSuccessors(tx: Transaction): Steps<void> {
     yield;
     for (const key of tx.get('alerts', fingerprint)?.groups ?? []) keys.add(key);
   }
-  for (const key of yield* sorted([...keys], compareStrings)) yield* follow(tx, key);
+  for (const key of yield* sortInSteps([...keys], compareStrings)) yield* follow(tx, key);
 }
 
 function* follow(tx: Transaction, key: string): Steps<void> {
@@ -61,31 +61,31 @@ function* follow(tx: Transaction, key: string): Steps<void> {
   if (successorsByGroup.size === 0) return;
   const stepsDue = owedSteps(tx, group.owed);
   for (const [target, alerts] of successorsByGroup) {
-    yield* tx.pauseAmong('flushTimers');
+    yield* tx.yieldWithTimers('flushTimers');
     const before = tx.get('groups', target) as Group;
     const all = [
       { ...escalation, alerts },
       ...(before.escalation === undefined ? [] : [before.escalation]),
     ];
     noteMove(tx, key, target, { ...escalation, alerts });
-    const furthest = (yield* furthestOf(tx, all)) ?? escalation;
+    const furthest = (yield* mergeEscalations(tx, all)) ?? escalation;
     // The delivery deadline of an undelivered step keeps running in the new group.
     const deadlines = {
-      ...filtered(group.deadlines, (each) => stepsDue.includes(each)),
+      ...filterRecord(group.deadlines, (each) => stepsDue.includes(each)),
       ...before.deadlines,
     };
     const after = withPart({ ...before, escalation: furthest }, 'deadlines', deadlines);
-    store(tx, target, before, withStepsDue(tx, after, stepsDue));
+    storeAndReview(tx, target, before, withStepsDue(tx, after, stepsDue));
     if (furthest.pause !== undefined) wake(tx, target);
   }
   const rest =
     staying.length === 0
       ? withoutOwedSteps(tx, withoutEscalationPart(group))
       : { ...group, escalation: { ...escalation, alerts: staying, index: tx.index } };
-  store(tx, key, group, rest);
+  storeAndReview(tx, key, group, rest);
 }
 
-export function store(tx: Transaction, key: string, before: Group, after: Group): void {
+export function storeAndReview(tx: Transaction, key: string, before: Group, after: Group): void {
   moveOffTick(tx, key, before, after);
   tx.put('groups', key, after);
   tx.escalationsToReview.add(key);

@@ -9,16 +9,20 @@
 import { marksOf } from '../../commands/senders.ts';
 import type { Alert } from '../state.ts';
 import { get, type Table } from '../store/table.ts';
-import type { Sender } from '../tables/senders.ts';
+import type { ForwardingShard } from '../tables/senders.ts';
 
 /** Caches the result of `settledMs` for each table and sender, because one entry may ask for every alert of a shard. */
-const known = new WeakMap<Table<Sender>, Map<string, number>>();
+const known = new WeakMap<Table<ForwardingShard>, Map<string, number>>();
 
 /**
  * Whether an alert of sender `name` must be held because it may be moving to another shard. Only the alerts of checks
  * and heartbeats can move; their URL says how long the new shard needs to raise them.
  */
-export function isMoving(senders: Table<Sender>, name: string, { generatorUrl }: Alert): boolean {
+export function isMoving(
+  senders: Table<ForwardingShard>,
+  name: string,
+  { generatorUrl }: Alert,
+): boolean {
   const waitMs = Number(marksOf(generatorUrl, 'wait').at(-1));
   const row = get(senders, name);
   if (row?.readyAt === undefined || !Number.isFinite(waitMs)) return false;
@@ -29,7 +33,7 @@ export function isMoving(senders: Table<Sender>, name: string, { generatorUrl }:
  * Returns how long this sender and all its peer shards have been announcing the same list of shards. The result is
  * negative while they disagree, or while one of them is not up.
  */
-export function settledMs(senders: Table<Sender>, name: string): number {
+export function settledMs(senders: Table<ForwardingShard>, name: string): number {
   const byName = known.get(senders) ?? new Map<string, number>();
   known.set(senders, byName);
   const ms = byName.get(name) ?? settledMsOf(shardsBeside(senders, name));
@@ -41,9 +45,12 @@ export function settledMs(senders: Table<Sender>, name: string): number {
  * Returns the rows of the sender, of the shards that it lists, and so on transitively. Shards that an operator has
  * removed with `forget-sender` have no row and are skipped.
  */
-function shardsBeside(senders: Table<Sender>, name: string): ReadonlyMap<string, Sender> {
+function shardsBeside(
+  senders: Table<ForwardingShard>,
+  name: string,
+): ReadonlyMap<string, ForwardingShard> {
   const names = new Set([name]);
-  const rows = new Map<string, Sender>();
+  const rows = new Map<string, ForwardingShard>();
   for (const each of names) {
     const row = get(senders, each);
     if (row === undefined) continue;
@@ -53,11 +60,11 @@ function shardsBeside(senders: Table<Sender>, name: string): ReadonlyMap<string,
   return rows;
 }
 
-function settledMsOf(shards: ReadonlyMap<string, Sender>): number {
+function settledMsOf(shards: ReadonlyMap<string, ForwardingShard>): number {
   const rows = [...shards.values()];
   const present = rows.filter(({ state }) => state !== 'left');
   const list = present[0]?.terms.shards ?? [];
-  const agrees = ({ state, terms }: Sender): boolean =>
+  const agrees = ({ state, terms }: ForwardingShard): boolean =>
     state === 'up' &&
     terms.shards.length === list.length &&
     terms.shards.every((each, i) => each === list[i]);

@@ -22,7 +22,7 @@ import { hasRule } from '../rules.ts';
 import { compareStrings } from '../store/compare-strings.ts';
 import { listeningTime } from '../time/gaps.ts';
 import type { Steps } from '../store/steps.ts';
-import type { Sender } from '../tables/senders.ts';
+import type { ForwardingShard } from '../tables/senders.ts';
 import type { Transaction } from '../transaction.ts';
 import type { SenderChange } from '../transitions.ts';
 import { isSilent } from '../alerts/holds.ts';
@@ -52,7 +52,8 @@ export function* senderSignal(tx: Transaction, command: SenderSignal): Steps<voi
   const { actor, sender: name, signal } = command;
   const row = tx.get('senders', name);
   const terms = command.terms ?? row?.terms;
-  if (signal === 'alive' && terms !== undefined) return yield* announced(tx, name, terms, row);
+  if (signal === 'alive' && terms !== undefined)
+    return yield* foldAnnouncement(tx, name, terms, row);
   if (row === undefined) return ignore(tx, name, 'no such sender');
   if (signal === 'goodbye') {
     // A shard that goes on standby lists the shards to which its series move. Store that list.
@@ -65,11 +66,11 @@ export function* senderSignal(tx: Transaction, command: SenderSignal): Steps<voi
   yield* retireUnlisted(tx);
 }
 
-function* announced(
+function* foldAnnouncement(
   tx: Transaction,
   name: string,
   terms: SenderTerms,
-  before: Sender | undefined,
+  before: ForwardingShard | undefined,
 ): Steps<void> {
   if (before === undefined && countOf(tx) >= SENDERS_MAX) {
     return ignore(tx, name, `there are ${SENDERS_MAX} senders`);
@@ -77,9 +78,9 @@ function* announced(
   const now = listeningTime(tx.facts, tx.at);
   const holdsUntil = Math.max(before?.holdsUntil ?? 0, now + catchUpMs(before, terms, now));
   if (before?.state !== 'up') note(tx, name, 'up');
-  if (before !== undefined) endDown(tx, name, before, 'recovered');
+  if (before !== undefined) endDownAlert(tx, name, before, 'recovered');
   const row = { terms, heardAt: tx.at, since: now, holdsUntil, isDeferred: false };
-  const ready = readySince(tx, goesOn(before, terms, now) ? before?.readyAt : now);
+  const ready = readySince(tx, continuesAnnouncements(before, terms, now) ? before?.readyAt : now);
   store(tx, name, { ...row, ...ready, state: 'up', wakeAt: before?.wakeAt ?? 0 });
   if (before?.state === 'up' && before.terms === terms) return;
   const listed = before === undefined || before.heardAt === 0 ? [] : before.terms.shards;
@@ -91,13 +92,17 @@ function* announced(
  * Whether an announcement continues the previous one: it is on time, comes from the same cluster, and has the same list
  * of shards.
  */
-function goesOn(before: Sender | undefined, terms: SenderTerms, now: number): boolean {
+function continuesAnnouncements(
+  before: ForwardingShard | undefined,
+  terms: SenderTerms,
+  now: number,
+): boolean {
   if (before?.state !== 'up' || isSilent(before, now)) return false;
   const { cluster, shards } = before.terms;
   return cluster === terms.cluster && shards.join('\n') === terms.shards.join('\n');
 }
 
-function readySince(tx: Transaction, readyAt = 0): Pick<Sender, 'readyAt'> {
+function readySince(tx: Transaction, readyAt = 0): Pick<ForwardingShard, 'readyAt'> {
   return hasRule(tx, 'heldMoves') ? { readyAt } : {};
 }
 
@@ -106,7 +111,7 @@ function readySince(tx: Transaction, readyAt = 0): Pick<Sender, 'readyAt'> {
  * shards that are up may have changed.
  */
 function* retireUnlisted(tx: Transaction): Steps<void> {
-  const isRetired = yield* retirement(tx);
+  const isRetired = yield* retirementTest(tx);
   const awaited = yield* tx.selected(
     'senders',
     ({ state }) => state === 'down' || state === 'expected',
@@ -120,7 +125,7 @@ function* retireUnlisted(tx: Transaction): Steps<void> {
 /**
  * Returns how long a sender needs after this announcement to refresh all its alerts. They must not expire before then.
  */
-function catchUpMs(before: Sender | undefined, terms: SenderTerms, now: number): number {
+function catchUpMs(before: ForwardingShard | undefined, terms: SenderTerms, now: number): number {
   if (before === undefined) return 0;
   if (before.terms.cluster !== terms.cluster) return settleMsOf(terms);
   return before.state === 'left' || isSilent(before, now) ? terms.refreshMs : 0;
@@ -156,7 +161,7 @@ function* expectShards(
  * Returns a function that tells whether a shard is retired: some of its peers are up, and none of them lists it. A peer
  * that is itself being retired does not count, because it keeps announcing its old list until it stops.
  */
-function* retirement(tx: Transaction): Steps<(name: string, row: Sender) => boolean> {
+function* retirementTest(tx: Transaction): Steps<(name: string, row: ForwardingShard) => boolean> {
   const lists = new Map<string, ReadonlySet<string>>();
   for (const [name, { state, terms }] of tx.entries('senders')) {
     yield;
@@ -186,21 +191,21 @@ export function* senderDue(tx: Transaction, name: string, timerAt: number): Step
   if (stored?.wakeAt !== timerAt) return;
   const row = { ...stored, wakeAt: 0 };
   if (remainingMs(tx, row) > 0)
-    return store(tx, name, row.isDeferred ? raised(tx, name, row) : row);
+    return store(tx, name, row.isDeferred ? raiseDownAlert(tx, name, row) : row);
   if (row.state === 'left' && (yield* hasMovingAlerts(tx, name, row))) {
     const holdsUntil = listeningTime(tx.facts, tx.at) + row.terms.refreshMs;
     return store(tx, name, { ...row, holdsUntil });
   }
   if (row.state === 'down' || row.state === 'left') return remove(tx, name, row, 'expired');
-  if ((yield* retirement(tx))(name, row)) return leave(tx, name, row, 'retired');
+  if ((yield* retirementTest(tx))(name, row)) return leave(tx, name, row, 'retired');
   note(tx, name, 'down');
   const since = listeningTime(tx.facts, tx.at);
-  store(tx, name, raised(tx, name, { ...row, state: 'down', since }));
+  store(tx, name, raiseDownAlert(tx, name, { ...row, state: 'down', since }));
   yield* retireUnlisted(tx);
 }
 
 /** Whether a sender that has left still has alerts that are waiting to be raised by their new shards. */
-function* hasMovingAlerts(tx: Transaction, name: string, row: Sender): Steps<boolean> {
+function* hasMovingAlerts(tx: Transaction, name: string, row: ForwardingShard): Steps<boolean> {
   const isKept = listeningTime(tx.facts, tx.at) - row.since < SENDER_KEEP_MS;
   if (row.readyAt === undefined || !isKept) return false;
   for (const [, alert] of tx.entries('alerts')) {
@@ -212,7 +217,7 @@ function* hasMovingAlerts(tx: Transaction, name: string, row: Sender): Steps<boo
 }
 
 /** Returns the time left until the sender's current state times out. */
-function remainingMs({ at, facts }: Transaction, row: Sender): number {
+function remainingMs({ at, facts }: Transaction, row: ForwardingShard): number {
   const now = listeningTime(facts, at);
   if (row.state === 'left') return row.holdsUntil - now;
   if (row.state === 'down') return row.since + SENDER_KEEP_MS - now;
@@ -222,7 +227,7 @@ function remainingMs({ at, facts }: Transaction, row: Sender): number {
   return waits * (MISSED_MAX * row.terms.periodMs + FAILOVER_MS) - silentMs;
 }
 
-function raised(tx: Transaction, name: string, row: Sender): Sender {
+function raiseDownAlert(tx: Transaction, name: string, row: ForwardingShard): ForwardingShard {
   const what = row.heardAt === 0 ? 'has never announced itself' : 'has stopped announcing itself';
   const texts = {
     summary: asTemplate(`Shard ${name} ${what}: its series are not being checked`),
@@ -239,10 +244,15 @@ function downAlert(name: string): SourceAlert {
 }
 
 /** Marks a sender as having left. Its row stays until other shards have had time to raise its alerts. */
-function leave(tx: Transaction, name: string, row: Sender, why: 'goodbye' | 'retired'): void {
+function leave(
+  tx: Transaction,
+  name: string,
+  row: ForwardingShard,
+  why: 'goodbye' | 'retired',
+): void {
   if (row.state === 'left') return;
   note(tx, name, why);
-  endDown(tx, name, row, 'check changed');
+  endDownAlert(tx, name, row, 'check changed');
   const since = listeningTime(tx.facts, tx.at);
   const holdsUntil = since + settleMsOf(row.terms);
   store(tx, name, {
@@ -255,23 +265,28 @@ function leave(tx: Transaction, name: string, row: Sender, why: 'goodbye' | 'ret
   });
 }
 
-function remove(tx: Transaction, name: string, row: Sender, why: 'forgotten' | 'expired'): void {
+function remove(
+  tx: Transaction,
+  name: string,
+  row: ForwardingShard,
+  why: 'forgotten' | 'expired',
+): void {
   note(tx, name, why);
-  endDown(tx, name, row, 'check changed');
+  endDownAlert(tx, name, row, 'check changed');
   if (row.wakeAt !== 0) tx.clearTimer('foldTimers', senderTimer(name), row.wakeAt);
   tx.remove('senders', name);
 }
 
-function endDown(
+function endDownAlert(
   tx: Transaction,
   name: string,
-  { isDeferred, state }: Sender,
+  { isDeferred, state }: ForwardingShard,
   cause: 'recovered' | 'check changed',
 ): void {
   if (state === 'down') endAlert(tx, downAlert(name), isDeferred ? 'deferred' : 'firing', cause);
 }
 
-function store(tx: Transaction, name: string, row: Sender): void {
+function store(tx: Transaction, name: string, row: ForwardingShard): void {
   const waitMs = row.isDeferred ? DEFERRED_RETRY_MS : remainingMs(tx, row);
   const wakeAt = tx.at + Math.max(1, waitMs);
   if (wakeAt !== row.wakeAt) {

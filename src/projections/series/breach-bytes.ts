@@ -43,7 +43,7 @@ export const NO_BREACHES: BreachBytes = { present: 0, worst: 0, largest: 0 };
  * The number of rows to visit in one go, which takes a few milliseconds. Finding the checks of a name is slow if many
  * globs are similar.
  */
-const ROWS_PER_STEP = 1_024;
+const ROWS_PER_YIELD = 1_024;
 
 export type Counted = Pick<State, 'breaches' | 'config' | 'facts' | 'series'>;
 
@@ -101,7 +101,7 @@ export class BreachCount {
  */
 export function worstBytesOf(state: Configured, names: readonly string[]): number {
   const [checks, expressions] = [checksOf(state.config, state.facts), expressionChecksOf(state)];
-  const endAt = rowsVisited() + ROWS_PER_STEP;
+  const endAt = rowsVisited() + ROWS_PER_YIELD;
   let sum = 0;
   for (const name of names) {
     sum +=

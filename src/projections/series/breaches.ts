@@ -11,7 +11,7 @@ import {
   type SourceAlert,
 } from '../life-cycle/life-cycle.ts';
 import { checksOf, type CompiledCheck } from '../match/checks.ts';
-import { alertsPerStep } from '../match/routing.ts';
+import { alertsPerYield } from '../match/routing.ts';
 import { hasRule } from '../rules.ts';
 import { rowsOf } from '../store/pages.ts';
 import type { Steps } from '../store/steps.ts';
@@ -100,7 +100,7 @@ function fireOrDefer(
 /** Fires deferred alerts in the order of their series ids, until a limit is reached. */
 export function* fireDeferred(tx: Transaction): Steps<void> {
   const checks = checksOf(tx.config, tx.facts);
-  let pauseAt = alertsPerStep(tx);
+  let yieldAt = alertsPerYield(tx);
   for (const [id] of rowsOf(tx.base.deferred)) {
     for (const breach of (tx.breachesAt(id) ?? []).filter(isDeferred)) {
       if (limitReachedIn(tx) !== null) return;
@@ -112,9 +112,9 @@ export function* fireDeferred(tx: Transaction): Steps<void> {
       setBreach(tx, id, { ...breach, firesAt: 0 });
       countDeferred(tx, id, -1);
     }
-    if (tx.transitions.length < pauseAt) continue;
+    if (tx.transitions.length < yieldAt) continue;
     yield;
-    pauseAt = tx.transitions.length + alertsPerStep(tx);
+    yieldAt = tx.transitions.length + alertsPerYield(tx);
   }
 }
 

@@ -6,7 +6,7 @@
  */
 
 import { GlobIndex } from '../match/glob-index.ts';
-import { globMatches, literalSteps, type Glob } from '../match/glob.ts';
+import { globMatches, literalOfTokens, type Glob } from '../match/glob.ts';
 import { idAt, pagesIn, type Page, type Pages } from '../store/pages.ts';
 import type { Steps } from '../store/steps.ts';
 import { rowsVisited, visitNodes, visitRow } from '../store/visited.ts';
@@ -23,7 +23,7 @@ export const SEARCHED_MAX = 16;
  * much slower than later ones.
  */
 const SUMMARIES_PER_SEARCH = 16;
-const ROWS_PER_STEP = 1_024;
+const ROWS_PER_YIELD = 1_024;
 
 type Take = (name: string, id: number, page: Page<string>) => void;
 
@@ -72,22 +72,25 @@ export function* forCandidates(
   if (globs.length === 0) return;
   const searches = globs.length > SEARCHED_MAX ? null : distinct(globs).map(searchOf);
   let summariesLeft = SUMMARIES_PER_SEARCH;
-  let pauseAt = rowsVisited() + ROWS_PER_STEP;
+  let yieldAt = rowsVisited() + ROWS_PER_YIELD;
   for (const [position, page] of pagesIn(series)) {
     let rows: ArrayLike<number> | null = searches === null ? null : NO_ROWS;
     const summary =
       summaryOf(page) ?? (searches !== null && summariesLeft-- > 0 ? summarize(page) : null);
     for (const search of searches ?? []) {
       if (summary !== null && !mayHave(summary, search.bits)) continue;
-      rows = united(rows ?? NO_ROWS, search.found.get(page) ?? (yield* searched(page, search)));
+      rows = mergeRowIndexes(
+        rows ?? NO_ROWS,
+        search.found.get(page) ?? (yield* searchPage(page, search)),
+      );
     }
     for (let i = 0; i < (rows ?? page.rows).length; i++) {
       const row = rows?.[i] ?? i;
       visitRow();
       take(page.rows[row] as string, idAt(position, page, row), page);
-      if (rowsVisited() < pauseAt) continue;
+      if (rowsVisited() < yieldAt) continue;
       yield;
-      pauseAt = rowsVisited() + ROWS_PER_STEP;
+      yieldAt = rowsVisited() + ROWS_PER_YIELD;
     }
   }
 }
@@ -96,7 +99,7 @@ function distinct(globs: readonly Glob[]): readonly Glob[] {
   return [...new Map(globs.map((each) => [each.key, each])).values()];
 }
 
-function united(a: ArrayLike<number>, b: ArrayLike<number>): ArrayLike<number> {
+function mergeRowIndexes(a: ArrayLike<number>, b: ArrayLike<number>): ArrayLike<number> {
   if (a.length === 0 || b.length === 0) return a.length === 0 ? b : a;
   return Uint16Array.from(new Set([...Array.from(a), ...Array.from(b)])).sort();
 }
@@ -134,7 +137,7 @@ function searchOf(glob: Glob): Search {
   return search;
 }
 
-function* searched(page: Page<string>, search: Search): Steps<Uint16Array> {
+function* searchPage(page: Page<string>, search: Search): Steps<Uint16Array> {
   const found: number[] = [];
   for (let next = 0; next < page.rows.length; yield) {
     next = searchFrom(next, page, search, found);
@@ -154,7 +157,7 @@ function searchFrom(
   { bits: { ofName }, cost, glob, texts }: Search,
   found: number[],
 ): number {
-  const pauseAt = rowsVisited() + ROWS_PER_STEP;
+  const yieldAt = rowsVisited() + ROWS_PER_YIELD;
   const [names, ofNames] = [page.rows, summaryOf(page)?.ofNames];
   let row = first;
   for (let isOver = false; row < names.length && !isOver; row++) {
@@ -163,7 +166,7 @@ function searchFrom(
     if (!hasAll(name, texts)) continue;
     if (globMatches(glob, name)) found.push(row);
     visitNodes(cost);
-    isOver = rowsVisited() >= pauseAt;
+    isOver = rowsVisited() >= yieldAt;
   }
   visitNodes(row - first);
   return row;
@@ -180,9 +183,9 @@ function literalTextsOf({ parts, tags }: Glob): readonly string[] {
   const add = (text: string | null): void =>
     void (text === null ? texts.push('') : (texts[texts.length - 1] += text));
   const addPart = ({ alternatives }: Glob['parts'][number]): void => {
-    const [steps = []] = alternatives;
+    const [tokens = []] = alternatives;
     if (alternatives.length !== 1) return add(null);
-    for (const step of steps) add(literalSteps([step]));
+    for (const token of tokens) add(literalOfTokens([token]));
   };
   for (const [i, part] of parts.entries()) {
     if (i > 0) add('.');

@@ -5,7 +5,7 @@
  * A filter can give a false positive, but never rules out a name that matches.
  */
 
-import { literalSteps, type Glob, type Part } from '../match/glob.ts';
+import { literalOfTokens, type Glob, type Part } from '../match/glob.ts';
 import { isFull, pagesIn, type Page, type Pages } from '../store/pages.ts';
 import type { Steps } from '../store/steps.ts';
 import { visitNodes } from '../store/visited.ts';
@@ -31,7 +31,7 @@ const summaries = new WeakMap<Page<string>, Summary>();
 export function neededBitsOf({ parts, tags }: Glob): NeededBits {
   const needed = { ofPage: [] as number[], ofName: 0 };
   const add = ({ alternatives }: Part, prefix: string): void => {
-    const text = alternatives.length === 1 ? literalSteps(alternatives[0] ?? []) : null;
+    const text = alternatives.length === 1 ? literalOfTokens(alternatives[0] ?? []) : null;
     if (text !== null) needed.ofName |= forBits(prefix + text, (bit) => needed.ofPage.push(bit));
   };
   for (const part of parts) add(part, '');

@@ -43,7 +43,8 @@ export function* forgetSeries(tx: Transaction, { ids, knownUntil }: ForgetSeries
     const name = tx.rowAt('series', id);
     if (name === undefined) continue;
     const watching = watchers(tx, id);
-    if (watching.some(mustExist) || isRequired(tx, name) || isNews(tx, id, knownUntil)) continue;
+    if (watching.some(mustExist) || isRequired(tx, name) || hasReadingSince(tx, id, knownUntil))
+      continue;
     for (const compiled of watching) endBreach(tx, id, compiled, 'series forgotten');
     removeSeries(tx, id, name, 'series forgotten');
     freed.push(id);
@@ -88,7 +89,7 @@ function isRequired(state: Configured, name: string): boolean {
  * Whether the series shows a reading after `knownUntil`. That reading was still being appended when the leader chose
  * the series for removal.
  */
-function isNews(tx: Transaction, id: number, knownUntil: number): boolean {
+function hasReadingSince(tx: Transaction, id: number, knownUntil: number): boolean {
   const breaches = tx.breachesAt(id) ?? [];
   const readAt = tx.rowAt('tracks', id)?.[0]?.samples[READ_AT_LOG_TIME] ?? 0;
   return readAt > knownUntil || breaches.some(({ since }) => since > knownUntil);

@@ -21,7 +21,7 @@ import { beginBreach, endBreach } from './breaches.ts';
 import { listeningTime, missingAt } from '../time/gaps.ts';
 import type { IdSet } from '../store/id-set.ts';
 import { hasRule } from '../rules.ts';
-import { alertsPerStep } from '../match/routing.ts';
+import { alertsPerYield } from '../match/routing.ts';
 import {
   isOlderPoint,
   laterValueOfPoll,
@@ -47,12 +47,12 @@ import { pointAt } from '../windows/points.ts';
 export const MISSING_TIMER = 'missing:';
 
 /** The number of new names to register before yielding to the event loop. That takes tens of milliseconds. */
-const NAMES_PER_STEP = 2_048;
+const NAMES_PER_YIELD = 2_048;
 /**
  * The number of rows to visit before yielding. It also bounds the search for a name's checks, which is slow if many
  * globs are similar.
  */
-const ROWS_PER_STEP = 2_048;
+const ROWS_PER_YIELD = 2_048;
 
 /**
  * Folds an `observe` command: assigns ids to new names, and then evaluates each reading against the checks of its
@@ -62,11 +62,11 @@ export function* observe(tx: Transaction, command: Observe): Steps<void> {
   const newIds = yield* internAll(tx, command);
   noteReadings(tx, command, newIds);
   let next = 0;
-  while ((next = judgeFrom(next, tx, command, newIds)) < command.ids.length) yield;
+  while ((next = evaluateReadingsFrom(next, tx, command, newIds)) < command.ids.length) yield;
   if (expressionChecksOf(tx).byId.size === 0) return;
   next = 0;
   while ((next = trackFrom(next, tx, command, newIds)) < command.ids.length) {
-    yield* tx.pauseAmong('foldTimers');
+    yield* tx.yieldWithTimers('foldTimers');
   }
 }
 
@@ -80,8 +80,8 @@ function trackFrom(
   const checks = expressionChecksOf(tx);
   const { generation = 0, ids, values } = command;
   const isOld = generation < seriesGenerationOf(tx.facts);
-  const pauseAt = tx.transitions.length + alertsPerStep(tx);
-  const workMax = rowsVisited() + ROWS_PER_STEP;
+  const yieldAt = tx.transitions.length + alertsPerYield(tx);
+  const workMax = rowsVisited() + ROWS_PER_YIELD;
   const [times, replaces] = [sentTimes(command), command.replaces === true];
   const pollMs = replaces ? (monitorsOf(tx).get(command.source)?.intervalMs ?? 0) : 0;
   const [now, logTime] = [listeningTime(tx.facts, tx.at), tx.at];
@@ -94,7 +94,7 @@ function trackFrom(
     const hasOwnTime = time === sent;
     const point = { time, value, hasOwnTime, replaces, pollMs, now, logTime };
     trackReading(tx, checks, id, point, laterValueOfPoll(command, i) !== undefined);
-    if (tx.transitions.length >= pauseAt || rowsVisited() >= workMax) return i + 1;
+    if (tx.transitions.length >= yieldAt || rowsVisited() >= workMax) return i + 1;
   }
   return ids.length;
 }
@@ -103,7 +103,7 @@ function trackFrom(
  * Evaluates readings from index `first` until it is time to yield, and returns the index of the next reading. It is a
  * separate function because inside a generator V8 compiles this loop several times, and less well.
  */
-function judgeFrom(
+function evaluateReadingsFrom(
   first: number,
   tx: Transaction,
   command: Observe,
@@ -114,10 +114,10 @@ function judgeFrom(
   const { generation = 0, ids, values } = command;
   const isOld = generation < seriesGenerationOf(tx.facts);
   const bySeries = watchersOf(tx, checks);
-  const pauseAt = tx.transitions.length + alertsPerStep(tx);
-  const workMax = rowsVisited() + ROWS_PER_STEP;
+  const yieldAt = tx.transitions.length + alertsPerYield(tx);
+  const workMax = rowsVisited() + ROWS_PER_YIELD;
   for (let i = first; i < ids.length; i++) {
-    i = nextToJudge(i, command, bySeries, tx.series.withoutBreach);
+    i = nextToEvaluate(i, command, bySeries, tx.series.withoutBreach);
     if (i === ids.length) break;
     // The schema has checked that `ids` and `values` have the same length.
     const raw = ids[i] as number;
@@ -128,9 +128,9 @@ function judgeFrom(
     const watching = known?.checks ?? watchers(tx, id);
     if (watching.length === 0) continue;
     const time = ownTimeOf(command, i, tx.at);
-    judgePoint(tx, id, values[i] as number, time, watching, laterValueOfPoll(command, i));
+    evaluatePoint(tx, id, values[i] as number, time, watching, laterValueOfPoll(command, i));
     // Count transitions rather than readings, because only a reading that begins or ends a breach is slow.
-    if (tx.transitions.length >= pauseAt) return i + 1;
+    if (tx.transitions.length >= yieldAt) return i + 1;
   }
   return ids.length;
 }
@@ -139,7 +139,7 @@ function judgeFrom(
  * Returns the index of the next reading that may change something. This is the hot loop that nearly all readings go
  * through, so it writes nothing.
  */
-function nextToJudge(
+function nextToEvaluate(
   first: number,
   { ids, values }: Observe,
   bySeries: Watchers,
@@ -161,7 +161,7 @@ function nextToJudge(
 export function observeOwn(tx: Transaction, name: string, value: number): void {
   const id = intern(tx, name);
   noteReading(tx, id);
-  judgePoint(tx, id, value, NO_TIME, watchers(tx, id));
+  evaluatePoint(tx, id, value, NO_TIME, watchers(tx, id));
   trackReading(
     tx,
     expressionChecksOf(tx),
@@ -184,16 +184,16 @@ function* internAll(tx: Transaction, { names, source }: Observe): Steps<readonly
   // these readings were accepted.
   const shard = refusesFrom(tx, source) ? shardOf(tx) : undefined;
   let refused = 0;
-  let pauseAt = rowsVisited() + ROWS_PER_STEP;
+  let yieldAt = rowsVisited() + ROWS_PER_YIELD;
   for (const name of names) {
     const isOwn = owns(shard, name);
     const mayBeNew = isOwn && seriesTotal(tx.facts) < seriesMax;
     const id = mayBeNew ? intern(tx, name) : (tx.series.ids.get(name) ?? REFUSED);
     if (id === REFUSED && isOwn) refused++;
     ids.push(id);
-    if (ids.length % NAMES_PER_STEP !== 0 && rowsVisited() < pauseAt) continue;
+    if (ids.length % NAMES_PER_YIELD !== 0 && rowsVisited() < yieldAt) continue;
     yield;
-    pauseAt = rowsVisited() + ROWS_PER_STEP;
+    yieldAt = rowsVisited() + ROWS_PER_YIELD;
   }
   if (refused > 0) {
     const why = `${refused} new names: there are at least ${seriesMax} series already (max_series)`;
@@ -282,7 +282,7 @@ function watchFrom(
  * Evaluates a point, taking into account whether it is out of order. `time` is its timestamp, or `NO_TIME`. For
  * `laterValue`, see {@link laterValueOfPoll}.
  */
-function judgePoint(
+function evaluatePoint(
   tx: Transaction,
   id: number,
   value: number,
@@ -295,12 +295,12 @@ function judgePoint(
     ? undefined
     : newestPointOf(tx, id, time, breaches, watching);
   if (newest === undefined || !isOlderPoint(tx, newest, time)) {
-    const hasRecovered = judge(tx, id, value, breaches, watching, laterValue);
+    const hasRecovered = evaluateValue(tx, id, value, breaches, watching, laterValue);
     return noteNewestPoint(tx, id, newest, time, hasRecovered);
   }
   noteOlderPoint(tx, id, newest);
   if (laterValue === undefined && showsNewBreach({ time, value }, newest, breaches, watching)) {
-    judge(tx, id, value, breaches, watching);
+    evaluateValue(tx, id, value, breaches, watching);
     return;
   }
   // Even an out-of-order point shows that the series is not missing.
@@ -310,7 +310,7 @@ function judgePoint(
 }
 
 /** Begins and ends the breaches of a series according to a value. Returns true if a breach of a threshold has ended. */
-function judge(
+function evaluateValue(
   tx: Transaction,
   id: number,
   value: number,

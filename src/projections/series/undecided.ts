@@ -17,7 +17,7 @@ export function hasRecover({ high, low, recoverHigh, recoverLow }: Condition): b
 }
 
 /** Whether this cluster is a shard to which another shard may hand over the alert of a new series. */
-export function expectsTakeOvers(tx: Transaction): boolean {
+export function expectsHandOvers(tx: Transaction): boolean {
   return shardOf(tx) !== undefined && hasRule(tx, 'lateTakeOvers');
 }
 
@@ -27,7 +27,7 @@ export function markUndecided(
   id: number,
   watching: readonly CompiledCheck[],
 ): void {
-  if (!expectsTakeOvers(tx)) return;
+  if (!expectsHandOvers(tx)) return;
   const checkIds = watching.flatMap((each) => (hasRecover(each.check.condition) ? each.id : []));
   if (checkIds.length > 0) tx.setRow('undecided', id, checkIds);
 }

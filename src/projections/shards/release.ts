@@ -28,7 +28,7 @@ import { isHomeOf } from '../conditions/check-placement.ts';
 import { owns, shardOf } from '../match/ownership.ts';
 
 /** The number of series ids to free at once, which takes about a millisecond. */
-const IDS_PER_STEP = 1_024;
+const IDS_PER_YIELD = 1_024;
 
 /**
  * Removes everything that moves to another shard under the setting `next`. Call this while the old configuration is
@@ -57,7 +57,7 @@ function* releaseSeries(tx: Transaction, next: Shard | undefined): Steps<void> {
   const last = shardOf(tx);
   const freed: number[] = [];
   for (const row of tx.rows('series')) {
-    yield* tx.pauseAmong('foldTimers');
+    yield* tx.yieldWithTimers('foldTimers');
     if (row === undefined) continue;
     const [id, name] = row;
     // Keep series that were created here rather than sent by the relay: series that another shard already owned, and
@@ -69,7 +69,7 @@ function* releaseSeries(tx: Transaction, next: Shard | undefined): Steps<void> {
       dropBreach(tx, id, checkId);
     }
     removeSeries(tx, id, name, 'released');
-    if (freed.push(id) === IDS_PER_STEP) freeSeriesIds(tx, freed.splice(0));
+    if (freed.push(id) === IDS_PER_YIELD) freeSeriesIds(tx, freed.splice(0));
   }
   freeSeriesIds(tx, freed);
 }
@@ -80,7 +80,7 @@ function* releaseSeries(tx: Transaction, next: Shard | undefined): Steps<void> {
  */
 function* restartInstances(tx: Transaction, next: Shard | undefined): Steps<void> {
   for (const compiled of expressionChecksOf(tx).all) {
-    yield* tx.pauseAmong('foldTimers');
+    yield* tx.yieldWithTimers('foldTimers');
     const { check, formula, id } = compiled;
     if (!check.isNamed || formula.captures.length > 0) continue;
     if (isHomeOf(next, check) === isHomeOf(shardOf(tx), check)) continue;
@@ -98,7 +98,7 @@ function* restartInstances(tx: Transaction, next: Shard | undefined): Steps<void
  */
 function* restartHeartbeats(tx: Transaction, next: Shard | undefined): Steps<void> {
   for (const [name, heartbeat] of heartbeatsOf(tx)) {
-    yield* tx.pauseAmong('foldTimers');
+    yield* tx.yieldWithTimers('foldTimers');
     const row = tx.get('heartbeats', name);
     const isOwn = owns(next, name);
     if (row === undefined || isOwn === owns(shardOf(tx), name)) continue;
@@ -113,7 +113,7 @@ function* restartHeartbeats(tx: Transaction, next: Shard | undefined): Steps<voi
 function* removeReleasedAlerts(tx: Transaction, first: number): Steps<void> {
   const released = new LargeMap<string, true>();
   for (const transition of tx.transitions.slice(first)) {
-    yield* tx.pauseAmong('foldTimers');
+    yield* tx.yieldWithTimers('foldTimers');
     if (transition.kind !== 'resolved') continue;
     // A replaced alert is removed together with the last of its successors. The loop also visits the keys that it
     // appends.

@@ -8,7 +8,7 @@
 import type { Labels } from '../../commands/labels.ts';
 import { deferredCount, limitReached } from '../alerts/deferrals.ts';
 import type { State } from '../state.ts';
-import { finished, type Steps } from '../store/steps.ts';
+import { runToCompletion, type Steps } from '../store/steps.ts';
 import { HEARTBEATS, SENDERS } from './down-alerts.ts';
 import { EXPRESSION_CHECKS } from './expression-checks.ts';
 import { addCounts } from './phase-counts.ts';
@@ -59,7 +59,7 @@ export function* waitingCounts(state: State): Steps<WaitingCounts> {
  */
 export function deferredAlerts(state: State): number {
   const others = limitReached(state) === null ? [] : ALL.filter((each) => each !== PLAIN_CHECKS);
-  const counts = others.map((source) => finished(source.countWaiting(state)).deferred);
+  const counts = others.map((source) => runToCompletion(source.countWaiting(state)).deferred);
   // The deferred breaches of plain checks can number millions, so the state keeps their count.
   return counts.reduce((sum, count) => sum + count, deferredCount(state));
 }

@@ -8,7 +8,7 @@
  * an object with the single key 900 the capacity for 1,300 values.
  */
 
-import { finished, type Steps } from './steps.ts';
+import { runToCompletion, type Steps } from './steps.ts';
 import { rowsVisited, visitRow } from './visited.ts';
 
 export interface Page<Row> {
@@ -65,15 +65,15 @@ export function changedPages<Row>(
   pages: Pages<Row>,
   changes: Iterable<readonly [id: number, row: Row | null]>,
 ): Pages<Row> {
-  return finished(changedPagesInSteps(pages, changes));
+  return runToCompletion(changedPagesInSteps(pages, changes));
 }
 
 /**
- * The number of changes to apply before yielding to the event loop. `COPIES_PER_STEP` is the same limit for copied
+ * The number of changes to apply before yielding to the event loop. `COPIES_PER_YIELD` is the same limit for copied
  * pages.
  */
-const CHANGES_PER_STEP = 4_096;
-const COPIES_PER_STEP = 256;
+const CHANGES_PER_YIELD = 4_096;
+const COPIES_PER_YIELD = 256;
 
 /** Like {@link changedPages}, but yields to the event loop while it works. */
 export function* changedPagesInSteps<Row>(
@@ -83,7 +83,7 @@ export function* changedPagesInSteps<Row>(
   const copies = new Map<number, { readonly keys: number[]; readonly rows: Row[] }>();
   let count = 0;
   for (const [id, row] of changes) {
-    if (++count % CHANGES_PER_STEP === 0) yield;
+    if (++count % CHANGES_PER_YIELD === 0) yield;
     visitRow();
     let copy = copies.get(id >>> PAGE_BITS);
     if (copy === undefined) {
@@ -91,14 +91,14 @@ export function* changedPagesInSteps<Row>(
       const { keys, rows } = pageAt(pages, id >>> PAGE_BITS);
       copy = { keys: [...keys], rows: [...rows] };
       copies.set(id >>> PAGE_BITS, copy);
-      if (copies.size % COPIES_PER_STEP === 0) yield;
+      if (copies.size % COPIES_PER_YIELD === 0) yield;
     }
     change(copy.keys, copy.rows, id & LOCAL_MASK, row);
   }
   const changed = new Map<number, Page<Row>>();
   for (const [position, { keys, rows }] of copies) {
     changed.set(position, pageOf(keys, rows));
-    if (changed.size % COPIES_PER_STEP === 0) yield;
+    if (changed.size % COPIES_PER_YIELD === 0) yield;
   }
   return withPages(pages, changed);
 }
@@ -158,11 +158,11 @@ export function withPages<AnyPage extends { readonly keys: readonly unknown[] }>
   const all: Record<number, Level<AnyPage> | undefined> = { ...directories };
   let isAnyGone = false;
   for (const [high, copy] of copies) {
-    all[high] = shrunk.has(high) ? defined(copy, PAGE_MASK) : (copy as Level<AnyPage>);
+    all[high] = shrunk.has(high) ? withoutUndefined(copy, PAGE_MASK) : (copy as Level<AnyPage>);
     isAnyGone ||= all[high] === undefined;
   }
   if (!isAnyGone) return all as Level<Level<AnyPage>>;
-  return defined(all, Number(Object.keys(all).at(-1))) ?? {};
+  return withoutUndefined(all, Number(Object.keys(all).at(-1))) ?? {};
 }
 
 /**
@@ -171,7 +171,10 @@ export function withPages<AnyPage extends { readonly keys: readonly unknown[] }>
  * This avoids `delete`, which can turn an object into a dictionary. Once a spread `{...}` in the code has copied one
  * dictionary, V8 makes that spread a hundred times slower for all other objects.
  */
-function defined<Item>(items: Level<Item | undefined>, last: number): Level<Item> | undefined {
+function withoutUndefined<Item>(
+  items: Level<Item | undefined>,
+  last: number,
+): Level<Item> | undefined {
   let left: Record<number, Item> | undefined;
   // Fill in the highest key first, so that the object is allocated only once.
   for (let position = last; position >= 0; position--) {
@@ -267,8 +270,8 @@ function* sumOfPage<Row>(
 ): Steps<number> {
   let sum = 0;
   for (let i = 0; i < keys.length;) {
-    const pauseAt = rowsVisited() + ALL_KEYS.length;
-    for (; i < keys.length && rowsVisited() < pauseAt; i++) {
+    const yieldAt = rowsVisited() + ALL_KEYS.length;
+    for (; i < keys.length && rowsVisited() < yieldAt; i++) {
       sum += numberOf(rows[i] as Row, first + (keys[i] as number));
     }
     yield;

@@ -10,7 +10,7 @@ export type Steps<Result> = Generator<void, Result>;
  * Runs a generator to completion without letting other work run. Use it in tests and tools, and for work that is known
  * to be short.
  */
-export function finished<Result>(steps: Steps<Result>): Result {
+export function runToCompletion<Result>(steps: Steps<Result>): Result {
   for (;;) {
     const step = steps.next();
     if (step.done === true) return step.value;
@@ -18,23 +18,23 @@ export function finished<Result>(steps: Steps<Result>): Result {
 }
 
 /** The number of items to sort or read before yielding to the event loop. */
-const ITEMS_PER_STEP = 4_096;
+const ITEMS_PER_YIELD = 4_096;
 
 /** Returns the same as `items.toSorted(compare)`, but yields while it sorts. */
-export function* sorted<Item>(
+export function* sortInSteps<Item>(
   items: readonly Item[],
   compare: (a: Item, b: Item) => number,
 ): Steps<readonly Item[]> {
   let runs: Item[][] = [];
-  for (let i = 0; i < items.length; i += ITEMS_PER_STEP) {
-    runs.push(items.slice(i, i + ITEMS_PER_STEP).sort(compare));
+  for (let i = 0; i < items.length; i += ITEMS_PER_YIELD) {
+    runs.push(items.slice(i, i + ITEMS_PER_YIELD).sort(compare));
     yield;
   }
   while (runs.length > 1) {
     const merged: Item[][] = [];
     for (let i = 0; i < runs.length; i += 2) {
       // With an odd number of runs, the last run has no partner.
-      merged.push(yield* mergedRuns(runs[i] as Item[], runs[i + 1] ?? [], compare));
+      merged.push(yield* mergeRuns(runs[i] as Item[], runs[i + 1] ?? [], compare));
     }
     runs = merged;
   }
@@ -42,7 +42,7 @@ export function* sorted<Item>(
   return runs[0] ?? [];
 }
 
-function* mergedRuns<Item>(
+function* mergeRuns<Item>(
   a: readonly Item[],
   b: readonly Item[],
   compare: (a: Item, b: Item) => number,
@@ -52,7 +52,7 @@ function* mergedRuns<Item>(
   while (i < a.length || j < b.length) {
     const takesFirst = j >= b.length || (i < a.length && compare(a[i] as Item, b[j] as Item) <= 0);
     all.push((takesFirst ? a[i++] : b[j++]) as Item);
-    if (all.length % ITEMS_PER_STEP === 0) yield;
+    if (all.length % ITEMS_PER_YIELD === 0) yield;
   }
   return all;
 }
@@ -75,7 +75,7 @@ export function* firstOf<Item>(
   const items: Item[] = [];
   let [count, seen] = [0, 0];
   for (const item of all) {
-    if (++seen % ITEMS_PER_STEP === 0) yield;
+    if (++seen % ITEMS_PER_YIELD === 0) yield;
     if (item === undefined) continue;
     count++;
     const last = items.at(-1);

@@ -60,9 +60,9 @@ export function changedTable<Row>(
   return directories === table.directories ? table : { size, directories };
 }
 
-/** The most changes to apply without yielding. `COPIES_PER_STEP` is the most rows that these changes may copy. */
-const CHANGES_PER_STEP = 4_096;
-const COPIES_PER_STEP = 65_536;
+/** The most changes to apply without yielding. `COPIES_PER_YIELD` is the most rows that these changes may copy. */
+const CHANGES_PER_YIELD = 4_096;
+const COPIES_PER_YIELD = 65_536;
 
 /**
  * Like {@link changedTable}, but if there are many changes, it applies them one directory at a time and yields in
@@ -73,7 +73,7 @@ export function* changedTableInSteps<Row>(
   changes: Iterable<[key: string, row: Row | null]> & { readonly size: number },
 ): Steps<Table<Row>> {
   const copies = (changes.size * table.size) / PAGES;
-  if (changes.size <= CHANGES_PER_STEP && copies <= COPIES_PER_STEP) {
+  if (changes.size <= CHANGES_PER_YIELD && copies <= COPIES_PER_YIELD) {
     return changedTable(table, changes);
   }
   const byDirectory = new Map<number, [key: string, row: Row | null][]>();
@@ -83,7 +83,7 @@ export function* changedTableInSteps<Row>(
     const same = byDirectory.get(position);
     if (same === undefined) byDirectory.set(position, [change]);
     else same.push(change);
-    if (++count % CHANGES_PER_STEP === 0) yield;
+    if (++count % CHANGES_PER_YIELD === 0) yield;
   }
   let changed = table;
   for (const same of byDirectory.values()) {

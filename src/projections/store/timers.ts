@@ -8,7 +8,7 @@
 
 import { compareStrings } from './compare-strings.ts';
 import { isEmpty } from './pages.ts';
-import { sorted, type Steps } from './steps.ts';
+import { sortInSteps, type Steps } from './steps.ts';
 import { visitRow } from './visited.ts';
 import type { RowPage } from './row-page.ts';
 import { changedSlots, changesIn } from './table-changes.ts';
@@ -35,7 +35,7 @@ export interface TimerChange extends Timer {
 }
 
 /** The number of changes to apply before yielding to the event loop. */
-const CHANGES_PER_STEP = 4_096;
+const CHANGES_PER_YIELD = 4_096;
 
 /**
  * Like {@link changedTimers}, but yields while it works. Many changes are applied one directory at a time, so that each
@@ -46,16 +46,16 @@ export function* changedTimersInSteps(
   timers: Timers,
   changes: readonly TimerChange[],
 ): Steps<Timers> {
-  if (changes.length <= CHANGES_PER_STEP) return changedTimers(timers, changes);
+  if (changes.length <= CHANGES_PER_YIELD) return changedTimers(timers, changes);
   const byDirectory = Array.from({ length: LEVEL_SLOTS }, (): TimerChange[] => []);
   for (const [i, change] of changes.entries()) {
-    if (i % CHANGES_PER_STEP === 0) yield;
+    if (i % CHANGES_PER_YIELD === 0) yield;
     byDirectory[Math.floor(hashOf(change.key) / LEVEL_SLOTS)]?.push(change);
   }
   let changed = timers;
   for (const same of byDirectory) {
-    for (let i = 0; i < same.length; i += CHANGES_PER_STEP) {
-      changed = changedTimers(changed, same.slice(i, i + CHANGES_PER_STEP));
+    for (let i = 0; i < same.length; i += CHANGES_PER_YIELD) {
+      changed = changedTimers(changed, same.slice(i, i + CHANGES_PER_YIELD));
       yield;
     }
   }
@@ -123,7 +123,7 @@ export function* allDue(timers: Timers, now: number, enough = Infinity): Steps<r
       yield;
     }
   }
-  return yield* sorted(due, byTimeThenKey);
+  return yield* sortInSteps(due, byTimeThenKey);
 }
 
 /**

@@ -53,15 +53,15 @@ export function* inhibitionRulesOf(config: Config): Generator<void, InhibitionRu
 }
 
 /** The number of rules to prepare before yielding to the event loop. */
-const RULES_PER_STEP = 128;
+const RULES_PER_YIELD = 128;
 
 function* indexOf<Item>(
   items: readonly Item[],
   matchersOf: (item: Item) => readonly Matcher[],
 ): Steps<MatcherIndex<Item>> {
   const parts: IndexPart<Item>[] = [];
-  for (let i = 0; i < items.length; i += RULES_PER_STEP) {
-    const some = items.slice(i, i + RULES_PER_STEP);
+  for (let i = 0; i < items.length; i += RULES_PER_YIELD) {
+    const some = items.slice(i, i + RULES_PER_YIELD);
     parts.push(new IndexPart(some.map((item) => [item, matchersOf(item)])));
     yield;
   }

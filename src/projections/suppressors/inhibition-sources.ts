@@ -11,7 +11,7 @@ import type { Labels } from '../../commands/labels.ts';
 import { compareStrings } from '../store/compare-strings.ts';
 import { positionOf } from '../store/row-page.ts';
 import type { Alert } from '../state.ts';
-import { sorted, type Steps } from '../store/steps.ts';
+import { sortInSteps, type Steps } from '../store/steps.ts';
 import { changedDirectories, changesIn, type RowChange } from '../store/table-changes.ts';
 import { changedTableInSteps, emptyTable, get, type Table } from '../store/table.ts';
 import {
@@ -65,7 +65,7 @@ export class Sources {
   }
 
   /** Returns a new index for `alerts`, by applying the given edits to this index. */
-  *edited(alerts: Table<Alert>, { all, targeted, added }: Edits): Steps<Sources> {
+  *applyEdits(alerts: Table<Alert>, { all, targeted, added }: Edits): Steps<Sources> {
     const counts = new Map(this.counts);
     for (const [kind, more] of added) {
       const count = (counts.get(kind) ?? 0) + more;
@@ -74,8 +74,8 @@ export class Sources {
     }
     return new Sources(
       alerts,
-      yield* editedLists(this.#all, all),
-      yield* editedLists(this.#targeted, targeted),
+      yield* editLists(this.#all, all),
+      yield* editLists(this.#targeted, targeted),
       counts,
     );
   }
@@ -149,19 +149,19 @@ function noteEdit(edits: ListEdits, key: string, fingerprint: string, isAdded: b
 }
 
 /** The number of lists to edit before yielding to the event loop. */
-const LISTS_PER_STEP = 512;
+const LISTS_PER_YIELD = 512;
 /** The number of edits to merge into one list before yielding to the event loop. */
 const SORTED_AT_ONCE = 4_096;
 
-function* editedLists(lists: Table<Fingerprints>, edits: ListEdits): Steps<Table<Fingerprints>> {
+function* editLists(lists: Table<Fingerprints>, edits: ListEdits): Steps<Table<Fingerprints>> {
   const changes = new Map<string, Fingerprints | null>();
   let [count, length] = [0, 0];
   for (const [key, edit] of edits) {
     const before = get(lists, key) ?? NONE;
-    const after = yield* editedList(before, edit);
+    const after = yield* editList(before, edit);
     changes.set(key, after.length === 0 ? null : after);
     length += before.length + edit.size;
-    if (++count % LISTS_PER_STEP !== 0 && length < 16 * LISTS_PER_STEP) continue;
+    if (++count % LISTS_PER_YIELD !== 0 && length < 16 * LISTS_PER_YIELD) continue;
     length = 0;
     yield;
   }
@@ -172,9 +172,10 @@ function* editedLists(lists: Table<Fingerprints>, edits: ListEdits): Steps<Table
  * Returns a sorted list with the edits applied. It finds each edit by binary search, because one list may hold all
  * alerts, while there are usually few edits.
  */
-function* editedList(list: Fingerprints, edit: ReadonlyMap<string, boolean>): Steps<Fingerprints> {
+function* editList(list: Fingerprints, edit: ReadonlyMap<string, boolean>): Steps<Fingerprints> {
   const keys = [...edit.keys()];
-  const inOrder = keys.length <= SORTED_AT_ONCE ? keys.sort() : yield* sorted(keys, compareStrings);
+  const inOrder =
+    keys.length <= SORTED_AT_ONCE ? keys.sort() : yield* sortInSteps(keys, compareStrings);
   const edited: string[] = [];
   let next = 0;
   for (const [i, fingerprint] of inOrder.entries()) {
@@ -213,10 +214,10 @@ export function* sourcesOf(alerts: Table<Alert>, rules: InhibitionRules): Steps<
       yield;
     }
     if (edits.all.size + edits.targeted.size < EDITS_MAX) continue;
-    sources = yield* sources.edited(alerts, edits);
+    sources = yield* sources.applyEdits(alerts, edits);
     edits = noEdits();
   }
-  sources = yield* sources.edited(alerts, edits);
+  sources = yield* sources.applyEdits(alerts, edits);
   latest.set(rules, sources);
   return sources;
 }

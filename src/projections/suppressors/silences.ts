@@ -81,12 +81,12 @@ export function expireSilence(tx: Transaction, command: ExpireSilence): void {
   audit(tx, { action: 'expireSilence', subject: id, actor, createdBy: silence.createdBy });
 }
 
-/** Shifts the start and the end of every unexpired silence after log time has jumped forward by `stepMs`. */
-export function* postponeSilences(tx: Transaction, stepMs: number): Steps<void> {
+/** Shifts the start and the end of every unexpired silence after log time has jumped forward by `jumpMs`. */
+export function* postponeSilences(tx: Transaction, jumpMs: number): Steps<void> {
   for (const [id, silence] of tx.entries('silences')) {
     yield;
-    if (silenceStatus(silence, tx.at - stepMs) === 'expired') continue;
-    change(tx, id, (row) => postponeRow(row, stepMs));
+    if (silenceStatus(silence, tx.at - jumpMs) === 'expired') continue;
+    change(tx, id, (row) => postponeRow(row, jumpMs));
   }
 }
 

@@ -47,7 +47,8 @@ export class Suppressions {
    */
   static *at(at: StateAtTime): Generator<void, Suppressions> {
     const suppressors: Prepared[] = [];
-    for (const suppressor of SUPPRESSORS) suppressors.push(yield* prepared(suppressor, at));
+    for (const suppressor of SUPPRESSORS)
+      suppressors.push(yield* prepareSuppressor(suppressor, at));
     return new Suppressions(suppressors);
   }
 
@@ -84,7 +85,7 @@ export class Suppressions {
 
 const NO_CAUSES: readonly Cause[] = [];
 
-function* prepared(suppressor: Suppressor, at: StateAtTime): Generator<void, Prepared> {
+function* prepareSuppressor(suppressor: Suppressor, at: StateAtTime): Generator<void, Prepared> {
   const { kind } = suppressor;
   const named = (subjects: readonly string[]): readonly Cause[] =>
     subjects.length === 0 ? NO_CAUSES : subjects.map((subject) => ({ kind, subject }));

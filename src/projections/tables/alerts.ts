@@ -51,7 +51,7 @@ export interface Alert extends ByClientClock {
    * The other sources that fire the same labels: see `life-cycle/shared-alerts.ts`. This field and the following ones
    * are absent when empty.
    */
-  readonly others?: readonly Claim[];
+  readonly others?: readonly SourceContent[];
   /**
    * The sources that fired this occurrence and then stopped, while another source kept it firing. Null stands for a
    * client's push.
@@ -93,7 +93,7 @@ export interface Dip {
 }
 
 /** One source of an alert, with the annotations and URL that this source gives it. */
-export interface Claim extends Pick<Alert, 'annotations' | 'generatorUrl'> {
+export interface SourceContent extends Pick<Alert, 'annotations' | 'generatorUrl'> {
   readonly origin: Origin;
 }
 

@@ -7,7 +7,7 @@ import type { EscalationChange, Muted, Reason } from '../../commands/decisions.t
 import type { Receipt } from '../../commands/delivery.ts';
 import type { Labels } from '../../commands/labels.ts';
 import { compareStrings } from '../store/compare-strings.ts';
-import { sorted } from '../store/steps.ts';
+import { sortInSteps } from '../store/steps.ts';
 import { entries, type Table } from '../store/table.ts';
 import { keyed, section, type StoredForm } from './layout.ts';
 
@@ -60,7 +60,7 @@ export interface Group {
    */
   readonly pausedDeadlines?: Readonly<Record<string, PausedDeadline>>;
   /** The integrations that are or were notified as a fallback, by integration key. */
-  readonly fallbacks?: Readonly<Record<string, StandIn>>;
+  readonly fallbacks?: Readonly<Record<string, ActiveFallback>>;
   /**
    * What is held back for the digest of each integration. No resolved alert leaves the group while anything is held.
    */
@@ -88,7 +88,7 @@ interface PausedDeadline {
   readonly until: number;
 }
 
-interface StandIn {
+interface ActiveFallback {
   /** The key of the integration that missed its deadline. */
   readonly standsFor: string;
   /** True until the fallback integration has delivered. */
@@ -215,7 +215,7 @@ const form: StoredForm<Group> = {
   }),
   *prepared(group) {
     if (group.alerts.length <= SORTED_AT_ONCE) return group;
-    return { ...group, alerts: yield* sorted(group.alerts, compareStrings) };
+    return { ...group, alerts: yield* sortInSteps(group.alerts, compareStrings) };
   },
   restored: (stored) => {
     const group = stored as Omit<Group, 'alerts'> & { readonly alerts: object };

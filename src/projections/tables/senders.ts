@@ -11,10 +11,10 @@ import { keyed, section } from './layout.ts';
  * `expected` means that other shards list the sender, but it has not announced itself yet. `left` means that it was
  * retired or has said goodbye.
  */
-type SenderState = 'expected' | 'up' | 'down' | 'left';
+type ForwardingShardState = 'expected' | 'up' | 'down' | 'left';
 
-export interface Sender {
-  readonly state: SenderState;
+export interface ForwardingShard {
+  readonly state: ForwardingShardState;
   /**
    * The settings that the sender last announced. Before its first announcement, the settings of the shard that listed
    * it.
@@ -41,11 +41,11 @@ export interface Sender {
 }
 
 export const SENDERS = {
-  ...keyed<Sender>(),
+  ...keyed<ForwardingShard>(),
   counted: 'with rows',
   section: section(
     'SENDERS',
-    ({ senders }: { readonly senders: Table<Sender> }) => entries(senders),
+    ({ senders }: { readonly senders: Table<ForwardingShard> }) => entries(senders),
     [
       { title: 'NAME', cell: ([name]) => name },
       { title: 'STATE', cell: ([, { state }]) => state },

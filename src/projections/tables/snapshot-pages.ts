@@ -74,7 +74,7 @@ export function storedPage({ path, page }: StatePage, underKeys: UnderKeys = row
     case 'numbered':
       return underKeys(storedRows(path, page as KeysAndRows, underKeys));
     case 'timers':
-      return mapped(page as Buckets<RowPage<unknown>>, underKeys);
+      return mapBuckets(page as Buckets<RowPage<unknown>>, underKeys);
     case undefined:
     case 'whole':
       return page;
@@ -98,7 +98,7 @@ export function restoredPage(path: string, decoded: object): object {
     case 'numbered':
       return restoredRows(path, pageOfNumbered(decoded as Rows));
     case 'timers':
-      return mapped(decoded as Buckets<Rows>, pageOfRows);
+      return mapBuckets(decoded as Buckets<Rows>, pageOfRows);
     // A page of an unknown table passes through here. `stateFrom` rejects it later.
     case undefined:
     case 'whole':
@@ -132,7 +132,7 @@ export function tableOf(path: string): string {
   return path.split('/', 1)[0] as string;
 }
 
-function mapped<From, To>(buckets: Buckets<From>, convert: (bucket: From) => To): Buckets<To> {
+function mapBuckets<From, To>(buckets: Buckets<From>, convert: (bucket: From) => To): Buckets<To> {
   return Object.fromEntries(Object.entries(buckets).map(([low, each]) => [low, convert(each)]));
 }
 

@@ -24,11 +24,11 @@ export function clientTimeOf(at: number, { offsetMs = 0 }: ByClientClock): numbe
 }
 
 /**
- * Shifts all times of a row later by `stepMs` in log time, by changing its offset. Used after log time has jumped
+ * Shifts all times of a row later by `jumpMs` in log time, by changing its offset. Used after log time has jumped
  * forward.
  */
-export function postponeRow(row: { offsetMs?: number }, stepMs: number): void {
-  row.offsetMs = (row.offsetMs ?? 0) - stepMs;
+export function postponeRow(row: { offsetMs?: number }, jumpMs: number): void {
+  row.offsetMs = (row.offsetMs ?? 0) - jumpMs;
 }
 
 /** Returns an object with `offsetMs` to spread into a row, or an empty object if the offset is zero. */

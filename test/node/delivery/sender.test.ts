@@ -11,7 +11,7 @@ import type { ApplyConfig } from '../../../src/commands/config.ts';
 import { INITIAL_STATE } from '../../../src/projections/initial.ts';
 import type { Group, Notification, State } from '../../../src/projections/state.ts';
 import { config } from '../../support/scenario-config.ts';
-import { finished } from '../../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/store/steps.ts';
 import { changedTable, emptyTable } from '../../../src/projections/store/table.ts';
 
 const TRYING: Notification = {
@@ -51,11 +51,11 @@ test('a node that leads again records an unknown outcome for the attempt of a cr
     },
   );
   sender.start({ kind: 'attempt', notification: '7.0', try: 1, node: 'n1' });
-  expect(finished(sender.orphans())).toEqual([]);
+  expect(runToCompletion(sender.orphans())).toEqual([]);
 
   // Another leader recorded that attempt as unknown, made the next one, and crashed.
   state = stateWith({ ...TRYING, tries: 2, node: 'n2' });
-  expect(finished(sender.orphans())).toMatchObject([
+  expect(runToCompletion(sender.orphans())).toMatchObject([
     { notification: '7.0', try: 2, result: 'unknown' },
   ]);
 });

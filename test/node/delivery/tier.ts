@@ -10,7 +10,7 @@ import type { Delivery, DeliveryResult, Notifier } from '../../../src/io/ports/n
 import { movedSeries, shouldAsk } from '../../../src/io/queries/moved-series.ts';
 import { NEWEST_BUILD } from '../../simulator/builds.ts';
 import type { VirtualTime } from '../../simulator/virtual-time.ts';
-import { finished } from '../../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/store/steps.ts';
 import { entries } from '../../../src/projections/store/table.ts';
 import { configOf } from '../../config/reading.ts';
 import { threeMembers } from '../../sim/cluster-by-hand.ts';
@@ -46,7 +46,7 @@ export class Tier {
     probe: () => Promise.resolve(true),
     forward: (_, forwarding) => {
       this.ends += forwarding.alerts.filter(({ resolved }) => resolved).length;
-      const alerts = finished(batchesOf(forwarding)).flatMap((batch) => {
+      const alerts = runToCompletion(batchesOf(forwarding)).flatMap((batch) => {
         const text = Buffer.from(bodyOf(batch, this.target.clock.now())).toString();
         return (JSON.parse(text) as Posted[]).map((each) => pushedOf(each));
       });
@@ -59,7 +59,7 @@ export class Tier {
       const { moved, name, signal, ...terms } = announcement;
       const sent = await this.#deliver(posting, { kind: 'sender', sender: name, signal, terms });
       if (sent.result === 'delivered' && moved !== undefined) {
-        const answer = finished(movedSeries(this.target.node.view(), announcement, moved));
+        const answer = runToCompletion(movedSeries(this.target.node.view(), announcement, moved));
         posting.onAnswer?.(JSON.stringify(answer));
       } else if (sent.result === 'delivered' && shouldAsk(this.target.state, announcement)) {
         posting.onAnswer?.(JSON.stringify({ series: [], next: null, shouldAsk: true }));

@@ -16,7 +16,7 @@ import type { Process } from '../../simulator/process.ts';
 import type { VirtualClock } from '../../simulator/virtual-clock.ts';
 import type { VirtualTime } from '../../simulator/virtual-time.ts';
 import { entries, get } from '../../../src/projections/store/table.ts';
-import { finished } from '../../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/store/steps.ts';
 import { Suppressions } from '../../../src/projections/suppressors/suppressions.ts';
 import { alertView, isFiring } from '../../../src/projections/views.ts';
 import { freezeStates } from '../../../src/projections/transaction.ts';
@@ -68,7 +68,7 @@ function look({ node }: Place): string {
   const { state } = node().view();
   const { at, offsetMs } = node().time();
   const zone = (ms: number, name: string) => localTimeIn(ms + offsetMs, name);
-  const suppressions = finished(Suppressions.at({ state, now: at, localTimeIn: zone }));
+  const suppressions = runToCompletion(Suppressions.at({ state, now: at, localTimeIn: zone }));
   return [...entries(state.alerts)]
     .filter(([, alert]) => isFiring(alert, at))
     .map(([key, alert]) => alertView(state, key, alert, suppressions))

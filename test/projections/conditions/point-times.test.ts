@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { Evaluator } from '../../../src/io/queries/evaluations.ts';
 import { instancesOf } from '../../../src/projections/conditions/views.ts';
 import { rowsOf } from '../../../src/projections/store/pages.ts';
-import { finished } from '../../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/store/steps.ts';
 import {
   config,
   expressionCheck,
@@ -67,7 +67,7 @@ class Checked {
   get answer() {
     const { now, state } = this.desk;
     const view = [...instancesOf(state)].find((each) => each !== undefined);
-    return finished(new Evaluator(state, now).of(view!));
+    return runToCompletion(new Evaluator(state, now).of(view!));
   }
 
   /** `1:00 firing`. */

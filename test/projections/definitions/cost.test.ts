@@ -32,7 +32,7 @@ import { BreachCount } from '../../../src/projections/series/breach-bytes.ts';
 import type { State } from '../../../src/projections/state.ts';
 import { listChanges } from '../../../src/projections/store/list-changes.ts';
 import { summarizeFullPages } from '../../../src/projections/series/name-summaries.ts';
-import { finished } from '../../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/store/steps.ts';
 import { rowsVisited } from '../../../src/projections/store/visited.ts';
 import { inhibitionRulesOf } from '../../../src/projections/suppressors/inhibition-rules.ts';
 import { freezeStates } from '../../../src/projections/transaction.ts';
@@ -71,7 +71,9 @@ class History {
 
   bytes() {
     const checks = checksOf(this.state.config, this.state.facts);
-    return finished(this.#bytes.of(this.state, checks, () => this.#projection.watchers(checks)));
+    return runToCompletion(
+      this.#bytes.of(this.state, checks, () => this.#projection.watchers(checks)),
+    );
   }
 }
 
@@ -111,8 +113,8 @@ describe('among 400 checks and 20,000 series of others', () => {
       0,
     );
     history.bytes();
-    finished(seriesCounts(history.state));
-    finished(summarizeFullPages(history.state.series));
+    runToCompletion(seriesCounts(history.state));
+    runToCompletion(summarizeFullPages(history.state.series));
     history.fold(define(put(KINDS.plain('First', 'first.*'))));
   });
 
@@ -122,15 +124,15 @@ describe('among 400 checks and 20,000 series of others', () => {
     for (const change of [...changes, remove('checks', 'Own')]) {
       indexed.mockClear();
       const rows = {
-        admission: rowsFor(() => finished(growthByDefine([change], history.state))),
+        admission: rowsFor(() => runToCompletion(growthByDefine([change], history.state))),
         fold: rowsFor(() => history.fold(define(change))),
         status: rowsFor(() =>
           checksNamed(history.state, 'Own').map((own) =>
-            finished(finished(checkStatuses(history.state, 0, 0))(own)),
+            runToCompletion(runToCompletion(checkStatuses(history.state, 0, 0))(own)),
           ),
         ),
         budget: rowsFor(() => history.bytes()),
-        metrics: rowsFor(() => finished(seriesCounts(history.state))),
+        metrics: rowsFor(() => runToCompletion(seriesCounts(history.state))),
       };
       expect(Object.entries(rows).filter(([, count]) => count > 300)).toEqual([]);
       expect(indexed.mock.calls.length).toBeLessThan(20);
@@ -139,7 +141,7 @@ describe('among 400 checks and 20,000 series of others', () => {
   });
 
   it('the inhibition rules are not compiled again', () => {
-    const rules = () => finished(inhibitionRulesOf(configOf(history.state).command.config));
+    const rules = () => runToCompletion(inhibitionRulesOf(configOf(history.state).command.config));
     const before = rules();
     history.fold(define(put(KINDS.plain('First', 'second.*'))));
     expect(rules()).toBe(before);
@@ -205,11 +207,14 @@ it('counts that are carried through changes equal those of a new process, also f
     fc.record({ names: fc.subarray(NAMES), value: fc.constantFrom(0, 95) }),
   );
   const census = (state: State) => {
-    const [series, alerts] = [finished(seriesCounts(state)), finished(alertCounts(state))];
+    const [series, alerts] = [
+      runToCompletion(seriesCounts(state)),
+      runToCompletion(alertCounts(state)),
+    ];
     const counts = [...checksByName(state).values()].flat().map((each) => {
-      const own = finished(seriesCountOf(each, state.series));
+      const own = runToCompletion(seriesCountOf(each, state.series));
       expect(series(each.id).all).toBe(own.all);
-      expect(finished(alertCountOf(each, state))).toEqual(
+      expect(runToCompletion(alertCountOf(each, state))).toEqual(
         alerts.get(each.id) ?? { pending: 0, firing: 0 },
       );
       return own.byInput.map((count, i) => [count, series(each.id).byInput[i] ?? 0]);
@@ -234,12 +239,12 @@ it('counts that are carried through changes equal those of a new process, also f
         else history.fold(define(each));
         const fresh = structuredClone(history.state);
         if (!('names' in each)) {
-          expect(finished(growthByDefine([each], before)).breaches).toEqual(
-            finished(growthBy(configOf(fresh).command.config, before)).breaches,
+          expect(runToCompletion(growthByDefine([each], before)).breaches).toEqual(
+            runToCompletion(growthBy(configOf(fresh).command.config, before)).breaches,
           );
         }
         const checks = checksOf(fresh.config, fresh.facts);
-        const { present, worst } = finished(new BreachCount().of(fresh, checks, () => []));
+        const { present, worst } = runToCompletion(new BreachCount().of(fresh, checks, () => []));
         expect(history.bytes()).toMatchObject({ present, worst });
         const expected = census(fresh);
         expect(census(history.state)).toEqual(expected);

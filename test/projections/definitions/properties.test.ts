@@ -14,7 +14,7 @@ import { configOf, groupOf, routesOf, routingOf } from '../../../src/projections
 import { recipientOf } from '../../../src/projections/on-call/directory.ts';
 import { Projection } from '../../../src/projections/projection.ts';
 import type { State } from '../../../src/projections/state.ts';
-import { finished } from '../../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/store/steps.ts';
 import { entries, existing, get } from '../../../src/projections/store/table.ts';
 import { dueTimers } from '../../../src/projections/store/timers.ts';
 import type { DefinedRoute } from '../../../src/projections/tables/config.ts';
@@ -227,9 +227,9 @@ class Ends {
 }
 
 function census(state: State) {
-  const series = finished(seriesCounts(state));
+  const series = runToCompletion(seriesCounts(state));
   const matches = Object.entries(state.facts.checkIds).map(([key, id]) => [key, series(id).all]);
-  return [Object.fromEntries(matches) as unknown, finished(alertCounts(state))];
+  return [Object.fromEntries(matches) as unknown, runToCompletion(alertCounts(state))];
 }
 
 /** The pages are the same if each change is first interrupted, and folded on a state that was just loaded. */

@@ -14,7 +14,7 @@ import { checksNamed } from '../../../src/projections/census/checks.ts';
 import { evaluationCommands } from '../../../src/projections/prometheus/changes.ts';
 import { ruleIndexOf } from '../../../src/projections/prometheus/definitions.ts';
 import type { SourceKind } from '../../../src/projections/sources/source.ts';
-import { finished } from '../../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/store/steps.ts';
 import type { Desk } from '../../support/scenario.ts';
 
 export const HOSTS = ['alpha', 'beta'] as const;
@@ -73,7 +73,7 @@ function check({ labels, name, routes, summary }: Definition, condition: Fields)
 function okInstances({ now, state }: Desk, { name }: Definition): readonly Host[] {
   const query = { text: '', offset: 0, countMax: 10 };
   const ok = checksNamed(state, name)
-    .flatMap((each) => finished(instancesOfCheck(state, each, query, now)).items)
+    .flatMap((each) => runToCompletion(instancesOfCheck(state, each, query, now)).items)
     .filter((instance) => instance.state === 'ok');
   return HOSTS.filter((host) => ok.some((instance) => concerns(instance.name, host)));
 }
@@ -183,7 +183,7 @@ function evaluate(desk: Desk, broken: readonly Host[] | null): void {
       return { rule: id, error, tookMs: 1, generatorUrl: null, alerts: new Map(alerts) };
     });
     const outcome = { group: group.id, at: desk.now, isAnswered: broken !== null, rules };
-    desk.append(...finished(evaluationCommands(desk.state, outcome)));
+    desk.append(...runToCompletion(evaluationCommands(desk.state, outcome)));
   }
 }
 

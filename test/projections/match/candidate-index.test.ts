@@ -4,12 +4,12 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Labels } from '../../../src/commands/labels.ts';
 import type { Matcher } from '../../../src/commands/matchers.ts';
-import { branchesOf, caseless } from '../../../src/projections/match/branches.ts';
-import { compiledExpression, expressionFault } from '../../../src/projections/match/expressions.ts';
+import { branchesOf, toCaseless } from '../../../src/projections/match/branches.ts';
+import { compileRegexp, regexpFault } from '../../../src/projections/match/regexps.ts';
 import { IndexPart, MatcherIndex } from '../../../src/projections/match/matcher-index.ts';
 import { matchesAll } from '../../../src/projections/match/matching.ts';
 import { routesOf, routingOf, type Routing } from '../../../src/projections/match/routing.ts';
-import { finished } from '../../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/store/steps.ts';
 import { config, matchers, route } from '../../support/scenario-config.ts';
 
 const LONG = 'abcdefghijklmnopqrs';
@@ -24,7 +24,7 @@ const group = fc
 const expression = fc
   .tuple(fc.constantFrom('', '(?i)', '(?s)', '.*'), joined(fc.oneof(token, token, group)))
   .map((all) => all.join(''))
-  .filter((text) => expressionFault(text) === null);
+  .filter((text) => regexpFault(text) === null);
 const UNITS = ['', 'k', 'K', '\u212A', 's', 'ſ', '.', '\\', ']', '\n', '😀', LONG];
 const VALUES = UNITS.flatMap((a) => UNITS.map((b) => a + b));
 
@@ -45,11 +45,11 @@ it('an expression matches what its branches match, and that contains their texts
       const branches = branchesOf(whole);
       if (branches === null) return;
       const found = VALUES.filter((value) =>
-        branches.some((branch) => compiledExpression(branch.expression).testExact(value)),
+        branches.some((branch) => compileRegexp(branch.expression).testExact(value)),
       );
-      expect(found).toEqual(VALUES.filter((value) => compiledExpression(whole).testExact(value)));
+      expect(found).toEqual(VALUES.filter((value) => compileRegexp(whole).testExact(value)));
       const lacksText = (value: string): boolean =>
-        !branches.some(({ texts }) => texts.every((text) => caseless(value).includes(text)));
+        !branches.some(({ texts }) => texts.every((text) => toCaseless(value).includes(text)));
       expect(found.filter(lacksText)).toEqual([]);
     }),
     {
@@ -82,7 +82,7 @@ it('silences and routes are those of a test of each', () => {
           [one, ...shared.slice(0, i)],
         ]),
       );
-      const index = finished(MatcherIndex.of([new IndexPart(lists.entries())]));
+      const index = runToCompletion(MatcherIndex.of([new IndexPart(lists.entries())]));
       const routing = routingWith(lists);
       for (const [i, value] of VALUES.slice(1, 30).entries()) {
         const labels = i % 3 === 0 ? ['b', value] : ['a', value, 'b', VALUES[i] as string];

@@ -13,7 +13,7 @@ import { versionRefusal } from '../../../src/io/daemon/config/versioned-settings
 import { checkStatuses } from '../../../src/io/queries/check-status.ts';
 import { checksNamed, type AnyCheck } from '../../../src/projections/census/checks.ts';
 import { configOf as appliedIn } from '../../../src/projections/match/routing.ts';
-import { finished } from '../../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/store/steps.ts';
 import { Captured, temporaryFolder } from '../../cli/recording.ts';
 import { BASE, configOf, problemsOf, warningsOf } from '../../config/reading.ts';
 import { ask, recorded } from '../../replay/incident.ts';
@@ -62,7 +62,9 @@ function firingHosts(desk: Desk): readonly string[] {
 }
 
 function statusOf({ now, state }: Desk) {
-  return finished(finished(checkStatuses(state, now))(checksNamed(state, 'C')[0] as AnyCheck));
+  return runToCompletion(
+    runToCompletion(checkStatuses(state, now))(checksNamed(state, 'C')[0] as AnyCheck),
+  );
 }
 
 const PLAIN = "series: 'srv.*.used', above: 90";

@@ -5,11 +5,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { LIMITS } from '../../../src/commands/limits.ts';
-import {
-  expressionFault,
-  listFault,
-  writtenOutSize,
-} from '../../../src/projections/match/expressions.ts';
+import { regexpFault, listFault, writtenOutSize } from '../../../src/projections/match/regexps.ts';
 import { matches } from '../../../src/projections/match/matching.ts';
 
 const HOSTS = Array.from({ length: 500 }, (_, i) => `db-${(i * 7919) % 9973}.eu`).join('|');
@@ -30,7 +26,7 @@ describe('a usual expression is accepted', () => {
     ['quoted text', '\\Qa.b\\E.*'],
     ['nothing', ''],
   ])('%s', (_, expression) => {
-    expect(expressionFault(expression)).toBeNull();
+    expect(regexpFault(expression)).toBeNull();
   });
 });
 
@@ -49,11 +45,11 @@ describe('an expression that costs too much is refused with the name of what is 
     ['a class of Unicode in a repeat', '([\\pL\\p{Greek}x]y){1000}', 'instructions'],
     ['eight thousand characters', 'x'.repeat(LIMITS.expression + 1), 'characters'],
   ])('%s', (_, expression, what) => {
-    expect(expressionFault(expression)).toMatch(new RegExp(`over \\d+ ${what}`));
+    expect(regexpFault(expression)).toMatch(new RegExp(`over \\d+ ${what}`));
   });
 
   it('what RE2 does not support is refused with the message of RE2', () => {
-    expect(expressionFault('a(?=b)')).toContain('Perl syntax');
+    expect(regexpFault('a(?=b)')).toContain('Perl syntax');
   });
 
   it('several expressions that are accepted alone are refused together', () => {

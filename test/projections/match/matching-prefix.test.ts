@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { compiledExpression, expressionFault } from '../../../src/projections/match/expressions.ts';
+import { compileRegexp, regexpFault } from '../../../src/projections/match/regexps.ts';
 import { matches } from '../../../src/projections/match/matching.ts';
 
 const VALUES = ['', 'a', 'b', 'A', 'aa', 'ab', 'ba', 'Ab', 'bb', 'aab', 'a\n'];
@@ -12,8 +12,8 @@ it('matches what the engine alone matches', () => {
   fc.assert(
     fc.property(fc.string({ unit, maxLength: 4 }), (rest) => {
       const matcher = { name: 'host', op: '=~', value: `a${rest}` } as const;
-      fc.pre(expressionFault(matcher.value) === null);
-      const engine = compiledExpression(matcher.value);
+      fc.pre(regexpFault(matcher.value) === null);
+      const engine = compileRegexp(matcher.value);
       expect(VALUES.filter((value) => matches(matcher, value))).toEqual(
         VALUES.filter((value) => engine.testExact(value)),
       );

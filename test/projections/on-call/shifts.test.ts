@@ -13,7 +13,7 @@ import {
   uncutStart,
   type Roster,
 } from '../../../src/projections/on-call/shifts.ts';
-import { finished } from '../../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/store/steps.ts';
 import type { LocalTimeIn } from '../../../src/projections/suppressors/muting.ts';
 import { config, interval, span } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
@@ -34,7 +34,7 @@ function rosterOf(
 }
 
 const shiftsOf = (roster: Roster, from: number, to: number) =>
-  finished(listShifts(roster, from, to)) ?? [];
+  runToCompletion(listShifts(roster, from, to)) ?? [];
 
 /** The beginnings in UTC were found with Python's zoneinfo, by reading the local clock minute by minute. */
 const BEGINNINGS = [
@@ -92,7 +92,7 @@ describe('shifts', () => {
     expect([...partsOf(nights, from, to)]).toHaveLength(801);
     const fast = rosterOf('Europe/Berlin', [rotation({ shiftMs: 1_000 })]);
     expect(shiftsOf(fast, from, from + 10_000_000)).toHaveLength(10_000);
-    expect(finished(listShifts(fast, from, from + 10_000_001))).toBeNull();
+    expect(runToCompletion(listShifts(fast, from, from + 10_000_001))).toBeNull();
   });
 
   it('end in a zone that was not a whole number of minutes from UTC', () => {
@@ -195,7 +195,7 @@ it('the listing has no hole, and names the person whom a decision finds at each 
     expect(wrong).toEqual([]);
     const last = shifts.at(-1);
     if (last === undefined || shifts.length === 1) return;
-    expect(finished(uncutStart(roster, { ...last, startsAt: last.endsAt - 1 }))).toBe(
+    expect(runToCompletion(uncutStart(roster, { ...last, startsAt: last.endsAt - 1 }))).toBe(
       last.startsAt,
     );
   });

@@ -8,7 +8,7 @@ import { checkState } from '../../invariants/state.ts';
 import { isOver } from '../../../src/projections/life-cycle/successors.ts';
 import { evaluationCommands } from '../../../src/projections/prometheus/changes.ts';
 import { ruleIndexOf } from '../../../src/projections/prometheus/definitions.ts';
-import { finished } from '../../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/store/steps.ts';
 import { entries, get } from '../../../src/projections/store/table.ts';
 import { span } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
@@ -102,7 +102,7 @@ class RuleDesk extends Desk {
       };
     });
     const outcome = { group: placed[0]?.group.id ?? '', at: this.now, isAnswered: true, rules };
-    checkState(this.append(...finished(evaluationCommands(this.state, outcome))).state);
+    checkState(this.append(...runToCompletion(evaluationCommands(this.state, outcome))).state);
     return this;
   }
 

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { coverageOf } from '../../../src/io/http/ack-link/coverage.ts';
 import { nameHash } from '../../../src/io/lib/ack-links.ts';
-import { finished } from '../../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/store/steps.ts';
 import { keyOf } from '../life-cycle/desk.ts';
 import { critical, edited, EVERYTHING, FILE, renamed, Site } from './site.ts';
 
@@ -27,7 +27,7 @@ it.each([
   const hashes = { group: nameHash(groupKey), addressee: nameHash('ana') };
   const link = { notification: id, index: Number.parseInt(id, 10), decidedAt: at, ...hashes };
   site.reload(renamed(after, EVERYTHING));
-  const { alerts, author, isEscalating } = finished(coverageOf(site.state, site.now, link));
+  const { alerts, author, isEscalating } = runToCompletion(coverageOf(site.state, site.now, link));
   expect({ alerts: alerts.toSorted(), author, isEscalating }).toEqual({
     alerts: covered.map((each) => keyOf(each)).toSorted(),
     author: 'anna',

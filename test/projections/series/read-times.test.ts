@@ -7,14 +7,14 @@ import type { ApplyConfig } from '../../../src/commands/config.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { commandFor, configHash } from '../../../src/io/daemon/config/configuration.ts';
 import { checksByName } from '../../../src/projections/census/checks.ts';
-import { unknownCounts, Verdicts } from '../../../src/projections/census/unknown.ts';
+import { unknownCounts, InstanceStatuses } from '../../../src/projections/census/unknown.ts';
 import { INITIAL_STATE } from '../../../src/projections/initial.ts';
 import { Projection } from '../../../src/projections/projection.ts';
 import { readableCommands } from '../../../src/projections/readable-commands.ts';
 import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { seriesGenerationOf } from '../../../src/projections/series/series-ids.ts';
 import { rowsOf } from '../../../src/projections/store/pages.ts';
-import { finished } from '../../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/store/steps.ts';
 import { thorough } from '../../support/thorough.ts';
 
 const MINUTE_MS = 60_000;
@@ -68,7 +68,7 @@ class History {
     const { state } = this.running;
     const [check] = checksByName(state).get('C') ?? [];
     const id = this.running.seriesId(`s.${number}`);
-    return check && new Verdicts(state, this.at).ofSeries(check, id);
+    return check && new InstanceStatuses(state, this.at).ofSeries(check, id);
   }
 }
 
@@ -113,7 +113,9 @@ describe('read times', () => {
           else if (history.at - at <= 10 * MINUTE_MS) expect(verdict).toBe('ok');
           else if (history.at - at > 15 * MINUTE_MS) expect(verdict).toBe('no-value');
         }
-        const [counted] = finished(unknownCounts(history.running.state, history.at)).values();
+        const [counted] = runToCompletion(
+          unknownCounts(history.running.state, history.at),
+        ).values();
         expect(counted?.count ?? 0).toBe(unknown);
       }
       expect(history.restarted).toEqual(history.running.state);

@@ -6,7 +6,7 @@ import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
 import { unmatchedChecks } from '../../../src/projections/census/checks.ts';
 import { owns } from '../../../src/projections/match/ownership.ts';
 import { rowsOf } from '../../../src/projections/store/pages.ts';
-import { finished } from '../../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/store/steps.ts';
 import { dueTimers } from '../../../src/projections/store/timers.ts';
 import { BASE, configOf, problemsOf, warningsOf } from '../../config/reading.ts';
 import { Desk } from '../../support/scenario.ts';
@@ -34,7 +34,7 @@ describe.each(LITERAL)('%s', (check) => {
   test('fires on its owner only', () => {
     const desks = [A, B, C, STANDBY].map((shard) => deskOf(fileOf(shard, check)).at('10:00'));
     expect(desks.map((desk) => desk.firing().length)).toEqual([0, 0, 1, 0]);
-    expect(finished(unmatchedChecks((desks[0] as Desk).state))).toEqual([]);
+    expect(runToCompletion(unmatchedChecks((desks[0] as Desk).state))).toEqual([]);
   });
 
   test('waits from the reload that moves it here, and leaves without an end', () => {

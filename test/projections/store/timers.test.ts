@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
-import { finished } from '../../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/store/steps.ts';
 import { hashOf, Rewrite } from '../../../src/projections/store/table.ts';
 import {
   allDue,
@@ -26,7 +26,7 @@ it('20,000 alerts end within one minute: an entry does not read those that end l
   const all = Array.from({ length: 20_000 }, (_, i) => ({ key: `alert:${i}`, at: i, set: true }));
   const timers = changedTimers({}, all);
   const before = rowsVisited();
-  expect(finished(allDue(timers, 9))).toHaveLength(10);
+  expect(runToCompletion(allDue(timers, 9))).toHaveLength(10);
   expect(rowsVisited() - before).toBeLessThan(200);
 });
 
@@ -44,7 +44,7 @@ it('answers as a sorted list does, in any order of setting and clearing', () => 
       expect(changedTimers({}, steps)).toEqual(timers);
       const due = sorted(list).filter((timer) => timer.at <= now);
       expect(hasDue(changedTimers({}, steps), now)).toBe(due.length > 0);
-      expect(finished(allDue(timers, now))).toEqual(due);
+      expect(runToCompletion(allDue(timers, now))).toEqual(due);
       expect(dueTimers(timers, now, countMax)).toEqual(due.slice(0, countMax));
     }),
   );
@@ -110,7 +110,7 @@ it('many changes in steps have the same result, and only one step copies each pa
   }));
   const expected = changedTimers({}, changes);
   const change = vi.spyOn(Rewrite.prototype, 'change');
-  const timers = finished(changedTimersInSteps({}, changes));
+  const timers = runToCompletion(changedTimersInSteps({}, changes));
   const { calls, contexts } = change.mock;
   const stepOfPage = new Map(calls.map(([name], i) => [hashOf(name), contexts[i]]));
   const again = calls.filter(([name], i) => stepOfPage.get(hashOf(name)) !== contexts[i]);

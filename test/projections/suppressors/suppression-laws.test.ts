@@ -12,7 +12,7 @@ import { IndexPart, MatcherIndex } from '../../../src/projections/match/matcher-
 import { matchesAll } from '../../../src/projections/match/matching.ts';
 import { silenceStatus } from '../../../src/projections/suppressors/silences.ts';
 import type { State } from '../../../src/projections/state.ts';
-import { finished } from '../../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/store/steps.ts';
 import { Suppressions } from '../../../src/projections/suppressors/suppressions.ts';
 import { entries } from '../../../src/projections/store/table.ts';
 import { config, inhibit } from '../../support/scenario-config.ts';
@@ -59,7 +59,7 @@ describe('an index of matchers', () => {
           const parts = [numbered.slice(0, at), numbered.slice(at)].map(
             (part) => new IndexPart(part),
           );
-          const index = finished(MatcherIndex.of(parts, (i) => i % 7 !== 0));
+          const index = runToCompletion(MatcherIndex.of(parts, (i) => i % 7 !== 0));
           for (const set of sets) {
             const plain = numbered.filter(([i, list]) => i % 7 !== 0 && matchesAll(list, set));
             expect(index.matching(set)).toEqual(plain.map(([i]) => i));
@@ -171,7 +171,7 @@ describe('suppressions', () => {
 });
 
 function compare(state: State, now: number): void {
-  const suppressions = finished(Suppressions.at({ state, now, localTimeIn }));
+  const suppressions = runToCompletion(Suppressions.at({ state, now, localTimeIn }));
   for (const [fingerprint, alert] of entries(state.alerts)) {
     const causes = suppressions.inRoute(fingerprint, alert.labels, 0);
     expect(causes.map(({ subject }) => subject)).toEqual(plainly(state, now, alert.labels));

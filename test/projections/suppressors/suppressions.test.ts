@@ -5,7 +5,7 @@ import { causeText, causeWords, causesByField, type Cause } from '../../../src/c
 import { labelsFrom } from '../../../src/commands/labels.ts';
 import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import { decideGroups } from '../../../src/projections/decide.ts';
-import { finished } from '../../../src/projections/store/steps.ts';
+import { runToCompletion } from '../../../src/projections/store/steps.ts';
 import { matchingSilences } from '../../../src/projections/suppressors/silence.ts';
 import { entries, get } from '../../../src/projections/store/table.ts';
 import { config, inhibit, interval, route } from '../../support/scenario-config.ts';
@@ -69,7 +69,7 @@ test('an alert is tried against many silences with pauses between them', () => {
     if (isMet) wanted.push(`s${i}`);
   }
   const labels = labelsFrom([['text', 'x'.repeat(4_096)]]);
-  const silences = finished(matchingSilences(desk.state.silences, desk.now));
+  const silences = runToCompletion(matchingSilences(desk.state.silences, desk.now));
   expect(Array.from(silences.lookInto(labels)).length).toBeGreaterThanOrEqual(count);
   expect(
     silences

@@ -28,7 +28,7 @@ export const LIFE_CYCLE_MUTANTS: readonly Mutant[] = [
   ),
   mutant(
     'a check is ok before its first reading after an edit',
-    'census/verdicts',
+    'census/statuses',
     "if (!isEvaluated) return 'not-evaluated';",
     '',
   ),

@@ -16,7 +16,7 @@ export const ON_CALL_MUTANTS: readonly Mutant[] = [
   ),
   mutant(
     'a tick drops a step that is not delivered yet',
-    'further-verdicts',
+    'escalation-verdicts',
     'owedStep(each, key)',
     'null',
   ),

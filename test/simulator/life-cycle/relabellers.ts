@@ -12,7 +12,7 @@ import type { Check, Config } from '../../../src/commands/config.ts';
 import type { DefinitionChange, Model } from '../../../src/commands/definitions.ts';
 import { labelsFrom, labelValue, type Labels } from '../../../src/commands/labels.ts';
 import { checksNamed } from '../../../src/projections/census/checks.ts';
-import { Verdicts } from '../../../src/projections/census/unknown.ts';
+import { InstanceStatuses } from '../../../src/projections/census/unknown.ts';
 import type { State } from '../../../src/projections/state.ts';
 import { entries } from '../../../src/projections/store/table.ts';
 import { LawBroken, RECURRING_LABEL } from '../checker.ts';
@@ -151,7 +151,7 @@ export class Relabellers {
     const { state } = process.node.view();
     for (const compiled of checksNamed(state, MOVED)) {
       if (!('glob' in compiled) || compiled.check.condition.high > BAD) continue;
-      const verdict = new Verdicts(state, process.node.time().at).ofSeries(compiled, id);
+      const verdict = new InstanceStatuses(state, process.node.time().at).ofSeries(compiled, id);
       if (verdict === 'ok') throw new LawBroken('a breach is never shown as ok', name);
       if (verdict === 'not-evaluated') this.#modules.count('check not evaluated since its edit');
     }

@@ -10,7 +10,7 @@ import { open } from 'node:fs/promises';
 import path from 'node:path';
 import type { ApplyConfig } from '../../../commands/config.ts';
 import { directoryOf } from '../../../projections/on-call/directory.ts';
-import { isHonoured } from '../../../projections/on-call/schedules.ts';
+import { isOverrideInEffect } from '../../../projections/on-call/schedules.ts';
 import { readConfigFile } from '../../config/files/file.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { problemText } from '../../config/problems.ts';
@@ -134,7 +134,7 @@ function textOf(incident: Incident, name: string, config: string, command: Apply
   const recorded = testOfIncident(name, incident);
   const { schedules } = directoryOf(command.config);
   const overrides = recorded.overrides.filter(
-    (each) => schedules.has(each.schedule) && isHonoured(command.config, each),
+    (each) => schedules.has(each.schedule) && isOverrideInEffect(command.config, each),
   );
   const inputs = { ...recorded, overrides };
   const run = play(inputs, command, { localTimeIn });

@@ -4,7 +4,7 @@
  */
 
 import { InvalidArgumentError } from 'commander';
-import { firstShowing } from '../../../projections/on-call/schedules.ts';
+import { firstInstantAtLocalTime } from '../../../projections/on-call/schedules.ts';
 import { DAY_MS } from '../../lib/time/durations.ts';
 import { localTimeIn, offsetAt } from '../../lib/time/zone.ts';
 import { durationFlag } from '../shared/flag-values.ts';
@@ -34,11 +34,11 @@ export function parseTime(text: string): WrittenTime {
   const isDay = !Number.isNaN(local) && new Date(`${date}T00:00Z`).toISOString().startsWith(date);
   if (!isDay || local < 0 || (day ?? clock) === undefined) throw new InvalidArgumentError(HINT);
   if (zone !== undefined) return fixed(Date.parse(parseInstant(text)));
-  if (day !== undefined) return (name) => firstShowing(local, name, localTimeIn);
+  if (day !== undefined) return (name) => firstInstantAtLocalTime(local, name, localTimeIn);
   return (name, after) => {
     const today = Math.floor((after + offsetAt(after, name)) / DAY_MS) * DAY_MS + local;
-    const at = firstShowing(today, name, localTimeIn);
-    return at > after ? at : firstShowing(today + DAY_MS, name, localTimeIn);
+    const at = firstInstantAtLocalTime(today, name, localTimeIn);
+    return at > after ? at : firstInstantAtLocalTime(today + DAY_MS, name, localTimeIn);
   };
 }
 

@@ -6,7 +6,7 @@
 import { Command, Option } from 'commander';
 import { z } from 'zod';
 import type { Roster } from '../../../projections/on-call/shifts.ts';
-import { finished } from '../../../projections/store/steps.ts';
+import { runToCompletion } from '../../../projections/store/steps.ts';
 import {
   onCallNowSchema,
   onCallSchema,
@@ -169,7 +169,10 @@ async function everybodyOnCall(flags: ListFlags): Promise<NodeResponse<readonly 
     return askNode({ method: 'GET', path }, z.array(onCallNowSchema), flags);
   const rosters = await rostersIn(flags.config);
   if (!rosters.ok) return rosters;
-  return { ok: true, value: rosters.value.map((each) => finished(onCallNow(each, Date.now()))) };
+  return {
+    ok: true,
+    value: rosters.value.map((each) => runToCompletion(onCallNow(each, Date.now()))),
+  };
 }
 
 interface ZonedShifts {
@@ -221,7 +224,7 @@ async function fileShifts(
     );
   const [now, { zone }] = [Date.now(), roster.schedule];
   const from = flags.from?.(zone, now) ?? now;
-  const listed = finished(shiftsBetween(roster, from, flags.to?.(zone, from)));
+  const listed = runToCompletion(shiftsBetween(roster, from, flags.to?.(zone, from)));
   if (!listed.ok) return rejected(`${listed.message}; ${listed.hint}`);
   return { ok: true, value: { zone, rows: listed.value.map(shiftJson) } };
 }

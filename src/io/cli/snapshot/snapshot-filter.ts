@@ -25,7 +25,7 @@ import {
   type StatePage,
 } from '../../../projections/tables/snapshot-pages.ts';
 import type { Notification, State } from '../../../projections/state.ts';
-import { finished } from '../../../projections/store/steps.ts';
+import { runToCompletion } from '../../../projections/store/steps.ts';
 import { entries } from '../../../projections/store/table.ts';
 import { TABLES, type TableName } from '../../../projections/tables.ts';
 import { parseAlertQuery, type AlertQuery } from '../../replay/timeline/alert-filter.ts';
@@ -295,7 +295,7 @@ function silencesOf(
   // oxlint-disable-next-line walks/in-steps -- a tool has nothing else to do
   const all = [...entries(silences)];
   const part = new IndexPart(all.map(([id, { matchers }]) => [id, matchers] as const));
-  const index = finished(MatcherIndex.of([part]));
+  const index = runToCompletion(MatcherIndex.of([part]));
   const ids = new Set<string>();
   for (const labels of found.values()) for (const id of index.matching(labels)) ids.add(id);
   if (query.kind === 'fingerprint') return ids;

@@ -20,7 +20,7 @@ import { labelValue } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import { MalformedCommand } from '../../../commands/schema.ts';
-import { stepsOf, writtenOutSize } from '../../../projections/match/expressions.ts';
+import { instructionCountOf, writtenOutSize } from '../../../projections/match/regexps.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
 import { keyHashOf } from '../../lib/key-hash.ts';
 import { durationText } from '../../lib/time/durations.ts';
@@ -320,7 +320,7 @@ function checkMatchingCost(
     if (op === '=' || op === '!=') continue;
     // If the definition does not set the label, its value may come from a series name. Assume the longest value.
     const length = labelValue(labels, name).length || LIMITS.matchedText;
-    steps += (stepsOf(value) * length) / LIMITS.matchedText;
+    steps += (instructionCountOf(value) * length) / LIMITS.matchedText;
     if (steps <= MATCHING_STEPS_MAX) continue;
     const message = `its regular expressions take over ${MATCHING_STEPS_MAX} steps for one alert`;
     reader.problem(path, message, 'use smaller repeats, fewer expressions, or shorter labels');

@@ -10,7 +10,7 @@ import type { Actor } from '../../../commands/actor.ts';
 import type { ApplyConfig, Config, MetricPrefix } from '../../../commands/config.ts';
 import { encodeConfig, keepEncoded } from '../../../log/codec.ts';
 import { replacementWarnings } from '../../../projections/definitions/replacement-warnings.ts';
-import { REPLACED_NAMED_MAX } from '../../../projections/definitions/take-over.ts';
+import { REPLACED_NAMED_MAX } from '../../../projections/definitions/claims.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';

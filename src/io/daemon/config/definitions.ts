@@ -20,7 +20,7 @@ import { fileConfigOf, isInFile } from '../../../projections/definitions/lists.t
 import { definitionsIn, refusalOfDefine } from '../../../projections/definitions/refusals.ts';
 import { ruleRefusal } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
-import { finished, type Steps } from '../../../projections/store/steps.ts';
+import { runToCompletion, type Steps } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
 import { jsonOf } from '../../config/files/json.ts';
 import {
@@ -184,7 +184,7 @@ export class DefinitionChanges implements Definitions {
       const { expected = versionOf(state, each), kind, name } = each;
       if (!isInFile(file, kind, name) && expected === versionOf(state, each)) continue;
       const removal = { changes: [{ kind, name, expected, definition: null }], readWith: null };
-      const refusal = finished(refusalOfDefine(definitionsIn(state), removal));
+      const refusal = runToCompletion(refusalOfDefine(definitionsIn(state), removal));
       if (refusal !== null) return { ok: false, ...refusal };
     }
     const tooEarly = ruleRefusal(state, 'definitions', 'a definition of the API');

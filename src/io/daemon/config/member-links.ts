@@ -36,7 +36,7 @@ export function warnOfMemberLinks(
   let cancel = (): void => undefined;
   const look = (): void => {
     const { config, members } = node.view().state;
-    const hasLinks = directoryOf(config?.command.config ?? file).hasFurtherRecipients;
+    const hasLinks = directoryOf(config?.command.config ?? file).hasEscalationsOrFallbacks;
     if (hasLinks && (namesCluster || members.size > 1)) {
       logger.warn(
         'links to acknowledge alerts lead to one member, because --external-url is not set',

@@ -8,7 +8,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { hasRule } from '../../../projections/rules.ts';
-import { finished } from '../../../projections/store/steps.ts';
+import { runToCompletion } from '../../../projections/store/steps.ts';
 import { clientTime } from '../../http/modules.ts';
 import { proposeInTurn } from '../../http/proposals.ts';
 import { importCommands } from '../../http/tocsin/import.ts';
@@ -61,7 +61,7 @@ async function importAlertmanager(
     over: () => undefined,
     now: clientTime(node),
   };
-  const { commands, response } = finished(importCommands(stored, rules, state));
+  const { commands, response } = runToCompletion(importCommands(stored, rules, state));
   const { groups, refused, silences } = response;
   for (const { id, reason } of refused) {
     logger.error('silence not imported from Alertmanager', { silence: id, reason });

@@ -13,7 +13,7 @@ import type { Imported } from '../../../commands/imported.ts';
 import { RESOLVED_KEEP_MS } from '../../../projections/alerts/alerts.ts';
 import { logTimeOf } from '../../../projections/time/client-time.ts';
 import { auditEvents } from '../../../projections/cluster/audit.ts';
-import { NOT_OURS } from '../../../projections/notifications/imported.ts';
+import { IMPORTED_NOTIFICATION_ID } from '../../../projections/notifications/imported.ts';
 import { labelHash } from '../../../projections/notifications/label-hash.ts';
 import { certainlyNotified } from '../../../projections/notifications/uncertain-deliveries.ts';
 import { hasRule } from '../../../projections/rules.ts';
@@ -102,7 +102,10 @@ export function* carriedNotifications(
   const notified: Imported['notified'][number][] = [];
   for (const [integration, told] of Object.entries(group.told)) {
     // An import must not replace a notification that the present cluster has sent itself.
-    if ((known?.[integration]?.notification ?? NOT_OURS) !== NOT_OURS) continue;
+    if (
+      (known?.[integration]?.notification ?? IMPORTED_NOTIFICATION_ID) !== IMPORTED_NOTIFICATION_ID
+    )
+      continue;
     const firing: string[] = [];
     for (const fingerprint of certainlyNotified(told, group.doubts?.[integration])) {
       const alert = get(sides.old.alerts, fingerprint);

@@ -1,6 +1,6 @@
 /** What a link covers: the alerts of its group that fired when its message was decided, and still do; and the successors of the alerts that an edit has replaced. */
 
-import { isAnswerableInDip } from '../../../projections/on-call/acks.ts';
+import { canAcknowledgeInDip } from '../../../projections/on-call/acks.ts';
 import { suspendedAck } from '../../../projections/on-call/dips.ts';
 import type { Group, State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
@@ -76,7 +76,7 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
   for (const key of notified) {
     const alert = get(state.alerts, key);
     waitingAck ??= suspendedAck(alert?.dip, now);
-    if (isAnswerableInDip(alert, link.index, now)) inDip.push(key);
+    if (canAcknowledgeInDip(alert, link.index, now)) inDip.push(key);
     yield;
   }
   const uncovered = new Set<string>();

@@ -9,7 +9,7 @@ import { causesByField } from '../../../commands/causes.ts';
 import { labelValue } from '../../../commands/labels.ts';
 import { byAlertLabels, byLabelSet } from '../../../projections/alerts/alert-order.ts';
 import type { Alert, Group, State } from '../../../projections/state.ts';
-import { firstOf, sorted, type Steps } from '../../../projections/store/steps.ts';
+import { firstOf, sortInSteps, type Steps } from '../../../projections/store/steps.ts';
 import { Suppressions } from '../../../projections/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts';
 import { entries, existing, get, pagesOf } from '../../../projections/store/table.ts';
@@ -136,7 +136,7 @@ export function* groupList(moment: ListedState, query: AlertQuery): Parts {
     byLabelSet(a.labels, b.labels) || (a.receiver < b.receiver ? -1 : 1);
   yield '[';
   let beforeGroup = '';
-  for (const group of yield* sorted(groups, byLabelsAndReceiver)) {
+  for (const group of yield* sortInSteps(groups, byLabelsAndReceiver)) {
     const alerts: AlertEntry[] = [];
     for (const fingerprint of group.alerts) {
       const alert = get(state.alerts, fingerprint);
@@ -146,7 +146,7 @@ export function* groupList(moment: ListedState, query: AlertQuery): Parts {
       yield;
     }
     let before = `${beforeGroup}{"alerts":[`;
-    for (const [fingerprint, alert] of yield* sorted(alerts, byLabels)) {
+    for (const [fingerprint, alert] of yield* sortInSteps(alerts, byLabels)) {
       yield* suppressions.lookInto(alert.labels);
       const json = writer.json(fingerprint, alert, group);
       yield json === null ? undefined : before + json;

@@ -5,7 +5,7 @@
 import { LIMITS } from '../../../commands/limits.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import type { SetSilence } from '../../../commands/silences.ts';
-import { expressionFault, listFault } from '../../../projections/match/expressions.ts';
+import { regexpFault, listFault } from '../../../projections/match/regexps.ts';
 import { matches } from '../../../projections/match/matching.ts';
 import { cutMatcher } from '../../lib/text/cut-labels.ts';
 import { nameFault } from './names.ts';
@@ -111,7 +111,7 @@ function readMatcher(posted: unknown, rules: PostedSilenceRules): Query<Matcher>
   const isEqual = fields['isEqual'] ?? true;
   if (typeof isRegex !== 'boolean') return bad('isRegex must be a boolean');
   if (typeof isEqual !== 'boolean') return bad('isEqual must be a boolean');
-  const problem = isRegex ? expressionFault(value.value) : null;
+  const problem = isRegex ? regexpFault(value.value) : null;
   if (problem !== null)
     return bad(
       `invalid regular expression ${JSON.stringify(value.value.slice(0, 200))}: ${problem}`,

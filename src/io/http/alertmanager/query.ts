@@ -10,11 +10,11 @@ import type { Cause, CauseKind } from '../../../commands/causes.ts';
 import type { Labels } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import {
-  compiledExpression,
-  expressionFault,
+  compileRegexp,
+  regexpFault,
   isOverLimit,
   listFault,
-} from '../../../projections/match/expressions.ts';
+} from '../../../projections/match/regexps.ts';
 import { matchesAll } from '../../../projections/match/matching.ts';
 import { cutMatcher } from '../../lib/text/cut-labels.ts';
 import type { HttpEnv } from '../env.ts';
@@ -129,13 +129,13 @@ function readable<T>(text: string, parse: (text: string) => Query<T>): Query<T> 
 
 function receiverPattern(pattern: string): Query<((name: string) => boolean) | null> {
   if (pattern === '') return { ok: true, value: null };
-  const fault = expressionFault(pattern);
+  const fault = regexpFault(pattern);
   if (fault !== null) {
     // Scripts compare Alertmanager's error about an invalid pattern.
     const why = isOverLimit(fault) ? fault : `error parsing regexp: ${fault}`;
     return { ok: false, message: `failed to parse receiver param: ${why}` };
   }
-  const expression = compiledExpression(pattern);
+  const expression = compileRegexp(pattern);
   return { ok: true, value: (name) => expression.testExact(name) };
 }
 

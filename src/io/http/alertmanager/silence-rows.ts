@@ -5,7 +5,7 @@
 import type { Matcher } from '../../../commands/matchers.ts';
 import { silenceStatus, type SilenceStatus } from '../../../projections/suppressors/silences.ts';
 import type { Silence, State } from '../../../projections/state.ts';
-import { sorted, type Steps } from '../../../projections/store/steps.ts';
+import { sortInSteps, type Steps } from '../../../projections/store/steps.ts';
 import { entries } from '../../../projections/store/table.ts';
 import { labelsObject } from '../../../projections/views.ts';
 import type { SilenceAnswer } from '../../api/alertmanager.ts';
@@ -41,7 +41,7 @@ export function* silencesInOrder(
     yield;
     if (isWanted(entry[1])) wanted.push(entry);
   }
-  return yield* sorted(wanted, ([, a], [, b]) => byUse(a, b, now));
+  return yield* sortInSteps(wanted, ([, a], [, b]) => byUse(a, b, now));
 }
 
 export function silenceJson(id: string, silence: Silence, now: number): SilenceAnswer {

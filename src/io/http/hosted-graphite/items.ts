@@ -7,7 +7,7 @@
 
 import { definitionKey, type DefinitionKind } from '../../../commands/definitions.ts';
 import type { State } from '../../../projections/state.ts';
-import { finished, type Steps } from '../../../projections/store/steps.ts';
+import { runToCompletion, type Steps } from '../../../projections/store/steps.ts';
 import { entries, get } from '../../../projections/store/table.ts';
 import type { DefinitionRow } from '../../../projections/tables/definitions.ts';
 import { keyHashOf } from '../../lib/key-hash.ts';
@@ -43,7 +43,7 @@ export class Collection<Request> {
 
   /** By id. */
   in(state: State): ReadonlyMap<string, Item<Request>> {
-    const items = finished(itemsInSteps(state)).get(this.kind) ?? new Map();
+    const items = runToCompletion(itemsInSteps(state)).get(this.kind) ?? new Map();
     return items as ReadonlyMap<string, Item<Request>>;
   }
 

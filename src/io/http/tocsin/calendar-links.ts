@@ -14,7 +14,7 @@ import {
 import { ruleRefusal } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
-import { sorted, type Steps } from '../../../projections/store/steps.ts';
+import { sortInSteps, type Steps } from '../../../projections/store/steps.ts';
 import { entries, get } from '../../../projections/store/table.ts';
 import {
   CALENDAR_PATH,
@@ -101,7 +101,9 @@ function* listLinks(
     if (link.schedule !== (schedule ?? link.schedule)) continue;
     links.push({ id, ...link, createdAt: timeText(at) });
   }
-  return yield* sorted(links, (a, b) => compareStrings(a.createdAt + a.id, b.createdAt + b.id));
+  return yield* sortInSteps(links, (a, b) =>
+    compareStrings(a.createdAt + a.id, b.createdAt + b.id),
+  );
 }
 
 async function postLink(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {

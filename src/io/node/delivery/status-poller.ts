@@ -9,7 +9,7 @@ import { UNDELIVERED_DETAIL, type FinalOutcome } from '../../../commands/deliver
 import { LIMITS } from '../../../commands/limits.ts';
 import { awaitingGroups, type Rows } from '../../../projections/notifications/followed.ts';
 import type { Notification, State } from '../../../projections/state.ts';
-import { finished } from '../../../projections/store/steps.ts';
+import { runToCompletion } from '../../../projections/store/steps.ts';
 import { entries, get } from '../../../projections/store/table.ts';
 import type { Followed } from '../../../projections/tables/followed.ts';
 import { Canceller } from '../../lib/cancellation.ts';
@@ -170,7 +170,7 @@ function presentKey(
     group: (key) => get(state.groups, key),
   };
   const searched = { group, firing: firing.slice(0, SEARCHED_ALERTS_MAX) };
-  return finished(awaitingGroups(rows, id, searched))[0]?.integration ?? integration;
+  return runToCompletion(awaitingGroups(rows, id, searched))[0]?.integration ?? integration;
 }
 
 /** Returns the final outcome that `answer` implies, or null if polling should continue. */

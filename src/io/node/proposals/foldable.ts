@@ -20,7 +20,7 @@ import { matcherText, type Matcher } from '../../../commands/matchers.ts';
 import { MalformedCommand } from '../../../commands/schema.ts';
 import { compileFormula } from '../../../projections/conditions/formula.ts';
 import { patternsProblem } from '../../../projections/match/exclusions.ts';
-import { compiledExpression } from '../../../projections/match/expressions.ts';
+import { compileRegexp } from '../../../projections/match/regexps.ts';
 import type { Build } from '../../../projections/reducers.ts';
 
 /** Throws {@link MalformedCommand} for the first command that this build cannot fold. */
@@ -109,7 +109,7 @@ function requireMatchers(where: string, matchers: readonly Matcher[]): void {
   for (const matcher of matchers) {
     if (matcher.op === '=' || matcher.op === '!=') continue;
     try {
-      compiledExpression(matcher.value);
+      compileRegexp(matcher.value);
     } catch (error) {
       throw new MalformedCommand(
         `${where}, matcher ${matcherText(matcher)}`,

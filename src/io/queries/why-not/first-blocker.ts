@@ -20,7 +20,7 @@ import {
 } from '../../../projections/match/routing.ts';
 import { limitReached } from '../../../projections/alerts/deferrals.ts';
 import type { Alert, Group, NotifiedAlert, State } from '../../../projections/state.ts';
-import { isOnlyTried } from '../../../projections/notifications/followed.ts';
+import { isUnconfirmedAlert } from '../../../projections/notifications/followed.ts';
 import { get } from '../../../projections/store/table.ts';
 import { namesakesOf } from '../../../projections/conditions/check-of-alert.ts';
 import { waitingAlertOf } from '../../../projections/sources/registry.ts';
@@ -237,7 +237,7 @@ function integrationBlocker(
     !resolved && reason === 'every alert is acknowledged' && get(state.acks, key) !== undefined;
   const notified = told[integration];
   if (notified?.[resolved ? 'resolved' : 'firing'].includes(key) === true) {
-    if (isOnlyTried(notified, key)) return unconfirmedBlocker(state, notified);
+    if (isUnconfirmedAlert(notified, key)) return unconfirmedBlocker(state, notified);
     const isStale = !resolved && reason === 'every alert is stale or acknowledged';
     const detail = isAcknowledged || isStale ? { detail: `and is not repeated: ${reason}` } : {};
     return { kind: 'notified', at: notified.at, ...detail };

@@ -13,7 +13,7 @@ import { Projection, seriesIdsOf } from '../../../projections/projection.ts';
 import { REDUCERS_MAX, THIS_BUILD } from '../../../projections/reducers.ts';
 import { seriesGenerationOf } from '../../../projections/series/series-ids.ts';
 import type { Alert, State } from '../../../projections/state.ts';
-import { finished } from '../../../projections/store/steps.ts';
+import { runToCompletion } from '../../../projections/store/steps.ts';
 import { changedTable, get } from '../../../projections/store/table.ts';
 import type { Transition } from '../../../projections/transitions.ts';
 import { localTimeIn } from '../../lib/time/zone.ts';
@@ -62,7 +62,7 @@ export class PreviewRun {
   readonly #inputs: Inputs;
   readonly #options: PreviewRunOptions;
   readonly #leader: VirtualLeader;
-  readonly #names = finished(seriesIdsOf(INITIAL_STATE));
+  readonly #names = runToCompletion(seriesIdsOf(INITIAL_STATE));
   /** For each position in `inputs.names`, the id of the series in the preview's fold; -1 until it is known. */
   readonly #ids: Int32Array;
   readonly #open = new Map<string, Firing>();

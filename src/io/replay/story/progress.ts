@@ -1,6 +1,6 @@
 /** Tracks how far an alert has come towards one integration during one episode. */
 
-import { isOnlyTried } from '../../../projections/notifications/followed.ts';
+import { isUnconfirmedAlert } from '../../../projections/notifications/followed.ts';
 import type { Alert, State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import { counted } from '../../lib/text/counted.ts';
@@ -147,7 +147,7 @@ export function notifiedTimes(
     for (const [integration, told] of Object.entries(group.told)) {
       const { at, firing } = told;
       if (at < alert.startsAt || !firing.includes(fingerprint)) continue;
-      if (isOnlyTried(told, fingerprint)) continue;
+      if (isUnconfirmedAlert(told, fingerprint)) continue;
       times.set(integration, at).set(receiverOf(integration), at);
     }
   }

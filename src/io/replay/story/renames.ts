@@ -13,7 +13,7 @@ import {
 } from '../../../projections/reload/pairing.ts';
 import { pairingSince } from '../../../projections/reload/renames.ts';
 import type { State } from '../../../projections/state.ts';
-import { finished } from '../../../projections/store/steps.ts';
+import { runToCompletion } from '../../../projections/store/steps.ts';
 import type { EscalationTrail } from './escalation-trail.ts';
 import { integrationName, receiverOf } from '../../queries/wording/names.ts';
 import type { Progress } from './progress.ts';
@@ -53,7 +53,7 @@ export class Renames {
       return null;
     let change = CHANGES.get(after);
     if (change?.before !== before)
-      change = { before, after, pairing: finished(pairingSince(state, before)) };
+      change = { before, after, pairing: runToCompletion(pairingSince(state, before)) };
     CHANGES.set(after, change);
     const { pairing } = change;
     if (pairing.integrations.size + pairing.receivers.size + pairing.schedules.size === 0)

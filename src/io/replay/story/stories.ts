@@ -6,7 +6,7 @@
 import { fingerprint, labelsFrom, labelsText, type Labels } from '../../../commands/labels.ts';
 import { limitReached } from '../../../projections/alerts/deferrals.ts';
 import type { State } from '../../../projections/state.ts';
-import { finished } from '../../../projections/store/steps.ts';
+import { runToCompletion } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
 import { Suppressions } from '../../../projections/suppressors/suppressions.ts';
 import { localTimeIn } from '../../lib/time/zone.ts';
@@ -96,7 +96,7 @@ export async function explain(
       const atEnd = valuesOf(labelsFrom(Object.entries(story.labels)), known, endsAt, run);
       return atEnd === undefined ? story : { ...story, atEnd };
     }),
-    ...(hasNoStory ? finished(explainedChecks(known, query.matchers, endsAt)) : {}),
+    ...(hasNoStory ? runToCompletion(explainedChecks(known, query.matchers, endsAt)) : {}),
     more,
     unknown: collector.unknown,
   };
@@ -112,7 +112,8 @@ function valuesOf(
 ): Story['whenFired'] {
   if (state?.config?.command.config.expressionChecks === undefined) return undefined;
   return (
-    finished(evaluationOfAlert(state, labels, at, (series) => run.seriesId(series))) ?? undefined
+    runToCompletion(evaluationOfAlert(state, labels, at, (series) => run.seriesId(series))) ??
+    undefined
   );
 }
 
@@ -293,7 +294,7 @@ export class StoryCollector {
     const end =
       whyNot === null || state === null || gap !== null
         ? null
-        : { state, suppressions: finished(Suppressions.at({ state, now, localTimeIn })) };
+        : { state, suppressions: runToCompletion(Suppressions.at({ state, now, localTimeIn })) };
     const stories = [...this.#stories].map(([key, story]) =>
       story.finish(whyNot, state, waiting.get(key) ?? null, end),
     );

@@ -14,7 +14,7 @@ import { STALE_AFTER_MS } from '../../../commands/expression-checks.ts';
 import { labelPairs, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
 import { matcherText } from '../../../commands/matchers.ts';
 import { fileConfigOf } from '../../../projections/definitions/lists.ts';
-import { indexRules, type PlacedRule } from '../../../projections/prometheus/definitions.ts';
+import { indexRules, type ConfiguredRule } from '../../../projections/prometheus/definitions.ts';
 import { shardText } from '../../../projections/match/ownership.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
 import type { AppliedConfig } from '../../../projections/state.ts';
@@ -181,7 +181,7 @@ function ruleChanges(before: Config, after: Config): readonly string[] {
     );
   const [a, b] = [[...indexRules(before).rules.values()], [...indexRules(after).rules.values()]];
   const shared = new Set([a, b].flatMap((all) => [...repeatedNames(all.map(({ rule }) => rule))]));
-  const rulesOf = (all: readonly PlacedRule[]): readonly Named[] =>
+  const rulesOf = (all: readonly ConfiguredRule[]): readonly Named[] =>
     numbered(
       all.map(({ group, rule: { id: _id, keepFiringMs, name, ...rest } }) => ({
         ...rest,

@@ -5,11 +5,11 @@
 
 import { LIMITS } from '../../../commands/limits.ts';
 import {
-  compiledExpression,
-  expressionFault,
+  compileRegexp,
+  regexpFault,
   workOf,
   writtenOutSize,
-} from '../../../projections/match/expressions.ts';
+} from '../../../projections/match/regexps.ts';
 import type { GoRun } from '../values.ts';
 
 /** The cost in template steps of running one instruction of a compiled regular expression. */
@@ -40,7 +40,7 @@ export function replacedAll(
   const find = searcher(expression, text, run);
   run.spend(replacement.length / 16);
   const parts = replacementParts(replacement);
-  const names = compiledExpression(expression).namedGroups();
+  const names = compileRegexp(expression).namedGroups();
   let result = '';
   let copied = 0;
   for (let at = 0; at <= text.length;) {
@@ -74,12 +74,12 @@ interface Found {
 function searcher(expression: string, text: string, run: GoRun): (from: number) => Found | null {
   run.spend(expression.length / 4);
   spendOnCompiling(expression, run);
-  const fault = expressionFault(expression);
+  const fault = regexpFault(expression);
   if (fault !== null) throw new Error(`invalid regular expression "${expression}": ${fault}`);
   const { stepsPerCharacter, looksFar } = workOf(expression);
   const cost = stepsPerCharacter * STEPS_PER_INSTRUCTION;
   run.spend(text.length * cost);
-  const matcher = compiledExpression(expression).matcher(text);
+  const matcher = compileRegexp(expression).matcher(text);
   const groups = matcher.groupCount();
   return (from) => {
     if (looksFar && from > 0) run.spend((text.length - from) * cost);

@@ -17,7 +17,7 @@ import {
   offTickTimer,
 } from '../../../../projections/on-call/off-ticks.ts';
 import type { State } from '../../../../projections/state.ts';
-import { finished } from '../../../../projections/store/steps.ts';
+import { runToCompletion } from '../../../../projections/store/steps.ts';
 import { get } from '../../../../projections/store/table.ts';
 import { sameGroupIn } from './same-group.ts';
 
@@ -127,7 +127,7 @@ function decisionsOf(
   keys: readonly string[],
   options: Options,
 ): ReadonlyMap<string, Flush> {
-  const decisions = finished(decideGroups(state, at, keys, options));
+  const decisions = runToCompletion(decideGroups(state, at, keys, options));
   return new Map(decisions.map((decision) => [timerOf(decision), decision]));
 }
 

@@ -7,7 +7,7 @@ import type { Digest } from '../../../../commands/decisions.ts';
 import { decideDigests } from '../../../../projections/on-call/digest-decisions.ts';
 import { digestTimer } from '../../../../projections/on-call/digest-windows.ts';
 import type { State } from '../../../../projections/state.ts';
-import { finished } from '../../../../projections/store/steps.ts';
+import { runToCompletion } from '../../../../projections/store/steps.ts';
 import { get } from '../../../../projections/store/table.ts';
 import { changedTimers } from '../../../../projections/store/timers.ts';
 import { contentKey } from '../../messages/message.ts';
@@ -52,5 +52,7 @@ function decideDigest(
   options: Options,
 ): Digest | undefined {
   const flushTimers = changedTimers({}, [{ key: digestTimer(integration), at, set: true }]);
-  return finished(decideDigests({ ...state, flushTimers }, at, { ...options, groupsMax: 1 }))[0];
+  return runToCompletion(
+    decideDigests({ ...state, flushTimers }, at, { ...options, groupsMax: 1 }),
+  )[0];
 }

@@ -10,7 +10,7 @@
 import type { Config } from '../../../../commands/config.ts';
 import type { Evaluation, RuleResult } from '../../../../commands/evaluation.ts';
 import { fingerprint } from '../../../../commands/labels.ts';
-import { indexRules, type PlacedRule } from '../../../../projections/prometheus/definitions.ts';
+import { indexRules, type ConfiguredRule } from '../../../../projections/prometheus/definitions.ts';
 import { withLacking } from '../../../../projections/prometheus/replicas.ts';
 import { groupStatus, presentSets, ruleStatus } from '../../../../projections/prometheus/views.ts';
 import type { State } from '../../../../projections/state.ts';
@@ -68,7 +68,7 @@ export function* unrecordedRules(a: Config, b: Config): Generator<string> {
 }
 
 /** Returns a string of all settings, apart from the id, that determine a rule's results. */
-function queryOf({ externalLabels, group, rule }: PlacedRule): string {
+function queryOf({ externalLabels, group, rule }: ConfiguredRule): string {
   const { allowsPartial, intervalMs, limit, params, queryOffsetMs } = group;
   return JSON.stringify([
     rule.expr,

@@ -11,11 +11,11 @@ import { LIMITS } from '../../commands/limits.ts';
 import type { Matcher } from '../../commands/matchers.ts';
 
 /** Returns why a regular expression is refused, or null if it is valid and within the limits. */
-export function expressionFault(expression: string): string | null {
-  const fault = sizeFault(expression);
+export function regexpFault(regexp: string): string | null {
+  const fault = sizeFault(regexp);
   if (fault !== null) return fault;
   try {
-    return stepsFault(stepsOf(expression));
+    return instructionsFault(instructionCountOf(regexp));
   } catch (error) {
     return (error as Error).message.replace('error parsing regexp: ', '');
   }
@@ -26,36 +26,36 @@ export function expressionFault(expression: string): string | null {
  * been accepted on its own.
  */
 export function listFault(matchers: readonly Matcher[]): string | null {
-  let steps = 0;
+  let executed = 0;
   for (const { op, value } of matchers) {
-    if (op === '=~' || op === '!~') steps += stepsOf(value);
+    if (op === '=~' || op === '!~') executed += instructionCountOf(value);
   }
-  return stepsFault(steps);
+  return instructionsFault(executed);
 }
 
 /** Compiles a regular expression. The most recent results are cached, because several callers compile the same one. */
-export function compiledExpression(expression: string): RE2JS {
-  return kept(expression).compiled;
+export function compileRegexp(regexp: string): RE2JS {
+  return cachedRegexp(regexp).compiled;
 }
 
 /** The cost of searching a string for a regular expression. */
-export interface ExpressionWork {
+export interface RegexpWork {
   /** The most instructions that run for each character of the string. */
   readonly stepsPerCharacter: number;
   /** Whether a search can read far beyond a match, as `a.*b|a` does. Each search may then read the whole string. */
   readonly looksFar: boolean;
 }
 
-export function workOf(expression: string): ExpressionWork {
-  const found = kept(expression);
+export function workOf(regexp: string): RegexpWork {
+  const found = cachedRegexp(regexp);
   return (found.work ??= {
-    stepsPerCharacter: stepsOf(expression) / LIMITS.matchedText,
+    stepsPerCharacter: instructionCountOf(regexp) / LIMITS.matchedText,
     looksFar: looksFar(found.compiled),
   });
 }
 
 /** Several regular expressions that are matched against a string in one pass. */
-export interface CombinedExpressions {
+export interface CombinedRegexps {
   /** Returns the indexes of the regular expressions that match the whole string, in no particular order. */
   readonly matching: (text: string) => readonly number[];
 }
@@ -64,10 +64,10 @@ export interface CombinedExpressions {
 const COMBINED_BYTES_MAX = 1024 * 1024;
 
 /** Compiles several regular expressions into one set. */
-export function combinedExpressions(expressions: readonly string[]): CombinedExpressions {
+export function combineRegexps(regexps: readonly string[]): CombinedRegexps {
   const set = new RE2Set(RE2Set.ANCHOR_BOTH, 0, COMBINED_BYTES_MAX);
   // Add each regular expression unchanged, as it was validated. Wrapped in parentheses, `\Qa` would not compile.
-  for (const expression of expressions) set.add(expression);
+  for (const regexp of regexps) set.add(regexp);
   set.compile();
   return { matching: (text) => set.match(text) };
 }
@@ -86,8 +86,8 @@ const LITERAL = /^(?:[^\\.+*?()|[\]{}^$]|\\[^\p{L}\p{N}])*$/u;
  * If a regular expression is just a list of literal strings, such as `web-1|web-2`, returns these strings. Otherwise
  * returns null.
  */
-export function literalsOf(expression: string): readonly string[] | null {
-  const inner = /^\^?\((?:\?:)?([^()]*)\)\$?$/.exec(expression)?.[1] ?? expression;
+export function literalsOf(regexp: string): readonly string[] | null {
+  const inner = /^\^?\((?:\?:)?([^()]*)\)\$?$/.exec(regexp)?.[1] ?? regexp;
   const texts = new Set<string>();
   for (const part of inner.split('|')) {
     const text = part.replace(/^\^/, '').replace(/(?<!\\)\$$/, '');
@@ -104,38 +104,38 @@ export function isOverLimit(fault: string): boolean {
   );
 }
 
-function sizeFault(expression: string): string | null {
-  if (expression.length > LIMITS.expression) {
+function sizeFault(regexp: string): string | null {
+  if (regexp.length > LIMITS.expression) {
     return `it has over ${LIMITS.expression} characters: use several shorter ones`;
   }
-  return writtenOutSize(expression) > LIMITS.expressionSize
+  return writtenOutSize(regexp) > LIMITS.expressionSize
     ? `it compiles to over ${LIMITS.expressionSize} instructions: repeat less, or use shorter ones`
     : null;
 }
 
-function stepsFault(steps: number): string | null {
-  if (steps <= LIMITS.expressionSteps) return null;
+function instructionsFault(executed: number): string | null {
+  if (executed <= LIMITS.expressionSteps) return null;
   return (
     `it takes over ${LIMITS.expressionSteps} steps on a value of ${LIMITS.matchedText} characters: ` +
     'use smaller repeats, or fewer alternatives after .*'
   );
 }
 
-interface Kept {
+interface CachedRegexp {
   readonly compiled: RE2JS;
   /** The worst-case number of instructions, computed on first use. */
   steps?: number;
-  work?: ExpressionWork;
+  work?: RegexpWork;
 }
 
 const KEPT_MAX = 64;
-const last = new Map<string, Kept>();
+const last = new Map<string, CachedRegexp>();
 
-function kept(expression: string): Kept {
-  const known = last.get(expression);
+function cachedRegexp(regexp: string): CachedRegexp {
+  const known = last.get(regexp);
   if (known !== undefined) return known;
-  const fresh: Kept = { compiled: RE2JS.compile(expression) };
-  keep(last, expression, fresh, KEPT_MAX);
+  const fresh: CachedRegexp = { compiled: RE2JS.compile(regexp) };
+  keep(last, regexp, fresh, KEPT_MAX);
   return fresh;
 }
 
@@ -143,9 +143,9 @@ function kept(expression: string): Kept {
  * Returns the most instructions that a valid regular expression can execute on a string of `LIMITS.matchedText`
  * characters.
  */
-export function stepsOf(expression: string): number {
-  const found = kept(expression);
-  return (found.steps ??= countedSteps(found.compiled));
+export function instructionCountOf(regexp: string): number {
+  const found = cachedRegexp(regexp);
+  return (found.steps ??= countInstructions(found.compiled));
 }
 
 /** A Unicode class has hundreds of ranges, and counts as this many literal characters. */
@@ -160,7 +160,7 @@ const REPEAT = /\{(\d+)(?:(,)(\d*))?\}/y;
  * Estimates how many instructions a regular expression compiles to, without compiling it. The estimate is never much
  * too low. Invalid syntax is counted as literal characters; the compiler rejects it later.
  */
-export function writtenOutSize(expression: string): number {
+export function writtenOutSize(regexp: string): number {
   const open: number[] = [];
   let size = 0;
   let atom = 0;
@@ -169,10 +169,10 @@ export function writtenOutSize(expression: string): number {
     atom = weight;
     size += weight;
   };
-  while (at < expression.length) {
-    const char = expression.charAt(at);
+  while (at < regexp.length) {
+    const char = regexp.charAt(at);
     REPEAT.lastIndex = at;
-    const repeat = char === '{' ? REPEAT.exec(expression) : null;
+    const repeat = char === '{' ? REPEAT.exec(regexp) : null;
     if (repeat !== null) {
       const [all, least = '', , most = ''] = repeat;
       const copies = Math.max(1, Number(least), Number(most));
@@ -191,12 +191,12 @@ export function writtenOutSize(expression: string): number {
       size += 2;
       atom = size - before;
     } else if (char === '\\') {
-      const [weight, length] = escapeAt(expression, at);
+      const [weight, length] = escapeAt(regexp, at);
       add(weight);
       at += length;
     } else if (char === '[') {
-      const end = classEnd(expression, at);
-      const inner = expression.slice(at, end);
+      const end = classEnd(regexp, at);
+      const inner = regexp.slice(at, end);
       const unicode = [...inner.matchAll(/\\[pP]/g)].length;
       add(1 + inner.length / 8 + UNICODE_CLASS * unicode);
       at = end;
@@ -211,12 +211,12 @@ export function writtenOutSize(expression: string): number {
 }
 
 /** Returns the estimated size and the length in characters of the escape sequence after a backslash. */
-function escapeAt(expression: string, at: number): readonly [weight: number, length: number] {
-  const char = expression.charAt(at);
+function escapeAt(regexp: string, at: number): readonly [weight: number, length: number] {
+  const char = regexp.charAt(at);
   const braced = /[pPx]\{[^}]*\}/y;
   braced.lastIndex = at;
   const weight = char === 'p' || char === 'P' ? UNICODE_CLASS : 1;
-  const length = braced.exec(expression)?.[0].length ?? (weight > 1 ? 2 : 1);
+  const length = braced.exec(regexp)?.[0].length ?? (weight > 1 ? 2 : 1);
   return [weight, length];
 }
 
@@ -224,20 +224,20 @@ function escapeAt(expression: string, at: number): readonly [weight: number, len
  * Returns the index after the character class whose content begins at `at`, or the length of the string if the class is
  * never closed.
  */
-function classEnd(expression: string, at: number): number {
+function classEnd(regexp: string, at: number): number {
   let end = at;
-  if (expression[end] === '^') end++;
-  if (expression[end] === ']') end++;
-  while (end < expression.length && expression[end] !== ']') {
-    if (expression[end] === '\\') end++;
-    else if (expression.startsWith('[:', end)) end = afterName(expression, end);
+  if (regexp[end] === '^') end++;
+  if (regexp[end] === ']') end++;
+  while (end < regexp.length && regexp[end] !== ']') {
+    if (regexp[end] === '\\') end++;
+    else if (regexp.startsWith('[:', end)) end = afterName(regexp, end);
     end++;
   }
-  return Math.min(end + 1, expression.length);
+  return Math.min(end + 1, regexp.length);
 }
 
-function afterName(expression: string, at: number): number {
-  const close = expression.indexOf(':]', at);
+function afterName(regexp: string, at: number): number {
+  const close = regexp.indexOf(':]', at);
   return close < 0 ? at : close + 1;
 }
 
@@ -259,19 +259,19 @@ interface Instruction {
  * Counts the instructions executed in the worst case: all threads run over a string of the maximum length, in which
  * every character matches every class. No real string costs more. Counting stops once the limit is exceeded.
  */
-function countedSteps(compiled: RE2JS): number {
+function countInstructions(compiled: RE2JS): number {
   const program = compiled.re2().prog;
   const instructions = program.inst as readonly Instruction[];
   const seenAt = new Int32Array(instructions.length).fill(-1);
   let threads: number[] = [];
-  let steps = 0;
+  let executed = 0;
   const follow = (from: number, time: number, next: number[]): void => {
     const stack = [from];
     for (let pc = stack.pop(); pc !== undefined; pc = stack.pop()) {
       const instruction = instructions[pc];
       if (instruction === undefined || seenAt[pc] === time) continue;
       seenAt[pc] = time;
-      steps++;
+      executed++;
       const { op, out, arg } = instruction;
       if (op >= RUNE && op <= RUNE_ANY_NOT_NL) next.push(out);
       else if (op === ALT || op === ALT_MATCH) stack.push(arg, out);
@@ -281,13 +281,14 @@ function countedSteps(compiled: RE2JS): number {
   follow(program.start, 0, threads);
   for (let time = 1; time <= LIMITS.matchedText && threads.length > 0; time++) {
     const next: number[] = [];
-    const before = steps;
+    const before = executed;
     for (const thread of threads) follow(thread, time, next);
-    if (steps > LIMITS.expressionSteps) return steps;
-    if (sameThreads(threads, next)) return steps + (LIMITS.matchedText - time) * (steps - before);
+    if (executed > LIMITS.expressionSteps) return executed;
+    if (sameThreads(threads, next))
+      return executed + (LIMITS.matchedText - time) * (executed - before);
     threads = next;
   }
-  return steps;
+  return executed;
 }
 
 /**

@@ -16,17 +16,17 @@ import type { Group, State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
 import {
-  isToldOfNewAlerts,
+  isNotifiedOfNewAlerts,
   recordedKeys,
   selectionFor,
-  takenForFiring,
+  alertsBelievedFiring,
   type DecidedAlerts,
   type Selection,
 } from './announced.ts';
 import { recipientOf, type Recipient } from './directory.ts';
 import type { EscalationPlan } from './escalation-plan.ts';
 
-export interface FurtherCase {
+export interface VerdictInput {
   readonly state: State;
   readonly group: Group;
   readonly alerts: DecidedAlerts;
@@ -39,13 +39,13 @@ export interface FurtherCase {
  * Adds the verdicts for these integrations to `own`, the verdicts for the route's receiver. If a step names the route's
  * receiver too, its two verdicts are merged.
  */
-export function* withFurtherVerdicts(
+export function* addEscalationVerdicts(
   own: readonly Verdict[],
-  each: FurtherCase,
+  each: VerdictInput,
 ): Steps<readonly Verdict[]> {
   const { group, isTick, plan, senders, state } = each;
   const { config } = configOf(state).command;
-  const reached = (plan.change?.next?.reached ?? []).filter(isToldOfNewAlerts);
+  const reached = (plan.change?.next?.reached ?? []).filter(isNotifiedOfNewAlerts);
   const active = new Map(reached.map((reach) => [reach.integration, reach]));
   const verdicts = new Map(own.map((verdict) => [verdict.integration, verdict]));
   for (const key of isTick
@@ -86,7 +86,7 @@ export function* withFurtherVerdicts(
  * Returns the reason of the integration's undelivered step or hand-over, or null if it has none. Such a notification is
  * decided again, so that it lists the current alerts.
  */
-function owedStep({ group, state }: FurtherCase, key: string): Reason | null {
+function owedStep({ group, state }: VerdictInput, key: string): Reason | null {
   const reason = get(state.notifications, group.owed[key] ?? '')?.reason;
   return reason === 'escalation step' || reason === 'hand-over' ? reason : null;
 }
@@ -96,7 +96,7 @@ function owedStep({ group, state }: FurtherCase, key: string): Reason | null {
  * route's receiver, these integrations get no repeats after `repeat_interval`.
  */
 function reasonAtTick(
-  each: FurtherCase,
+  each: VerdictInput,
   key: string,
   recipient: Recipient,
   reach: Reach | undefined,
@@ -125,7 +125,7 @@ function hasNewAlert(
   const known = new Set(
     last === undefined
       ? group.escalation?.alerts
-      : takenForFiring(group, reach.integration, recipient),
+      : alertsBelievedFiring(group, reach.integration, recipient),
   );
   return firing.some((fingerprint) => !known.has(fingerprint));
 }

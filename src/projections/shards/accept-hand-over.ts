@@ -1,5 +1,5 @@
 /**
- * Folds the `takeOver` command, which hands over the alerts of series that have moved here from another shard.
+ * Folds the `acceptHandOver` command, which hands over the alerts of series that have moved here from another shard.
  *
  * No alert is started if the readings on this shard have already shown its recovery, so the command is safe to repeat.
  */
@@ -17,7 +17,7 @@ import type { Steps } from '../store/steps.ts';
 import { breachOf } from '../tables/series.ts';
 import type { Transaction } from '../transaction.ts';
 
-export function* takeOver(tx: Transaction, command: TakeOver): Steps<void> {
+export function* acceptHandOver(tx: Transaction, command: TakeOver): Steps<void> {
   for (const moved of command.series) {
     yield;
     const { alerts, name } = moved;

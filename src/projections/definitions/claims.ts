@@ -15,7 +15,7 @@ import type { DefinitionRow } from '../tables/definitions.ts';
 import type { Transaction } from '../transaction.ts';
 import { fileComparison } from './file-comparison.ts';
 import { countsOf, isInFile } from './lists.ts';
-import { RoutePlacer, withoutUnusedRoutes } from '../match/own-routes.ts';
+import { RouteResolver, withoutUnusedRoutes } from '../match/own-routes.ts';
 import { withRemaining, type DefinitionsView } from './refusals.ts';
 
 /** The most replaced definitions that the warning lists by name. */
@@ -46,41 +46,41 @@ export function* withDefinitions(
   }
   const applied = tx.config?.command.config;
   if (applied?.defined === undefined) return file;
-  const taken: (readonly [key: string, row: DefinitionRow])[] = [];
+  const claimed: (readonly [key: string, row: DefinitionRow])[] = [];
   let remaining = 0;
   for (const [key, row] of tx.entries('definitions')) {
     yield;
-    if (isInFile(file, row.kind, row.name)) taken.push([key, row]);
+    if (isInFile(file, row.kind, row.name)) claimed.push([key, row]);
     else remaining++;
   }
-  if (taken.length > 0) {
-    taken.sort(([a], [b]) => compareStrings(a, b));
-    yield* removeTaken(tx, taken, yield* fileComparison(applied, file, routeLabels));
+  if (claimed.length > 0) {
+    claimed.sort(([a], [b]) => compareStrings(a, b));
+    yield* removeClaimed(tx, claimed, yield* fileComparison(applied, file, routeLabels));
   }
-  const placer = new RoutePlacer(file.route, applied.defined.nextRoute);
+  const resolver = new RouteResolver(file.route, applied.defined.nextRoute);
   const all: OwnRoutes[] = [];
   for (const own of applied.defined.routes) {
     yield;
     const row = tx.get('definitions', definitionKey(own.kind, own.name));
     if (row !== undefined)
-      all.push({ ...own, routes: placer.place(row.name, row.routes, own.routes ?? []) });
+      all.push({ ...own, routes: resolver.resolve(row.name, row.routes, own.routes ?? []) });
     // The groups of a deleted definition may still owe resolutions, so keep its routes. They are copied so that their
     // nodes are rebuilt under the new root.
     else if (own.routes === null) all.push({ ...own });
   }
   const routes = yield* withoutUnusedRoutes(tx, all);
   if (remaining + routes.length === 0) return file;
-  const defined = { ...applied.defined, ofFile: countsOf(file), routes, nextRoute: placer.next };
+  const defined = { ...applied.defined, ofFile: countsOf(file), routes, nextRoute: resolver.next };
   return { ...withRemaining(file, applied), defined };
 }
 
-function* removeTaken(
+function* removeClaimed(
   tx: Transaction,
-  taken: readonly (readonly [key: string, row: DefinitionRow])[],
+  claimed: readonly (readonly [key: string, row: DefinitionRow])[],
   isSameInFile: (row: DefinitionRow) => boolean,
 ): Steps<void> {
   const replaced = [];
-  for (const [key, row] of taken) {
+  for (const [key, row] of claimed) {
     yield;
     const { kind, name } = row;
     const isReplaced = !isSameInFile(row);

@@ -21,7 +21,7 @@ import type { CheckEdit } from '../tables/read-times.ts';
 import { breachOf, isDeferred, type Breach } from '../tables/series.ts';
 
 /** The possible statuses, the most urgent first. */
-export const VERDICTS = [
+export const INSTANCE_STATUSES = [
   'firing',
   'deferred',
   'pending',
@@ -30,29 +30,33 @@ export const VERDICTS = [
   'ok',
 ] as const;
 
-export type Verdict = (typeof VERDICTS)[number];
-export type UnknownCause = Extract<Verdict, 'not-evaluated' | 'no-value'>;
+export type InstanceStatus = (typeof INSTANCE_STATUSES)[number];
+export type UnknownCause = Extract<InstanceStatus, 'not-evaluated' | 'no-value'>;
 
-export function isUnknown(verdict: Verdict): verdict is UnknownCause {
-  return verdict === 'not-evaluated' || verdict === 'no-value';
+export function isUnknown(status: InstanceStatus): status is UnknownCause {
+  return status === 'not-evaluated' || status === 'no-value';
 }
 
-function verdictOf(phase: LevelAlert['phase'], isEvaluated: boolean, hasValue: boolean): Verdict {
+function statusOf(
+  phase: LevelAlert['phase'],
+  isEvaluated: boolean,
+  hasValue: boolean,
+): InstanceStatus {
   if (phase !== 'clear') return phase;
   if (!isEvaluated) return 'not-evaluated';
   return hasValue ? 'ok' : 'no-value';
 }
 
 /** Returns the status of a series under a plain check. Throughout this file, `now` is a listening time. */
-export function plainVerdict(
+export function plainStatus(
   state: State,
   compiled: CompiledCheck,
   id: number,
   now: number,
-): Verdict {
+): InstanceStatus {
   const breach = breachOf(rowAt(state.breaches, id), compiled.id);
-  if (breach !== undefined) return verdictOf(phaseOf(breach), true, true);
-  return verdictWithoutBreach(state, compiled, readTimeOf(state, id), now);
+  if (breach !== undefined) return statusOf(phaseOf(breach), true, true);
+  return statusWithoutBreach(state, compiled, readTimeOf(state, id), now);
 }
 
 function phaseOf(breach: Breach): LevelAlert['phase'] {
@@ -61,19 +65,19 @@ function phaseOf(breach: Breach): LevelAlert['phase'] {
 }
 
 /** Returns the status, under a plain check, of any series that has this read time and no breach. */
-export function verdictWithoutBreach(
+export function statusWithoutBreach(
   state: State,
   { check, id }: CompiledCheck,
   readTime: number,
   now: number,
-): Verdict {
+): InstanceStatus {
   // Assume `ok` where the read time says nothing: older reducer versions do not record it, and the series of
   // `delivery_failures` get a reading only when they change.
   if (!hasRule(state, 'readTimes') || check.series.startsWith(`${FAILURES_SERIES};`)) return 'ok';
   const isEvaluated = readTime > NOT_READ && readTime >= (editOf(state, id)?.readTime ?? 0);
   // A `missing` check always has a value, because the absence of readings is what it measures.
   const hasValue = check.condition.kind === 'missing' || now - readTime <= staleAgeOf(check);
-  return verdictOf('clear', isEvaluated, hasValue);
+  return statusOf('clear', isEvaluated, hasValue);
 }
 
 export function editOf(state: State, checkId: number): CheckEdit | undefined {
@@ -127,7 +131,7 @@ export function* isNamedEvaluated(
 }
 
 /** Returns the status of each level of an instance. */
-export function levelVerdicts(evaluated: Evaluated): readonly Verdict[] {
+export function levelStatuses(evaluated: Evaluated): readonly InstanceStatus[] {
   const { compiled, evaluation, instance, isEvaluated } = evaluated;
   const { check, formula } = compiled;
   const found = evaluation.resultOf(formula);
@@ -137,10 +141,10 @@ export function levelVerdicts(evaluated: Evaluated): readonly Verdict[] {
     // A total that looks like a breach only because some of its series are missing counts as having no value.
     if (result === 1 && isOpenResult(check, level, found, alert)) result = NaN;
     // If the value is in breach but there is no alert, the fold has not evaluated that value yet.
-    return verdictOf(alert?.phase ?? 'clear', isEvaluated && result !== 1, !Number.isNaN(result));
+    return statusOf(alert?.phase ?? 'clear', isEvaluated && result !== 1, !Number.isNaN(result));
   });
 }
 
-export function mostUrgent(verdicts: readonly Verdict[]): Verdict {
-  return VERDICTS.find((each) => verdicts.includes(each)) ?? 'ok';
+export function mostUrgent(statuses: readonly InstanceStatus[]): InstanceStatus {
+  return INSTANCE_STATUSES.find((each) => statuses.includes(each)) ?? 'ok';
 }

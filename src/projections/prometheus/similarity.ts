@@ -2,7 +2,7 @@
 
 import { labelPairs } from '../../commands/labels.ts';
 import type { AlertingRule } from '../../commands/rule-groups.ts';
-import type { PlacedRule } from './definitions.ts';
+import type { ConfiguredRule } from './definitions.ts';
 
 interface Query {
   /** The query without comments, and without white space outside of strings. */
@@ -20,7 +20,7 @@ const COMPARED_LENGTH_MAX = 2_048;
 
 const queries = new WeakMap<AlertingRule, Query>();
 
-export function queryOf({ rule }: PlacedRule): Query {
+export function queryOf({ rule }: ConfiguredRule): Query {
   const known = queries.get(rule);
   if (known !== undefined) return known;
   const text = rule.expr.replace(STRING_OR_SPACE, '$1');
@@ -39,7 +39,7 @@ export function queryOf({ rule }: PlacedRule): Query {
  * Returns the similarity of two rules as a list of scores, to be compared from first to last. A higher score means more
  * similar.
  */
-export function likenessOf(last: PlacedRule, next: PlacedRule): readonly number[] {
+export function similarityOf(last: ConfiguredRule, next: ConfiguredRule): readonly number[] {
   const [before, after] = [queryOf(last), queryOf(next)];
   const labels = new Map(labelPairs(last.rule.labels));
   const distance = before.numbers.reduce(
@@ -57,6 +57,6 @@ export function likenessOf(last: PlacedRule, next: PlacedRule): readonly number[
 }
 
 /** Compares two lists of scores, so that sorting puts the most similar pair first. */
-export function byLikeness(a: readonly number[], b: readonly number[]): number {
+export function bySimilarity(a: readonly number[], b: readonly number[]): number {
   return a.map((number, i) => (b[i] ?? 0) - number).find((difference) => difference !== 0) ?? 0;
 }
