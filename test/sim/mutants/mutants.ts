@@ -166,8 +166,8 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: 'src/projections/notifications/notifications.ts',
-        was: 'else tryAgain(tx, id, { ...tried, uncertain: true }, command, pauseAfter(tx, id, row));',
-        becomes: 'else tryAgain(tx, id, tried, command, pauseAfter(tx, id, row));',
+        was: 'else tryAgain(tx, id, { ...tried, uncertain: true }, command, retryDelayMs(tx, id, row));',
+        becomes: 'else tryAgain(tx, id, tried, command, retryDelayMs(tx, id, row));',
       },
     ],
   },
