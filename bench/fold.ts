@@ -189,7 +189,7 @@ function notify(history: History): void {
   history.at += 60_000;
   const options = {
     node: 'bench',
-    senders: new Set(['webhook']),
+    integrationTypes: new Set(['webhook']),
     localTimeIn: noTimeIntervals,
     nextCronTime,
     underWay: [],

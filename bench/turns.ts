@@ -91,7 +91,7 @@ function oneGroup(): void {
 }
 
 function decideAndDeliver(what: string, now: number): void {
-  const options = { localTimeIn, senders: new Set(['webhook']), groupsMax: 1 };
+  const options = { localTimeIn, integrationTypes: new Set(['webhook']), groupsMax: 1 };
   const decided = runToCompletion(decide(projection.state, now, options));
   measure(`fold a decision about all alerts, which ${what}`, foldAt(now, decided));
   for (const [notification, { status }] of entries(projection.state.notifications)) {
@@ -135,7 +135,7 @@ function foldInSteps(command: Command): Iterator<unknown> {
 }
 
 function decideAll(): Iterator<unknown> {
-  const options = { localTimeIn, senders: new Set(['webhook']), groupsMax: GROUPS };
+  const options = { localTimeIn, integrationTypes: new Set(['webhook']), groupsMax: GROUPS };
   return decide(moment.state, LATER, options);
 }
 

@@ -19,7 +19,7 @@ const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
 export const DAY_MS = 24 * HOUR_MS;
 
-const CLUSTER = { node: 'n1', senders: new Set(['webhook']) };
+const CLUSTER = { node: 'n1', integrationTypes: new Set(['webhook']) };
 
 /** Readings of a number of series in turn, of which one in a hundred crosses the threshold. */
 class Readings {

@@ -44,7 +44,7 @@ import { hasDue, oldestDue, someDue } from './store/timers.ts';
 export interface DecideOptions {
   readonly localTimeIn: LocalTimeIn;
   /** The integration types that this build can send. */
-  readonly senders: ReadonlySet<string>;
+  readonly integrationTypes: ReadonlySet<string>;
   /** The most groups to decide in one call, so that the log entry stays small. */
   readonly groupsMax: number;
   /** Only groups whose tick was due by this time are decided. Defaults to `now`. */
@@ -130,7 +130,7 @@ function* flushOf(
   timer: string,
   group: Group,
   { digests, onCall, suppressions }: SharedContext,
-  { onOmitted, senders }: Pick<DecideOptions, 'onOmitted' | 'senders'>,
+  { onOmitted, integrationTypes }: Pick<DecideOptions, 'onOmitted' | 'integrationTypes'>,
 ): Steps<Flush> {
   const { config } = configOf(state).command;
   const key = groupOfTimer(timer);
@@ -145,7 +145,7 @@ function* flushOf(
       const name = integrationKey(group.receiver, integration);
       if (receiver === undefined || !isDecidedNext(group, name)) return [];
       const selection = selectionFor(group, name, receiver, true, alerts);
-      const reason = senders.has(integration.type)
+      const reason = integrationTypes.has(integration.type)
         ? reasonFor(state, now, {
             group,
             name,
@@ -183,7 +183,7 @@ function* flushOf(
       firing: replaced.size === 0 ? firing : firing.filter((each) => !replaced.has(each)),
       isTick,
     });
-    const input = { state, group, alerts, plan, senders, isTick };
+    const input = { state, group, alerts, plan, integrationTypes, isTick };
     const { overdue, verdicts: all } = yield* addFallbackVerdicts(
       yield* addEscalationVerdicts(verdicts, input),
       {

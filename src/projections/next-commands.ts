@@ -59,7 +59,7 @@ export interface NextOptions extends Pick<DecideOptions, 'onOmitted' | 'startBud
   /** The name of this node, which is recorded in each attempt. */
   readonly node: string;
   /** The integration types that this build can send. */
-  readonly senders: ReadonlySet<string>;
+  readonly integrationTypes: ReadonlySet<string>;
   readonly localTimeIn: LocalTimeIn;
   readonly nextCronTime: NextCronTime;
   /** One integration key for each attempt that this process is running. */

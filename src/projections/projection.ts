@@ -177,7 +177,7 @@ export class Projection {
     if (leads) yield* postpone(tx, resumeListening(tx, first));
     yield* fireTimers(tx);
     const commands = yield* reduceFrom(leads ? 1 : 0, tx, batch.commands, this.#build);
-    if (tx.instancesToJudge.size > 0) yield* judgeInstances(tx);
+    if (tx.instancesToEvaluate.size > 0) yield* judgeInstances(tx);
     yield* reviewGroups(tx);
     const state = yield* tx.finish();
     const took = commands === batch.commands ? batch : { at: batch.at, commands };

@@ -84,7 +84,7 @@ export class Transaction {
   /**
    * The keys of the rows of `instances` to evaluate at the end of the entry, each with what triggered the evaluation.
    */
-  readonly instancesToJudge = new Map<string, 'reading' | 'timer' | 'start'>();
+  readonly instancesToEvaluate = new Map<string, 'reading' | 'timer' | 'start'>();
   /**
    * For each key in `instances` whose check uses `held()`, the ids of the series that have left the instance in this
    * entry.

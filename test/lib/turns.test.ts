@@ -98,7 +98,7 @@ test('one entry with thousands of alerts, and all that is folded about their one
     most[what] = mostRowsOf(projection.foldInSteps(++index, { at: ++at, commands }));
   };
   const decided = (): readonly Command[] => {
-    const options = { localTimeIn, senders: new Set(['webhook']), groupsMax: 1 };
+    const options = { localTimeIn, integrationTypes: new Set(['webhook']), groupsMax: 1 };
     return runToCompletion(decide(projection.state, (at += 60_000), options));
   };
   const delivered = (): readonly Command[] =>
@@ -168,7 +168,7 @@ test('thousands of owed notifications are summed in steps', () => {
   const grouped = configCommand(config({ route: route({ by: ['instance'] }) }));
   const froms = Array.from({ length: ALERTS / PER_COMMAND }, (_, i) => i * PER_COMMAND);
   projection.apply(1, { at: START, commands: [grouped, ...froms.map(alerts)] });
-  const options = { localTimeIn, senders: new Set(['webhook']), groupsMax: ALERTS };
+  const options = { localTimeIn, integrationTypes: new Set(['webhook']), groupsMax: ALERTS };
   const at = START + 60_000;
   projection.apply(2, { at, commands: runToCompletion(decide(projection.state, at, options)) });
   // when

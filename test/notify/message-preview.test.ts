@@ -16,8 +16,8 @@ function sent(integration: string, ...answers: readonly number[]) {
 route: {receiver: team, group_wait: 0s}
 receivers: [{name: team, ${integration}}]
 `;
-  const senders = [...notifiers.keys()];
-  const desk = new Desk({ config: configOf(source), senders }).answers('team', ...answers);
+  const integrationTypes = [...notifiers.keys()];
+  const desk = new Desk({ config: configOf(source), integrationTypes }).answers('team', ...answers);
   desk.push({ alertname: 'Down', host: 'a' }, { until: '23:00:00' }).at('0:01');
   const [id = ''] = Object.values(desk.state.notifications.directories)
     .flatMap((directory) => Object.values(directory))

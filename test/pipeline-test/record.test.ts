@@ -165,7 +165,7 @@ receivers:
     if (!read.ok) throw new Error(JSON.stringify(read.problems));
     const desk = new Desk({
       config: null,
-      senders: ['slack', 'webhook', 'pagerduty'],
+      integrationTypes: ['slack', 'webhook', 'pagerduty'],
     });
     desk
       .append({ kind: 'config', ...read.command })

@@ -57,7 +57,7 @@ it('alerts beyond the limit of a group are counted, and are not new at each tick
   const { now, state } = desk.at('1:00');
   const omitted: number[] = [];
   const onOmitted = (count: number): void => void omitted.push(count);
-  const options = { localTimeIn, senders: new Set(['webhook']), groupsMax: 1, onOmitted };
+  const options = { localTimeIn, integrationTypes: new Set(['webhook']), groupsMax: 1, onOmitted };
   const flushes = runToCompletion(decide(state, now + 600_000, options));
   expect(flushes).toMatchObject([{ verdicts: [{ notify: false }] }]);
   expect(omitted).toEqual([3]);
@@ -67,11 +67,15 @@ it('groups that are always due do not keep an older group waiting', () => {
   const desk = new Desk({ config: config({ route: route({ by: 'all' }) }) });
   desk.push({ alertname: 'Oldest' });
   const { group } = runToCompletion(
-    decide(desk.state, desk.now + 600_000, { localTimeIn, senders: new Set(), groupsMax: 1 }),
+    decide(desk.state, desk.now + 600_000, {
+      localTimeIn,
+      integrationTypes: new Set(),
+      groupsMax: 1,
+    }),
   )[0]!;
   desk.at('0:01');
   for (let n = 0; n < 200; n++) desk.push({ alertname: 'Busy', n: String(n) });
-  const options = { localTimeIn, senders: new Set(['webhook']), groupsMax: 1 };
+  const options = { localTimeIn, integrationTypes: new Set(['webhook']), groupsMax: 1 };
   expect(runToCompletion(decide(desk.state, desk.now + 600_000, options))).toMatchObject([
     { group },
   ]);

@@ -90,7 +90,7 @@ const outcomes: Outcomes = ({ notification: { integration, resolved } }) => {
 class Cluster {
   readonly #projection = new Projection(INITIAL_STATE);
   readonly #leader = new VirtualLeader(
-    { node: 'node-1', senders: new Set(['webhook']) },
+    { node: 'node-1', integrationTypes: new Set(['webhook']) },
     { log: this, localTimeIn, outcomes },
   );
   readonly #expiry = new SeriesExpiry({

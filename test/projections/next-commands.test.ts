@@ -13,7 +13,7 @@ import { Desk } from '../support/scenario.ts';
 function optionsAt(now: number) {
   return {
     node: 'node-2',
-    senders: new Set(['webhook']),
+    integrationTypes: new Set(['webhook']),
     localTimeIn,
     nextCronTime,
     underWay: [] as readonly string[],

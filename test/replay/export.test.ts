@@ -222,8 +222,8 @@ function hostile(): Desk {
     timeIntervals: [interval(SECRET, { times: [[0, 5]], weekdays: [[1, 5]] })],
     monitors: [{ name: SECRET, type: 'http', intervalMs: 1_000, timeoutMs: 500, settings }],
   });
-  const senders = INTEGRATIONS.map(({ schema }) => schema.type);
-  const desk = new Desk({ config: null, senders });
+  const integrationTypes = INTEGRATIONS.map(({ schema }) => schema.type);
+  const desk = new Desk({ config: null, integrationTypes });
   const actor = { kind: 'user', name: SECRET } as const;
   const templates = [{ name: `${SECRET}.tmpl`, text: SECRET }];
   const said = {

@@ -24,13 +24,16 @@ export interface NullResult {
   readonly differences: readonly string[];
 }
 
-export function nullWhatIf(log: readonly LogEntry[], senders: ReadonlySet<string>): NullResult {
+export function nullWhatIf(
+  log: readonly LogEntry[],
+  integrationTypes: ReadonlySet<string>,
+): NullResult {
   const differences: string[] = [];
   let [decisions, rootsCompared] = [0, 0];
   const fold = new Fold();
   const second = new SecondFold(
     { index: 0, at: 0, state: INITIAL_STATE },
-    { senders, change: NO_CHANGE },
+    { integrationTypes, change: NO_CHANGE },
     {
       localTimeIn,
       receivers: { keeps: () => true, outcomes: delivering() },

@@ -244,7 +244,7 @@ export async function predicted(recording: Recording, model: Config): Promise<Wh
       to: Infinity,
       warmUpMs: 0,
       toleranceMs: 0,
-      senders: SENDERS,
+      integrationTypes: SENDERS,
       onProgress: () => undefined,
     },
     { localTimeIn, receivers: new IdealReceivers() },

@@ -194,7 +194,7 @@ test('what the caller takes over is left, and the rest is done', () => {
   const log = new FoldedLog();
   const left = new Set<string>();
   const leader = new VirtualLeader(
-    { node: NODE, senders: new Set(['webhook']) },
+    { node: NODE, integrationTypes: new Set(['webhook']) },
     {
       log,
       localTimeIn,
@@ -391,7 +391,7 @@ function leaderOf(log: FoldedLog, outcomes: Outcomes, entriesMax?: number): Virt
   return new VirtualLeader(
     {
       node: NODE,
-      senders: new Set(['webhook']),
+      integrationTypes: new Set(['webhook']),
       commitMs: COMMIT_MS,
       ...(entriesMax === undefined ? {} : { entriesMax }),
     },

@@ -32,7 +32,7 @@ const LATE_MS_MAX = 2_000;
 /** Simulated receivers are slow, and fail at times. */
 const DELIVERED_WITHIN_MS = 25_000;
 
-type Fact<Kind> = Extract<Transition, { readonly kind: Kind }>;
+type TransitionOf<Kind> = Extract<Transition, { readonly kind: Kind }>;
 
 interface Page {
   /** The log index of its decision. */
@@ -92,9 +92,10 @@ export class EscalationLaws {
     const { batch, index, transitions } = entry;
     this.#at = batch.at;
     const ticks = new Set<Flush>();
-    for (const fact of transitions) {
-      this.#follow(fact, index, batch.at);
-      if (fact.kind === 'decision' && fact.flush.isOffTick !== true) ticks.add(fact.flush);
+    for (const transition of transitions) {
+      this.#follow(transition, index, batch.at);
+      if (transition.kind === 'decision' && transition.flush.isOffTick !== true)
+        ticks.add(transition.flush);
     }
     if (state === undefined) return;
     for (const tick of ticks) this.#expectNextStep(state, tick, index);
@@ -117,42 +118,45 @@ export class EscalationLaws {
     }
   }
 
-  #follow(fact: Transition, index: number, at: number): void {
-    if (fact.kind === 'config') {
-      [this.#config, this.#reloadedAt] = [fact.config, index];
-    } else if (fact.kind === 'escalationMoved') {
+  #follow(transition: Transition, index: number, at: number): void {
+    if (transition.kind === 'config') {
+      [this.#config, this.#reloadedAt] = [transition.config, index];
+    } else if (transition.kind === 'escalationMoved') {
       this.#count('escalation moved');
-      const running = this.#running.get(fact.from);
-      this.#running.delete(fact.from);
-      if (running !== undefined) this.#running.set(fact.group, running);
-    } else if (fact.kind === 'firing') {
+      const running = this.#running.get(transition.from);
+      this.#running.delete(transition.from);
+      if (running !== undefined) this.#running.set(transition.group, running);
+    } else if (transition.kind === 'firing') {
       // An alert that returns to its escalation may still be acknowledged as the occurrence before its dip.
-      if (!this.#dipped.delete(fact.fingerprint)) this.#fired.set(fact.fingerprint, index);
-      this.#opened.set(fact.fingerprint, index);
-    } else if (fact.kind === 'resolved') {
-      if (!this.#acknowledged.delete(fact.fingerprint)) this.#dipped.add(fact.fingerprint);
-    } else if (fact.kind === 'acknowledged') {
-      if (fact.isRestored === true) this.#fired.delete(fact.fingerprint);
-      if ((this.#fired.get(fact.fingerprint) ?? 0) > Number(fact.ack.comment))
-        throw new LawBroken(ONE_OCCURRENCE, `${fact.fingerprint} at ${index}`);
-      this.#acknowledged.add(fact.fingerprint);
-    } else if (fact.kind === 'unacknowledged') {
-      this.#count(`acknowledgement ended: ${fact.cause}`);
-      this.#acknowledged.delete(fact.fingerprint);
-      this.#opened.set(fact.fingerprint, index);
-    } else if (fact.kind === 'escalationEnded') {
-      this.#count(`escalation ended: ${fact.cause}`);
-      if (fact.cause === 'reload') throw new LawBroken(SAME_MEANING, `${fact.group} has ended`);
-      this.#running.delete(fact.group);
-    } else if (fact.kind === 'escalationPaused' || fact.kind === 'escalationResumed') {
-      this.#onPause(fact, at);
-    } else if (fact.kind === 'escalated') this.#onStep(fact, at);
-    else if (fact.kind === 'notification') this.#onNotification(fact, index);
+      if (!this.#dipped.delete(transition.fingerprint))
+        this.#fired.set(transition.fingerprint, index);
+      this.#opened.set(transition.fingerprint, index);
+    } else if (transition.kind === 'resolved') {
+      if (!this.#acknowledged.delete(transition.fingerprint))
+        this.#dipped.add(transition.fingerprint);
+    } else if (transition.kind === 'acknowledged') {
+      if (transition.isRestored === true) this.#fired.delete(transition.fingerprint);
+      if ((this.#fired.get(transition.fingerprint) ?? 0) > Number(transition.ack.comment))
+        throw new LawBroken(ONE_OCCURRENCE, `${transition.fingerprint} at ${index}`);
+      this.#acknowledged.add(transition.fingerprint);
+    } else if (transition.kind === 'unacknowledged') {
+      this.#count(`acknowledgement ended: ${transition.cause}`);
+      this.#acknowledged.delete(transition.fingerprint);
+      this.#opened.set(transition.fingerprint, index);
+    } else if (transition.kind === 'escalationEnded') {
+      this.#count(`escalation ended: ${transition.cause}`);
+      if (transition.cause === 'reload')
+        throw new LawBroken(SAME_MEANING, `${transition.group} has ended`);
+      this.#running.delete(transition.group);
+    } else if (transition.kind === 'escalationPaused' || transition.kind === 'escalationResumed') {
+      this.#onPause(transition, at);
+    } else if (transition.kind === 'escalated') this.#onStep(transition, at);
+    else if (transition.kind === 'notification') this.#onNotification(transition, index);
   }
 
   /** A pause postpones the next step by its own length and no more, so the times of firing add up to the waits. */
   #onPause(
-    { escalation, group, kind }: Fact<'escalationPaused' | 'escalationResumed'>,
+    { escalation, group, kind }: TransitionOf<'escalationPaused' | 'escalationResumed'>,
     at: number,
   ): void {
     const running = this.#running.get(group);
@@ -177,7 +181,7 @@ export class EscalationLaws {
     this.#running.set(group, { ...rest, nextAt: running.nextAt, undelivered });
   }
 
-  #onStep({ escalation, group }: Fact<'escalated' | 'escalationEnded'>, at: number): void {
+  #onStep({ escalation, group }: TransitionOf<'escalated' | 'escalationEnded'>, at: number): void {
     const { nextAt, round, step } = escalation;
     const steps = this.#config.escalations?.[0]?.steps ?? [];
     const before = this.#running.get(group);
@@ -207,7 +211,7 @@ export class EscalationLaws {
     this.#count('step taken');
   }
 
-  #onNotification({ givenUp, id, row }: Fact<'notification'>, index: number): void {
+  #onNotification({ givenUp, id, row }: TransitionOf<'notification'>, index: number): void {
     const running = this.#running.get(row.group);
     const settings = recipientOf(this.#config, row.integration)?.integration.settings ?? '';
     const decidedAt = Number.parseInt(id, 10);

@@ -65,14 +65,20 @@ export class Jobs {
 
   /** Called when the first node folds an entry. */
   applied({ transitions }: AppliedEntry): void {
-    for (const fact of transitions) {
-      if (fact.kind !== 'overdue') continue;
-      const heartbeat = this.#heartbeats.find(({ name }) => name === fact.heartbeat);
-      const intervalMs = fact.reason === 'late' ? (heartbeat?.intervalMs ?? 0) : 0;
+    for (const transition of transitions) {
+      if (transition.kind !== 'overdue') continue;
+      const heartbeat = this.#heartbeats.find(({ name }) => name === transition.heartbeat);
+      const intervalMs = transition.reason === 'late' ? (heartbeat?.intervalMs ?? 0) : 0;
       const since =
-        intervalMs > 0 && fact.lastPingAt > 0 ? fact.lastPingAt : fact.dueAt - intervalMs;
-      this.#modules.count(`heartbeat ${fact.reason}`);
-      this.#modules.listening.expectListened(fact.heartbeat, since, intervalMs + fact.graceMs);
+        intervalMs > 0 && transition.lastPingAt > 0
+          ? transition.lastPingAt
+          : transition.dueAt - intervalMs;
+      this.#modules.count(`heartbeat ${transition.reason}`);
+      this.#modules.listening.expectListened(
+        transition.heartbeat,
+        since,
+        intervalMs + transition.graceMs,
+      );
     }
   }
 

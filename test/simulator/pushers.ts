@@ -156,20 +156,22 @@ export class Pushers {
       return command.kind === 'alerts' ? command.alerts : [];
     });
     this.#log.push({ at: batch.at, state, pushes });
-    for (const fact of transitions) {
-      if (fact.kind !== 'resolved') continue;
-      const expired = get(before.alerts, fact.fingerprint);
+    for (const transition of transitions) {
+      if (transition.kind !== 'resolved') continue;
+      const expired = get(before.alerts, transition.fingerprint);
       const { explicit, timeout } = this.#promised;
-      const promised = (expired?.endsByTimeout === true ? timeout : explicit).get(fact.fingerprint);
-      for (const each of [explicit, timeout]) each.delete(fact.fingerprint);
-      this.#endedAt.set(fact.fingerprint, this.#log.length - 1);
-      if (fact.cause !== 'expired' || promised === undefined) continue;
+      const promised = (expired?.endsByTimeout === true ? timeout : explicit).get(
+        transition.fingerprint,
+      );
+      for (const each of [explicit, timeout]) each.delete(transition.fingerprint);
+      this.#endedAt.set(transition.fingerprint, this.#log.length - 1);
+      if (transition.cause !== 'expired' || promised === undefined) continue;
       const endedAt = expired?.endsByTimeout === true ? batch.at : (expired?.endsAt ?? 0);
       if (endedAt >= promised) continue;
       // A push with an end so near replaces a later end.
       if (expired !== undefined && logTimeOf(endedAt, expired) - expired.updatedAt <= NEAR_END_MS)
         continue;
-      const facts = `${fact.labels.join(' ')} in entry ${index}, ${promised - endedAt} ms early`;
+      const facts = `${transition.labels.join(' ')} in entry ${index}, ${promised - endedAt} ms early`;
       throw new LawBroken('no alert expires before its acknowledged end', facts);
     }
   }

@@ -101,21 +101,21 @@ export class RulePollers {
   applied({ batch, transitions }: AppliedEntry, state: State | undefined): void {
     if (this.#index.rules.size === 0) return;
     const isEvaluation = batch.commands.some(({ kind }) => kind === 'evaluation');
-    for (const fact of transitions) {
-      if (fact.kind === 'leader') this.#leaders++;
-      if (fact.kind === 'ignored' && fact.command === 'evaluation')
+    for (const transition of transitions) {
+      if (transition.kind === 'leader') this.#leaders++;
+      if (transition.kind === 'ignored' && transition.command === 'evaluation')
         this.#modules.count('evaluation ignored');
-      if (!('labels' in fact) || labelValue(fact.labels, 'instance') === '') continue;
-      const key = fact.labels.join(' ');
-      const hasEnded = fact.kind === 'resolved' || fact.kind === 'alertCleared';
-      if (hasEnded && labelValue(fact.labels, 'instance') === 'stays') {
+      if (!('labels' in transition) || labelValue(transition.labels, 'instance') === '') continue;
+      const key = transition.labels.join(' ');
+      const hasEnded = transition.kind === 'resolved' || transition.kind === 'alertCleared';
+      if (hasEnded && labelValue(transition.labels, 'instance') === 'stays') {
         throw new LawBroken('the state of a rule survives every fault', key);
       }
-      if (fact.kind === 'alertPending') {
+      if (transition.kind === 'alertPending') {
         this.#pending.set(key, { since: batch.at, leaders: this.#leaders });
-      } else if (fact.kind === 'firing') {
+      } else if (transition.kind === 'firing') {
         if (!isEvaluation) throw new LawBroken('only an evaluation fires a rule', key);
-        this.#fired(key, fact.labels);
+        this.#fired(key, transition.labels);
       }
     }
     if (isEvaluation && state !== undefined) this.#expectResults(state);

@@ -242,30 +242,33 @@ export class Senders {
   /** Called when the first node folds an entry. */
   applied({ transitions }: AppliedEntry, state: State | undefined): void {
     if (this.#senders.size === 0 || state === undefined) return;
-    for (const fact of transitions) this.#judge(fact, state);
+    for (const transition of transitions) this.#judge(transition, state);
     for (const [, name] of rowsOf(state.series)) {
       if (name.startsWith('servers.') && !owns(shardOf(state), name))
         throw new LawBroken('a shard has only its own series', name);
     }
   }
 
-  #judge(fact: Transition, state: State): void {
+  #judge(transition: Transition, state: State): void {
     const { count } = this.#modules;
-    if (fact.kind === 'held') count('alert held');
-    if (fact.kind === 'sender') {
-      count(`sender ${fact.change}`);
-      const sender = this.#senders.get(fact.sender);
-      if (fact.change === 'down' && sender?.heardRun === sender?.run)
-        throw new LawBroken('a sender that lives is not down', fact.sender);
+    if (transition.kind === 'held') count('alert held');
+    if (transition.kind === 'sender') {
+      count(`sender ${transition.change}`);
+      const sender = this.#senders.get(transition.sender);
+      if (transition.change === 'down' && sender?.heardRun === sender?.run)
+        throw new LawBroken('a sender that lives is not down', transition.sender);
     }
-    if (fact.kind !== 'resolved') return;
-    const name = labelValue(fact.labels, 'alertname');
-    if (name.startsWith('forwarded-')) count(`forwarded alert ${fact.cause}`);
+    if (transition.kind !== 'resolved') return;
+    const name = labelValue(transition.labels, 'alertname');
+    if (name.startsWith('forwarded-')) count(`forwarded alert ${transition.cause}`);
     if (this.#lasting.has(name))
-      throw new LawBroken('an alert that its sender has does not end', `${name}: ${fact.cause}`);
-    if (fact.cause !== 'released') return;
+      throw new LawBroken(
+        'an alert that its sender has does not end',
+        `${name}: ${transition.cause}`,
+      );
+    if (transition.cause !== 'released') return;
     count('alert released');
-    if (get(state.alerts, fact.fingerprint)?.resolved === true)
+    if (get(state.alerts, transition.fingerprint)?.resolved === true)
       throw new LawBroken('a released alert leaves no end to notify', name);
   }
 

@@ -392,13 +392,17 @@ class Simulation implements Witness {
 
   applied(host: Host, entry: AppliedEntry): void {
     const { index, batch, transitions } = entry;
-    for (const fact of transitions) {
-      if (fact.kind === 'firing' && fact.check !== null)
-        this.#coverage.count(`${fact.check} fired`);
+    for (const transition of transitions) {
+      if (transition.kind === 'firing' && transition.check !== null)
+        this.#coverage.count(`${transition.check} fired`);
       // No simulated receiver rejects a notification permanently, but an accepted SMS may be lost.
-      if (fact.kind !== 'notification' || fact.row.status !== 'rejected' || fact.wasAccepted)
+      if (
+        transition.kind !== 'notification' ||
+        transition.row.status !== 'rejected' ||
+        transition.wasAccepted
+      )
         continue;
-      this.#break(new LawBroken('no trouble of a receiver ends what it is owed', fact.id));
+      this.#break(new LawBroken('no trouble of a receiver ends what it is owed', transition.id));
     }
     this.#mix(`${host.name}${index}:${batch.at}:${batch.commands.length}`);
     this.#checker.applied(host, entry);

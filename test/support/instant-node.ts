@@ -99,9 +99,9 @@ export class InstantNode implements NodeHandle {
   }
 
   /** Takes and folds the decisions that are due now, as a leader would. */
-  decide(senders: readonly string[] = ['webhook']): void {
+  decide(integrationTypes: readonly string[] = ['webhook']): void {
     this.fold([{ kind: 'clock' }]);
-    const options = { localTimeIn, senders: new Set(senders), groupsMax: 1_000 };
+    const options = { localTimeIn, integrationTypes: new Set(integrationTypes), groupsMax: 1_000 };
     const decisions = runToCompletion(decide(this.view().state, this.#at, options));
     if (decisions.length > 0) this.fold(decisions);
   }

@@ -84,7 +84,7 @@ interface DeskOptions {
   /** When `0:00` is: a UTC date that `Date.parse` reads. */
   readonly startsAt?: string;
   /** Types of integrations that this build can send. */
-  readonly senders?: readonly string[];
+  readonly integrationTypes?: readonly string[];
   /** The reducer version; by default the newest. Only a test of an old rule names one. */
   readonly reducers?: number;
 }
@@ -113,7 +113,7 @@ export class Desk {
   readonly log: Uint8Array[] = [];
   #projection = new Projection(INITIAL_STATE);
   readonly #start: number;
-  readonly #senders: ReadonlySet<string>;
+  readonly #integrationTypes: ReadonlySet<string>;
   readonly #answers = new Map<string, Answer[]>();
   readonly #timeline: { readonly at: number; readonly transition: Transition }[] = [];
   readonly #withheld: string[] = [];
@@ -128,13 +128,13 @@ export class Desk {
   constructor({
     config = defaultConfig(),
     startsAt,
-    senders = ['webhook'],
+    integrationTypes = ['webhook'],
     reducers = REDUCERS_MAX,
   }: DeskOptions = {}) {
     this.#start = Date.parse(startsAt ?? '2026-01-05T00:00:00Z');
     this.#now = this.#start;
     this.#hasSharedAlerts = hasRule(reducers, 'sharedAlerts');
-    this.#senders = new Set(senders);
+    this.#integrationTypes = new Set(integrationTypes);
     if (reducers > 1) this.append({ kind: 'reducers', version: reducers });
     if (config !== null) this.config(config);
   }
@@ -334,7 +334,7 @@ export class Desk {
 
   /** What would be decided now. */
   decisions(): readonly Flush[] {
-    const options = { localTimeIn, senders: this.#senders, groupsMax: 1_000 };
+    const options = { localTimeIn, integrationTypes: this.#integrationTypes, groupsMax: 1_000 };
     return runToCompletion(decide(this.state, this.#now, options));
   }
 
@@ -417,7 +417,7 @@ export class Desk {
   #turn(node: string): void {
     const options = {
       node,
-      senders: this.#senders,
+      integrationTypes: this.#integrationTypes,
       localTimeIn,
       nextCronTime,
       underWay: [],

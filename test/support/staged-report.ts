@@ -44,7 +44,7 @@ async function reportIn(folder: string, title: string): Promise<string> {
     build: '',
     localTimeIn,
     redact: redactSecrets,
-    senders: null,
+    integrationTypes: null,
   };
   const range = { from: null, to: null };
   const onProgress = (): void => undefined;

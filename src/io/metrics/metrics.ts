@@ -333,13 +333,13 @@ function countEntry(
   for (const command of batch.commands) {
     if (command.kind === 'observe') counts.observations.inc(command.ids.length);
   }
-  for (const fact of transitions) {
-    if (fact.kind !== 'notification') continue;
-    const integration = typeOf(fact.row.integration);
-    alertmanager?.notified(integration, fact);
-    if (fact.acceptance !== undefined) counts.accepted.inc({ integration });
-    if (fact.outcome === undefined) continue;
-    const { result, status } = fact.outcome;
+  for (const transition of transitions) {
+    if (transition.kind !== 'notification') continue;
+    const integration = typeOf(transition.row.integration);
+    alertmanager?.notified(integration, transition);
+    if (transition.acceptance !== undefined) counts.accepted.inc({ integration });
+    if (transition.outcome === undefined) continue;
+    const { result, status } = transition.outcome;
     counts.notifications.inc({ integration, outcome: result });
     if (status === UNREADABLE_STATUS) counts.unreadable.inc({ integration });
   }

@@ -129,7 +129,8 @@ export async function readIncident(
     if (folded === null) continue;
     if (folded.batch.at > range.to) break;
     config ??= folded.after?.config ?? null;
-    for (const fact of folded.transitions) notes.note(fact, folded.batch.at, folded.after);
+    for (const transition of folded.transitions)
+      notes.note(transition, folded.batch.at, folded.after);
     if (notes.size > ITEMS_MAX) return bad(`over ${ITEMS_MAX} alerts, series and pings`, SHORTER);
   }
   if (config === null) return bad('no configuration was in force', 'take a later range');
@@ -241,15 +242,15 @@ class IncidentNotes {
     };
   }
 
-  note(fact: Transition, at: number, after: State | null): void {
-    switch (fact.kind) {
+  note(transition: Transition, at: number, after: State | null): void {
+    switch (transition.kind) {
       case 'breach':
       case 'recovered':
-        this.names.add(fact.series);
+        this.names.add(transition.series);
         return;
       case 'ping': {
         // Drop the output of the job, because it may hold secrets and a test gets shared.
-        const { exitStatus, heartbeat, kind, runId, signal } = fact;
+        const { exitStatus, heartbeat, kind, runId, signal } = transition;
         const ping = {
           kind,
           heartbeat,
@@ -262,39 +263,42 @@ class IncidentNotes {
         return;
       }
       case 'alertPending':
-        this.breached.add(labelsText(fact.labels));
+        this.breached.add(labelsText(transition.labels));
         return;
       case 'firing': {
-        const origin = after === null ? undefined : get(after.alerts, fact.fingerprint)?.origin;
-        if (fact.check === null || this.#isInput(origin))
-          this.#fires(fact.fingerprint, fact.labels, at);
+        const origin =
+          after === null ? undefined : get(after.alerts, transition.fingerprint)?.origin;
+        if (transition.check === null || this.#isInput(origin))
+          this.#fires(transition.fingerprint, transition.labels, at);
         return;
       }
       case 'resolved': {
-        const alert = this.#firing.get(fact.fingerprint);
+        const alert = this.#firing.get(transition.fingerprint);
         if (alert !== undefined) alert.to = at;
-        this.#firing.delete(fact.fingerprint);
+        this.#firing.delete(transition.fingerprint);
         return;
       }
       case 'silence': {
-        const { createdBy: by, endsAt: to, matchers, startsAt } = fact.silence;
-        this.#expires(fact.edits, at);
-        const id = this.#silences.has(fact.id) ? `${fact.id} ${at}` : fact.id;
+        const { createdBy: by, endsAt: to, matchers, startsAt } = transition.silence;
+        this.#expires(transition.edits, at);
+        const id = this.#silences.has(transition.id) ? `${transition.id} ${at}` : transition.id;
         const from = Math.max(at, startsAt);
-        this.#silences.set(id, { id: fact.id, matchers, by, from, to, expiredAt: null });
+        this.#silences.set(id, { id: transition.id, matchers, by, from, to, expiredAt: null });
         return;
       }
       case 'expired':
-        this.#expires(fact.id, at);
+        this.#expires(transition.id, at);
         return;
       case 'acknowledged':
-        if (fact.isRestored !== true) this.#acks.push({ at, labels: fact.labels, ack: fact.ack });
+        if (transition.isRestored !== true)
+          this.#acks.push({ at, labels: transition.labels, ack: transition.ack });
         return;
       case 'unacknowledged':
-        if (fact.cause === 'by hand') this.#acks.push({ at, labels: fact.labels, ack: null });
+        if (transition.cause === 'by hand')
+          this.#acks.push({ at, labels: transition.labels, ack: null });
         return;
       case 'notification':
-        this.#noteTry(fact, at);
+        this.#noteTry(transition, at);
         return;
       case 'config':
         if (this.#hasConfig) {
@@ -304,13 +308,13 @@ class IncidentNotes {
         this.#hasConfig = true;
         return;
       case 'definition':
-        this.#defined(fact, after);
+        this.#defined(transition, after);
         return;
       case 'overridden':
-        this.#overridden(fact.schedule, fact.override);
+        this.#overridden(transition.schedule, transition.override);
         return;
       case 'overrideCancelled': {
-        const override = this.#overrides.get(fact.override.id);
+        const override = this.#overrides.get(transition.override.id);
         if (override !== undefined) override.cancelledAt = at;
         return;
       }

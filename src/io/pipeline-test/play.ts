@@ -101,7 +101,7 @@ export function play(
   const { endMs, startAt } = test;
   const log = new RecordedLog(startAt);
   const leader = new VirtualLeader(
-    { node: NODE, senders: typesIn(config.config), entriesMax: ENTRIES_MAX },
+    { node: NODE, integrationTypes: typesIn(config.config), entriesMax: ENTRIES_MAX },
     { log, localTimeIn, outcomes: log.noting(outcomesOf(test)) },
   );
   // Begin the log as a new cluster does.

@@ -82,7 +82,7 @@ export function ensureInstance(
     ...(sharedInput !== undefined && { sharedInput }),
   };
   tx.put('instances', key, row);
-  tx.instancesToJudge.set(key, 'start');
+  tx.instancesToEvaluate.set(key, 'start');
   changeListed(tx, compiled, captures, (list) => withItem(list, key));
   return row;
 }
@@ -138,7 +138,7 @@ export function leaveInstance(
   const series = row.series.with(input, withoutItem(row.series[input] ?? EMPTY_LIST, id));
   if (isNeeded({ ...row, series })) {
     tx.put('instances', key, { ...row, series });
-    tx.instancesToJudge.set(key, 'timer');
+    tx.instancesToEvaluate.set(key, 'timer');
     if (compiled.formula.holds > 0)
       tx.seriesLeft.set(key, (tx.seriesLeft.get(key) ?? new Set<number>()).add(id));
     return;

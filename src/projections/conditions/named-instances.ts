@@ -49,7 +49,7 @@ export function markInstance(
 ): void {
   if (compiled.formula.countsSteps) noteChange(tx, key, time);
   else if (compiled.quiet !== null && staysQuiet(tx, compiled, key, samples)) return;
-  tx.instancesToJudge.set(key, 'reading');
+  tx.instancesToEvaluate.set(key, 'reading');
 }
 
 function noteChange(tx: Transaction, key: string, time: number): void {
@@ -96,7 +96,7 @@ export function instanceDue(tx: Transaction, key: string): void {
   const row = tx.get('instances', key);
   if (row === undefined) return;
   tx.put('instances', key, { ...row, wakeAt: 0 });
-  tx.instancesToJudge.set(key, 'timer');
+  tx.instancesToEvaluate.set(key, 'timer');
 }
 
 /** Evaluates the instances that this entry has touched, or sets their timers where that would be too early. */
@@ -106,9 +106,9 @@ export function* judgeInstances(tx: Transaction): Steps<void> {
   const shared: SharedResults = new Map();
   const rows = rowsIn(tx);
   // A shared row adds its instances, and the iteration reaches them.
-  for (const [key, occasion] of tx.instancesToJudge) {
+  for (const [key, occasion] of tx.instancesToEvaluate) {
     yield* tx.yieldWithTimers('foldTimers');
-    tx.instancesToJudge.delete(key);
+    tx.instancesToEvaluate.delete(key);
     const before = tx.get('instances', key);
     if (before === undefined) continue;
     const compiled = checkWithId(checks, before.checkId);
@@ -172,7 +172,7 @@ function* passedOn(
 ): Steps<NamedInstance> {
   for (const key of itemsOf(row.instances)) {
     if (changedFrom !== undefined) noteChange(tx, key, changedFrom);
-    yield void tx.instancesToJudge.set(key, occasion);
+    yield void tx.instancesToEvaluate.set(key, occasion);
   }
   return row;
 }

@@ -297,7 +297,7 @@ export class ConditionsReload {
 
   *#continueInstances(): Steps<void> {
     const tx = this.#tx;
-    for (const key of tx.instancesToJudge.keys()) {
+    for (const key of tx.instancesToEvaluate.keys()) {
       yield;
       const row = tx.get('instances', key);
       if (row === undefined || this.#isUnchanged(row.checkId)) continue;
@@ -307,7 +307,7 @@ export class ConditionsReload {
       const earlier = this.#pastOf(compiled, row);
       tx.put('instances', key, this.#continued(subjectOf(compiled, row), row, earlier));
       // Without a series there is no reading to wait for.
-      if (row.series.every((list) => list.length === 0)) tx.instancesToJudge.set(key, 'timer');
+      if (row.series.every((list) => list.length === 0)) tx.instancesToEvaluate.set(key, 'timer');
     }
   }
 

@@ -31,7 +31,7 @@ export interface VerdictInput {
   readonly group: Group;
   readonly alerts: DecidedAlerts;
   readonly plan: EscalationPlan;
-  readonly senders: ReadonlySet<string>;
+  readonly integrationTypes: ReadonlySet<string>;
   readonly isTick: boolean;
 }
 
@@ -43,7 +43,7 @@ export function* addEscalationVerdicts(
   own: readonly Verdict[],
   each: VerdictInput,
 ): Steps<readonly Verdict[]> {
-  const { group, isTick, plan, senders, state } = each;
+  const { group, isTick, plan, integrationTypes, state } = each;
   const { config } = configOf(state).command;
   const reached = (plan.change?.next?.reached ?? []).filter(isNotifiedOfNewAlerts);
   const active = new Map(reached.map((reach) => [reach.integration, reach]));
@@ -62,7 +62,8 @@ export function* addEscalationVerdicts(
       reason = STILL_SENDING;
     else reason ??= reasonAtTick(each, key, recipient, reach);
     if (reason === null) continue;
-    if (!senders.has(recipient.integration.type)) reason = 'this build has no such integration';
+    if (!integrationTypes.has(recipient.integration.type))
+      reason = 'this build has no such integration';
     const verdict = {
       integration: key,
       notify: isNotifyReason(reason),

@@ -69,14 +69,15 @@ export function* addFallbackVerdicts(
  * verdict.
  */
 function reasonOfFallback(
-  { alerts, asReceiver, group, senders, state }: FallbackInput,
+  { alerts, asReceiver, group, integrationTypes, state }: FallbackInput,
   key: string,
   other: Verdict | undefined,
   isOwed: boolean,
 ): Reason | null {
   const recipient = recipientOf(configOf(state).command.config, key);
   if (recipient === undefined) return null;
-  if (!senders.has(recipient.integration.type)) return 'this build has no such integration';
+  if (!integrationTypes.has(recipient.integration.type))
+    return 'this build has no such integration';
   if (get(state.notifications, group.owed[key] ?? '')?.status === 'trying') return STILL_SENDING;
   if (other?.reason === 'escalation step' || other?.reason === 'hand-over') return other.reason;
   if (isOwed) return 'fallback';

@@ -92,7 +92,7 @@ async function firstProposals(
     return never();
   };
   new Decider(
-    { node: 'n1', senders: new Set(['webhook']), limits: sendLimits() },
+    { node: 'n1', integrationTypes: new Set(['webhook']), limits: sendLimits() },
     { ...modules, localTimeIn, nextCronTime, sender, appliedAt: () => START, now, propose },
   ).start(0);
   await time.run(1_000);

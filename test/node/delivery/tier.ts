@@ -99,10 +99,15 @@ export class Tier {
 
   /** At the target: `firing Cpu`, `held Cpu`, `expired Cpu`. */
   get story(): readonly string[] {
-    return this.target.transitions.flatMap((fact) => {
-      if (fact.kind !== 'firing' && fact.kind !== 'held' && fact.kind !== 'resolved') return [];
-      const what = fact.kind === 'resolved' ? fact.cause : fact.kind;
-      return `${what} ${labelValue(fact.labels, 'alertname')}`;
+    return this.target.transitions.flatMap((transition) => {
+      if (
+        transition.kind !== 'firing' &&
+        transition.kind !== 'held' &&
+        transition.kind !== 'resolved'
+      )
+        return [];
+      const what = transition.kind === 'resolved' ? transition.cause : transition.kind;
+      return `${what} ${labelValue(transition.labels, 'alertname')}`;
     });
   }
 

@@ -679,7 +679,7 @@ describe('repeat_interval', () => {
 
 describe('an integration that this build cannot send', () => {
   it('is skipped and named, and the group continues', () => {
-    const desk = new Desk({ senders: ['email'] });
+    const desk = new Desk({ integrationTypes: ['email'] });
     desk.push(down('a'), LONG).at('1:00');
     expect(desk.notified()).toEqual([]);
     expect(desk.withheld()).toEqual(['0:30 team | this build has no such integration']);

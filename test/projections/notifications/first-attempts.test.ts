@@ -31,7 +31,7 @@ interface Sending {
 function entryAt(state: State, now: number, { underWay = [], limits = sendLimits() }: Sending) {
   const options = {
     node: 'n1',
-    senders: new Set(['webhook']),
+    integrationTypes: new Set(['webhook']),
     localTimeIn,
     nextCronTime,
     appliedAt: now,

@@ -86,7 +86,11 @@ export class Site extends Desk {
   readonly messages: Message[] = [];
 
   constructor(text = FILE, reducers?: number) {
-    super({ config: null, senders: ['webhook', 'pagerduty'], ...(reducers && { reducers }) });
+    super({
+      config: null,
+      integrationTypes: ['webhook', 'pagerduty'],
+      ...(reducers && { reducers }),
+    });
     this.notifications.push = (sent) => {
       const { settings = '{}' } =
         recipientOf(configOf(this.state).command.config, sent.integration)?.integration ?? {};

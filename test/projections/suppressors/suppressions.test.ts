@@ -49,8 +49,8 @@ test('a decision pauses for each alert whose long labels silences try expression
     desk.push({ alertname: 'Long', i: String(i), text: 'x'.repeat(4_096) });
   }
   const groups = Array.from(entries(desk.state.groups), ([key]) => key);
-  const senders = new Set(['webhook']);
-  const steps = decideGroups(desk.state, desk.now, groups, { localTimeIn, senders });
+  const integrationTypes = new Set(['webhook']);
+  const steps = decideGroups(desk.state, desk.now, groups, { localTimeIn, integrationTypes });
   let pauses = 0;
   while (steps.next().done !== true) pauses++;
   expect(groups).toHaveLength(1);

@@ -15,7 +15,7 @@ import { LawBroken } from '../checker.ts';
 import type { SimulatedCluster } from '../cluster.ts';
 import { nameOf } from '../receivers.ts';
 
-type Fact<Kind> = Extract<Transition, { readonly kind: Kind }>;
+type TransitionOf<Kind> = Extract<Transition, { readonly kind: Kind }>;
 
 const OF_SOURCES: ReadonlySet<Transition['kind']> = new Set(['firing', 'resolved', 'definition']);
 
@@ -44,14 +44,16 @@ export class AlertLaws {
 
   /** Called when the first node folds an entry. */
   applied(entry: AppliedEntry, state: State | undefined): void {
-    for (const [position, fact] of entry.transitions.entries()) {
-      if (fact.kind === 'firing') {
-        this.#firing.add(fact.fingerprint);
-        this.#successors.delete(fact.fingerprint);
-      } else if (fact.kind === 'resolved') this.#resolved(fact);
-      else if (fact.kind === 'config') this.#reloaded(entry, fact, position);
-      else if (fact.kind === 'notification' && fact.outcome !== undefined) this.#answered(fact);
-      else if (fact.kind === 'notification' && fact.row.status === 'owed') this.#owed(fact);
+    for (const [position, transition] of entry.transitions.entries()) {
+      if (transition.kind === 'firing') {
+        this.#firing.add(transition.fingerprint);
+        this.#successors.delete(transition.fingerprint);
+      } else if (transition.kind === 'resolved') this.#resolved(transition);
+      else if (transition.kind === 'config') this.#reloaded(entry, transition, position);
+      else if (transition.kind === 'notification' && transition.outcome !== undefined)
+        this.#answered(transition);
+      else if (transition.kind === 'notification' && transition.row.status === 'owed')
+        this.#owed(transition);
     }
     if (!this.#knowsSources || state === undefined) return;
     if (!entry.transitions.some(({ kind }) => OF_SOURCES.has(kind))) return;
@@ -63,7 +65,7 @@ export class AlertLaws {
     }
   }
 
-  #resolved({ fingerprint, replacedBy = [] }: Fact<'resolved'>): void {
+  #resolved({ fingerprint, replacedBy = [] }: TransitionOf<'resolved'>): void {
     this.#firing.delete(fingerprint);
     const successors = replacedBy.filter((each) => this.#firing.has(each));
     for (const open of this.#successors.values()) {
@@ -74,7 +76,7 @@ export class AlertLaws {
     this.#modules.count('alert replaced');
   }
 
-  #owed({ id, row }: Fact<'notification'>): void {
+  #owed({ id, row }: TransitionOf<'notification'>): void {
     if (row.tries > 0) return;
     const names = (isResolved: boolean): readonly string[] =>
       row.alerts
@@ -95,12 +97,16 @@ export class AlertLaws {
     }
   }
 
-  #reloaded({ batch, index, transitions }: AppliedEntry, fact: Fact<'config'>, at: number): void {
+  #reloaded(
+    { batch, index, transitions }: AppliedEntry,
+    transition: TransitionOf<'config'>,
+    at: number,
+  ): void {
     const before = this.#file;
-    this.#file = JSON.stringify(fact.config);
+    this.#file = JSON.stringify(transition.config);
     // Another command of the entry may end an alert, and so may a timer that was due before the reload.
     if (this.#file !== before || batch.commands.at(-1)?.kind !== 'config') return;
-    if (transitions.findLast(({ kind }) => kind === 'config') !== fact) return;
+    if (transitions.findLast(({ kind }) => kind === 'config') !== transition) return;
     this.#modules.count('reload that changes nothing');
     const end = transitions.slice(at).find(endsBreach);
     if (end === undefined) return;
@@ -108,7 +114,7 @@ export class AlertLaws {
     throw new LawBroken('a reload that changes nothing ends nothing', facts);
   }
 
-  #answered({ id, outcome, wasAccepted }: Fact<'notification'>): void {
+  #answered({ id, outcome, wasAccepted }: TransitionOf<'notification'>): void {
     if (outcome === undefined || outcome.result === 'unknown') return;
     if (wasAccepted === true) {
       const end = this.#modules.cluster.receivers.endOf(id);
@@ -127,7 +133,7 @@ export class AlertLaws {
   }
 }
 
-function endsBreach(fact: Transition): boolean {
-  if (fact.kind === 'resolved') return fact.cause !== 'expired';
-  return fact.kind === 'recovered' || fact.kind === 'alertCleared';
+function endsBreach(transition: Transition): boolean {
+  if (transition.kind === 'resolved') return transition.cause !== 'expired';
+  return transition.kind === 'recovered' || transition.kind === 'alertCleared';
 }

@@ -49,13 +49,13 @@ export class ClimbingLaw {
     if (state === undefined || steps === undefined || !hasRule(state, 'pauses')) return;
     if (gapMs > JUMP_MS) this.#climbs.clear();
     const begun = new Set<string>();
-    for (const fact of transitions) {
-      if (fact.kind === 'decision') this.#onDecision(fact.flush, state);
-      else if (fact.kind === 'acknowledged') this.#forgetGroupOf(fact.fingerprint);
-      else if (fact.kind === 'firing') begun.add(fact.fingerprint);
+    for (const transition of transitions) {
+      if (transition.kind === 'decision') this.#onDecision(transition.flush, state);
+      else if (transition.kind === 'acknowledged') this.#forgetGroupOf(transition.fingerprint);
+      else if (transition.kind === 'firing') begun.add(transition.fingerprint);
       // A decision between ticks may find a silence, and have no verdict that reports it.
-      else if (fact.kind === 'escalationEnded' && fact.cause === 'muted')
-        for (const alert of fact.escalation.alerts) this.#climbs.delete(alert);
+      else if (transition.kind === 'escalationEnded' && transition.cause === 'muted')
+        for (const alert of transition.escalation.alerts) this.#climbs.delete(alert);
     }
     const waitsMs = steps
       .slice(0, -1)

@@ -56,18 +56,20 @@ export class OffCallLaw {
     for (const person of this.#onCall(state, batch.at, 0))
       this.#onCallAt.set(identityOf(config, person), batch.at);
     const named = config.escalations.flatMap(({ steps }) => steps.flatMap(({ notify }) => notify));
-    for (const fact of transitions) {
-      if (fact.kind !== 'notification') continue;
-      const person = fact.row.onCall?.person;
+    for (const transition of transitions) {
+      if (transition.kind !== 'notification') continue;
+      const person = transition.row.onCall?.person;
       if (person === undefined || named.includes(person)) continue;
-      const settings = recipientOf(config, fact.row.integration)?.integration.settings ?? '';
+      const settings = recipientOf(config, transition.row.integration)?.integration.settings ?? '';
       const known = this.#known.get(settings) ?? new Set<string>();
       this.#known.set(settings, known);
-      const { firing, resolved, status } = fact.row;
-      if (status === 'trying') this.#onAttempt(state, batch.at, fact.row, known);
+      const { firing, resolved, status } = transition.row;
+      if (status === 'trying') this.#onAttempt(state, batch.at, transition.row, known);
       if (status === 'delivered') for (const alert of resolved) known.delete(alert);
       const mayHaveArrived =
-        status === 'delivered' || status === 'unconfirmed' || fact.outcome?.result === 'unknown';
+        status === 'delivered' ||
+        status === 'unconfirmed' ||
+        transition.outcome?.result === 'unknown';
       if (mayHaveArrived) for (const alert of firing) known.add(alert);
     }
   }

@@ -137,7 +137,7 @@ async function write(
     build: VERSION,
     localTimeIn,
     redact: redactSecrets,
-    senders: whatIf === true ? INTEGRATION_TYPES : null,
+    integrationTypes: whatIf === true ? INTEGRATION_TYPES : null,
     onProgress: (index) => progress.at(index),
   });
   progress.clear();

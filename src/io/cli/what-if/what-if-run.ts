@@ -57,7 +57,8 @@ export async function whatIfOver(recording: Recording, options: WhatIfRun): Prom
       to: end,
       warmUpMs: options.warmUpMs ?? (await warmUpOf(recording, start, wanted)),
       toleranceMs,
-      senders: options.includesAllTypes === true ? new AllIntegrationTypes() : INTEGRATION_TYPES,
+      integrationTypes:
+        options.includesAllTypes === true ? new AllIntegrationTypes() : INTEGRATION_TYPES,
       receiver: options.receiver,
       alertFilter: options.alertFilter,
       onProgress,

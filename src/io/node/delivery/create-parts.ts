@@ -61,7 +61,7 @@ export function createDelivery(
   const decider: Decider = new Decider(
     {
       node: options.name,
-      senders: new Set(modules.notifiers.keys()),
+      integrationTypes: new Set(modules.notifiers.keys()),
       limits: sendLimits(options.sendConcurrency, options.sendsMax),
       onOmitted: (count) => modules.observer.omitted?.('group-size', count),
     },

@@ -39,7 +39,7 @@ export interface DeciderOptions extends Pick<NextOptions, 'onOmitted'> {
   /** The name of this node, which is recorded in each attempt. */
   readonly node: string;
   /** The integration types that this build can send. */
-  readonly senders: ReadonlySet<string>;
+  readonly integrationTypes: ReadonlySet<string>;
   readonly limits: SendLimits;
 }
 

@@ -90,7 +90,7 @@ export class PreviewRun {
     const { receivers } = options.query.config;
     const types = receivers.flatMap(({ integrations }) => integrations.map(({ type }) => type));
     this.#leader = new VirtualLeader(
-      { node: 'preview', senders: new Set(types), entriesMax: Infinity },
+      { node: 'preview', integrationTypes: new Set(types), entriesMax: Infinity },
       { log, localTimeIn, outcomes: delivering() },
     );
   }

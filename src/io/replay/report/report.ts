@@ -38,7 +38,7 @@ export interface ReportOptions {
   /**
    * The integration types that this build can send, which what-ifs need. Null means that the report has no what-ifs.
    */
-  readonly senders: ReadonlySet<string> | null;
+  readonly integrationTypes: ReadonlySet<string> | null;
   readonly onProgress: (index: number) => void;
 }
 
@@ -85,7 +85,8 @@ export async function reportOf(
   recording: Recording,
   options: ReportOptions,
 ): Promise<{ readonly report: Report; readonly run: Replay }> {
-  const { build, localTimeIn, notes, onProgress, range, redact, senders, title, zone } = options;
+  const { build, localTimeIn, notes, onProgress, range, redact, integrationTypes, title, zone } =
+    options;
   const facts = new ReportData();
   const every = new AlertFilter({ kind: 'matchers', matchers: [] });
   const collector = new StoryCollector(every);
@@ -136,12 +137,16 @@ export async function reportOf(
     facts,
     stories,
     moreStories,
-    moreWithout: senders === null ? 0 : changesBeyondLimit(facts),
+    moreWithout: integrationTypes === null ? 0 : changesBeyondLimit(facts),
     noise: noise.rows,
     without:
-      senders === null
+      integrationTypes === null
         ? null
-        : await runWithoutEachChange(recording, facts, { localTimeIn, senders, onProgress }),
+        : await runWithoutEachChange(recording, facts, {
+            localTimeIn,
+            integrationTypes,
+            onProgress,
+          }),
     configurations: facts.configurations.map((each) => changeOf(each, redact)),
     entries,
     readings,

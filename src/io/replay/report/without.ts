@@ -19,7 +19,7 @@ import type { ReportData } from './report-data.ts';
 export interface WithoutOptions {
   readonly localTimeIn: LocalTimeIn;
   /** Integration types that this build can send. */
-  readonly senders: ReadonlySet<string>;
+  readonly integrationTypes: ReadonlySet<string>;
   readonly onProgress: (index: number) => void;
 }
 
@@ -103,13 +103,13 @@ async function answerTo(
   { wanted, ...about }: Query,
   { facts, options, recording }: Context,
 ): Promise<Without> {
-  const { localTimeIn, onProgress, senders } = options;
+  const { localTimeIn, onProgress, integrationTypes } = options;
   const nothing = { was: 0, would: 0, onlyWas: 0, onlyWould: 0, moved: 0 };
   const range = { from: facts.beganAt, to: facts.endedAt, warmUpMs: 0, toleranceMs: TOLERANCE_MS };
   const receivers = new RecordedReceivers();
   const run = new WhatIf(
     recording,
-    { wanted: [wanted], ...range, senders, onProgress },
+    { wanted: [wanted], ...range, integrationTypes, onProgress },
     { localTimeIn, receivers },
   );
   try {

@@ -7,7 +7,7 @@
  * The same log, calls and model always give the same entries. An entry that the caller appends at a given time comes
  * before anything that falls due at that time. This file uses no clock and no files.
  *
- *     const leader = new VirtualLeader({ node, senders }, { log, localTimeIn, outcomes: delivering() });
+ *     const leader = new VirtualLeader({ node, integrationTypes }, { log, localTimeIn, outcomes: delivering() });
  *     leader.start(log.at);
  *     for (const { at, commands } of inputs) {
  *       leader.advanceTo(at);
@@ -65,7 +65,7 @@ export interface VirtualLeaderOptions {
   /**
    * The integration types that can be sent. Notifications of other types are withheld, as in a build that lacks them.
    */
-  readonly senders: ReadonlySet<string>;
+  readonly integrationTypes: ReadonlySet<string>;
   /**
    * How many attempts may be in progress at once. The default is the same as for a node without `--send-concurrency`.
    */
@@ -290,10 +290,10 @@ export class VirtualLeader {
 
   #nextOptions(at: number): NextOptions {
     const { localTimeIn } = this.#modules;
-    const { limits, node, senders } = this.#options;
+    const { limits, node, integrationTypes } = this.#options;
     return {
       node,
-      senders,
+      integrationTypes,
       localTimeIn,
       nextCronTime,
       underWay: this.#underWay.map(({ integration }) => integration),

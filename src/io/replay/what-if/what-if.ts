@@ -46,7 +46,7 @@ export interface WhatIfOptions {
   /** Messages that are no further apart than this count as simultaneous. */
   readonly toleranceMs: number;
   /** Integration types that B can send. */
-  readonly senders: ReadonlySet<string>;
+  readonly integrationTypes: ReadonlySet<string>;
   /** If `receiver` or `alertFilter` is set, only the notifications that they select are compared. */
   readonly receiver?: string | undefined;
   readonly alertFilter?: AlertFilter | undefined;
@@ -236,7 +236,7 @@ export class WhatIf {
   }
 
   #begin({ at, index, state }: LogPosition & { readonly state: State }): SecondFold {
-    const { senders, wanted } = this.#options;
+    const { integrationTypes, wanted } = this.#options;
     const { localTimeIn, receivers } = this.#modules;
     this.#last = { at, index };
     this.#options.alertFilter?.begin(state);
@@ -247,7 +247,7 @@ export class WhatIf {
     const change = changeOf(wanted, { at, index, state });
     const second = new SecondFold(
       { at, index, state },
-      { senders, change },
+      { integrationTypes, change },
       {
         localTimeIn,
         receivers,
@@ -270,7 +270,7 @@ export class WhatIf {
     const { localTimeIn } = this.#modules;
     return new SecondFold(
       begins,
-      { senders: this.#options.senders, change: NO_CHANGE },
+      { integrationTypes: this.#options.integrationTypes, change: NO_CHANGE },
       {
         localTimeIn,
         receivers: { keeps: () => true, outcomes: delivering() },

@@ -32,7 +32,7 @@ import { withTicksOf } from './ticks.ts';
 
 export interface SecondFoldOptions {
   /** The integration types that can be sent. */
-  readonly senders: ReadonlySet<string>;
+  readonly integrationTypes: ReadonlySet<string>;
   readonly change: Change;
 }
 
@@ -199,7 +199,7 @@ export class SecondFold {
       append: (at: number, commands: readonly Command[]): void => this.#append(at, commands),
     };
     return new VirtualLeader(
-      { node: NODE, senders: this.#options.senders, commitMs: COMMIT_MS },
+      { node: NODE, integrationTypes: this.#options.integrationTypes, commitMs: COMMIT_MS },
       { log, localTimeIn, outcomes: receivers.outcomes, leaves: (due) => this.#isRecorded(due) },
     );
   }
@@ -264,12 +264,12 @@ export class SecondFold {
     const flushes = commands.filter((command) => command.kind === 'flush');
     if (flushes.length === 0) return NO_OUTCOMES;
     const { localTimeIn } = this.#modules;
-    const { senders } = this.#options;
+    const { integrationTypes } = this.#options;
     const outcomes = decisionOutcomesOf(
       flushes,
       at,
       { a: this.#a, b: this.state },
-      { localTimeIn, senders },
+      { localTimeIn, integrationTypes },
     );
     for (const [flush, { what }] of outcomes) {
       if (what === 'dropped') this.#reportDifference({ index, at }, flush, 'B has no such tick');
@@ -330,7 +330,10 @@ export class SecondFold {
   }
 
   #digestOf(recorded: Digest, position: LogPosition, kept: string[]): Digest | null {
-    const options = { localTimeIn: this.#modules.localTimeIn, senders: this.#options.senders };
+    const options = {
+      localTimeIn: this.#modules.localTimeIn,
+      integrationTypes: this.#options.integrationTypes,
+    };
     const { digest, what } = digestOutcomeOf(
       recorded,
       position.at,
