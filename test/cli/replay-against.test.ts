@@ -119,7 +119,7 @@ describe('other decisions', () => {
     expect(forth.lines).toEqual([
       'TIME | WHAT | WHO | GROUP | ALERTS | WHY',
       '00:01:10.000Z | only in A | team/webhook[0] | {alertname="Disk"} | Disk firing | ' +
-        'B withheld at 00:01:10.000Z: every alert is muted, muted by silence:s1',
+        'B withheld at 00:01:10.000Z: every alert is muted (silence:s1)',
     ]);
     expect(forth.verdict).toBe(
       '0 notifications the same, 1 only in A, 0 only in B, 0 later than 30s',

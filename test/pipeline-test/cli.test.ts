@@ -64,7 +64,7 @@ describe('tocsin test', () => {
       '  EXPECTED  ACTUAL  WHY IT FAILS',
       '  1m2s..1m5s db-pager firing DiskLow  1m12s db-pager first notification firing DiskLow  7s too late',
       '  web-pager firing HighCpu  -  decided at 1m22s, 7 attempts failed: retry: the receiver is down',
-      '  ops-chat firing InstanceDown  -  InstanceDown fired from 10s; withheld: silence #1 of ann on alertname="InstanceDown"',
+      '  ops-chat firing InstanceDown  -  InstanceDown fired from 10s; the alert is muted by silence #1 of ann on alertname="InstanceDown"',
       '  -  1m12s ops-chat first notification firing DiskLow  not expected',
       '  none: ops-chat firing DiskLow  1m12s ops-chat first notification firing DiskLow  not allowed',
       '  withheld: db-pager by silence at 1m20s  1m12s first notification  not so',

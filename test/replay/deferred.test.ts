@@ -85,7 +85,8 @@ async function reported(desk: Desk, output: 'md' | 'json', clock?: string): Prom
 }
 
 function notNotifiedIn(text: string): readonly string[] {
-  const section = text.split('\n## ').find((each) => each.startsWith('Who was not,')) ?? '';
+  const section =
+    text.split('\n## ').find((each) => each.startsWith('Who was not notified,')) ?? '';
   return section
     .replaceAll('\\', '')
     .split('\n')

@@ -117,7 +117,9 @@ test('a what-if names the instant at which B begins, and the first decision that
   const flags = ['--set', 'checks.HighCpu.for=10s', '--from', time('00:00')];
   const { proof, unknown } = whatIfSchema.parse(await json(replayCommand, cut, ...flags));
 
-  expect(unknown).toContain(`B begins at ${time('05:00.000')}, where the state is known first`);
+  expect(unknown).toContain(
+    `B begins at ${time('05:00.000')}, the first time at which the state is known`,
+  );
   expect(proof.firstDifference).toBeNull();
 });
 

@@ -151,7 +151,7 @@ describe('the record', () => {
       'step 2 has not come; the next step is at 2026-01-05T00:10',
     ],
     ['cyrus', [], 'cyrus was not reached: anabel was on call in frontline'],
-    ['anabel', [], 'it was notified at'],
+    ['anabel', [], 'the receiver was notified at'],
     ['mailbox', [], 'no route leads there'],
   ])('says why not %s %j', async (name, range, why) => {
     const folder = await recorded(NIGHT, [8]);
@@ -251,8 +251,10 @@ describe('across a reload that renames and regroups', () => {
     expect(told).toContain('escalation operations moved after step 1 to the group {}:{}');
     expect(told).not.toContain('instead of');
     for (const name of ['anna', 'anna/webhook[0]', 'anabel', 'room', 'chatroom'])
-      expect(await whyNot(name)).toMatch(/why not \S+: it was notified at \S*00:00:00/);
-    expect(await whyNot('room', '--from', '2026-01-05T00:00:30Z')).toContain('it was notified at');
+      expect(await whyNot(name)).toMatch(/why not \S+: the receiver was notified at \S*00:00:00/);
+    expect(await whyNot('room', '--from', '2026-01-05T00:00:30Z')).toContain(
+      'the receiver was notified at',
+    );
     const report = await ask(reportCommand, folder, '-o', 'json');
     const { onCall = [] } = reportSchema.parse(JSON.parse(report.text));
     expect(onCall.map(({ what }) => what)).toEqual(['step', 'moved', 'ack', 'stopped']);

@@ -49,7 +49,7 @@ describe('a report of a staged incident', () => {
       '| 03:05:40 | web-pager | HighCpu servers.web-07.cpu | first notification | 1 |',
     );
     expect(notified[2]).toBe('| 03:14:39 | web-pager | DatacenterDown | first notification | 41 |');
-    const held = rowsOf(text, 'Who was not,');
+    const held = rowsOf(text, 'Who was not notified,');
     expect(held[0]).toMatch(/ops-chat \| InstanceDown ×12 \| inhibited by DatacenterDown/);
     expect(held[1]).toMatch(/silence 2a6e1f00 of ben \(Known: rack 12 has no power\)/);
     expect(held[2]).toMatch(/Latency ×5 \| time interval deploy/);
@@ -75,7 +75,7 @@ describe('a report of a staged incident', () => {
     const [one, other] = [await stored(INCIDENT), await stored(INCIDENT, [20, 300])];
     const range = { from: at('03:05:00'), to: at('03:50:00') };
     const { text } = await written(one, { range, output: 'md', whatIf: true });
-    const rows = rowsOf(text, 'What would have been');
+    const rows = rowsOf(text, 'What would have happened');
     expect(rows.map((row) => row.split(' | ').slice(0, 2).join(' '))).toEqual([
       '| silence Known: rack 12 has no power 03:14:30',
       '| the configuration of entry 621 03:36:00',

@@ -69,12 +69,12 @@ describe('the story of an alert', () => {
         "  00:00:15.000                 #5       fires",
         "  00:00:17.000 – 00:00:59.932  #8       web not reached: 503 (33 tries of 5 notifications)",
         "  00:01:00.000                 #77      new configuration: goes to chat instead of web",
-        "  00:01:00.000                 #77      web gets no more of what was owed: by the new configuration it has no such group",
+        "  00:01:00.000                 #77      web will not get its pending notification: the new configuration has no such group for it",
         "  00:01:00.000                 #80      chat notified: first notification  55.000 s after it began = 10.000 for + 45.000 routing",
         "  00:02:00.000                 #81      new configuration: goes to web instead of chat",
         "  00:02:00.000                 #84      web notified: first notification  115.000 s after it began = 10.000 for + 2.000 group wait + 60.000 routing + 43.000 receiver",
         "  00:03:00.000                 #91      resolved: recovered",
-        "  00:03:10.000                 #94      web notified, resolved: all alerts resolved",
+        "  00:03:10.000                 #94      web notified of the resolution: all alerts resolved",
       ]
     `);
     expect(exit).toBe(0);
@@ -95,7 +95,7 @@ describe('the story of an alert', () => {
         "  00:00:15.000                 #6       fires",
         "  00:00:17.000 – 00:00:57.000  #7       web not notified: inhibited by DatacenterDown  ×5",
         "  00:01:00.000                 #15      silence 5e1f1234 of alice holds for 1m",
-        "  00:01:07.000 – 00:01:57.000  #17      web not notified: silence 5e1f1234 of alice  ×6",
+        "  00:01:07.000 – 00:01:57.000  #17      web not notified: muted by silence 5e1f1234 of alice  ×6",
         "  00:02:00.000                 #23      silence 5e1f1234 of alice ended: its time was over",
         "  00:02:07.000                 #25      web notified: first notification  122.000 s after it began = 10.000 for + 2.000 group wait + 110.000 muted",
       ]
@@ -207,7 +207,7 @@ describe('the story of an alert', () => {
     const split = / 12\.000 s after it began = 10\.000 for \+ 2\.000 group wait$/;
     expect(notified).toEqual([
       expect.stringMatching(split),
-      expect.stringContaining('web notified, resolved: '),
+      expect.stringContaining('web notified of the resolution: '),
       expect.stringMatching(split),
     ]);
   });
@@ -227,7 +227,7 @@ describe('the story of an alert', () => {
 
   test.each([
     ['chat', 'no route leads there: the alert goes to web'],
-    ['web', 'it was notified at 2026-01-05T00:00:12.000Z, with entry '],
+    ['web', 'the receiver was notified at 2026-01-05T00:00:12.000Z, with entry '],
   ])('why not %s: %s', async (name, answer) => {
     const desk = new Desk({ config: WEB });
     desk.reading('servers.a.cpu', 99).at('1:00');
@@ -257,7 +257,7 @@ describe('the story of an alert', () => {
     expect(exit).toBe(5);
     expect(lines.join('\n')).toContain('are missing; the state is not known');
     expect(lines.join('\n')).not.toContain('has not been yet');
-    expect(lines.at(-1)).toContain('why not chat: not known; it may have been');
+    expect(lines.at(-1)).toContain('why not chat: whether the receiver was notified is not known');
   });
 
   test('is Markdown for a post-mortem', async () => {
@@ -315,7 +315,7 @@ describe('why not', () => {
       '2026-01-05T00:01:00Z',
     );
     expect(lines.at(-1)).toBe(
-      'why not web: it was notified at 2026-01-05T00:00:12.000Z, before the range',
+      'why not web: the receiver was notified at 2026-01-05T00:00:12.000Z, before the range',
     );
   });
 });
@@ -359,7 +359,9 @@ test.for([
 test('the only integration of a receiver can be named', async () => {
   const desk = new Desk({ config: WEB }).reading('servers.a.cpu', 99).at('2:00');
   const asked = (...flags: readonly string[]) => explained(desk, 'HighCpu', ...flags);
-  expect((await asked('--why-not', 'web/webhook[0]')).text).toContain('[0]: it was notified');
+  expect((await asked('--why-not', 'web/webhook[0]')).text).toContain(
+    '[0]: the receiver was notified',
+  );
   expect((await asked('--why-not', 'chat/webhook[0]')).text).toContain('no route leads there');
   expect((await asked('--receiver', 'web/webhook[0]')).text).toContain('web notified');
   expect((await asked('--why-not', 'web/webhook[1]')).talk).toContain('there is no integration');

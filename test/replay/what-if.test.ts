@@ -39,14 +39,14 @@ describe('another configuration', () => {
       'TIME | WHAT | WHO | ALERTS | BECAUSE',
       '01:15 | later B | web-pager/webhook[0] | A: HighCpu servers.a.cpu firing; HighCpu servers.b.cpu resolved' +
         ' / B: HighCpu servers.a.cpu firing' +
-        ' | 5s later; only in A: HighCpu{series="servers.b.cpu", team="web"} resolved; B: its group decides at 01:20',
+        ' | 5s later; only in A: HighCpu{series="servers.b.cpu", team="web"} resolved; B: HighCpu servers.a.cpu waits for the next tick of its group at 01:20',
       '05:15 | later B | web-pager/webhook[0] | HighCpu servers.a.cpu resolved' +
-        ' | 5s later; B: its group decides at 05:20',
+        ' | 5s later; B: HighCpu servers.a.cpu waits for the next tick of its group at 05:20',
       '',
       'notifications: 2 in A, 2 in B; 2 would differ; 2 attempts are modelled',
     ]);
     expect(talk).toContain('B is A with checks.HighCpu.for=15s');
-    expect(talk).toContain('B without the change is the record: 1 of 1 roots');
+    expect(talk).toContain('without the change, B matches 1 of 1 recorded snapshot');
     expect(code).toBe(1);
   });
 
@@ -115,7 +115,7 @@ describe('another configuration', () => {
       '05:00.106Z | only B | chat/webhook[0] | HighCpu servers.a.cpu resolved' +
         ' | B: all alerts resolved; A: no route leads there: HighCpu servers.a.cpu goes to web-pager',
     ]);
-    expect(talk).toContain('B without the change is the record: 2 of 2 roots');
+    expect(talk).toContain('without the change, B matches 2 of 2 recorded snapshots');
   });
 });
 
@@ -137,9 +137,9 @@ describe('silences', () => {
 
     expect(lines.filter((line) => line.includes('| only'))).toEqual([
       '02:15.102Z | only B | chat/webhook[0] | InstanceDown firing' +
-        ' | B: first notification; A: withheld: silence s-1 of alice on alertname="InstanceDown"',
+        ' | B: first notification; A: InstanceDown is muted by silence s-1 of alice on alertname="InstanceDown"',
     ]);
-    expect(talk).toContain('B without the change is the record: 1 of 1 roots');
+    expect(talk).toContain('without the change, B matches 1 of 1 recorded snapshot');
     expect(code).toBe(1);
   });
 
@@ -155,7 +155,7 @@ describe('silences', () => {
     );
 
     expect(lines.find((line) => line.includes('| later B |'))).toContain(
-      '; B: withheld: silence what-if-1 of what-if',
+      ' is muted by silence what-if-1 of what-if',
     );
     expect(code).toBe(0);
   });
@@ -189,7 +189,9 @@ describe('receivers', () => {
       '--fail-if-lost',
     );
 
-    expect(lines.at(-1)).toContain('1 of A about alerts of which nobody would be notified');
+    expect(lines.at(-1)).toContain(
+      '1 notification of A is about alerts of which B notifies nobody',
+    );
     expect(code).toBe(1);
   });
 });
@@ -214,7 +216,7 @@ describe('a part of the log', () => {
     const { lines, talk } = await ask(replayCommand, short, '--set', 'checks.HighCpu.for=15s');
 
     expect(lines.at(-1)).toContain('1 would differ');
-    expect(talk).toContain('1 notifications at the end of the log are not compared');
+    expect(talk).toContain('1 notification at the end of the log is not compared');
   });
 
   test('from a point on: B begins at the snapshot before it, with the ticks that groups had', async () => {
@@ -229,7 +231,9 @@ describe('a part of the log', () => {
     );
 
     expect(lines.at(-1)).toBe('notifications: 1 in A, 1 in B; nothing would differ');
-    expect(talk).toContain('1 notifications of A are about alerts that fired already when B began');
+    expect(talk).toContain(
+      '1 notification of A is about alerts that were already firing when B began',
+    );
     expect(code).toBe(0);
   });
 
@@ -289,7 +293,9 @@ describe.for(['checks.HighCpu.for=1h', 'route.group_wait=1h'])(
     test('an alert that ended meanwhile is lost', async () => {
       const { code, lines } = await ask(replayCommand, folder, '--set', set, '--fail-if-lost');
 
-      expect(lines.at(-1)).toContain('1 of A about alerts of which nobody would be notified');
+      expect(lines.at(-1)).toContain(
+        '1 notification of A is about alerts of which B notifies nobody',
+      );
       expect(code).toBe(1);
     });
 
@@ -312,7 +318,7 @@ test('an alert is lost also where the rest of its group is notified', async () =
 
   const { code, lines } = await ask(replayCommand, await recorded(desk.at('3:00')), ...flags);
 
-  expect(lines.at(-1)).toContain('1 of A about alerts of which nobody would be notified');
+  expect(lines.at(-1)).toContain('1 notification of A is about alerts of which B notifies nobody');
   expect(code).toBe(1);
 });
 
@@ -322,7 +328,7 @@ test('a what-if that changes only the outcomes has its proof', async () => {
 
   for (const model of ['ideal', 'down:web-pager@2026-01-05T00:01:00Z..2026-01-05T00:04:00Z']) {
     const { talk } = await ask(replayCommand, whole, '--outcomes', model);
-    expect(talk).toContain('B without the change is the record: 1 of 1 roots');
+    expect(talk).toContain('without the change, B matches 1 of 1 recorded snapshot');
   }
 });
 
@@ -349,7 +355,9 @@ test.for([1, 40])(
 
     const { code, lines } = await ask(replayCommand, await recorded(desk.at('9:00')), ...flags);
 
-    expect(lines.at(-1)).toContain('1 of A about alerts of which nobody would be notified');
+    expect(lines.at(-1)).toContain(
+      '1 notification of A is about alerts of which B notifies nobody',
+    );
     expect(code).toBe(1);
   },
 );
@@ -384,7 +392,7 @@ test('the table has the times of --tz', async () => {
   const { lines, talk } = await ask(replayCommand, folder, ...flags);
 
   expect(lines[4]).toMatch(/^2026-01-05T01:01:15.000\+01:00 .* at 2026-01-05T01:01:20.000\+01:00$/);
-  expect(talk).toMatch(/first difference at \d+, \S+\+01:00/);
+  expect(talk).toMatch(/first difference at entry \d+, \S+\+01:00/);
 });
 
 test.for([

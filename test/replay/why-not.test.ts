@@ -38,11 +38,16 @@ test.each<readonly [string, () => Desk, string, boolean]>([
     'no route leads there: the alert goes to chat',
     false,
   ],
-  ['group', () => breached().at('0:11'), 'its group decides at 0:15', true],
+  [
+    'group',
+    () => breached().at('0:11'),
+    'the alert waits for the next tick of its group at 0:15',
+    true,
+  ],
   [
     'mute',
     () => breached().silence('s-1', ['team=web'], { until: '9:00' }).at('0:20'),
-    'withheld: silence s-1 of alice on team="web"',
+    'the alert is muted by silence s-1 of alice on team="web"',
     false,
   ],
   [
@@ -57,7 +62,7 @@ test.each<readonly [string, () => Desk, string, boolean]>([
     'decided at 0:15, 1 attempt failed: retry 503',
     false,
   ],
-  ['group', () => breached().at('0:20'), 'it was notified at 0:15', false],
+  ['group', () => breached().at('0:20'), 'the receiver was notified at 0:15', false],
 ])('at the stage %s: %$', (stage, deskOf, text, waits) => {
   const desk = deskOf();
   const alerts = [{ fingerprint: fingerprint(labels), labels, resolved: false }];

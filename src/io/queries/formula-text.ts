@@ -4,6 +4,7 @@ import type { Condition } from '../../commands/config.ts';
 import type { Operator } from '../../projections/conditions/expression.ts';
 import type { Formula, Term } from '../../projections/conditions/formula.ts';
 import type { Limits } from '../api/evaluations.ts';
+import { numberText } from '../lib/text/evaluation-text.ts';
 import { durationText } from '../lib/time/durations.ts';
 
 const BINDING: Readonly<Record<Operator, number>> = {
@@ -105,4 +106,12 @@ export function limitsOf({ high, kind, low, recoverHigh, recoverLow }: Condition
     recoverLow: hasLow ? recoverLow : null,
     recoverHigh: hasHigh ? recoverHigh : null,
   };
+}
+
+/** Rounds a value for a sentence about `condition`. The rounded value stays on the same side of every threshold. */
+export function comparedValueText(value: number, condition: Condition): string {
+  return numberText(
+    value,
+    Object.values(limitsOf(condition)).filter((each) => each !== null),
+  );
 }

@@ -25,11 +25,10 @@ import type { First, Steps } from '../../projections/store/steps.ts';
 import { breachOf } from '../../projections/tables/series.ts';
 import { labelsObject } from '../../projections/views.ts';
 import type { EvaluationAnswer } from '../api/evaluations.ts';
-import { numberText } from '../lib/text/evaluation-text.ts';
 import { timeOrNull } from '../lib/time/time-text.ts';
 import { waitingText } from './wording/waiting.ts';
 import { Evaluator, instanceName, stateOf } from './evaluations.ts';
-import { limitsOf, thresholdText } from './formula-text.ts';
+import { comparedValueText, limitsOf, thresholdText } from './formula-text.ts';
 import { TopN } from './top-n.ts';
 import { firstSeries, isSelected, type FoundSeries } from './series-search.ts';
 import { plainUnknownText } from './unknown-reasons.ts';
@@ -196,7 +195,9 @@ function lastReadingText(
 ): readonly string[] {
   if (value === null || condition.kind === 'missing') return [];
   const not = inBreach(condition, value, false) ? '' : 'not ';
-  return [`the last reading, ${numberText(value)}, is ${not}${thresholdText(condition)}`];
+  return [
+    `the last reading, ${comparedValueText(value, condition)}, is ${not}${thresholdText(condition)}`,
+  ];
 }
 
 function plainReason(
@@ -207,9 +208,9 @@ function plainReason(
   const words = thresholdText(condition);
   if (condition.kind === 'missing') return `the series is ${isInBreach ? '' : 'not '}${words}`;
   if (value === null) return `no reading is ${words}`;
-  const shown = numberText(value);
+  const shown = comparedValueText(value, condition);
   if (inBreach(condition, value, false)) {
-    return `${shown} is ${words}${isInBreach ? '' : ', and the check has not judged that reading'}`;
+    return `${shown} is ${words}${isInBreach ? '' : ', and the check has not evaluated that reading'}`;
   }
   return isInBreach
     ? `${shown} has not passed the threshold of \`recover\``

@@ -6,10 +6,9 @@ import { inBreach } from '../../projections/match/checks.ts';
 import type { LevelAlert } from '../../projections/tables/conditions.ts';
 import type { AlertLimit } from '../../projections/transitions.ts';
 import type { EvaluationAnswer } from '../api/evaluations.ts';
-import { numberText } from '../lib/text/evaluation-text.ts';
 import { timeText } from '../lib/time/time-text.ts';
 import { waitingText } from './wording/waiting.ts';
-import { thresholdText } from './formula-text.ts';
+import { comparedValueText, thresholdText } from './formula-text.ts';
 import { staleText } from './unknown-reasons.ts';
 
 export interface LevelContext {
@@ -113,7 +112,7 @@ function conditionText(context: LevelContext): string {
   const threshold = check.levels[level]?.threshold ?? null;
   const ofWhen = `\`${check.when ?? ''}\` is ${when === 0 ? 'false' : 'true'}`;
   if (threshold === null || Number.isNaN(value)) return ofWhen;
-  const [shown, words] = [numberText(value), thresholdText(threshold)];
+  const [shown, words] = [comparedValueText(value, threshold), thresholdText(threshold)];
   if (isWithinThreshold(context)) return `${shown} is not ${words}`;
   const breach = inBreach(threshold, value, false)
     ? `${shown} is ${words}`

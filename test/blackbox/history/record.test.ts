@@ -85,7 +85,7 @@ describe('after an incident', { timeout: 120_000 }, () => {
     expect(await inProcess('message', dataDir, '1.0')).toMatchObject({ code: 1, stdout: '' });
     const held = ['explain', dataDir, 'series=servers.web-08.cpu', '--why-not', 'web'];
     expect((await inProcess(...held)).stdout).toMatch(
-      /why not web: muted; withheld: silence [\w-]{36} of ann \(deploy\) on /,
+      /why not web: the alert is muted by silence [\w-]{36} of ann \(deploy\) on /,
     );
 
     for (const args of [

@@ -356,7 +356,7 @@ function whyText(
   if (instead === null) return `${other} decided nothing about it`;
   const { decidedAt: at, until, group, muted, reason } = instead;
   const causes = causesOf(muted);
-  const mutedText = causes.length === 0 ? '' : `, muted by ${causes.join(', ')}`;
+  const mutedText = causes.length === 0 ? '' : ` (${causes.join(', ')})`;
   const verb = instead.what === 'notify' ? `notified ${group}` : 'withheld';
   const when = until === at ? timeText(at) : `${timeText(at)} to ${timeText(until)}`;
   const alerts = instead.what === 'notify' ? otherAlertsText(notification, instead, labels) : '';

@@ -34,13 +34,13 @@ export function proofLines({ change, proof }: WhatIfDocument): readonly string[]
   const roots =
     nullRoots.compared === 0
       ? 'there is no snapshot to compare with'
-      : `B without the change is the record: ${nullRoots.matched} of ${nullRoots.compared} roots`;
+      : `without the change, B matches ${nullRoots.matched} of ${counted(nullRoots.compared, 'recorded snapshot')}`;
   const difference =
     first === null
-      ? 'nothing is decided otherwise'
-      : `first difference at ${first.index}, ${first.at}${first.group === '' ? '' : `, group ${first.group}`}`;
+      ? 'B decides nothing differently'
+      : `first difference at entry ${first.index}, ${first.at}${first.group === '' ? '' : `, group ${first.group}`}`;
   return [
-    `A is what happened; B is A ${changed === '' ? 'once more' : changed}`,
+    `A is what happened; B is A ${changed === '' ? 'replayed without a change' : changed}`,
     `proof: ${roots}; ${difference}`,
   ];
 }
@@ -169,7 +169,9 @@ function becauseText(row: Row): string {
     const from = b?.deliveredFrom ?? null;
     const distance = spanText(Math.abs(deltaMs));
     const known =
-      from === null ? '' : `, or as early as ${from}: nobody knows when the receiver was back`;
+      from === null
+        ? ''
+        : `, or as early as ${from}: the log does not show when the receiver recovered`;
     sentences.unshift(`${distance} ${deltaMs < 0 ? 'sooner' : 'later'}${known}`);
   }
   if (a !== null && b === null) sentences.unshift(`A: ${reasonText(a)}`);
@@ -197,7 +199,9 @@ function verdict(
     ...(overdue === 0 ? [] : [`${overdue} would come later on one side, or never`]),
     ...(lost.length === 0
       ? []
-      : [`${lost.length} of A about alerts of which nobody would be notified`]),
+      : [
+          `${counted(lost.length, 'notification of A is', 'notifications of A are')} about alerts of which B notifies nobody`,
+        ]),
     ...deferred.map(deferredText),
     ...(outcomes.modelled === 0 ? [] : [`${triesText(outcomes.modelled)} modelled`]),
   ];
@@ -215,7 +219,7 @@ function triesText(tries: number): string {
 export function undecidedOf({ undecided }: Differences): readonly string[] {
   if (undecided === 0) return [];
   return [
-    `${undecided} notifications at the end of the log are not compared: one side decides later`,
+    `${counted(undecided, 'notification at the end of the log is', 'notifications at the end of the log are')} not compared: one side decides later`,
   ];
 }
 
@@ -242,15 +246,17 @@ export function unknownOf(
     );
   }
   if (from !== -Infinity && replay.knownAt > from) {
-    sentences.push(`B begins at ${timeText(replay.knownAt)}, where the state is known first`);
+    sentences.push(
+      `B begins at ${timeText(replay.knownAt)}, the first time at which the state is known`,
+    );
   }
   if (carried > 0) {
     const began = timeText(replay.knownAt);
     const hasEarlier = replay.tally.firstIndex > replay.logFrom && parts.length === 0;
     const hint = hasEarlier ? 'a longer --warm-up begins earlier' : 'no earlier state is known';
     sentences.push(
-      `${carried} notifications of A are about alerts that fired already when B began (${began}), and fire in B ` +
-        `whatever would have changed that: ${hint}`,
+      `${counted(carried, 'notification of A is', 'notifications of A are')} about alerts that were already firing when B began (${began}). ` +
+        `They also fire in B, even if the change would have prevented that: ${hint}`,
     );
   }
   sentences.push(...deferred.map(deferredSentence));
@@ -268,11 +274,11 @@ export function unknownOf(
     );
   }
   if ((b?.timeIntervals.length ?? 0) > 0) {
-    sentences.push(`time intervals go by the rules of time zones of Node.js ${process.version}`);
+    sentences.push(`time intervals use the time zone data of Node.js ${process.version}`);
   }
   if (b?.escalations !== undefined) {
     sentences.push(
-      'B has the recorded acknowledgements at their recorded times: nobody knows what others would have done',
+      'B has the recorded acknowledgements at their recorded times: people might have reacted differently to other notifications',
     );
   }
   if (receivers.assumed > 0) {

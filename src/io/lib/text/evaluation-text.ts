@@ -20,7 +20,11 @@ interface Evaluated {
       readonly windows: readonly Valued[];
     }[];
   }[];
-  readonly levels: readonly { readonly severity: string | null; readonly text: string }[];
+  readonly levels: readonly {
+    readonly severity: string | null;
+    readonly text: string;
+    readonly limits?: Readonly<Record<string, number | null>> | null;
+  }[];
 }
 
 interface Status {
@@ -35,17 +39,42 @@ interface Status {
     | undefined;
 }
 
-/** Formats a number with six significant digits. A number of a million or more keeps all digits before the point. */
-export function numberText(value: number | null): string {
+/**
+ * Rounds a value to six significant digits, or to a whole number if it has more digits than that before the point.
+ *
+ * More digits are kept if rounding would reach or cross one of `thresholds`. Otherwise 8.0000001 would give the sentence
+ * "8 is above 8".
+ */
+export function numberText(value: number | null, thresholds: readonly number[] = []): string {
   if (value === null) return 'no value';
-  return String(Math.abs(value) >= 1e6 ? Math.round(value) : Number(value.toPrecision(6)));
+  const wholeDigits = Math.floor(Math.log10(Math.abs(value))) + 1;
+  for (let digits = Math.max(DIGITS, wholeDigits); digits < EXACT_DIGITS; digits++) {
+    const rounded = Number(value.toPrecision(digits));
+    if (thresholds.every((each) => Math.sign(rounded - each) === Math.sign(value - each))) {
+      return String(rounded);
+    }
+  }
+  return String(value);
 }
 
-const equation = ({ text, value }: Valued): string => `${text} = ${numberText(value)}`;
+const DIGITS = 6;
+/** This many significant digits represent every number exactly, so rounding to them shortens nothing. */
+const EXACT_DIGITS = 17;
+
+/** Returns the numbers in a condition or an expression, which a value may be compared with. */
+export function numbersIn(text: string): readonly number[] {
+  return (text.match(/-?\d+(?:\.\d+)?(?:e[+-]?\d+)?/g) ?? []).map(Number);
+}
 
 /** Returns one line for each input reading, each term and each level of an evaluation. */
 export function evaluationLines({ inputs, levels, terms }: Evaluated): readonly string[] {
   const shown = new Set(terms.map(({ text }) => text));
+  const thresholds = [
+    ...levels.flatMap(({ limits }) => Object.values(limits ?? {}).filter((each) => each !== null)),
+    ...terms.flatMap(({ text }) => numbersIn(text)),
+  ];
+  const equation = ({ text, value }: Valued): string =>
+    `${text} = ${numberText(value, thresholds)}`;
   const ofInputs = inputs.flatMap(({ name, pattern, readings, series }) => {
     if (series === 0) return [`${name}: no series matches ${pattern}`];
     const lines = readings.flatMap(({ isStale, readAt, series: each, value, windows }) => {

@@ -15,7 +15,7 @@ import type { AlertLimit } from '../../../projections/transitions.ts';
 import type { WaitsFor } from '../../api/stories.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { timeText } from '../../lib/time/time-text.ts';
-import { causeName } from '../wording/names.ts';
+import { mutedPhrase, causeName } from '../wording/names.ts';
 import { waitingText } from '../wording/waiting.ts';
 
 /**
@@ -157,7 +157,7 @@ export function blockerText(blocker: Blocker, { alert, time = timeText }: Wordin
     case 'no integrations':
       return `${blocker.receiver} has no integrations`;
     case 'muted':
-      return `withheld: ${blocker.causes.join(', ')}`;
+      return `${subject} is ${mutedPhrase(blocker.causes)}`;
     case 'withheld':
       return `withheld: ${blocker.reason}`;
     case 'not reached': {
@@ -165,11 +165,11 @@ export function blockerText(blocker: Blocker, { alert, time = timeText }: Wordin
       return `${receiver} was not reached: ${why}${decidesAt === undefined ? '' : ` at ${time(decidesAt)}`}`;
     }
     case 'notified':
-      return `it was notified at ${time(blocker.at)}${blocker.detail === undefined ? '' : `, ${blocker.detail}`}`;
+      return `the receiver was notified at ${time(blocker.at)}${blocker.detail === undefined ? '' : `, ${blocker.detail}`}`;
     case 'group wait':
       return blocker.decidesAt === undefined
-        ? 'its group was not decided yet: group_wait, or the next tick'
-        : `its group decides at ${time(blocker.decidesAt)}`;
+        ? `${subject} waits for group_wait or for the next tick of its group`
+        : `${subject} waits for the next tick of its group at ${time(blocker.decidesAt)}`;
     case 'queued':
       return `decided at ${time(blocker.decidedAt)}, not delivered yet`;
     case 'unconfirmed':

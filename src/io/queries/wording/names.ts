@@ -32,6 +32,16 @@ export function alertsText(fingerprints: readonly string[], state: State | null)
 }
 
 /**
+ * Joins causes of muting, as {@link causeName} describes them, into a phrase that can follow "is": `inhibited by
+ * DatacenterDown and muted by silence 2a6e1f00 of alice`.
+ */
+export function mutedPhrase(causes: readonly string[]): string {
+  return causes
+    .map((cause) => (/^(?:inhibited by|outside of) /.test(cause) ? cause : `muted by ${cause}`))
+    .join(' and ');
+}
+
+/**
  * Describes a cause of muting that a decision recorded, such as `silence:ID`. `state` is the state after the decision.
  */
 export function causeName(recorded: string, state: State | null): string {

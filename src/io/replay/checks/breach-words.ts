@@ -2,6 +2,7 @@
 
 import type { Condition } from '../../../commands/config.ts';
 import type { ExpressionCheck } from '../../../commands/expression-checks.ts';
+import { numbersIn, numberText } from '../../lib/text/evaluation-text.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { isPlain, type CheckOfAlert } from '../../../projections/conditions/check-of-alert.ts';
 
@@ -63,6 +64,10 @@ export function missingMsOf({ when }: ExpressionCheck): number | null {
   return ms === undefined ? null : Number(ms);
 }
 
+/** Returns a sentence such as `91.5 is above 90`. */
 export function readingText({ condition, value }: BreachWords): string {
-  return value === null ? condition : `${value} is ${condition}`;
+  if (value === null) return condition;
+  const thresholds = numbersIn(condition);
+  // The threshold of a Prometheus rule is hidden in its query, so no rounding of its value is safe.
+  return `${thresholds.length === 0 ? value : numberText(value, thresholds)} is ${condition}`;
 }

@@ -201,7 +201,7 @@ function runPreview(
     from > span.from && `this node has no readings before ${timeText(from)}`,
     truncation !== null && `${truncation.why}, so the answer ends at ${timeText(truncation.at)}`,
     run.resolutionMs > 0 &&
-      `the range has many readings, so they were judged in steps of ${Math.ceil(run.resolutionMs / 1_000)} s: a shorter range is exact`,
+      `the range has many readings, so they were evaluated in steps of ${Math.ceil(run.resolutionMs / 1_000)} s: a shorter range is exact`,
     isInhibitionIgnored &&
       'inhibition by other alerts is not considered, because the log of this range is too large',
   ];

@@ -67,7 +67,7 @@ export function latencySection({ names, report, times }: SectionContext): readon
   });
   const more = together.size - rows.length;
   const notes = [
-    ...(more > 0 ? [`${countedWithCommas(more, 'faster one')}.`] : []),
+    ...(more > 0 ? [`Not shown: ${countedWithCommas(more, 'row')} with a shorter delay.`] : []),
     ...(report.moreStories > 0
       ? [
           `Only the first ${report.stories.length} alerts are measured; ${countedWithCommas(report.moreStories, 'more alert')} may be slower.`,

@@ -1,6 +1,7 @@
 /** The report's section on the noisiest alerts: alerts that fired repeatedly, or that caused needless notifications. */
 
 import { countedWithCommas } from '../../lib/text/counted.ts';
+import { durationText } from '../../lib/time/durations.ts';
 import type { Section } from './blocks.ts';
 import type { SectionContext } from './section-context.ts';
 import { shortSpanText } from './times.ts';
@@ -19,7 +20,14 @@ export function noiseSection({ report: { noise } }: SectionContext): readonly Se
       row.notified.toLocaleString('en-US'),
       row.needless === 0 ? '–' : row.needless.toLocaleString('en-US'),
     ]);
-  const columns = ['Alert', 'Fired', 'Median length', 'Flapped', 'Notified', 'After its end'];
+  const columns = [
+    'Alert',
+    'Fired',
+    'Median length',
+    'Flapped',
+    'Notified',
+    'Delivered after it resolved',
+  ];
   const more = noise.length - rows.length;
   return [
     {
@@ -30,7 +38,7 @@ export function noiseSection({ report: { noise } }: SectionContext): readonly Se
           kind: 'table',
           columns,
           rows,
-          more: more > 0 ? `${countedWithCommas(more, 'quieter one')}.` : '',
+          more: more > 0 ? `Not shown: ${countedWithCommas(more, 'quieter alert')}.` : '',
         },
       ],
     },
@@ -39,5 +47,5 @@ export function noiseSection({ report: { noise } }: SectionContext): readonly Se
 
 /** Suggests the `for` duration with which the check would not have flapped. */
 function quietText(quietForMs: number | null): string {
-  return quietForMs === null ? '' : `; not with a for of ${shortSpanText(quietForMs)}`;
+  return quietForMs === null ? '' : ` (0 with for: ${durationText(quietForMs)})`;
 }

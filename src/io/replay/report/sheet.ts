@@ -5,6 +5,7 @@ import { countedWithCommas } from '../../lib/text/counted.ts';
 import { evaluationLines } from '../../lib/text/evaluation-text.ts';
 import type { Labels } from '../../../commands/labels.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
+import { needsCount } from '../story/story-text.ts';
 import { detailText, whoText } from '../timeline/timeline-event.ts';
 import { AlertNames } from './alert-names.ts';
 import type { Block, Cell, Figure, Section, Sheet } from './blocks.ts';
@@ -109,13 +110,13 @@ function figuresOf({ report }: SectionContext): readonly Figure[] {
     {
       name: 'slowest first notification',
       value: slowest === 0 ? '–' : shortSpanText(slowest),
-      note: `from the breach on${report.moreStories > 0 ? `, of the first ${report.stories.length} alerts` : ''}`,
+      note: `measured from the breach${report.moreStories > 0 ? `, of the first ${report.stories.length} alerts` : ''}`,
       tone: 'soft',
     },
     {
-      name: 'nobody led',
-      value: withoutMs === 0 ? 'never' : shortSpanText(withoutMs),
-      note: countedWithCommas(withoutLeader.times, 'change'),
+      name: 'time without a leader',
+      value: withoutMs === 0 ? 'none' : shortSpanText(withoutMs),
+      note: countedWithCommas(withoutLeader.times, 'leader change'),
       tone: withoutMs > LEADERLESS_BAD_MS ? 'warn' : 'soft',
     },
   ];
@@ -165,7 +166,7 @@ function notifiedSection({ names, report, times }: SectionContext): Section {
     blocks: [
       rows.length + unlisted === 0
         ? { kind: 'text', text: 'Nobody was notified.' }
-        : table(['Time', 'Receiver', 'Of', 'Because', 'Attempts'], rows, more, unlisted),
+        : table(['Time', 'Receiver', 'Alerts', 'Because', 'Attempts'], rows, more, unlisted),
     ],
   };
 }
@@ -275,12 +276,12 @@ function notNotifiedSection({ names, report, times }: SectionContext): Section {
     ]);
   return {
     id: 'not-notified',
-    title: 'Who was not, and why',
+    title: 'Who was not notified, and why',
     blocks: [
       rows.length + unlisted === 0
         ? { kind: 'text', text: 'Nothing was held back, and nothing was lost.' }
         : table(
-            ['When', 'Receiver', 'Of', 'Why', 'Times'],
+            ['When', 'Receiver', 'Alerts', 'Why', 'Times'],
             rows,
             all.length - rows.length,
             unlisted,
@@ -296,7 +297,7 @@ function onCallSection({ names, report, times }: SectionContext): readonly Secti
   const rows = all
     .slice(0, ROWS_MAX)
     .map((row) => [times.time(row.at), names.all(row.alerts, row.moreAlerts), onCallRowText(row)]);
-  const blocks = [table(['Time', 'Of', 'What'], rows, all.length - rows.length, more)];
+  const blocks = [table(['Time', 'Alerts', 'What'], rows, all.length - rows.length, more)];
   return [{ id: 'on-call', title: 'Who was tried, and who acknowledged', blocks }];
 }
 
@@ -320,7 +321,7 @@ function storySection({ names, report, times }: SectionContext): readonly Sectio
       .map((line): readonly Cell[] => [
         times.span(Date.parse(line.at), Date.parse(line.until)),
         line.receiver,
-        line.times > 1 ? `${line.text} (×${line.times})` : line.text,
+        needsCount(line) ? `${line.text} (×${line.times})` : line.text,
       ]);
     const ending =
       replacedBy === undefined
@@ -447,11 +448,11 @@ function withoutSection({ report, times }: SectionContext): readonly Section[] {
       plain(each.moved),
     ];
   });
-  const columns = ['Without', 'Of', 'Delivered', 'More', 'Fewer', 'At another time'];
+  const columns = ['Without', 'Time', 'Delivered', 'More', 'Fewer', 'At another time'];
   return [
     {
       id: 'without',
-      title: 'What would have been without each change',
+      title: 'What would have happened without each change',
       blocks: [{ kind: 'table', columns, rows, more: '' }],
     },
   ];

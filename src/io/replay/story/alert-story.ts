@@ -29,6 +29,7 @@ import { resolvedLine, firingLine } from './alert-lines.ts';
 import { definitionLine, keepsReceivers } from './definitions.ts';
 import { EscalationTrail, type OnCallEvent } from './escalation-trail.ts';
 import {
+  mutedPhrase,
   causeName,
   integrationName,
   reasonText,
@@ -239,7 +240,7 @@ export class AlertStory {
     const by = muted.find(({ fingerprint }) => fingerprint === this.fingerprint)?.by;
     if (by !== undefined) {
       progress.clock?.move('muted', at);
-      const causes = by.map((cause) => causeName(cause, state)).join(', ');
+      const causes = mutedPhrase(by.map((cause) => causeName(cause, state)));
       const blocker = mutedBlocker(by, state);
       addReceiverLine(this.#lines, progress, event, {
         what: 'held back',
@@ -285,7 +286,7 @@ export class AlertStory {
     const progress = this.#progressOf(integration, state);
     progress.clock?.move('routing', at);
     progress.owed = null;
-    const text = `gets no more of what was owed: ${GIVEN_UP[cause]}`;
+    const text = `will not get its pending notification: ${GIVEN_UP[cause]}`;
     addReceiverLine(this.#lines, progress, event, {
       what: 'given up',
       text,

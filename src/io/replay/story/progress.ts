@@ -125,7 +125,7 @@ function noteDelivered(
   const isFirst = firing.includes(fingerprint) && !progress.isNotified;
   const latency =
     isFirst && progress.hasWaited !== true ? (progress.clock?.latencyAt(at) ?? null) : null;
-  const ended = firing.includes(fingerprint) ? '' : ', resolved';
+  const ended = firing.includes(fingerprint) ? '' : ' of the resolution';
   progress.isNotified ||= isFirst;
   if (isFirst) progress.clock = null;
   progress.failed.clear();
@@ -171,7 +171,7 @@ export function* owedLines(
 
 /** The wording of each cause for which an undelivered notification is abandoned. */
 export const GIVEN_UP = {
-  reload: 'by the new configuration it has no such group',
+  reload: 'the new configuration has no such group for it',
   'group gone': 'its group was gone',
   'alerts dropped': 'all alerts of its group ended over a day ago',
   'escalation ended': 'the escalation has ended',

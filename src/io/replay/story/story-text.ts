@@ -5,6 +5,7 @@
 
 import type { Latency, Stories, Story, StoryLine } from '../../api/stories.ts';
 import { labelsFrom } from '../../../commands/labels.ts';
+import { counted } from '../../lib/text/counted.ts';
 import { evaluationLines } from '../../lib/text/evaluation-text.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
 import { alertName } from '../../queries/wording/names.ts';
@@ -30,7 +31,7 @@ export function storyText(story: Story, options: TextOptions): readonly string[]
   const rows = shown.map((line) =>
     typeof line === 'string' ? line : lineText(line, isOneDay, options),
   );
-  const answer = whyNot === null ? [] : [`why not ${whyNot.receiver}: ${answerText(whyNot)}`];
+  const answer = whyNot === null ? [] : [`why not ${whyNot.receiver}: ${whyNot.text}`];
   return [
     headingOf(story, options),
     ...(summary === '' ? [] : [`  ${summary}`]),
@@ -80,7 +81,7 @@ export function overviewRows({ stories }: Stories): readonly Readonly<Record<str
       firings: String(story.firings),
       last: story.lastFiredAt ?? '',
       notified: [...new Set(notified.map(({ receiver }) => receiver))].join(', '),
-      whyNot: story.whyNot === null ? '' : answerText(story.whyNot),
+      whyNot: story.whyNot?.text ?? '',
     };
   });
 }
@@ -92,20 +93,6 @@ function stateOf(story: Story): string {
   if (breach === null) return state === 'pending' ? 'not known' : state;
   if (breach.state === 'ended') return state === 'pending' ? 'recovered' : state;
   return breach.firesAt === null ? breach.state : `pending, fires at ${breach.firesAt}`;
-}
-
-/** The stages whose texts are clear without the name of the stage in front. */
-const SELF_EXPLAINING_STAGES: ReadonlySet<string> = new Set([
-  'notified',
-  'not firing',
-  'no route',
-  'no leader',
-]);
-
-function answerText({ kind, stage, text }: NonNullable<Story['whyNot']>): string {
-  return SELF_EXPLAINING_STAGES.has(stage) || kind === 'withheld' || kind === 'no integrations'
-    ? text
-    : `${stage}; ${text}`;
 }
 
 function headingOf(story: Story, { zone }: TextOptions): string {
@@ -148,7 +135,16 @@ function shorten(lines: readonly StoryLine[]): readonly (StoryLine | string)[] {
   if (short.length <= LINES_SHOWN) return short;
   const half = Math.floor(LINES_SHOWN / 2);
   const rest = short.length - 2 * half;
-  return [...short.slice(0, half), `  … ${rest} lines more: --full`, ...short.slice(-half)];
+  return [
+    ...short.slice(0, half),
+    `  … ${counted(rest, 'more line')}: --full`,
+    ...short.slice(-half),
+  ];
+}
+
+/** Returns whether a line stands for several events, and its text does not already say how many. */
+export function needsCount({ text, times }: StoryLine): boolean {
+  return times > 1 && !new RegExp(`\\b${times} (?:times|tries)\\b`).test(text);
 }
 
 function lineText(line: StoryLine, isOneDay: boolean, options: TextOptions): string {
@@ -159,9 +155,7 @@ function lineText(line: StoryLine, isOneDay: boolean, options: TextOptions): str
   };
   const when = times === 1 ? clock(at) : `${clock(at)} – ${clock(until)}`;
   const who = receiver === '' ? '' : `${receiver} `;
-  // Some texts already contain the number of repetitions.
-  const isCounted = new RegExp(`\\b${times} (?:times|tries)\\b`).test(text);
-  const often = times === 1 || isCounted ? '' : `  ×${times}`;
+  const often = needsCount(line) ? `  ×${times}` : '';
   const took = latency === null ? '' : `  ${latencyText(latency)}`;
   return `  ${when.padEnd(isOneDay ? 27 : 49)}  #${String(index).padEnd(7)} ${who}${text}${often}${took}`;
 }

@@ -60,7 +60,10 @@ function blockerIn(receiver: string, lines: readonly Line[], history: AlertHisto
   if (notified !== undefined) return notified;
   const unknown = lines.find(({ what }) => what === 'not known');
   if (unknown !== undefined)
-    return { kind: 'not known', text: `it may have been: ${unknown.text}` };
+    return {
+      kind: 'not known',
+      text: `whether the receiver was notified is not known: ${unknown.text}`,
+    };
   if (notifiedAt !== undefined)
     return { kind: 'notified', at: notifiedAt, detail: 'before the range' };
   if (!isFiring) return breachBlocker(breach);

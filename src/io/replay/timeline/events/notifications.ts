@@ -8,7 +8,7 @@ import type { Notification, State } from '../../../../projections/state.ts';
 import { get } from '../../../../projections/store/table.ts';
 import type { GivenUpCause } from '../../../../projections/transitions.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
-import { contextText, viaText } from '../../../queries/wording/names.ts';
+import { mutedPhrase, contextText, viaText } from '../../../queries/wording/names.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { openEnum, timeField } from '../event-fields.ts';
 
@@ -44,13 +44,13 @@ export const decision = defineEvent(
     stage: 'decision',
     subject: ({ integration }) => integration,
     text({ fallbackFor, firing, group, muted, reason, resolved, via }, causeText) {
-      const causes = [...new Set(muted.flatMap(({ by }) => by))].map(causeText).join(', ');
+      const causes = [...new Set(muted.flatMap(({ by }) => by))].map(causeText);
       const counts = [
         ...(via === undefined ? [] : [viaText(via)]),
         ...(fallbackFor === undefined ? [] : [contextText({ fallbackFor })]),
         ...(firing.length === 0 ? [] : [`${firing.length} firing`]),
         ...(resolved.length === 0 ? [] : [`${resolved.length} resolved`]),
-        ...(muted.length === 0 ? [] : [`${muted.length} muted by ${causes}`]),
+        ...(muted.length === 0 ? [] : [`${muted.length} ${mutedPhrase(causes)}`]),
       ];
       // Hide the route's position at the start of the group key. It only serves to make the key unique.
       return [reason, ...counts, ...(group === '' ? [] : [group.replace(/^\d+ /, '')])].join('; ');
