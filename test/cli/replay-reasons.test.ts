@@ -50,7 +50,9 @@ describe('a notification that was given up', () => {
     const desk = down().push({ alertname: 'A' }, LONG).at('1:30');
 
     expect(await eventsOf(desk, 'replaced')).toEqual(['01:10 newer decision']);
-    expect(await table(desk)).toContain('is given up: a newer decision of its group stands');
+    expect(await table(desk)).toContain(
+      'was given up: a newer decision about its group replaces it',
+    );
     const owed = (await eventsOf(desk, 'notify', 'notification')).map((each) => each.slice(6));
     expect(await eventsOf(desk, 'replaced', 'replacedBy')).toEqual([`01:10 ${owed[1]}`]);
   });
@@ -61,7 +63,7 @@ describe('a notification that was given up', () => {
 
     expect(await eventsOf(desk, 'dropped', 'receiver')).toEqual(['00:30 team']);
     expect(await eventsOf(desk, 'replaced')).toEqual(['00:30 alerts dropped']);
-    expect(await table(desk)).toContain('its end is offered to team no longer');
+    expect(await table(desk)).toContain('its resolution is no longer sent to team');
   });
 
   test('because a reload routed its alerts elsewhere: no decision was taken', async () => {
@@ -69,7 +71,7 @@ describe('a notification that was given up', () => {
 
     expect(await eventsOf(desk, 'replaced')).toEqual(['00:30 reload']);
     expect(await table(desk)).toContain(
-      'is given up: the new configuration has no such group for its receiver',
+      'was given up: the new configuration has no such group for its receiver',
     );
     expect(await table(desk)).not.toContain('a newer decision');
   });
@@ -80,7 +82,7 @@ describe('a notification that was given up', () => {
     desk.answersNow('team', 503).at('0:55');
 
     expect(await eventsOf(desk, 'replaced')).toEqual(['00:50 group gone']);
-    expect(await table(desk)).toContain('its group was gone when the try failed');
+    expect(await table(desk)).toContain('its group no longer existed when the attempt failed');
   });
 
   test('because a reload removed its group and another one restored it, which does not restore its notifications', async () => {

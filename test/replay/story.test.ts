@@ -55,7 +55,7 @@ describe('the story of an alert', () => {
     const desk = new Desk({ config: config({ route: route({ interval: '12h' }) }) });
     desk.push({ alertname: 'Down' }).at('1:00').answers('team', 404, 404).wait('2d');
     const { text } = await explained(desk, 'Down');
-    expect(text).toContain('its end is offered to team no longer');
+    expect(text).toContain('its resolution is no longer sent to team');
     expect(text).not.toContain('has not been yet');
   });
 

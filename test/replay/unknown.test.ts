@@ -118,5 +118,5 @@ test('an unknown name is an error', async () => {
 });
 
 test.for(['silense', 'constructor', 'reload:1'])('--by %s is refused', async (cause) => {
-  await expect(ask(replayCommand, 'data', '--by', cause)).rejects.toThrow('is no cause');
+  await expect(ask(replayCommand, 'data', '--by', cause)).rejects.toThrow('is not a cause');
 });

@@ -116,7 +116,7 @@ function reviewFormula(reader: Reader, check: ExpressionCheck, formula: Formula,
     reader.problem(
       path,
       'has a threshold and no value',
-      `say what it judges, such as value: ${names.slice(0, 2).join(' / ')}`,
+      `say what to compare with the threshold, such as value: ${names.slice(0, 2).join(' / ')}`,
     );
     return;
   }

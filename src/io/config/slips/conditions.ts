@@ -79,7 +79,7 @@ function slipOfThreshold({ levels }: ExpressionCheck, value: Term): Slip | undef
   if (!isTruthValue(value) || !isUnreachable) return undefined;
   return [
     'is true (1) or false (0), so it never crosses the threshold',
-    'write the number to judge as value, or write this condition as when and remove the threshold',
+    'write the number to compare as value, or write this condition as when and remove the threshold',
   ];
 }
 

@@ -40,7 +40,7 @@ export function parseEventKinds(text: string): Parsed<ReadonlySet<EventKind>> {
   const known = EVENT_KINDS.filter((kind) => words.includes(kind));
   const wrong = words.find((word) => !known.some((kind) => kind === word));
   if (wrong === undefined) return good(new Set(known));
-  return bad(`"${wrong}" is no kind of event`, `write some of ${EVENT_KINDS.join(', ')}`);
+  return bad(`"${wrong}" is not a kind of event`, `write some of ${EVENT_KINDS.join(', ')}`);
 }
 
 /** The causes of muting. Each may be followed by a colon and its subject, as in `silence:ID`. */
@@ -78,7 +78,7 @@ const CAUSES = Object.keys({
 
 export function parseCause(text: string): Parsed<string> {
   if (CAUSES.includes(text) || MUTES.some((kind) => isCause(text, kind))) return good(text);
-  return bad(`"${text}" is no cause`, `write one of ${[...MUTES, ...CAUSES].join(', ')}`);
+  return bad(`"${text}" is not a cause`, `write one of ${[...MUTES, ...CAUSES].join(', ')}`);
 }
 
 /** Returns whether an event is shown regardless of any filter. */

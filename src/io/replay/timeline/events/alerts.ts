@@ -6,6 +6,7 @@ import { ID_ANNOTATION } from '../../../../projections/conditions/composites.ts'
 import { valueOf } from '../../../../projections/series/values.ts';
 import { get } from '../../../../projections/store/table.ts';
 import type { ResolvedCause } from '../../../../projections/transitions.ts';
+import { numberText } from '../../../lib/text/evaluation-text.ts';
 import { alertTexts } from '../../../template/alert-texts.ts';
 import { alertName } from '../../../queries/wording/names.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
@@ -51,7 +52,7 @@ export const firing = defineEvent(
     text({ check, fingerprint, generatorUrl, pushedBy, replaces, value }) {
       if (replaces !== undefined)
         return `in place of ${replacedText(replaces)}, after an edit [${fingerprint}]`;
-      if (value !== null) return `value ${value} [${fingerprint}]`;
+      if (value !== null) return `value ${numberText(value)} [${fingerprint}]`;
       // An alert that was not pushed has a generator URL only if it comes from a Prometheus rule.
       if (check !== null)
         return `${generatorUrl === '' ? 'no reading' : 'a result of its rule'} [${fingerprint}]`;
@@ -79,12 +80,12 @@ function replacedText([first = '', ...others]: readonly string[]): string {
 
 const CAUSES: Readonly<Record<ResolvedCause, string>> = {
   recovered: 'recovered',
-  pushed: 'its sender says that it is over',
-  expired: 'its end came, and it was not pushed again or confirmed by its rule',
+  pushed: 'its sender resolved it',
+  expired: 'it expired: no push or rule renewed it before its end time',
   'check changed': 'its check has changed',
-  replaced: 'it has not recovered: an edit has replaced it by an alert with other labels',
+  replaced: 'it has not recovered: an edit has replaced it with an alert that has other labels',
   'series forgotten': 'its series had no reading for series_expiry and was forgotten',
-  released: 'it was released to another shard, and no end is notified',
+  released: 'it was handed over to another shard, so no resolution is notified',
 };
 
 export const resolved = defineEvent(
@@ -136,5 +137,5 @@ export const dropped = defineEvent(
 );
 
 export function droppedText({ receiver }: { readonly receiver: string }): string {
-  return `its end is offered to ${receiver} no longer: for a day not all integrations accepted it`;
+  return `its resolution is no longer sent to ${receiver}: an integration has not accepted it for a day`;
 }

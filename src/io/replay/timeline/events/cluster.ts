@@ -129,10 +129,10 @@ const ACTIONS: Readonly<Record<AdminAction, string>> = {
   addMember: 'asked to add a member',
   removeMember: 'asked to remove a member',
   transferLeadership: 'asked to transfer leadership',
-  acceptClock: 'took the wall clock for right',
+  acceptClock: 'accepted the wall clock',
   backup: 'took a backup',
   finalizeUpgrade: 'finalized an upgrade',
-  forceNewCluster: 'made a new cluster of one of this data',
+  forceNewCluster: 'made a new cluster with one member from this data',
   mergeCluster: 'merged into this cluster from another',
 };
 

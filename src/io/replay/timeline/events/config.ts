@@ -84,7 +84,7 @@ function changesIn({ after, before }: EntryContext): readonly string[] | null {
 const CHANGES_SHOWN = 3;
 
 function changesText(changes: readonly string[]): string {
-  if (changes.length === 0) return 'no setting is different from the one before';
+  if (changes.length === 0) return 'no setting has changed';
   const more = changes.length - CHANGES_SHOWN;
   const shown = changes.slice(0, CHANGES_SHOWN).join('; ');
   return more > 0 ? `${shown}; and ${more} more` : shown;

@@ -279,10 +279,10 @@ function outcomeFields(
 }
 
 const GIVEN_UP: Readonly<Record<GivenUpCause, string>> = {
-  'newer decision': 'a newer decision of its group stands',
+  'newer decision': 'a newer decision about its group replaces it',
   'integration gone': 'its receiver no longer has this integration',
   reload: 'the new configuration has no such group for its receiver',
-  'group gone': 'its group was gone when the try failed',
+  'group gone': 'its group no longer existed when the attempt failed',
   'alerts dropped': 'all its alerts ended over a day ago',
   'escalation ended': 'its escalation has ended',
   'escalation paused': 'its escalation has paused',
@@ -306,7 +306,7 @@ export const replaced = defineEvent(
     stage: 'discard',
     text({ cause, notification, replacedBy }) {
       const newer = replacedBy === null ? '' : `, notification ${replacedBy}`;
-      return `notification ${notification} is given up: ${GIVEN_UP[cause]}${newer}`;
+      return `notification ${notification} was given up: ${GIVEN_UP[cause]}${newer}`;
     },
     fromTransition: {
       notification: ({ givenUp, id, row }, position) =>

@@ -90,7 +90,7 @@ const ACK_ENDS: Readonly<Record<AckEndCause, string>> = {
   'by hand': 'was withdrawn',
   expired: 'expired',
   resolved: 'ended with the alert',
-  suspended: `holds again if the alert returns within ${durationText(DIP_MS_MAX)}`,
+  suspended: `applies again if the alert returns within ${durationText(DIP_MS_MAX)}`,
 };
 
 export const unack = defineEvent(

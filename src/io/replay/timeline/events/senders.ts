@@ -15,7 +15,7 @@ const CHANGE_TEXTS: Readonly<Record<SenderChange, string>> = {
   retired: 'is retired: the other shards no longer list it',
   goodbye: 'no longer forwards to this cluster',
   forgotten: 'was forgotten on request',
-  expired: 'was forgotten: its time has passed',
+  expired: 'was forgotten: it has been down or gone for too long',
 };
 
 export const sender = defineEvent(
