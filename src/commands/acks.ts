@@ -5,7 +5,16 @@
 
 import { actorField } from './actor.ts';
 import { LIMITS } from './limits.ts';
-import { list, optional, record, span, text, time, type Since2, type TypeOf } from './schema.ts';
+import {
+  list,
+  optional,
+  record,
+  span,
+  text,
+  time,
+  type WithOptional,
+  type TypeOf,
+} from './schema.ts';
 
 /** The maximum number of alerts in one `ack` or `unack` command. */
 export const ACKS_PER_COMMAND = 4_096;
@@ -27,11 +36,11 @@ export const ackSchema = record({
   actor: actorField,
 });
 
-export type Acknowledge = { readonly kind: 'ack' } & Since2<typeof ackSchema, 'actor'>;
+export type Acknowledge = { readonly kind: 'ack' } & WithOptional<typeof ackSchema, 'actor'>;
 
 export const unackSchema = record({ alerts: fingerprints, actor: actorField });
 
-export type Unacknowledge = { readonly kind: 'unack' } & Since2<typeof unackSchema, 'actor'>;
+export type Unacknowledge = { readonly kind: 'unack' } & WithOptional<typeof unackSchema, 'actor'>;
 
 /**
  * The command `linkKey` stores the secret key that signs the links in notifications. A leader appends the command once,

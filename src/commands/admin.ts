@@ -8,7 +8,7 @@
 
 import { actorField } from './actor.ts';
 import { LIMITS } from './limits.ts';
-import { oneOf, record, text, type Since2 } from './schema.ts';
+import { oneOf, record, text, type WithOptional } from './schema.ts';
 
 export const ADMIN_ACTIONS = [
   'addMember',
@@ -36,7 +36,7 @@ export const adminSchema = record({
   actor: actorField,
 });
 
-export type Admin = { readonly kind: 'admin' } & Since2<typeof adminSchema, 'actor'>;
+export type Admin = { readonly kind: 'admin' } & WithOptional<typeof adminSchema, 'actor'>;
 
 /** Truncates a user's string to the length that an `admin` command can store. */
 export function auditText(said: string): string {

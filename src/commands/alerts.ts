@@ -17,7 +17,7 @@ import {
   time,
   whole,
   type Schema,
-  type Since2,
+  type WithOptional,
   type TypeOf,
 } from './schema.ts';
 
@@ -39,7 +39,10 @@ export const pushAlertsSchema = record({
   offsetMs: offset,
 });
 
-export type PushAlerts = { readonly kind: 'alerts' } & Since2<typeof pushAlertsSchema, 'offsetMs'>;
+export type PushAlerts = { readonly kind: 'alerts' } & WithOptional<
+  typeof pushAlertsSchema,
+  'offsetMs'
+>;
 
 const FINGERPRINT_BYTES = 8;
 const DIGITS = '0123456789abcdef';
@@ -125,14 +128,17 @@ const refreshFields = record({
  * The member that receives a push proposes a refresh for the alerts that its state already holds unchanged
  * (docs/adr/0051).
  */
-export type RefreshAlerts = { readonly kind: 'refresh' } & Since2<typeof refreshFields, 'offsetMs'>;
+export type RefreshAlerts = { readonly kind: 'refresh' } & WithOptional<
+  typeof refreshFields,
+  'offsetMs'
+>;
 
 export const refreshAlertsSchema: typeof refreshFields = {
-  encode: (value, where) => refreshFields.encode(paired(value, where), where),
-  decode: (wire, where) => paired(refreshFields.decode(wire, where), where),
+  encode: (value, where) => refreshFields.encode(checkEqualLengths(value, where), where),
+  decode: (wire, where) => checkEqualLengths(refreshFields.decode(wire, where), where),
 };
 
-function paired(
+function checkEqualLengths(
   refresh: TypeOf<typeof refreshFields>,
   where: string,
 ): TypeOf<typeof refreshFields> {

@@ -55,9 +55,14 @@ import {
   type SetOverride,
 } from './overrides.ts';
 import { reportPollsSchema, setPollersSchema, type ReportPolls, type SetPollers } from './polls.ts';
-import { setRoomSchema, type SetRoom } from './room.ts';
-import { failedWithin, MalformedCommand, time, type Schema, type Wire } from './schema.ts';
-import { senderSchema, takeOverSchema, type SenderSignal, type TakeOver } from './senders.ts';
+import { setCapacitySchema, type SetCapacity } from './capacity.ts';
+import { rethrowWithin, MalformedCommand, time, type Schema, type Wire } from './schema.ts';
+import {
+  senderSchema,
+  handOverSeriesSchema,
+  type SenderSignal,
+  type HandOverSeries,
+} from './senders.ts';
 import { forgetSeriesSchema, type ForgetSeries } from './series.ts';
 import {
   expireSilenceSchema,
@@ -97,9 +102,9 @@ export type Command =
   | RevokeCalendarLink
   | Ping
   | Schedule
-  | SetRoom
+  | SetCapacity
   | SenderSignal
-  | TakeOver
+  | HandOverSeries
   | SetPollers
   | ReportPolls
   | Evaluation;
@@ -131,7 +136,7 @@ interface Family {
 /**
  * Returns an upcaster for a version that has added one field at the end. Older commands get `absent` for that field.
  */
-function appends(absent: 0 | null): Upcaster {
+function appendField(absent: 0 | null): Upcaster {
   return Object.assign(
     (fields: unknown, where: string): unknown => {
       if (!Array.isArray(fields)) throw new MalformedCommand(where, 'is not a list of fields');
@@ -142,9 +147,9 @@ function appends(absent: 0 | null): Upcaster {
 }
 
 /** The upcaster for a new numeric field, which is zero in older commands. */
-const withZero = appends(0);
+const withZero = appendField(0);
 /** The upcaster for a new optional field, such as the actor, which is absent in older commands. */
-const withNull = appends(null);
+const withNull = appendField(null);
 
 /** The stored form of each kind of command. A tag is never reused, even after its kind has been removed. */
 const FAMILIES: { readonly [K in CommandKind]: Family } = {
@@ -178,7 +183,7 @@ const FAMILIES: { readonly [K in CommandKind]: Family } = {
   imported: { tag: 16, version: 1, schema: importedSchema, upcasters: [] },
   forgetSeries: { tag: 17, version: 1, schema: forgetSeriesSchema, upcasters: [] },
   lost: { tag: 18, version: 1, schema: lostSchema, upcasters: [] },
-  room: { tag: 19, version: 1, schema: setRoomSchema, upcasters: [] },
+  room: { tag: 19, version: 1, schema: setCapacitySchema, upcasters: [] },
   evaluation: { tag: 20, version: 1, schema: evaluationSchema, upcasters: [] },
   ping: { tag: 21, version: 1, schema: pingSchema, upcasters: [] },
   pollers: { tag: 22, version: 1, schema: setPollersSchema, upcasters: [] },
@@ -190,7 +195,7 @@ const FAMILIES: { readonly [K in CommandKind]: Family } = {
   override: { tag: 28, version: 1, schema: overrideSchema, upcasters: [] },
   sender: { tag: 33, version: 1, schema: senderSchema, upcasters: [] },
   cancelOverride: { tag: 29, version: 1, schema: cancelOverrideSchema, upcasters: [] },
-  takeOver: { tag: 34, version: 1, schema: takeOverSchema, upcasters: [] },
+  takeOver: { tag: 34, version: 1, schema: handOverSeriesSchema, upcasters: [] },
   define: { tag: 31, version: 1, schema: defineSchema, upcasters: [] },
   calendarLink: { tag: 35, version: 1, schema: calendarLinkSchema, upcasters: [] },
   revokeCalendarLink: { tag: 36, version: 1, schema: revokeCalendarLinkSchema, upcasters: [] },
@@ -252,7 +257,10 @@ export function batchFromWire(wire: unknown): Batch {
     throw new MalformedCommand('batch', 'is not a list of version, time and commands');
   }
   if (wire[0] !== BATCH_VERSION) {
-    throw new MalformedCommand('batch', `has version ${shown(wire[0])}; this build reads 1`);
+    throw new MalformedCommand(
+      'batch',
+      `has version ${describeNumber(wire[0])}; this build reads 1`,
+    );
   }
   const commands: readonly unknown[] = wire[2];
   if (commands.length > LIMITS.commandsPerBatch) {
@@ -273,7 +281,7 @@ function eachCommand<From, To>(
   try {
     for (const command of commands) converted.push(convert(command));
   } catch (error) {
-    failedWithin(error, `commands[${converted.length}]`);
+    rethrowWithin(error, `commands[${converted.length}]`);
   }
   return converted;
 }
@@ -298,7 +306,10 @@ function commandFromWire(wire: unknown): Command {
   }
   const kind = kindByTag.get(wire[0] as number);
   if (kind === undefined) {
-    throw new MalformedCommand('', `has tag ${shown(wire[0])}, which this build does not know`);
+    throw new MalformedCommand(
+      '',
+      `has tag ${describeNumber(wire[0])}, which this build does not know`,
+    );
   }
   const place = `.${kind}`;
   const fields = upcast(FAMILIES[kind], wire[1], wire[2], place);
@@ -309,7 +320,7 @@ function commandFromWire(wire: unknown): Command {
  * Describes a value that should have been a number. Other values are named by type, because `String()` may throw on
  * them.
  */
-function shown(value: unknown): string {
+function describeNumber(value: unknown): string {
   return typeof value === 'number' ? String(value) : `of type ${typeof value}`;
 }
 

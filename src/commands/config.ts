@@ -34,7 +34,7 @@ import {
   text,
   whole,
   type Schema,
-  type Since2,
+  type WithOptional,
   type TypeOf,
   type Wire,
 } from './schema.ts';
@@ -292,12 +292,12 @@ const templateFiles = list(templateFileSchema, LIMITS.templateFiles);
 /** The template files, in the order in which they are read. Absent if there are none. */
 const templatesField: Schema<readonly TemplateFile[] | undefined> = {
   encode: (value, where) =>
-    value === undefined ? null : templateFiles.encode(bounded(value, where), where),
+    value === undefined ? null : templateFiles.encode(checkTotalLength(value, where), where),
   decode: (wire, where) =>
-    wire === null ? undefined : bounded(templateFiles.decode(wire, where), where),
+    wire === null ? undefined : checkTotalLength(templateFiles.decode(wire, where), where),
 };
 
-function bounded(files: readonly TemplateFile[], where: string): readonly TemplateFile[] {
+function checkTotalLength(files: readonly TemplateFile[], where: string): readonly TemplateFile[] {
   const length = files.reduce((sum, { text: each }) => sum + each.length, 0);
   if (length <= LIMITS.templateText) return files;
   throw new MalformedCommand(
@@ -358,7 +358,7 @@ export const applyConfigSchema = record({
   routeLabels: routeLabelsField,
 });
 
-export type ApplyConfig = { readonly kind: 'config' } & Since2<
+export type ApplyConfig = { readonly kind: 'config' } & WithOptional<
   typeof applyConfigSchema,
   'actor' | 'templates' | 'limits' | 'routeLabels'
 >;

@@ -23,7 +23,7 @@ import {
   text,
   whole,
   type Schema,
-  type Since2,
+  type WithOptional,
   type TypeOf,
 } from './schema.ts';
 
@@ -167,7 +167,7 @@ export const defineSchema = record({
   actor: actorField,
 });
 
-export type Define = { readonly kind: 'define' } & Since2<typeof defineSchema, 'actor'>;
+export type Define = { readonly kind: 'define' } & WithOptional<typeof defineSchema, 'actor'>;
 
 /** Returns the key of a definition in the state and in the audit, such as `checks/HighLoad`. */
 export function definitionKey(kind: DefinitionKind, ownName: string): string {

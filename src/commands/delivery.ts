@@ -18,7 +18,7 @@ import {
   text,
   whole,
   type Schema,
-  type Since2,
+  type WithOptional,
   type TypeOf,
 } from './schema.ts';
 
@@ -150,7 +150,7 @@ export const outcomeSchema = record({
   receipt: receiptField,
 });
 
-export type Outcome = { readonly kind: 'outcome' } & Since2<
+export type Outcome = { readonly kind: 'outcome' } & WithOptional<
   typeof outcomeSchema,
   'retryAfterMs' | 'receipt'
 >;

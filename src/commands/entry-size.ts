@@ -1,7 +1,7 @@
 /**
  * Estimates the encoded size of commands, and sets how much a leader puts into one log entry.
  *
- * Every list of several commands that {@link inEntries} yields is small enough to be encoded. A single command may
+ * Every list of several commands that {@link splitIntoEntries} yields is small enough to be encoded. A single command may
  * still be too large.
  */
 
@@ -26,7 +26,7 @@ export const ENTRY_COMMANDS = LIMITS.commandsPerBatch / 4;
 /**
  * Splits commands into lists that each fit into one entry, as a leader does. The order is kept, and no list is empty.
  */
-export function* inEntries(commands: readonly Command[]): Generator<readonly Command[]> {
+export function* splitIntoEntries(commands: readonly Command[]): Generator<readonly Command[]> {
   let entry: Command[] = [];
   let bytes = 0;
   for (const command of commands) {
@@ -51,7 +51,7 @@ const NAMED_MIN = 16;
  * would be refused at every tick. Muted alerts are dropped from the decision first, then resolved alerts, and then
  * firing alerts. The dropped alerts stay in the group for the next tick.
  */
-export function fittedFlush(flush: Flush): Flush {
+export function fitFlush(flush: Flush): Flush {
   let fitted = flush;
   for (const list of ['muted', 'resolved', 'firing'] as const) {
     while (fitted[list].length > NAMED_MIN && estimatedBytes(fitted) > FLUSH_BYTES_MAX) {
@@ -97,32 +97,32 @@ function estimatedBytes(command: Command): number {
         (sum, { definition, name }) =>
           sum +
           512 +
-          mostBytes([name, definition?.attachment ?? '']) +
-          2 * mostBytes([definition?.text ?? '']) +
-          mostBytes(definition?.model.receivers?.integrations.map((each) => each.settings) ?? []),
+          maxBytes([name, definition?.attachment ?? '']) +
+          2 * maxBytes([definition?.text ?? '']) +
+          maxBytes(definition?.model.receivers?.integrations.map((each) => each.settings) ?? []),
         512,
       );
     case 'flush':
       return (
         18 * (command.firing.length + command.resolved.length) +
-        command.muted.reduce((sum, { by }) => sum + 20 + mostBytes(by), 0) +
+        command.muted.reduce((sum, { by }) => sum + 20 + maxBytes(by), 0) +
         command.verdicts.reduce(
           (sum, { fallbackFor, integration }) =>
             sum +
             64 +
-            mostBytes([integration]) +
-            (fallbackFor === undefined ? 0 : mostBytes([fallbackFor])),
+            maxBytes([integration]) +
+            (fallbackFor === undefined ? 0 : maxBytes([fallbackFor])),
           0,
         ) +
-        mostBytes(command.overdue ?? []) +
+        maxBytes(command.overdue ?? []) +
         reachedBytes(command) +
-        mostBytes([command.group]) +
+        maxBytes([command.group]) +
         512
       );
     case 'digest':
       return command.groups.reduce(
         (sum, part) => sum + digestPartBytes(part),
-        512 + mostBytes([command.integration]),
+        512 + maxBytes([command.integration]),
       );
     case 'imported':
       return command.notified.reduce(
@@ -133,27 +133,27 @@ function estimatedBytes(command: Command): number {
       return command.results.reduce((sum, result) => sum + resultBytes(result), 64);
     case 'polls':
       return command.results.reduce(
-        (sum, { monitor, part, problem }) => sum + mostBytes([monitor, part, problem ?? '']),
+        (sum, { monitor, part, problem }) => sum + maxBytes([monitor, part, problem ?? '']),
         512,
       );
     case 'ack':
     case 'unack':
       return 18 * command.alerts.length + 8_192;
     case 'override':
-      return 512 + mostBytes([command.schedule, command.person, command.author, command.comment]);
+      return 512 + maxBytes([command.schedule, command.person, command.author, command.comment]);
     case 'calendarLink':
       return (
-        512 + mostBytes([command.schedule, command.person ?? '', command.author, command.comment])
+        512 + maxBytes([command.schedule, command.person ?? '', command.author, command.comment])
       );
     case 'sender':
-      return 512 + mostBytes([command.sender, ...(command.terms?.shards ?? [])]);
+      return 512 + maxBytes([command.sender, ...(command.terms?.shards ?? [])]);
     case 'takeOver':
       return command.series.reduce(
-        (sum, { alerts, name }) => sum + mostBytes([name]) + 32 * alerts.length + 8,
+        (sum, { alerts, name }) => sum + maxBytes([name]) + 32 * alerts.length + 8,
         64,
       );
     case 'ping':
-      return 256 + mostBytes([command.output, command.outputEnd ?? '', command.runId ?? '']);
+      return 256 + maxBytes([command.output, command.outputEnd ?? '', command.runId ?? '']);
     default:
       return 512;
   }
@@ -161,7 +161,7 @@ function estimatedBytes(command: Command): number {
 
 /** Returns an upper bound for the bytes that one group takes in a `digest` command. */
 export function digestPartBytes({ firing, group, resolved }: Digest['groups'][number]): number {
-  return 18 * (firing.length + resolved.length) + mostBytes([group]) + 16;
+  return 18 * (firing.length + resolved.length) + maxBytes([group]) + 16;
 }
 
 /**
@@ -171,8 +171,8 @@ export function digestPartBytes({ firing, group, resolved }: Digest['groups'][nu
 function reachedBytes({ escalation }: Flush): number {
   const { name = '', reached = [] } = escalation?.next ?? {};
   return reached.reduce(
-    (sum, each) => sum + 2 * (48 + mostBytes([each.integration, each.schedule ?? ''])),
-    2 * mostBytes([name]),
+    (sum, each) => sum + 2 * (48 + maxBytes([each.integration, each.schedule ?? ''])),
+    2 * maxBytes([name]),
   );
 }
 
@@ -188,7 +188,7 @@ function ruleGroupBytes({ monitors }: Config): number {
 
 function resultBytes({ error, generatorUrl, appeared, updated, vanished }: RuleResult): number {
   return (
-    mostBytes([error ?? '', generatorUrl ?? '']) +
+    maxBytes([error ?? '', generatorUrl ?? '']) +
     appeared.reduce(
       (sum, each) => sum + 40 + textBytes(each.labels) + textBytes(each.annotations),
       40,
@@ -203,6 +203,6 @@ function textBytes(texts: readonly string[]): number {
 }
 
 /** Returns an upper bound for the encoded size of strings. Outside ASCII, a UTF-16 unit takes up to three bytes. */
-function mostBytes(texts: readonly string[]): number {
+function maxBytes(texts: readonly string[]): number {
   return texts.reduce((sum, text) => sum + (/[^ -~]/.test(text) ? 3 : 1) * text.length + 3, 0);
 }

@@ -44,7 +44,7 @@ const replicaSchema = record({
 
 export type ReplicaStatus = TypeOf<typeof replicaSchema>;
 
-const ofReplicas = {
+const replicaFields = {
   /** The ids of the replicas whose last result did not have this label set; absent if there are none. */
   lackedBy: list(replicaId, REPLICAS_MAX),
 };
@@ -57,7 +57,7 @@ const appearedSchema = record(
     annotations: annotationsSchema,
     value,
   },
-  ofReplicas,
+  replicaFields,
 );
 
 const updatedSchema = record(
@@ -67,7 +67,7 @@ const updatedSchema = record(
     annotations: optional(annotationsSchema),
     value,
   },
-  ofReplicas,
+  replicaFields,
 );
 
 const ruleResultSchema = record(

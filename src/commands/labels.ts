@@ -8,7 +8,7 @@
  */
 
 import { LIMITS } from './limits.ts';
-import { failedWithin, MalformedCommand, text, type Schema } from './schema.ts';
+import { rethrowWithin, MalformedCommand, text, type Schema } from './schema.ts';
 
 export type Labels = readonly string[];
 
@@ -172,7 +172,7 @@ function checkedLabels(value: unknown, where: string, allowsEmpty: boolean): Lab
         throw new MalformedCommand('', 'is empty: leave the label out');
       }
     } catch (error) {
-      failedWithin(error, `${where}.${name}`);
+      rethrowWithin(error, `${where}.${name}`);
     }
     if (previous !== null && byCodePoint(previous, name) >= 0) {
       throw new MalformedCommand(where, 'is not sorted by name, or has a name twice');

@@ -9,7 +9,7 @@
  */
 
 import { LIMITS } from './limits.ts';
-import { offset, record, text, time, type Since2 } from './schema.ts';
+import { offset, record, text, time, type WithOptional } from './schema.ts';
 
 export const clockSchema = record({});
 
@@ -23,4 +23,4 @@ export const leadSchema = record({
   stepMs: offset,
 });
 
-export type Lead = { readonly kind: 'lead' } & Since2<typeof leadSchema, 'stepMs'>;
+export type Lead = { readonly kind: 'lead' } & WithOptional<typeof leadSchema, 'stepMs'>;

@@ -42,18 +42,18 @@ export const LIMITS = {
    */
   matchedText: 4_096,
   /** The maximum length of a regular expression, in characters. It allows a list of a few hundred host names. */
-  expression: 8_192,
+  regexLength: 8_192,
   /**
    * The maximum number of instructions to which a regular expression compiles, with counted repetitions such as `{3}`
    * expanded. So many take 50 ms to compile.
    */
-  expressionSize: 16_384,
+  regexSize: 16_384,
   /**
    * The maximum number of instructions that all regular expressions of one list of matchers may execute, if each runs
    * on the longest label value. At worst, when the automaton does not fit into memory, one alert then takes about 50
    * ms.
    */
-  expressionSteps: 2_000_000,
+  regexSteps: 2_000_000,
   /** The maximum length of a configuration file, in characters. */
   configText: 4 * 1024 * 1024,
   /** The maximum number of template files of a configuration. */

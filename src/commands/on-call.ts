@@ -5,7 +5,16 @@
 
 import { actorField } from './actor.ts';
 import { LIMITS } from './limits.ts';
-import { list, optional, record, span, text, time, type Since2, type TypeOf } from './schema.ts';
+import {
+  list,
+  optional,
+  record,
+  span,
+  text,
+  time,
+  type WithOptional,
+  type TypeOf,
+} from './schema.ts';
 
 export const SCHEDULES_MAX = 4_096;
 export const ROTATIONS_MAX = 256;
@@ -60,14 +69,14 @@ export const calendarLinkSchema = record({
 });
 
 /** The member that receives the request appends this command. The same holds for {@link RevokeCalendarLink}. */
-export type CreateCalendarLink = { readonly kind: 'calendarLink' } & Since2<
+export type CreateCalendarLink = { readonly kind: 'calendarLink' } & WithOptional<
   typeof calendarLinkSchema,
   'actor'
 >;
 
 export const revokeCalendarLinkSchema = record({ id: calendarLinkId, actor: actorField });
 
-export type RevokeCalendarLink = { readonly kind: 'revokeCalendarLink' } & Since2<
+export type RevokeCalendarLink = { readonly kind: 'revokeCalendarLink' } & WithOptional<
   typeof revokeCalendarLinkSchema,
   'actor'
 >;

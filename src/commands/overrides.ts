@@ -5,7 +5,7 @@
 
 import { actorField } from './actor.ts';
 import { LIMITS } from './limits.ts';
-import { record, text, time, type Since2 } from './schema.ts';
+import { record, text, time, type WithOptional } from './schema.ts';
 
 export const OVERRIDE_COMMENT_MAX = 1_024;
 /** The maximum number of overrides of one schedule, including ended overrides that are still kept. */
@@ -30,11 +30,14 @@ export const overrideSchema = record({
   actor: actorField,
 });
 
-export type SetOverride = { readonly kind: 'override' } & Since2<typeof overrideSchema, 'actor'>;
+export type SetOverride = { readonly kind: 'override' } & WithOptional<
+  typeof overrideSchema,
+  'actor'
+>;
 
 export const cancelOverrideSchema = record({ schedule: name, id, actor: actorField });
 
-export type CancelOverride = { readonly kind: 'cancelOverride' } & Since2<
+export type CancelOverride = { readonly kind: 'cancelOverride' } & WithOptional<
   typeof cancelOverrideSchema,
   'actor'
 >;

@@ -20,9 +20,9 @@ export type Inherited = Pick<
  * The settings that a route sets itself. An empty `escalation` means no escalation, and `...` in `groupBy` means all
  * labels.
  */
-export type Overrides = Partial<Omit<Inherited, 'groupByAll'>>;
+export type OwnSettings = Partial<Omit<Inherited, 'groupByAll'>>;
 
-export function inherited(parent: Inherited, own: Overrides): Inherited {
+export function inheritSettings(parent: Inherited, own: OwnSettings): Inherited {
   const groupByAll = own.groupBy?.includes('...') ?? parent.groupByAll;
   const escalation = own.escalation ?? parent.escalation ?? '';
   return {

@@ -32,7 +32,7 @@ export class MalformedCommand extends Error {
  * Rethrows an error from a nested value, with `where` prepended to its path. Nested values are processed with the path
  * `''`, and paths are only built for errors. Otherwise a batch of a thousand alerts would build ten thousand paths.
  */
-export function failedWithin(error: unknown, where: string): never {
+export function rethrowWithin(error: unknown, where: string): never {
   throw error instanceof MalformedCommand ? error.within(where) : error;
 }
 
@@ -49,7 +49,7 @@ export type TypeOf<S> = S extends Schema<infer T> ? T : never;
  * The type of the record schema `S`, with the fields `Names` made optional. It is for fields that a later version has
  * added.
  */
-export type Since2<S, Names extends string> = Omit<TypeOf<S>, Names> & {
+export type WithOptional<S, Names extends string> = Omit<TypeOf<S>, Names> & {
   readonly [Name in Names & keyof TypeOf<S>]?: TypeOf<S>[Name] | undefined;
 };
 
@@ -150,7 +150,7 @@ export function list<T>(item: Schema<T>, countMax: number): Schema<readonly T[]>
     try {
       for (const one of given) all.push(convert(one as From, ''));
     } catch (error) {
-      failedWithin(error, `${where}[${all.length}]`);
+      rethrowWithin(error, `${where}[${all.length}]`);
     }
     return all;
   };
@@ -222,7 +222,7 @@ function fixedRecord<const F extends Fields>(fields: F): Schema<RecordOf<F>> {
     schema,
   }));
   /** Returns `.name` of the field at an index, for the path of an error. */
-  const dottedAt = (place: number): string => (all[place] as (typeof all)[number]).dotted;
+  const pathOfField = (place: number): string => (all[place] as (typeof all)[number]).dotted;
   return {
     encode: (value, where) => {
       const source = value as Readonly<Record<string, unknown>>;
@@ -230,7 +230,7 @@ function fixedRecord<const F extends Fields>(fields: F): Schema<RecordOf<F>> {
       try {
         for (const { name, schema } of all) wire.push(schema.encode(source[name], ''));
       } catch (error) {
-        failedWithin(error, where + dottedAt(wire.length));
+        rethrowWithin(error, where + pathOfField(wire.length));
       }
       return wire;
     },
@@ -246,7 +246,7 @@ function fixedRecord<const F extends Fields>(fields: F): Schema<RecordOf<F>> {
           at++;
         }
       } catch (error) {
-        failedWithin(error, where + dottedAt(at));
+        rethrowWithin(error, where + pathOfField(at));
       }
       return result as RecordOf<F>;
     },

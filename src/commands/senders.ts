@@ -9,7 +9,7 @@ import type { Config } from './config.ts';
 import { actorField } from './actor.ts';
 import { LIMITS } from './limits.ts';
 import { finite, hexText, list, oneOf, optional, record, text, whole } from './schema.ts';
-import type { Since2, TypeOf } from './schema.ts';
+import type { WithOptional, TypeOf } from './schema.ts';
 
 /**
  * The marks that a generator URL can have:
@@ -123,25 +123,25 @@ export const senderSchema = record({
 });
 
 /** The member that receives the request of a sender or an operator appends this command. */
-export type SenderSignal = { readonly kind: 'sender' } & Since2<typeof senderSchema, 'actor'>;
+export type SenderSignal = { readonly kind: 'sender' } & WithOptional<typeof senderSchema, 'actor'>;
 
 export type SenderTerms = NonNullable<SenderSignal['terms']>;
 
 /** The maximum number of series in one `takeOver` command, and of alerts for each series. */
-export const TAKE_OVER_MAX = 256;
+export const HAND_OVER_MAX = 256;
 
 const movedSeriesSchema = record({
   name: text(LIMITS.seriesName),
   /** The firing alerts of the series, each with the reading at which it fired. */
-  alerts: list(record({ fingerprint: hexText(16), value: finite }), TAKE_OVER_MAX),
+  alerts: list(record({ fingerprint: hexText(16), value: finite }), HAND_OVER_MAX),
 });
 
 export type MovedSeries = TypeOf<typeof movedSeriesSchema>;
 
-export const takeOverSchema = record({ series: list(movedSeriesSchema, TAKE_OVER_MAX) });
+export const handOverSeriesSchema = record({ series: list(movedSeriesSchema, HAND_OVER_MAX) });
 
 /**
  * Hands the firing alerts of moved series over to this shard. The shard's leader learns these alerts when the cluster
  * to which it forwards responds to an announcement, and then appends this command.
  */
-export type TakeOver = { readonly kind: 'takeOver' } & TypeOf<typeof takeOverSchema>;
+export type HandOverSeries = { readonly kind: 'takeOver' } & TypeOf<typeof handOverSeriesSchema>;

@@ -14,7 +14,7 @@ const OUTER_DOTS = /^\.+|\.+$/g;
  * Returns a name or pattern with repeated dots in its path collapsed, and with the path's leading and trailing dots
  * removed.
  */
-export function withPlainDots(text: string): string {
+export function normalizeDots(text: string): string {
   const tagsAt = text.indexOf(';');
   const path = tagsAt < 0 ? text : text.slice(0, tagsAt);
   if (!path.includes('..') && !path.startsWith('.') && !path.endsWith('.')) return text;

@@ -10,7 +10,7 @@ import { actorField } from './actor.ts';
 import { annotationsSchema } from './labels.ts';
 import { LIMITS } from './limits.ts';
 import { matchersSchema } from './matchers.ts';
-import { mintedId, offset, omittable, record, text, time, type Since2 } from './schema.ts';
+import { mintedId, offset, omittable, record, text, time, type WithOptional } from './schema.ts';
 
 export const setSilenceSchema = record({
   /** The id of the silence to edit, or the empty string to create a silence. */
@@ -34,7 +34,7 @@ export const setSilenceSchema = record({
   updatedAt: omittable(time),
 });
 
-export type SetSilence = { readonly kind: 'silence' } & Since2<
+export type SetSilence = { readonly kind: 'silence' } & WithOptional<
   typeof setSilenceSchema,
   'offsetMs' | 'actor' | 'updatedAt'
 >;
@@ -43,4 +43,4 @@ export const expireSilenceSchema = record({ id: text(LIMITS.name), actor: actorF
 
 export type ExpireSilence = {
   readonly kind: 'expireSilence';
-} & Since2<typeof expireSilenceSchema, 'actor'>;
+} & WithOptional<typeof expireSilenceSchema, 'actor'>;

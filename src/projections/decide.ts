@@ -16,7 +16,7 @@ import {
   type Verdict,
 } from '../commands/decisions.ts';
 import { integrationKey, type Integration } from '../commands/config.ts';
-import { fittedFlush } from '../commands/entry-size.ts';
+import { fitFlush } from '../commands/entry-size.ts';
 import { LIMITS } from '../commands/limits.ts';
 import { certainlyNotified } from './notifications/uncertain-deliveries.ts';
 import { gapsSince } from './time/gaps.ts';
@@ -204,12 +204,12 @@ function* flushOf(
     if (plan.change !== undefined) about = { ...about, escalation: plan.change };
     if (!isTick) about = { ...about, tick: offTickAt(group), isOffTick: true };
   }
-  let flush = fittedFlush({ ...about, muted: fitMuted(muted), verdicts });
+  let flush = fitFlush({ ...about, muted: fitMuted(muted), verdicts });
   if (flush.muted.length < muted.length && mutedResolved.length > 0) {
     // Not all muted alerts fit into the decision. List the resolved ones first, because a resolved alert can leave its
     // group only if a decision lists it.
     yield;
-    flush = fittedFlush({ ...about, muted: fitMuted(mutedResolved.concat(mutedFiring)), verdicts });
+    flush = fitFlush({ ...about, muted: fitMuted(mutedResolved.concat(mutedFiring)), verdicts });
   }
   const omitted = count - muted.length - flush.firing.length - flush.resolved.length;
   if (omitted > 0) onOmitted?.(omitted);

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
 import type { Flush } from '../../src/commands/decisions.ts';
-import { fittedFlush, inEntries } from '../../src/commands/entry-size.ts';
+import { fitFlush, splitIntoEntries } from '../../src/commands/entry-size.ts';
 import { LIMITS } from '../../src/commands/limits.ts';
 import { encodeBatch } from '../../src/log/codec.ts';
 
@@ -33,7 +33,7 @@ it.each<Command>([
   { kind: 'alerts', source: '', alerts: [{ ...rest, labels: ['a', 'b'], generatorUrl: LONG }] },
   { ...FLUSH, verdicts },
 ])('many large commands $kind are spread over entries', (command) => {
-  for (const commands of inEntries(many(150, command))) {
+  for (const commands of splitIntoEntries(many(150, command))) {
     expect(() => encodeBatch({ at: 1, commands })).not.toThrow();
   }
 });
@@ -44,7 +44,7 @@ const muted = many(LIMITS.causesPerDecision, { fingerprint, by: [`interval:${'â‚
 it.each([{ resolved: most }, { muted }])(
   'the largest decisions fit, with all that fires',
   (more) => {
-    const fitted = fittedFlush({ ...FLUSH, firing: most, verdicts, ...more });
+    const fitted = fitFlush({ ...FLUSH, firing: most, verdicts, ...more });
     expect(fitted.firing.length).toBe(most.length);
     expect(() => encodeBatch({ at: 1, commands: [fitted] })).not.toThrow();
   },

@@ -42,7 +42,7 @@ test('the annotated example does what its comments describe', () => {
     ],
     keyFiles: [],
     rulePatterns: [],
-    schedulePlaces: [],
+    schedulePositions: [],
     texts: [],
     command: {
       origin: file,

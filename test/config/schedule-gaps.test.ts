@@ -23,7 +23,12 @@ async function warningsOf(rotations: readonly string[], now = MARCH, timeIn = lo
   const source = `schedules:\n  - {name: duty, location: Europe/Berlin, rotations: [${items}]}\n${REST}`;
   const read = readConfig(source, { file: 'f.yml' });
   if (!read.ok) throw new Error(read.problems.map(problemText).join('\n'));
-  const found = await warnOfGaps(read.command.config, read.schedulePlaces, Date.parse(now), timeIn);
+  const found = await warnOfGaps(
+    read.command.config,
+    read.schedulePositions,
+    Date.parse(now),
+    timeIn,
+  );
   return found.map(problemText);
 }
 

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { withPlainDots } from '../../src/commands/series-path.ts';
+import { normalizeDots } from '../../src/commands/series-path.ts';
 import { monitorSeriesName, normalSeriesName } from '../../src/io/monitors/series-name.ts';
 import { globMatches, parseGlob } from '../../src/projections/match/glob.ts';
 
@@ -29,7 +29,7 @@ it('a name has the same spelling however many dots its sender writes', () => {
 it('a pattern with the same dots as a name matches it', () => {
   fc.assert(
     fc.property(path, path, tags, ({ dotted, plain }, other, tagged) => {
-      const glob = parseGlob(withPlainDots(dotted + tagged));
+      const glob = parseGlob(normalizeDots(dotted + tagged));
       if (!glob.ok) throw new Error(glob.message);
       expect(globMatches(glob.glob, normalSeriesName(dotted + tagged) ?? '')).toBe(true);
       const meets = globMatches(glob.glob, normalSeriesName(other.dotted + tagged) ?? '');

@@ -9,7 +9,7 @@ import type { JsonSchema } from '../../src/io/schema/json-schema.ts';
 import { problemText } from '../../src/io/config/problems.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { ALERTMANAGER_SECTIONS } from '../../src/io/config/sections.ts';
-import { PROMISE_KEYS } from '../../src/io/config/sections/receivers.ts';
+import { DELIVERY_KEYS } from '../../src/io/config/sections/receivers.ts';
 import { readWebFile } from '../../src/io/config/web.ts';
 import { DEFAULT_STATE_LIMITS } from '../../src/projections/state-limits.ts';
 import { BASE } from '../config/reading.ts';
@@ -77,7 +77,7 @@ describe.each([
     whole: completed,
     // A person has the keys of a receiver.
     theirs: [...Object.keys(ALERTMANAGER_SECTIONS), 'people'],
-    added: ['route.escalation', ...PROMISE_KEYS.map((key) => `receivers[].${key}`)],
+    added: ['route.escalation', ...DELIVERY_KEYS.map((key) => `receivers[].${key}`)],
   },
   {
     name: 'the web configuration',

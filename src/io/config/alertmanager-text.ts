@@ -7,9 +7,9 @@
  */
 
 import { isFields, Scalar, type Value } from '../schema/tree.ts';
-import { HiddenTexts } from './hidden-texts.ts';
+import { SecretMasker } from './secret-masker.ts';
 import { ALERTMANAGER_SECTIONS } from './sections.ts';
-import { PROMISE_KEYS } from './sections/receivers.ts';
+import { DELIVERY_KEYS } from './sections/receivers.ts';
 import { isPlainTopic, SECRET, withoutUrlSecrets } from './redact.ts';
 import { isSecret } from './secret-keys.ts';
 import { parseYaml } from './files/yaml.ts';
@@ -17,7 +17,7 @@ import { parseYaml } from './files/yaml.ts';
 /** The sections to write. Both Tocsin's own sections and unknown sections are left out. */
 const SECTIONS: ReadonlySet<string> = new Set(Object.keys(ALERTMANAGER_SECTIONS));
 
-const RECEIVER_KEYS = [...PROMISE_KEYS, 'forward_configs', 'ntfy_configs', 'twilio_configs'];
+const RECEIVER_KEYS = [...DELIVERY_KEYS, 'forward_configs', 'ntfy_configs', 'twilio_configs'];
 
 /** Returns whether a path ends in a key that Tocsin adds to a route or a receiver. */
 function isOwnKey([section, ...keys]: readonly string[]): boolean {
@@ -55,10 +55,10 @@ function collect(value: Value, keys: readonly string[], hidden: boolean, secrets
 }
 
 class Writer {
-  readonly #secrets: HiddenTexts;
+  readonly #secrets: SecretMasker;
 
   constructor(secrets: readonly string[]) {
-    this.#secrets = new HiddenTexts(secrets);
+    this.#secrets = new SecretMasker(secrets);
   }
 
   /** Returns the YAML that follows the colon of a key, including the final line break. */

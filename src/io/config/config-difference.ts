@@ -27,7 +27,7 @@ export interface Difference {
 }
 
 export function differencesBetween(before: Fields, after: Fields): readonly Difference[] {
-  return ofFields(before, after, { name: '', path: [] });
+  return compareFields(before, after, { name: '', path: [] });
 }
 
 interface TreeLocation {
@@ -35,10 +35,10 @@ interface TreeLocation {
   readonly path: readonly Step[];
 }
 
-function ofFields(before: Fields, after: Fields, place: TreeLocation): readonly Difference[] {
+function compareFields(before: Fields, after: Fields, place: TreeLocation): readonly Difference[] {
   const keys = new Set([...Object.keys(before), ...Object.keys(after)]);
   return [...keys].flatMap((key) => {
-    return ofValues(before[key], after[key], within(place, key, key));
+    return compareValues(before[key], after[key], within(place, key, key));
   });
 }
 
@@ -46,15 +46,15 @@ function within({ name, path }: TreeLocation, step: Step, shown: string): TreeLo
   return { name: name === '' ? shown : `${name}.${shown}`, path: [...path, step] };
 }
 
-function ofValues(
+function compareValues(
   before: Value | undefined,
   after: Value | undefined,
   place: TreeLocation,
 ): readonly Difference[] {
   if (textOf(before) === textOf(after)) return [];
-  if (isFields(before) && isFields(after)) return ofFields(before, after, place);
+  if (isFields(before) && isFields(after)) return compareFields(before, after, place);
   if (isList(before) && isList(after)) {
-    const parts = ofLists(before, after, place);
+    const parts = compareLists(before, after, place);
     if (parts !== null) return parts;
   }
   return [{ ...place, before, after }];
@@ -68,7 +68,7 @@ function isList(value: Value | undefined): value is readonly Value[] {
  * Compares two lists item by item. Returns null if their items cannot be paired; the lists must then be treated as
  * single values.
  */
-function ofLists(
+function compareLists(
   before: readonly Value[],
   after: readonly Value[],
   place: TreeLocation,
@@ -78,7 +78,7 @@ function ofLists(
     before.length === after.length && before.every((item, i) => nameOf(item) === nameOf(after[i]));
   if (isAligned) {
     return before.flatMap((item, i) => {
-      return ofValues(item, after[i], within(place, i, nameOf(item) ?? String(i)));
+      return compareValues(item, after[i], within(place, i, nameOf(item) ?? String(i)));
     });
   }
   const [old, current] = [byKey(before), byKey(after)];
@@ -86,7 +86,7 @@ function ofLists(
   return [...new Set([...old.keys(), ...current.keys()])].flatMap((key) => {
     const [was, is] = [old.get(key), current.get(key)];
     const at = is === undefined ? 0 : after.indexOf(is);
-    return ofValues(was, is, within(place, { key, at }, key));
+    return compareValues(was, is, within(place, { key, at }, key));
   });
 }
 
@@ -128,12 +128,12 @@ function textOf(value: Value | undefined): string {
 /** Returns `before` with the given differences applied. */
 export function withDifferences(before: Fields, differences: readonly Difference[]): Fields {
   return differences.reduce<Value>(
-    (value, { after, path }) => replaced(value, path, after),
+    (value, { after, path }) => replaceAt(value, path, after),
     before,
   ) as Fields;
 }
 
-function replaced(value: Value, path: readonly Step[], to: Value | undefined): Value {
+function replaceAt(value: Value, path: readonly Step[], to: Value | undefined): Value {
   const [step, ...rest] = path;
   if (step === undefined) return to ?? null;
   const isGone = rest.length === 0 && to === undefined;
@@ -141,13 +141,13 @@ function replaced(value: Value, path: readonly Step[], to: Value | undefined): V
     const fields = isFields(value) ? value : {};
     const entries = Object.entries(fields).filter(([key]) => key !== step);
     if (isGone) return asObject(entries);
-    return asObject([...entries, [step, replaced(fields[step] ?? null, rest, to)]]);
+    return asObject([...entries, [step, replaceAt(fields[step] ?? null, rest, to)]]);
   }
   const items = isList(value) ? value : [];
   const place =
     typeof step === 'number' ? step : items.findIndex((item) => keyOf(item) === step.key);
   if (isGone) return items.filter((_, i) => i !== place);
-  const item = replaced(items[place] ?? null, rest, to);
+  const item = replaceAt(items[place] ?? null, rest, to);
   if (typeof step !== 'number' && place < 0) return items.toSpliced(step.at, 0, item);
   return items.with(place, item);
 }

@@ -55,15 +55,15 @@ function edit(value: Value, path: readonly string[], to: Value): Value | undefin
   const items: readonly Value[] = value;
   // A name may contain dots, so the longest possible name is tried first.
   for (let length = path.length; length > 0; length--) {
-    const place = placeOf(items, path.slice(0, length).join('.'));
-    if (place === null) continue;
-    const after = edit(items[place] ?? null, path.slice(length), to);
-    return after === undefined ? undefined : items.with(place, after);
+    const index = indexOfItem(items, path.slice(0, length).join('.'));
+    if (index === null) continue;
+    const after = edit(items[index] ?? null, path.slice(length), to);
+    return after === undefined ? undefined : items.with(index, after);
   }
   return undefined;
 }
 
-function placeOf(items: readonly Value[], name: string): number | null {
+function indexOfItem(items: readonly Value[], name: string): number | null {
   const named = items.findIndex((item) => {
     const given = isFields(item) ? item['name'] : undefined;
     return given instanceof Scalar && given.text === name;

@@ -10,7 +10,7 @@ import type { Matcher } from '../../commands/matchers.ts';
 import { cutMatcher } from '../lib/text/cut-labels.ts';
 import { leaf, list, pairs, text } from '../schema/fields.ts';
 import { bad, good, type Parsed } from '../lib/parsed.ts';
-import { checkExpression, parseMatchers } from './matcher-text.ts';
+import { checkRegex, parseMatchers } from './matcher-text.ts';
 import { Scalar } from '../schema/tree.ts';
 
 export type Pairs = readonly (readonly [string, string])[];
@@ -55,7 +55,7 @@ export function labelFields(classicNames: boolean) {
     /** The deprecated `match`. */
     match: named(pairs(text(LIMITS.labelValue), '')).transform((found) => matchersOf(found, '=')),
     /** The deprecated `match_re`. */
-    matchRe: named(pairs(leaf(checkExpression))).transform((found) => matchersOf(found, '=~')),
+    matchRe: named(pairs(leaf(checkRegex))).transform((found) => matchersOf(found, '=~')),
   };
 }
 

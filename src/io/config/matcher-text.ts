@@ -14,12 +14,12 @@ import { bad, good, type Parsed } from '../lib/parsed.ts';
 
 /** Parses a list of matchers. With `classicNames`, only the classic parser is used. */
 export function parseMatchers(text: string, classicNames: boolean): Parsed<readonly Matcher[]> {
-  const parsed = eitherWay(text, classicNames);
+  const parsed = parseWithFallback(text, classicNames);
   const fault = parsed.ok ? listFault(parsed.value) : null;
   return fault === null ? parsed : bad(`the expressions of these matchers together: ${fault}`);
 }
 
-function eitherWay(text: string, classicNames: boolean): Parsed<readonly Matcher[]> {
+function parseWithFallback(text: string, classicNames: boolean): Parsed<readonly Matcher[]> {
   const classic = parseClassic(text);
   if (classicNames) return classic;
   const modern = parseModern(text);
@@ -44,7 +44,7 @@ export function parseMatcher(text: string, classicNames: boolean): Parsed<Matche
 const SHOWN = 200;
 
 /** Validates a regular expression in RE2 syntax. When it is used, it must match the whole value. */
-export function checkExpression(value: string): Parsed<string> {
+export function checkRegex(value: string): Parsed<string> {
   const why = regexpFault(value);
   if (why === null) return good(value);
   const shown = value.length > SHOWN ? `${value.slice(0, SHOWN)}…` : value;
@@ -137,7 +137,7 @@ function isWord(token: Token): boolean {
 }
 
 function wordOf(token: Token): string | null {
-  return token.kind === 'bare' ? token.text : unquoted(token.text);
+  return token.kind === 'bare' ? token.text : unquote(token.text);
 }
 
 const ESCAPES = new Map(
@@ -150,7 +150,7 @@ const ESCAPE =
  * Unquotes a double-quoted string by the rules of Go. Returns null if the string is invalid. `\x` and octal escapes
  * stand for single bytes, so the result is assembled as bytes and must then be valid UTF-8.
  */
-function unquoted(quoted: string): string | null {
+function unquote(quoted: string): string | null {
   const inner = quoted.slice(1, -1);
   const bytes: number[] = [];
   const utf8 = new TextEncoder();
@@ -213,7 +213,7 @@ function classicParts(text: string): string[] {
 const CLASSIC = /^([a-zA-Z_:][a-zA-Z0-9_:]*)[\t\n\f\r ]*(=~|=|!=|!~)([^]*)$/;
 
 /** Trims the characters that `\s` matches in Go. Unlike `trim()`, it keeps a byte order mark and non-ASCII spaces. */
-function trimmed(text: string): string {
+function trimGoSpace(text: string): string {
   let [start, end] = [0, text.length];
   while (start < end && GO_SPACE.includes(text.charAt(start))) start++;
   while (end > start && GO_SPACE.includes(text.charAt(end - 1))) end--;
@@ -223,10 +223,10 @@ function trimmed(text: string): string {
 const GO_SPACE = '\t\n\f\r ';
 
 function classicMatcher(part: string): Parsed<Matcher> {
-  const match = CLASSIC.exec(trimmed(part));
+  const match = CLASSIC.exec(trimGoSpace(part));
   if (match === null) return bad(`cannot read ${part.trim()} as a matcher`, HINT);
   const [, name = '', op = '', rest = ''] = match;
-  const raw = trimmed(rest);
+  const raw = trimGoSpace(rest);
   const opened = raw.startsWith('"');
   const closed = opened && raw.length > 1 && /(^|[^\\])(\\\\)*"$/.test(raw.slice(1));
   const inner = raw.slice(opened ? 1 : 0, closed ? -1 : undefined);
@@ -239,7 +239,7 @@ function classicMatcher(part: string): Parsed<Matcher> {
 
 function matcherOf(name: string, op: Op, value: string): Parsed<Matcher> {
   if (op === '=~' || op === '!~') {
-    const expression = checkExpression(value);
+    const expression = checkRegex(value);
     if (!expression.ok) return expression;
   }
   return good({ name, op, value });

@@ -46,6 +46,6 @@ export function pathText(path: Path): string {
  * Compares problems by their position in the text. A stable sort keeps problems at one position in the order in which
  * they were found.
  */
-export function byPlace(a: Problem, b: Problem): number {
+export function byPosition(a: Problem, b: Problem): number {
   return a.line - b.line || a.column - b.column;
 }

@@ -25,7 +25,7 @@ import { readIntervals } from './sections/intervals.ts';
 import { warnOfLocation } from './sections/location.ts';
 import { readMonitors } from './sections/monitors.ts';
 import { Names } from './sections/names.ts';
-import { placesOfSchedules, readOnCall } from './sections/on-call.ts';
+import { schedulePositionsOf, readOnCall } from './sections/on-call.ts';
 import { withOwnRoutes, type AlertSource } from './sections/own-routes.ts';
 import { readKeyFiles, type KeyFile } from './files/key-files.ts';
 import { readNamedFiles, type NamedFile } from './files/named-files.ts';
@@ -33,7 +33,7 @@ import { pathText, type Problem } from './problems.ts';
 import { Reader } from './reader.ts';
 import { readRulePatterns, type RulePattern } from './rule-files/rule-files.ts';
 import { isSecret } from './secret-keys.ts';
-import type { SchedulePlace } from './schedule-gaps.ts';
+import type { SchedulePosition } from './schedule-gaps.ts';
 import { withSecretsOf, type Environment } from './secrets-of-environment.ts';
 import { readReceiverTexts, type ReceiverText } from './sections/templates.ts';
 import { readReceivers } from './sections/receivers.ts';
@@ -41,7 +41,7 @@ import { countRoutes, placedLabels, readRoute } from './sections/routes.ts';
 import { ALERTMANAGER_SECTIONS, IGNORED_SECTIONS, SECTIONS } from './sections.ts';
 import { readShard, warnOfRepeatedSources } from './sections/shard.ts';
 import { readStateLimits } from './sections/state-limits.ts';
-import { warnOfEscalations } from './slips/escalations.ts';
+import { warnOfEscalations } from './warnings/escalations.ts';
 import type { TextPosition } from './files/yaml.ts';
 
 export interface ReadConfigOptions {
@@ -93,7 +93,7 @@ export type ReadConfig =
       readonly keyFiles: readonly KeyFile[];
       readonly prefixFile: NamedFile | null;
       readonly rulePatterns: readonly RulePattern[];
-      readonly schedulePlaces: readonly SchedulePlace[];
+      readonly schedulePositions: readonly SchedulePosition[];
       /**
        * The settings of receivers that are templates. They are checked again once the template files have been read.
        */
@@ -130,7 +130,7 @@ export function readConfig(source: string, options: ReadConfigOptions): ReadConf
   const { config } = sections;
   const said = { origin: file, source, externalUrl, ...sections };
   const command = limits === undefined ? said : { ...said, limits };
-  const unfit = whyUnfit(command);
+  const unfit = whyUnstorable(command);
   if (unfit !== null) return refused(file, unfit);
   const masked = warnOfMasks(reader);
   const { warnings } = reader;
@@ -147,7 +147,7 @@ export function readConfig(source: string, options: ReadConfigOptions): ReadConf
     keyFiles: readKeyFiles(reader),
     prefixFile: readPrefixFile(reader),
     rulePatterns: readRulePatterns(reader),
-    schedulePlaces: placesOfSchedules(reader),
+    schedulePositions: schedulePositionsOf(reader),
     texts,
   };
 }
@@ -241,12 +241,12 @@ function readTemplates(reader: Reader): readonly TemplatePattern[] {
     reader.read(SECTIONS.templates, reader.sections['templates'], ['templates']) ?? [];
   return patterns.map((pattern, i) => {
     const path = ['templates', i];
-    return { pattern, path: pathText(path), ...reader.placeOf(path) };
+    return { pattern, path: pathText(path), ...reader.positionOf(path) };
   });
 }
 
 /** Returns why the command exceeds a limit of the log, or null if it can be appended. */
-export function whyUnfit(command: Omit<ApplyConfig, 'kind'>): string | null {
+export function whyUnstorable(command: Omit<ApplyConfig, 'kind'>): string | null {
   try {
     encodeBatch({ at: 0, commands: [{ kind: 'config', ...command }] });
     return null;

@@ -9,7 +9,7 @@ import type { z } from 'zod';
 import { hintOfDialect } from './dialects.ts';
 import { labelFields, type LabelFields } from './label-fields.ts';
 import { didYouMean } from './nearest.ts';
-import { byPlace, pathText, type Problem } from './problems.ts';
+import { byPosition, pathText, type Problem } from './problems.ts';
 import { isFields, type Fields, type Path, type Value } from '../schema/tree.ts';
 import { parseYaml, type Fault, type ParsedYaml, type TextPosition } from './files/yaml.ts';
 
@@ -75,11 +75,11 @@ export class Reader {
    */
   get problems(): readonly Problem[] {
     if (this.#problems.length === 0) return [];
-    return [...this.#strays(), ...this.#problems].sort(byPlace).slice(0, PROBLEMS_MAX);
+    return [...this.#strays(), ...this.#problems].sort(byPosition).slice(0, PROBLEMS_MAX);
   }
 
   get warnings(): readonly Problem[] {
-    return [...this.#strays(), ...this.#warnings].sort(byPlace);
+    return [...this.#strays(), ...this.#warnings].sort(byPosition);
   }
 
   /**
@@ -112,7 +112,7 @@ export class Reader {
     return this.items(value, path).filter(([item]) => item !== null);
   }
 
-  placeOf(path: Path): TextPosition {
+  positionOf(path: Path): TextPosition {
     return this.#yaml.locate(path);
   }
 
@@ -167,13 +167,13 @@ export class Reader {
 
   #ofFault(fault: Fault): Problem {
     const { message, hint } = fault;
-    return { file: this.file, ...this.#yaml.placeOf(fault.at), path: '', message, hint };
+    return { file: this.file, ...this.#yaml.positionOf(fault.at), path: '', message, hint };
   }
 }
 
 function unplaced(root: Fields): ParsedYaml {
   const place = (): TextPosition => ({ line: 1, column: 1 });
-  const places = { placeOf: place, locate: place, locateWithin: place, locateKey: place };
+  const places = { positionOf: place, locate: place, locateWithin: place, locateKey: place };
   return { root, faults: [], misreadings: [], oddities: [], strays: [], ...places };
 }
 

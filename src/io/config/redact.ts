@@ -8,7 +8,7 @@
 
 import { isAlias, isMap, isPair, isScalar, isSeq, visit, type Scalar } from 'yaml';
 import { composeYaml, DEPTH_MAX } from './compose.ts';
-import { HiddenTexts } from './hidden-texts.ts';
+import { SecretMasker } from './secret-masker.ts';
 import { scalarText } from './files/yaml.ts';
 import { isSecret } from './secret-keys.ts';
 
@@ -134,7 +134,7 @@ function withoutTraces(text: string, secrets: readonly string[]): string {
   const hidden = text.replace(COMMENT, (comment) =>
     withoutUrlSecrets(comment.replace(COMMENTED_SECRET, `$1${SECRET}`), SECRET),
   );
-  return new HiddenTexts(secrets.filter((secret) => secret !== SECRET)).replace(hidden, SECRET);
+  return new SecretMasker(secrets.filter((secret) => secret !== SECRET)).replace(hidden, SECRET);
 }
 
 /** Replaces the credentials in URLs, and the secrets in their query strings, with `mask`. */

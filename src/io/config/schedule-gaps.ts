@@ -23,22 +23,22 @@ const AHEAD_MS = 366 * DAY_MS;
  * The limit on the work for one file. Examining one rotation at one instant counts as 1. Beyond the limit, only the
  * next 8 weeks are searched.
  */
-const STEPS_MAX = 500_000;
+const WORK_MAX = 500_000;
 const AHEAD_MS_MIN = 8 * 7 * DAY_MS;
-const STEPS_PER_TURN = 500;
+const WORK_PER_TURN = 500;
 /** 23:59, as a minute of the day. */
 const LAST_MINUTE = 1_439;
 const LOCAL_TIMES_MAX = 100_000;
 
 /** The position of a schedule in its file. */
-export type SchedulePlace = Omit<Problem, 'message' | 'hint'>;
+export type SchedulePosition = Omit<Problem, 'message' | 'hint'>;
 
 /**
  * Returns a warning for each schedule that has a gap. `places` has the positions of the schedules, in the same order.
  */
 export async function warnOfGaps(
   config: Config,
-  places: readonly SchedulePlace[],
+  places: readonly SchedulePosition[],
   now: number,
   timeIn: LocalTimeIn = localTimeIn,
 ): Promise<readonly Problem[]> {
@@ -112,8 +112,8 @@ class GapSearch {
   readonly #timeIn: LocalTimeIn;
   /** Caches the first gap by the times that a schedule covers, because many schedules differ only in their people. */
   readonly #gaps = new Map<string, number | null>();
-  #steps = 0;
-  #nextTurnAt = STEPS_PER_TURN;
+  #work = 0;
+  #nextTurnAt = WORK_PER_TURN;
 
   constructor(config: Config, timeIn: LocalTimeIn) {
     this.#config = config;
@@ -140,10 +140,10 @@ class GapSearch {
 
   async #search(schedule: OnCallSchedule, from: number): Promise<number | null> {
     const config = { ...this.#config, timeIntervals: intervalsIn(this.#config, schedule) };
-    for (let at = from; at < from + (this.#steps < STEPS_MAX ? AHEAD_MS : AHEAD_MS_MIN);) {
-      this.#steps += schedule.rotations.length;
-      if (this.#steps >= this.#nextTurnAt) {
-        this.#nextTurnAt = this.#steps + STEPS_PER_TURN;
+    for (let at = from; at < from + (this.#work < WORK_MAX ? AHEAD_MS : AHEAD_MS_MIN);) {
+      this.#work += schedule.rotations.length;
+      if (this.#work >= this.#nextTurnAt) {
+        this.#nextTurnAt = this.#work + WORK_PER_TURN;
         await setImmediate();
       }
       const covering = schedule.rotations.findLast(

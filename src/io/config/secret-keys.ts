@@ -7,7 +7,7 @@
 
 import { jsonSchemaOf, type JsonSchema } from '../schema/json-schema.ts';
 import { SECRET_NAME } from '../schema/secret-names.ts';
-import { below } from './definitions/tree.ts';
+import { formsBelow } from './definitions/tree.ts';
 import { SECTIONS } from './sections.ts';
 
 /** Matches the names of headers whose values are secrets. */
@@ -20,37 +20,37 @@ const SECRET_HEADER = /auth(?!or\b)|cookie|token|secret|key|password|signature/i
 const PUBLIC_MAPS = /^((external_)?labels|annotations|match|match_re|(source|target)_match(_re)?)$/;
 
 /** A node in the tree of all schemas. A list and its items share one node. */
-interface Place {
+interface SchemaNode {
   readonly isSecret: boolean;
   /** The child nodes, by the keys that the schemas name at this node. */
-  readonly named: ReadonlyMap<string, () => Place>;
+  readonly named: ReadonlyMap<string, () => SchemaNode>;
 }
 
-let top: Place | undefined;
+let top: SchemaNode | undefined;
 
 /**
  * Returns whether the value at a path is a secret. The path has only keys, without list indexes, and begins with a
  * section.
  */
 export function isSecret(path: readonly string[]): boolean {
-  top ??= topPlace();
+  top ??= rootNode();
   const keys = path.filter((key) => key !== '<<');
-  let [place, lastNamed]: [Place, Place] = [top, top];
+  let [node, lastNamed]: [SchemaNode, SchemaNode] = [top, top];
   let isNamed = false;
   for (const key of keys) {
-    const next = place.named.get(key)?.();
+    const next = node.named.get(key)?.();
     isNamed = next !== undefined;
-    if (place.named.size > 0) lastNamed = place;
-    place = next ?? UNKNOWN;
+    if (node.named.size > 0) lastNamed = node;
+    node = next ?? UNKNOWN;
   }
-  return isNamed ? place.isSecret : looksSecret(keys, lastNamed);
+  return isNamed ? node.isSecret : looksSecret(keys, lastNamed);
 }
 
 /**
  * Guesses from its name whether a key that no schema names holds a secret. `around` is the nearest enclosing map whose
  * keys a schema names.
  */
-function looksSecret(keys: readonly string[], around: Place): boolean {
+function looksSecret(keys: readonly string[], around: SchemaNode): boolean {
   const [key = '', parent = ''] = keys.toReversed();
   // Checks have no secrets, although their inputs and levels may have names such as `tokens`.
   if (keys[0] === 'checks' || keys.slice(0, -1).some((each) => PUBLIC_MAPS.test(each)))
@@ -60,25 +60,25 @@ function looksSecret(keys: readonly string[], around: Place): boolean {
   return around.named.get(key)?.().isSecret === true;
 }
 
-const UNKNOWN: Place = { isSecret: false, named: new Map() };
+const UNKNOWN: SchemaNode = { isSecret: false, named: new Map() };
 
-function topPlace(): Place {
+function rootNode(): SchemaNode {
   const sections = Object.entries(SECTIONS).map(
     ([key, each]) => [key, jsonSchemaOf(each)] as const,
   );
-  return placeOf([{ properties: Object.fromEntries(sections) }]);
+  return nodeOf([{ properties: Object.fromEntries(sections) }]);
 }
 
 /**
  * Returns the node for some alternative schemas. Child nodes are created on first use, because the schema of routes is
  * recursive.
  */
-function placeOf(own: readonly JsonSchema[]): Place {
-  const forms = [...own, ...below(own, null)];
+function nodeOf(own: readonly JsonSchema[]): SchemaNode {
+  const forms = [...own, ...formsBelow(own, null)];
   const keys = forms.flatMap(({ properties = {} }) => Object.keys(properties));
   const named = keys.map((key) => {
-    let place: Place | undefined;
-    return [key, () => (place ??= placeOf(below(forms, key)))] as const;
+    let node: SchemaNode | undefined;
+    return [key, () => (node ??= nodeOf(formsBelow(forms, key)))] as const;
   });
   return { isSecret: own.some(({ writeOnly }) => writeOnly), named: new Map(named) };
 }

@@ -266,7 +266,7 @@ export function readWebFile(source: string, file: string): ReadWebFile {
   const read = reader.problems.length > 0 ? undefined : reader.read(webFile, reader.sections, []);
   if (read === undefined) return { ok: false, problems: reader.problems };
   const at = (path: Path): Problem => {
-    return { file, ...reader.placeOf(path), path: pathText(path), message: '', hint: '' };
+    return { file, ...reader.positionOf(path), path: pathText(path), message: '', hint: '' };
   };
   const users = new Map((read.basic_auth_users ?? []).map(([user, hash]) => [user, hash]));
   const scopesOf = new Map(read.basic_auth_scopes ?? []);

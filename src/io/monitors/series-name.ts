@@ -7,13 +7,13 @@
  */
 
 import { LIMITS } from '../../commands/limits.ts';
-import { withPlainDots } from '../../commands/series-path.ts';
+import { normalizeDots } from '../../commands/series-path.ts';
 import { compareStrings } from '../../projections/store/compare-strings.ts';
 
 /** Returns the name without redundant dots and with its tags sorted by key, or null if the name is invalid. */
 export function normalSeriesName(name: string): string | null {
   if (!isPrintable(name)) return null;
-  const plain = withPlainDots(withCarbonTags(name));
+  const plain = normalizeDots(withCarbonTags(name));
   if (plain === '') return null;
   if (!plain.includes(';')) return plain;
   const [path = '', ...tags] = plain.split(';');
@@ -30,7 +30,7 @@ export function normalSeriesName(name: string): string | null {
 export function monitorSeriesName(name: string): string | null {
   const normal = normalSeriesName(name);
   if (normal !== null) return normal;
-  const plain = withPlainDots(name);
+  const plain = normalizeDots(name);
   return isPrintable(name) && plain !== '' && !plain.startsWith(';') ? plain : null;
 }
 

@@ -8,12 +8,18 @@ import type { AlertPattern } from './pipeline-test.ts';
  * Returns whether the patterns describe exactly these alerts: each pattern matches an alert, and each alert matches a
  * pattern.
  */
-export function nameAll(patterns: readonly AlertPattern[], alerts: readonly Labels[]): boolean {
-  return nameSome(patterns, alerts) && alerts.every((labels) => isNamed(patterns, labels));
+export function matchExactly(
+  patterns: readonly AlertPattern[],
+  alerts: readonly Labels[],
+): boolean {
+  return eachMatchesSome(patterns, alerts) && alerts.every((labels) => isNamed(patterns, labels));
 }
 
 /** Returns whether each pattern matches at least one of the alerts. */
-export function nameSome(patterns: readonly AlertPattern[], alerts: readonly Labels[]): boolean {
+export function eachMatchesSome(
+  patterns: readonly AlertPattern[],
+  alerts: readonly Labels[],
+): boolean {
   return patterns.every(({ matchers }) => alerts.some((labels) => matchesAll(matchers, labels)));
 }
 

@@ -5,7 +5,7 @@ import { fingerprint, type Labels } from '../../commands/labels.ts';
 import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
 import { routingOf } from '../../projections/match/routing.ts';
 import { SECOND_MS } from '../lib/time/durations.ts';
-import { play } from './play.ts';
+import { runTest } from './run-test.ts';
 
 export interface FirstNotifications {
   /** The number of notifications to the receiver, summed over its integrations. */
@@ -40,7 +40,7 @@ export function firstNotifications(
     receivers: [],
     expect: { pages: [], none: [], withheld: [] },
   };
-  const run = play(test, config, { localTimeIn });
+  const run = runTest(test, config, { localTimeIn });
   const found = new Map<string, FirstNotifications>();
   const countOf = (receiver: string): FirstNotifications => {
     const known = found.get(receiver) ?? { notifications: 0, withheld: new Set() };

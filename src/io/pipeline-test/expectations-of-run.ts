@@ -7,14 +7,14 @@ import type { Config } from '../../commands/config.ts';
 import { causeFrom } from '../../commands/causes.ts';
 import { labelPairs, labelValue, type Labels } from '../../commands/labels.ts';
 import { SECOND_MS } from '../lib/time/durations.ts';
-import { notificationsTo } from './judge.ts';
+import { notificationsTo } from './compare.ts';
 import type {
   AlertPattern,
   Expectations,
   ExpectedNotification,
   ExpectedWithholding,
 } from './pipeline-test.ts';
-import type { Run, SentNotification } from './play.ts';
+import type { Run, SentNotification } from './run-test.ts';
 import { matcherLine } from './matchers-text.ts';
 import { ALWAYS, type Span } from './test-times.ts';
 

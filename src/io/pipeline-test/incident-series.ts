@@ -26,7 +26,7 @@ export function addInputs(names: Set<string>, state: State, breached: ReadonlySe
   for (let size = -1; size < names.size;) {
     size = names.size;
     for (const view of waiting) {
-      if (!matters(view, breached) && !seriesOf(view, true).some((name) => names.has(name)))
+      if (!isRelevant(view, breached) && !seriesOf(view, true).some((name) => names.has(name)))
         continue;
       for (const name of seriesOf(view, false)) names.add(name);
       waiting.delete(view);
@@ -34,17 +34,17 @@ export function addInputs(names: Set<string>, state: State, breached: ReadonlySe
   }
 }
 
-function matters(
+function isRelevant(
   { compiled, instance, values }: InstanceView,
   breached: ReadonlySet<string>,
 ): boolean {
   const { isNamed, levels, noData, value, when } = compiled.check;
   // Such an instance exists even if it has no series, and may be in breach because its series are missing.
   const isAlwaysThere = isNamed ? values.length === 0 : requiredSeries(compiled) !== null;
-  const judgesAbsence =
+  const evaluatesAbsence =
     noData === 'fire' || /\b(?:count|missing|default)\s*\(/.test(`${value} ${when}`);
   return (
-    (isAlwaysThere && judgesAbsence) ||
+    (isAlwaysThere && evaluatesAbsence) ||
     instance.alerts.some(({ phase }) => phase !== 'clear') ||
     levels.some((_, level) => breached.has(labelsText(labelsOfLevel(compiled, values, level))))
   );

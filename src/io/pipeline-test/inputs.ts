@@ -66,7 +66,7 @@ function eventsOf(test: PipelineTest): readonly Input[] {
     overrideInputs(override, `#${i + 1}`, startAt, endAt),
   );
   // The sort is stable: alerts remain before actions of users.
-  return together(
+  return mergeByTime(
     [...pointInputs(test), ...pushed, ...pinged, ...done, ...overridden].sort(
       (a, b) => a.atMs - b.atMs,
     ),
@@ -121,19 +121,19 @@ function pointInputs({ points, startAt }: PipelineTest): readonly Input[] {
       names,
       ids: Int32Array.from(batch, ({ series }) => idOf.get(series) as number),
       values: Float64Array.from(batch, ({ value }) => value),
-      ...timesField(batch.map(({ timeMs }) => loggable(startAt + timeMs))),
+      ...timesField(batch.map(({ timeMs }) => clampPointTime(startAt + timeMs))),
       ...(replaces && { replaces }),
     };
     return { atMs, commands: [command] };
   });
 }
 
-function loggable(time: number): number {
+function clampPointTime(time: number): number {
   return Math.max(1, Math.min(time, POINT_TIME_MAX));
 }
 
 /** Merges the inputs of each time into one entry, because thousands of alerts may start together. */
-function together(inputs: readonly Input[]): readonly Input[] {
+function mergeByTime(inputs: readonly Input[]): readonly Input[] {
   const all: {
     readonly atMs: number;
     readonly commands: Command[];
@@ -229,7 +229,7 @@ function readingsOf(
   const finish = (): void => {
     if (ids.length === 0) return;
     const columns = { ids: Int32Array.from(ids), values: Float64Array.from(values) };
-    const times = new Float64Array(ids.length).fill(loggable(startAt + step * intervalMs));
+    const times = new Float64Array(ids.length).fill(clampPointTime(startAt + step * intervalMs));
     commands.push({ kind: 'observe', source: 'test', names, ...columns, ...timesField(times) });
     [names, ids, values] = [[], [], []];
   };

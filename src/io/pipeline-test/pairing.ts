@@ -4,7 +4,7 @@
  */
 
 /** Returns for each item of `first` the index of its partner in `second`, or -1 if it has no partner. */
-export function paired<A, B>(
+export function pairItems<A, B>(
   first: readonly A[],
   second: readonly B[],
   fits: (a: A, b: B) => boolean,

@@ -114,7 +114,7 @@ class TestReader {
     const { alerts = [], interval: intervalMs = MINUTE_MS, receivers = {} } = written;
     const test = {
       name: written.name,
-      line: this.#reader.placeOf(this.#path).line,
+      line: this.#reader.positionOf(this.#path).line,
       startAt: written.start ?? DEFAULT_START_AT,
       intervalMs,
       series: this.#series(written),

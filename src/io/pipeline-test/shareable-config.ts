@@ -17,7 +17,7 @@ export interface SharedFile {
   readonly text: string;
 }
 
-const STAND_IN = 'redacted';
+const PLACEHOLDER = 'redacted';
 const SECRET_URL = new RegExp(`(url['"]?\\s*:\\s*['"]?)${SECRET}`, 'g');
 
 /**
@@ -69,8 +69,8 @@ export function shareableConfig(
   const { config, templates = [] } = command;
   const source = standardYaml(command.source);
   const text = withoutKeys(redactSecrets(withDefinitions({ ...command, source }, definitions)))
-    .replace(SECRET_URL, `$1http://${STAND_IN}.example/`)
-    .replaceAll(SECRET, STAND_IN);
+    .replace(SECRET_URL, `$1http://${PLACEHOLDER}.example/`)
+    .replaceAll(SECRET, PLACEHOLDER);
   const document = parseDocument(text);
   const stem = name.replace(/\.yml$/, '');
   const rules = shareableRules(document, config, stem);

@@ -11,7 +11,7 @@ import { blockerText, deliveryBlocker, type Blocker } from '../queries/why-not/b
 import { firstBlocker } from '../queries/why-not/first-blocker.ts';
 import { alertsText, isNamed } from './alert-patterns.ts';
 import type { ExpectedNotification, PipelineTest } from './pipeline-test.ts';
-import type { Run } from './play.ts';
+import type { Run } from './run-test.ts';
 
 /** How many of the latest firings of the expected alerts are examined. Examining one may read a whole group. */
 const FIRINGS_MAX = 100;

@@ -9,7 +9,7 @@ import {
   CLUSTER_MARK_LENGTH,
   SENDER_KEEP_MS,
   SENDERS_MAX,
-  TAKE_OVER_MAX,
+  HAND_OVER_MAX,
 } from '../../commands/senders.ts';
 
 /** The header is sent with `POST /api/v2/alerts`. Its value is a query string, so names may contain any character. */
@@ -39,11 +39,11 @@ export type Announcement = z.infer<typeof announcementSchema>;
 const movedAlert = z.object({ fingerprint: position, value: z.number() });
 const movedSeries = z.object({
   name: z.string().max(LIMITS.seriesName),
-  alerts: z.array(movedAlert).max(TAKE_OVER_MAX).readonly(),
+  alerts: z.array(movedAlert).max(HAND_OVER_MAX).readonly(),
 });
 
 export const movedAnswerSchema = z.object({
-  series: z.array(movedSeries).max(TAKE_OVER_MAX).readonly(),
+  series: z.array(movedSeries).max(HAND_OVER_MAX).readonly(),
   next: position.nullable(),
   /** Set if the announcement did not ask for moved series, but the next announcement should. */
   shouldAsk: z.boolean().optional(),

@@ -4,7 +4,7 @@
  */
 
 import { fingerprint } from '../../commands/labels.ts';
-import { marksOf, senderOf, TAKE_OVER_MAX, type MovedSeries } from '../../commands/senders.ts';
+import { marksOf, senderOf, HAND_OVER_MAX, type MovedSeries } from '../../commands/senders.ts';
 import { owns } from '../../projections/match/ownership.ts';
 import { isHeld } from '../../projections/alerts/holds.ts';
 import { settledMs } from '../../projections/senders/moves.ts';
@@ -55,9 +55,9 @@ export function* movedSeries(
     if (position <= after || (last !== null && position > last)) continue;
     const value = Number(marksOf(generatorUrl, 'value')[0]);
     const alert = { fingerprint: key, value: Number.isFinite(value) ? value : 0 };
-    const alerts = [...(found.get(position)?.alerts ?? []), alert].slice(0, TAKE_OVER_MAX);
+    const alerts = [...(found.get(position)?.alerts ?? []), alert].slice(0, HAND_OVER_MAX);
     found.set(position, { name, alerts });
-    if (found.size <= 2 * TAKE_OVER_MAX) continue;
+    if (found.size <= 2 * HAND_OVER_MAX) continue;
     found = firstPage(found);
     last = [...found.keys()].at(-1) ?? null;
   }
@@ -95,7 +95,7 @@ function firstPage(found: Found): Found {
   let length = 0;
   for (const [position, series] of [...found].sort(([a], [b]) => compareStrings(a, b))) {
     length += series.name.length + 64 * series.alerts.length;
-    if (page.size === TAKE_OVER_MAX || length > NAMES_LENGTH_MAX) break;
+    if (page.size === HAND_OVER_MAX || length > NAMES_LENGTH_MAX) break;
     page.set(position, series);
   }
   return page;

@@ -7,7 +7,7 @@
  */
 
 import { labelValue, sameLabels, type Labels } from '../../commands/labels.ts';
-import { ShortTexts } from '../../commands/short-texts.ts';
+import { StringInterner } from '../../commands/string-interner.ts';
 import { decodeCanonical } from '../../log/codec.ts';
 import type { RowPage } from '../../projections/store/row-page.ts';
 import { tableOf, type StatePage } from '../../projections/tables/snapshot-pages.ts';
@@ -48,7 +48,7 @@ export class SharedTexts {
   readonly #byName = new Map<string, Labels[]>();
   /** Lists of fingerprints, keyed by their length and their first and last item. */
   readonly #lists = new Map<string, readonly string[]>();
-  readonly #short = new ShortTexts();
+  readonly #short = new StringInterner();
 
   /** Decodes a page. In a large page of notifications, each alert shares its strings as soon as it is decoded. */
   readonly decode = (bytes: Uint8Array, path: string): unknown =>

@@ -6,7 +6,7 @@
  */
 
 import type { Labels } from '../../commands/labels.ts';
-import type { SetRoom } from '../../commands/room.ts';
+import type { SetCapacity } from '../../commands/capacity.ts';
 import { hasRule } from '../rules.ts';
 import { stateLimitsOf } from '../state-limits.ts';
 import type { Alert, State } from '../state.ts';
@@ -66,7 +66,7 @@ export function chargeLargeAlert(tx: Transaction, fingerprint: string): void {
 }
 
 /** Folds the `room` command, with which the leader sets the capacity. */
-export function setAlertCapacity(tx: Transaction, { rows }: SetRoom): void {
+export function setAlertCapacity(tx: Transaction, { rows }: SetCapacity): void {
   if (hasRule(tx, 'deferrals')) {
     tx.facts = { ...tx.facts, room: rows };
   } else {

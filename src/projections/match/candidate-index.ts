@@ -20,7 +20,7 @@ const GUARDS_MAX = 30;
  * The most regular expression instructions in all guards together. On the longest label values, that costs half of what
  * one list of matchers may cost.
  */
-const GUARDS_SIZE_MAX = LIMITS.expressionSteps / LIMITS.matchedText / 2;
+const GUARDS_SIZE_MAX = LIMITS.regexSteps / LIMITS.matchedText / 2;
 /**
  * The most substring lookups for one alert, which take a few milliseconds. Beyond that, a label is assumed to contain
  * every substring.

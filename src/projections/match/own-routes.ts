@@ -9,7 +9,7 @@
 import type { Route } from '../../commands/config.ts';
 import type { WrittenRoute } from '../../commands/definitions.ts';
 import { matcherText } from '../../commands/matchers.ts';
-import { inherited, type Inherited } from '../../commands/route-inheritance.ts';
+import { inheritSettings, type Inherited } from '../../commands/route-inheritance.ts';
 import type { Steps } from '../store/steps.ts';
 import type { DefinedRoute, OwnRoutes } from '../tables/config.ts';
 import type { Transaction } from '../transaction.ts';
@@ -50,7 +50,7 @@ export class RouteResolver {
     const selector = { name: 'alertname', op: '=', value: name } as const;
     const resolveRoute = (route: WrittenRoute, parent: Inherited, path: string): DefinedRoute => {
       const own = {
-        ...inherited(parent, route),
+        ...inheritSettings(parent, route),
         matchers: path === '' ? [selector, ...route.matchers] : route.matchers,
         continue: route.continue,
         muteIntervals: route.muteIntervals,

@@ -105,18 +105,18 @@ export function isOverLimit(fault: string): boolean {
 }
 
 function sizeFault(regexp: string): string | null {
-  if (regexp.length > LIMITS.expression) {
-    return `it has over ${LIMITS.expression} characters: use several shorter ones`;
+  if (regexp.length > LIMITS.regexLength) {
+    return `it has over ${LIMITS.regexLength} characters: use several shorter ones`;
   }
-  return writtenOutSize(regexp) > LIMITS.expressionSize
-    ? `it compiles to over ${LIMITS.expressionSize} instructions: repeat less, or use shorter ones`
+  return writtenOutSize(regexp) > LIMITS.regexSize
+    ? `it compiles to over ${LIMITS.regexSize} instructions: repeat less, or use shorter ones`
     : null;
 }
 
 function instructionsFault(executed: number): string | null {
-  if (executed <= LIMITS.expressionSteps) return null;
+  if (executed <= LIMITS.regexSteps) return null;
   return (
-    `it takes over ${LIMITS.expressionSteps} steps on a value of ${LIMITS.matchedText} characters: ` +
+    `it takes over ${LIMITS.regexSteps} steps on a value of ${LIMITS.matchedText} characters: ` +
     'use smaller repeats, or fewer alternatives after .*'
   );
 }
@@ -283,7 +283,7 @@ function countInstructions(compiled: RE2JS): number {
     const next: number[] = [];
     const before = executed;
     for (const thread of threads) follow(thread, time, next);
-    if (executed > LIMITS.expressionSteps) return executed;
+    if (executed > LIMITS.regexSteps) return executed;
     if (sameThreads(threads, next))
       return executed + (LIMITS.matchedText - time) * (executed - before);
     threads = next;

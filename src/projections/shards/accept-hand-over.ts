@@ -5,7 +5,7 @@
  */
 
 import { fingerprint } from '../../commands/labels.ts';
-import type { MovedSeries, TakeOver } from '../../commands/senders.ts';
+import type { MovedSeries, HandOverSeries } from '../../commands/senders.ts';
 import { expressionChecksOf } from '../conditions/compiled-checks.ts';
 import { continueLevels } from '../conditions/continued-levels.ts';
 import { alertLabels, checksOf, checksOfSeries } from '../match/checks.ts';
@@ -17,7 +17,7 @@ import type { Steps } from '../store/steps.ts';
 import { breachOf } from '../tables/series.ts';
 import type { Transaction } from '../transaction.ts';
 
-export function* acceptHandOver(tx: Transaction, command: TakeOver): Steps<void> {
+export function* acceptHandOver(tx: Transaction, command: HandOverSeries): Steps<void> {
   for (const moved of command.series) {
     yield;
     const { alerts, name } = moved;

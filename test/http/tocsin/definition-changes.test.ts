@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { readConfig, whyUnfit } from '../../../src/io/config/read.ts';
+import { readConfig, whyUnstorable } from '../../../src/io/config/read.ts';
 import { RULES } from '../../../src/projections/rules.ts';
 import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { config, receiver } from '../../support/scenario-config.ts';
@@ -157,7 +157,7 @@ test('a file can have more routes and time intervals than an earlier member deco
   ];
   for (const list of lists) {
     const command = { origin: '', source: '', externalUrl: null, config: { ...config(), ...list } };
-    expect(whyUnfit(command)).toBeNull();
+    expect(whyUnstorable(command)).toBeNull();
     expect(RULES.longLists.usedBy({ kind: 'config', ...command })).toBe(true);
   }
 });

@@ -43,7 +43,7 @@ describe('an expression that costs too much is refused with the name of what is 
     ['a long text, often', `(${'x'.repeat(4_000)}){300}`, 'instructions'],
     ['a repeat of what holds a repeat', `((${'x'.repeat(100)}){30}){30}`, 'instructions'],
     ['a class of Unicode in a repeat', '([\\pL\\p{Greek}x]y){1000}', 'instructions'],
-    ['eight thousand characters', 'x'.repeat(LIMITS.expression + 1), 'characters'],
+    ['eight thousand characters', 'x'.repeat(LIMITS.regexLength + 1), 'characters'],
   ])('%s', (_, expression, what) => {
     expect(regexpFault(expression)).toMatch(new RegExp(`over \\d+ ${what}`));
   });

@@ -5,7 +5,7 @@
  * labels are escaped, so they cannot break either format.
  */
 
-import type { Comparison, Judgement } from '../../pipeline-test/judge.ts';
+import type { Comparison, TestOutcome } from '../../pipeline-test/compare.ts';
 import type { PipelineTest } from '../../pipeline-test/pipeline-test.ts';
 import { cellText, tableLines, type Column } from '../shared/render-table.ts';
 
@@ -17,7 +17,7 @@ export interface TestResult {
   /** The path of the test file, as the user wrote it. */
   readonly file: string;
   readonly test: PipelineTest;
-  readonly judgement: Judgement;
+  readonly judgement: TestOutcome;
   readonly tookMs: number;
 }
 

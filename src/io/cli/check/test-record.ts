@@ -18,9 +18,9 @@ import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { localTimeIn } from '../../lib/time/zone.ts';
 import { expectationsOf } from '../../pipeline-test/expectations-of-run.ts';
 import { readIncident, type Incident } from '../../pipeline-test/incident.ts';
-import { judge } from '../../pipeline-test/judge.ts';
-import { likenessOf } from '../../pipeline-test/likeness.ts';
-import { play } from '../../pipeline-test/play.ts';
+import { compareRun } from '../../pipeline-test/compare.ts';
+import { similarityText } from '../../pipeline-test/similarity.ts';
+import { runTest } from '../../pipeline-test/run-test.ts';
 import { readTests } from '../../pipeline-test/read-tests.ts';
 import { shareableConfig } from '../../pipeline-test/shareable-config.ts';
 import { testOfIncident } from '../../pipeline-test/test-of-incident.ts';
@@ -137,10 +137,10 @@ function textOf(incident: Incident, name: string, config: string, command: Apply
     (each) => schedules.has(each.schedule) && isOverrideInEffect(command.config, each),
   );
   const inputs = { ...recorded, overrides };
-  const run = play(inputs, command, { localTimeIn });
+  const run = runTest(inputs, command, { localTimeIn });
   const test = { ...inputs, expect: expectationsOf(run, command.config) };
   const range = `Recorded from ${timeText(incident.from)} to ${timeText(incident.to)}.`;
-  const remarks = [likenessOf(incident, test, run), ...incident.remarks];
+  const remarks = [similarityText(incident, test, run), ...incident.remarks];
   if (overrides.length < recorded.overrides.length) {
     remarks.push(
       'overrides are left out if the configuration of the test lacks their schedule or their person',
@@ -164,7 +164,7 @@ async function requirePassing(file: string): Promise<void> {
     throw new Error(`the recorded test is invalid: ${problemText(problem)}`);
   if (!read.ok) return;
   for (const test of read.file.tests) {
-    const { comparisons } = judge(test, play(test, read.file.config, { localTimeIn }));
+    const { comparisons } = compareRun(test, runTest(test, read.file.config, { localTimeIn }));
     const difference = comparisons.find(({ problem: why }) => why !== '');
     if (difference === undefined) continue;
     throw new Error(`the recorded test does not pass: ${JSON.stringify(difference)}`);

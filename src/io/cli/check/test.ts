@@ -9,9 +9,9 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { problemText } from '../../config/problems.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { localTimeIn } from '../../lib/time/zone.ts';
-import { judge } from '../../pipeline-test/judge.ts';
+import { compareRun } from '../../pipeline-test/compare.ts';
 import type { TestFile } from '../../pipeline-test/pipeline-test.ts';
-import { play } from '../../pipeline-test/play.ts';
+import { runTest } from '../../pipeline-test/run-test.ts';
 import { readTests } from '../../pipeline-test/read-tests.ts';
 import { EntryLimitReached } from '../../replay/what-if/virtual-leader.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
@@ -138,7 +138,7 @@ function resultsOf({ config, file, tests }: TestFile, run?: RegExp): readonly Te
     .map((test) => {
       const began = performance.now();
       try {
-        const judgement = judge(test, play(test, config, { localTimeIn }));
+        const judgement = compareRun(test, runTest(test, config, { localTimeIn }));
         return { file, test, judgement, tookMs: performance.now() - began };
       } catch (error) {
         if (!(error instanceof EntryLimitReached)) throw error;

@@ -9,7 +9,7 @@ import { DEFINITION_KINDS, type DefinitionKind } from '../../api/definitions.ts'
 import { formsOf, typedValue } from '../../config/definitions/tree.ts';
 import { parseYaml, type Fault } from '../../config/files/yaml.ts';
 import { didYouMean } from '../../config/nearest.ts';
-import { byPlace, pathText, problemText, type Problem } from '../../config/problems.ts';
+import { byPosition, pathText, problemText, type Problem } from '../../config/problems.ts';
 import { SECTIONS } from '../../config/sections.ts';
 import { isFields, Scalar, type Path, type Value } from '../../schema/tree.ts';
 import { readInput } from '../shared/json-file.ts';
@@ -53,7 +53,7 @@ function definitionsIn(source: string, file: string): DefinitionFile {
     return { file, ...yaml.locateKey(path), path: pathText(path), message, hint };
   };
   const placed = ({ at: offset, hint, message }: Fault): Problem => {
-    return { file, ...yaml.placeOf(offset), path: '', message, hint };
+    return { file, ...yaml.positionOf(offset), path: '', message, hint };
   };
   const problems = [...yaml.faults, ...yaml.misreadings].map(placed);
   if (yaml.root !== null && !isFields(yaml.root)) {
@@ -88,10 +88,11 @@ function definitionsIn(source: string, file: string): DefinitionFile {
       problems.push(at([section], 'must be a list', 'write one "- item" a line'));
     }
   }
-  if (problems.length > 0) return { ok: false, problems: problems.sort(byPlace).map(problemText) };
+  if (problems.length > 0)
+    return { ok: false, problems: problems.sort(byPosition).map(problemText) };
   const warnings = [...yaml.strays, ...yaml.oddities]
     .map(placed)
-    .sort(byPlace)
+    .sort(byPosition)
     .map((each) => problemText({ ...each, message: `warning: ${each.message}` }));
   return { ok: true, items, otherSections: others.map(problemText), warnings };
 }

@@ -15,7 +15,7 @@ import { compileFormula, type Formula } from '../../../projections/conditions/fo
 import { SECOND_MS } from '../../lib/time/durations.ts';
 import type { Path } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
-import { warnOfConditions } from '../slips/conditions.ts';
+import { warnOfConditions } from '../warnings/conditions.ts';
 import type { GivenCheck } from './fields.ts';
 
 /**

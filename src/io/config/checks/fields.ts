@@ -6,7 +6,7 @@ import {
   EXPRESSION_LENGTH_MAX,
 } from '../../../commands/expression-checks.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { withPlainDots } from '../../../commands/series-path.ts';
+import { normalizeDots } from '../../../commands/series-path.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { parseDuration, YEAR_MS } from '../../lib/time/durations.ts';
 import {
@@ -32,7 +32,7 @@ import { childRoutes } from '../sections/routes.ts';
  */
 const series = leaf((written) => {
   // Normalise the dots of the pattern in the same way as the dots of series names, so that they match.
-  const value = withPlainDots(written);
+  const value = normalizeDots(written);
   return value.length > LIMITS.seriesName
     ? bad(`has over ${LIMITS.seriesName} characters`)
     : good(value);
@@ -49,7 +49,7 @@ const span = writtenAs(leaf(parseSpan), () => jsonSchemaOf(duration));
 const N_OF_M = /^(\d+) +of +(\d+)$/;
 
 /** The value of `for`: a duration, or `N of M` readings. */
-const lasting = leaf((value): Parsed<number | { count: number; readings: number }> => {
+const forField = leaf((value): Parsed<number | { count: number; readings: number }> => {
   const [, count, readings] = N_OF_M.exec(value)?.map(Number) ?? [];
   if (count === undefined || readings === undefined) return parseSpan(value);
   if (count >= 1 && count <= readings && readings <= COUNTED_READINGS_MAX)
@@ -59,7 +59,7 @@ const lasting = leaf((value): Parsed<number | { count: number; readings: number 
     `write N of M with 1 <= N <= M <= ${COUNTED_READINGS_MAX}`,
   );
 });
-writtenAs(lasting, () => ({
+writtenAs(forField, () => ({
   anyOf: [
     jsonSchemaOf(duration),
     { type: ['string'], ...matching([N_OF_M], 'Write for example 3 of 5.') },
@@ -77,7 +77,7 @@ const noData = leaf((value) => {
 writtenAs(noData, () => ({ enum: POLICIES }));
 
 /** Returns a schema that accepts one threshold, or a map from level names to thresholds. */
-function levelled<T>(threshold: z.ZodType<T>) {
+function perLevel<T>(threshold: z.ZodType<T>) {
   return maybe(
     mapOr(
       pairs(threshold).transform((levels) => new Map(levels)),
@@ -94,13 +94,13 @@ export function checkFields(labels: LabelFields) {
     series: mapOr(pairs(series), series),
     exclude: maybe(list(series)),
     value: maybe(name(EXPRESSION_LENGTH_MAX)),
-    above: levelled(number),
-    below: levelled(number),
-    outside: levelled(bounds),
+    above: perLevel(number),
+    below: perLevel(number),
+    outside: perLevel(bounds),
     missing: maybe(span),
     when: maybe(name(EXPRESSION_LENGTH_MAX)),
-    recover: levelled(listOr(bounds, number)),
-    for: maybe(lasting),
+    recover: perLevel(listOr(bounds, number)),
+    for: maybe(forField),
     keep_firing_for: maybe(span),
     cooldown: maybe(span),
     stale_after: maybe(span),

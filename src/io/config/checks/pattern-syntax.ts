@@ -5,7 +5,7 @@
 
 import { EXPRESSION_LENGTH_MAX, INPUTS_MAX } from '../../../commands/expression-checks.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { withPlainDots } from '../../../commands/series-path.ts';
+import { normalizeDots } from '../../../commands/series-path.ts';
 import { compileFormula } from '../../../projections/conditions/formula.ts';
 import { globMatches, globProblem, parseGlob } from '../../../projections/match/glob.ts';
 import {
@@ -46,7 +46,7 @@ export function checkPatternSyntax(
   let areValid = true;
   for (const [written, at] of writtenPatterns(check)) {
     if (!(written instanceof Scalar)) continue;
-    const pattern = withPlainDots(written.text);
+    const pattern = normalizeDots(written.text);
     if (pattern.length > LIMITS.seriesName) continue;
     const text = written.text.length > LIMITS.seriesName ? pattern : written.text;
     const foreign = foreignSyntaxIn(text);
@@ -77,7 +77,7 @@ function hasInvalidFormula({ series, value, when }: Fields): boolean {
   if (!isFields(series)) return false;
   const inputs = Object.entries(series).map(([name, pattern]) => ({
     name,
-    pattern: withPlainDots(scalarText(pattern)),
+    pattern: normalizeDots(scalarText(pattern)),
   }));
   const [valueText, whenText] = [scalarText(value), scalarText(when)];
   const isTooLarge =

@@ -34,8 +34,8 @@ export function readExclude(
   const inputs = globsOf(exclude.length === 0 ? [] : inputPatterns(given));
   checkBudget(reader, given, exclude, path);
   for (const [i, glob] of globsOf(exclude).entries()) {
-    const slip = slipOfExclusion(glob, inputs);
-    if (slip !== null) reader.warning([...path, 'exclude', i], ...slip);
+    const warning = warningForExclusion(glob, inputs);
+    if (warning !== null) reader.warning([...path, 'exclude', i], ...warning);
   }
   return exclude.length === 0 ? {} : { exclude: [...new Set(exclude)].sort() };
 }
@@ -73,7 +73,7 @@ function checkBudget(
  * If a pattern in `exclude` cannot match any series of the inputs, returns a warning and a hint. Otherwise returns
  * null.
  */
-function slipOfExclusion(
+function warningForExclusion(
   exclusion: Glob,
   inputs: readonly Glob[],
 ): readonly [message: string, hint: string] | null {

@@ -26,7 +26,7 @@ export function warnOfMasks(reader: Reader): readonly MaskedSecret[] {
       return masksIn(kind, item, []).map((below) => {
         const path = [...at, ...below];
         reader.warning(path, MESSAGE, HINT);
-        const place = { file: reader.file, ...reader.placeOf(path), path: pathText(path) };
+        const place = { file: reader.file, ...reader.positionOf(path), path: pathText(path) };
         return { kind, name, problem: { ...place, message: MESSAGE, hint: HINT } };
       });
     }),

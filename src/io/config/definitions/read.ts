@@ -39,7 +39,7 @@ import { readReceivers } from '../sections/receivers.ts';
 import { readWrittenRoutes } from '../sections/routes.ts';
 import { missingPeriodsOf } from '../sections/state-limits.ts';
 import { readReceiverTexts, type ReceiverText } from '../sections/templates.ts';
-import { below, faultOfJson, formsOf, isObject, treeOf } from './tree.ts';
+import { formsBelow, faultOfJson, formsOf, isObject, treeOf } from './tree.ts';
 
 export interface DefinitionContext {
   /** The applied configuration: `state.config.command`, or the command that a file was read into. */
@@ -124,7 +124,7 @@ export function readDefinition(
   const texts = readReceiverTexts(reader);
   if (reader.problems.length > 0) return refusedDefinition(kind, reader.problems);
   const definition = { text: stored, attachment: '', model, routes };
-  const unfit = whyUnfit(kind, name, definition);
+  const unfit = whyUnstorable(kind, name, definition);
   if (unfit !== null) return refuse([], unfit);
   return { ok: true, definition, warnings: reader.warnings.map(withinItem), texts };
 }
@@ -284,7 +284,7 @@ function namesOutside(kind: NameKind, { applied, coming = {} }: DefinitionContex
  * The maximum number of instructions of all regular expressions in one definition. Compiling them blocks the event
  * loop. A file needs no such limit, because a separate thread reads it.
  */
-const EXPRESSIONS_MAX = 2 * LIMITS.expressionSize;
+const EXPRESSIONS_MAX = 2 * LIMITS.regexSize;
 
 /** Estimates how many instructions the regular expressions in `value` compile to, without compiling them. */
 function sizeOf(value: Value, isExpression = false): number {
@@ -302,7 +302,7 @@ function sizeOf(value: Value, isExpression = false): number {
  * The maximum number of instructions that the regular expressions in the routes of one definition may execute for one
  * alert. Every member runs them during the fold.
  */
-const MATCHING_STEPS_MAX = 4 * LIMITS.expressionSteps;
+const MATCHING_STEPS_MAX = 4 * LIMITS.regexSteps;
 
 function checkMatchingCost(
   reader: Reader,
@@ -341,7 +341,7 @@ const NAMES_FILE = /_file$|(^|_)files$|^profile$/;
 function refuseFiles(reader: Reader, value: Value, path: Path, forms: readonly JsonSchema[]): void {
   if (value === null || value instanceof Scalar) return;
   if (!isFields(value)) {
-    const inner = below(forms, null);
+    const inner = formsBelow(forms, null);
     for (const [i, each] of value.entries()) refuseFiles(reader, each, [...path, i], inner);
     return;
   }
@@ -355,7 +355,7 @@ function refuseFiles(reader: Reader, value: Value, path: Path, forms: readonly J
       const message = 'a definition of the API cannot name a file';
       reader.problem(at, message, `${hint}put this item into the configuration file`);
     } else {
-      refuseFiles(reader, each, at, below(forms, key));
+      refuseFiles(reader, each, at, formsBelow(forms, key));
     }
   }
 }
@@ -363,7 +363,7 @@ function refuseFiles(reader: Reader, value: Value, path: Path, forms: readonly J
 const ANY_REQUEST = '00000000-0000-4000-8000-000000000000';
 
 /** Returns why the definition exceeds a limit of the log, or null if it fits. A file is checked in the same way. */
-function whyUnfit(kind: DefinitionKind, name: string, definition: Definition): string | null {
+function whyUnstorable(kind: DefinitionKind, name: string, definition: Definition): string | null {
   const changes = [{ kind, name, expected: null, definition }];
   try {
     defineSchema.encode({ request: ANY_REQUEST, readWith: null, changes, actor: undefined }, '');

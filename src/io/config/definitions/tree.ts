@@ -35,10 +35,11 @@ export function typedValue(value: Value, forms: readonly JsonSchema[]): unknown 
   if (value === null) return null;
   if (isFields(value)) {
     return asObject(
-      Object.entries(value).map(([key, each]) => [key, typedValue(each, below(forms, key))]),
+      Object.entries(value).map(([key, each]) => [key, typedValue(each, formsBelow(forms, key))]),
     );
   }
-  if (!(value instanceof Scalar)) return value.map((item) => typedValue(item, below(forms, null)));
+  if (!(value instanceof Scalar))
+    return value.map((item) => typedValue(item, formsBelow(forms, null)));
   for (const { type = [] } of forms) {
     const read = readerOf(type)?.safeParse(value);
     if (read?.success === true) return read.data;
@@ -93,7 +94,7 @@ export function formsOf(section: string): readonly JsonSchema[] {
   const schema = schemas[section];
   const forms =
     formsBySection.get(section) ??
-    (schema === undefined ? [] : below([jsonSchemaOf(schema)], null));
+    (schema === undefined ? [] : formsBelow([jsonSchemaOf(schema)], null));
   formsBySection.set(section, forms);
   return forms;
 }
@@ -102,7 +103,10 @@ export function formsOf(section: string): readonly JsonSchema[] {
  * Given the alternative schemas of a value, returns the schemas of its field `key`. If `key` is null, returns the
  * schemas of its list items.
  */
-export function below(forms: readonly JsonSchema[], key: string | null): readonly JsonSchema[] {
+export function formsBelow(
+  forms: readonly JsonSchema[],
+  key: string | null,
+): readonly JsonSchema[] {
   return forms.flatMap(alternatives).flatMap(({ additionalProperties, items, properties = {} }) => {
     const ofKey =
       key !== null && Object.hasOwn(properties, key) ? properties[key] : additionalProperties;

@@ -19,9 +19,9 @@ import {
   type Path,
   type Value,
 } from '../../schema/tree.ts';
-import { below, formsOf, isObject, treeOf, typedValue } from './tree.ts';
+import { formsBelow, formsOf, isObject, treeOf, typedValue } from './tree.ts';
 import { parseYaml } from '../files/yaml.ts';
-import { HiddenTexts } from '../hidden-texts.ts';
+import { SecretMasker } from '../secret-masker.ts';
 import { SECRET, withoutUrlSecrets } from '../redact.ts';
 import { isSecret } from '../secret-keys.ts';
 
@@ -29,7 +29,7 @@ import { isSecret } from '../secret-keys.ts';
 export function writtenDefinitions(source: string): WrittenDefinitions {
   const { root } = parseYaml(source, { ignoresLater: () => true });
   const sections: Fields = isFields(root) ? root : {};
-  const hidden = new HiddenTexts(secretsIn(sections, [], false));
+  const hidden = new SecretMasker(secretsIn(sections, [], false));
   const of = (section: string): readonly WrittenDefinition[] => {
     const items = sections[section];
     if (!Array.isArray(items)) return [];
@@ -69,7 +69,7 @@ const PUBLIC_KEYS: readonly unknown[] = ['name', 'fallback', 'routes', 'labels',
 /** Returns a copy of a definition of the API in which each secret is replaced with `<secret>`. */
 export function hiddenValue(kind: DefinitionKind, json: unknown): unknown {
   if (!hasSecrets(kind)) return json;
-  const hidden = new HiddenTexts(secretsIn(treeOf(json), [kind], false));
+  const hidden = new SecretMasker(secretsIn(treeOf(json), [kind], false));
   const shown = (value: unknown, keys: readonly string[], isHidden: boolean): unknown => {
     if (value === null || value === '' || PUBLIC_KEYS.includes(keys[1])) return value;
     if (Array.isArray(value)) return value.map((item) => shown(item, keys, isHidden));
@@ -113,7 +113,7 @@ interface Place {
   readonly keys: readonly string[];
   /** The alternative schemas that the value may match. */
   readonly forms: readonly JsonSchema[];
-  readonly hidden: HiddenTexts;
+  readonly hidden: SecretMasker;
   /** True if the value is a secret, or is nested in a secret. */
   readonly isHidden: boolean;
 }
@@ -122,14 +122,17 @@ function shownValue(value: Value, place: Place): unknown {
   if (value === null) return null;
   if (value instanceof Scalar) return shownScalar(value, place);
   if (!isFields(value)) {
-    const inner = { ...place, forms: below(place.forms, null) };
+    const inner = { ...place, forms: formsBelow(place.forms, null) };
     return value.map((item) => shownValue(item, inner));
   }
   return asObject(
     Object.entries(value).map(([key, each]) => {
       const keys = [...place.keys, key];
       const isHidden = place.isHidden || isSecret(keys);
-      return [key, shownValue(each, { ...place, keys, forms: below(place.forms, key), isHidden })];
+      return [
+        key,
+        shownValue(each, { ...place, keys, forms: formsBelow(place.forms, key), isHidden }),
+      ];
     }),
   );
 }

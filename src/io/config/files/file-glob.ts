@@ -27,7 +27,7 @@ export async function matchingPaths(pattern: string, folder: string): Promise<re
     const next: string[] = [];
     for (const before of found.slice(0, FOLDERS_MAX)) {
       const names =
-        expression === null ? [unescaped(part)] : await namesIn(resolved(before, folder));
+        expression === null ? [unescaped(part)] : await namesIn(resolvePath(before, folder));
       for (const name of names) {
         if (expression === null || expression.test(name)) next.push(`${before}${name}/`);
       }
@@ -35,12 +35,12 @@ export async function matchingPaths(pattern: string, folder: string): Promise<re
     found = next;
   }
   const paths = found.map((path) => path.slice(0, -1)).sort();
-  const exist = await Promise.all(paths.map((path) => exists(resolved(path, folder))));
+  const exist = await Promise.all(paths.map((path) => exists(resolvePath(path, folder))));
   return paths.filter((_, i) => exist[i]);
 }
 
 /** Resolves a path that a configuration file names. A relative path starts at `folder`, the folder of that file. */
-export function resolved(path: string, folder: string): string {
+export function resolvePath(path: string, folder: string): string {
   return path.startsWith('/') ? path : join(folder, path);
 }
 

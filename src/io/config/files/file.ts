@@ -13,19 +13,19 @@ import { forgetZones } from '../../lib/time/zone-database.ts';
 import { withKeyFiles } from './key-files.ts';
 import { warnOfUnreadable } from './named-files.ts';
 import type { Problem } from '../problems.ts';
-import { BadPattern, matchingPaths, resolved } from './file-glob.ts';
+import { BadPattern, matchingPaths, resolvePath } from './file-glob.ts';
 import {
   readConfig,
   refused,
   summaryOf,
-  whyUnfit,
+  whyUnstorable,
   type ReadConfig,
   type ReadConfigOptions,
   type TemplatePattern,
 } from '../read.ts';
 import { readRuleFiles } from '../rule-files/rule-files.ts';
 import { warnOfGaps } from '../schedule-gaps.ts';
-import { warnOfRotations } from '../slips/rotations.ts';
+import { warnOfRotations } from '../warnings/rotations.ts';
 import { withPrefixFile } from '../sections/hosted-graphite.ts';
 import { checkTemplateFiles } from '../sections/templates.ts';
 import { divide, readOwnPart, type Division } from '../sharding/own-part.ts';
@@ -57,7 +57,7 @@ export async function readConfigFile(
   // working directory.
   const names = new Set(found.files.map(({ name }) => name));
   const located = (each: Problem): Problem =>
-    names.has(each.file) ? { ...each, file: resolved(each.file, folder) } : each;
+    names.has(each.file) ? { ...each, file: resolvePath(each.file, folder) } : each;
   const keyed = await withKeyFiles(read.command.config, read.keyFiles, file);
   const prefixed = await withPrefixFile(keyed.config, read.prefixFile, file);
   const rules = await readRuleFiles(prefixed.config, read.rulePatterns, options, readConfigText);
@@ -66,7 +66,7 @@ export async function readConfigFile(
   if (problems.length > 0) return { ok: false, problems };
   const whole = { ...read.command, config: rules.config };
   const command = found.files.length === 0 ? whole : { ...whole, templates: found.files };
-  const unfit = whyUnfit(command);
+  const unfit = whyUnstorable(command);
   if (unfit !== null) return refused(file, unfit);
   const warnings = [
     ...read.warnings,
@@ -74,8 +74,10 @@ export async function readConfigFile(
     ...found.warnings,
     ...checked.warnings.map(located),
     ...rules.warnings,
-    ...(now === undefined ? [] : await warnOfGaps(command.config, read.schedulePlaces, now)),
-    ...(now === undefined ? [] : await warnOfRotations(command.config, read.schedulePlaces, now)),
+    ...(now === undefined ? [] : await warnOfGaps(command.config, read.schedulePositions, now)),
+    ...(now === undefined
+      ? []
+      : await warnOfRotations(command.config, read.schedulePositions, now)),
   ];
   return { ...read, command, warnings, summary: summaryOf(command.config) };
 }
@@ -189,7 +191,11 @@ async function readTemplates(
     }
     for (const path of typeof paths === 'string' ? [] : paths) {
       if (texts.size > LIMITS.templateFiles) break;
-      const read = await readConfigText(resolved(path, folder), 'templates', LIMITS.templateText);
+      const read = await readConfigText(
+        resolvePath(path, folder),
+        'templates',
+        LIMITS.templateText,
+      );
       // Invalid UTF-8 is only a warning. Alertmanager accepts any encoding, and one damaged word must not prevent a
       // start.
       const text = read.ok ? read.value : read.lossy;

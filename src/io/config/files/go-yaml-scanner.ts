@@ -151,7 +151,7 @@ export class Scanner {
         [this.at, this.#lineStart] = [end, lineStart];
         return scalarOf(value, Scalar.PLAIN, start, end);
       }
-      value += folded(gap) + line;
+      value += foldWhiteSpace(gap) + line;
     }
   }
 
@@ -166,7 +166,7 @@ export class Scanner {
         this.at++;
         if (quote === '"' || this.char !== quote) break;
         value += this.text.charAt(this.at++);
-      } else value += this.char === '\\' ? this.#escape() : folded(this.#skipBlanks());
+      } else value += this.char === '\\' ? this.#escape() : foldWhiteSpace(this.#skipBlanks());
       if (this.isAtDocumentEnd) throw new NotGoYaml();
     }
     const type = quote === "'" ? Scalar.QUOTE_SINGLE : Scalar.QUOTE_DOUBLE;
@@ -281,7 +281,7 @@ export function scalarOf(
 }
 
 /** Folds white space inside a scalar: a single line break becomes a space, and each empty line becomes a line break. */
-function folded(gap: string): string {
+function foldWhiteSpace(gap: string): string {
   if (gap === ' ') return gap;
   const [first, ...rest] = breaksIn(gap);
   if (first === undefined) return gap;

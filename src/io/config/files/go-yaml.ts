@@ -92,19 +92,20 @@ class Parser {
     for (let isCompact = after === '-' || after === '?'; ; isCompact = false) {
       const emptyAt = scanner.at;
       scanner.skipToToken('block');
-      if (!this.#continuesNode(parentIndent, after)) return described(empty(emptyAt), properties);
+      if (!this.#continuesNode(parentIndent, after))
+        return withProperties(empty(emptyAt), properties);
       // In `- name: a`, the white space after the dash counts as indentation, so it must not have tabs.
       if (
         scanner.isFirstInLine ||
         (isCompact && !scanner.text.slice(emptyAt, scanner.at).includes('\t'))
       ) {
-        if (scanner.sees('-')) return described(this.#blockList(), properties);
+        if (scanner.sees('-')) return withProperties(this.#blockList(), properties);
         if (scanner.sees('?') || scanner.seesBlockKey())
-          return described(this.#blockMap(), properties);
+          return withProperties(this.#blockMap(), properties);
       }
       if (!this.#readProperty(properties, 'block')) break;
     }
-    if ('|>'.includes(scanner.char)) return described(scanner.block(parentIndent), properties);
+    if ('|>'.includes(scanner.char)) return withProperties(scanner.block(parentIndent), properties);
     const start = scanner.at;
     const isEnclosed = `"'[{`.includes(scanner.char);
     const node = this.#inlineNode('block', parentIndent);
@@ -112,7 +113,7 @@ class Parser {
     scanner.skipToToken('block');
     if (!scanner.isFirstInLine && scanner.char !== '') throw new NotGoYaml();
     if (isEnclosed) this.sound.push([start, end]);
-    return described(node, properties);
+    return withProperties(node, properties);
   }
 
   #continuesNode(parentIndent: number, after: Indicator): boolean {
@@ -160,7 +161,7 @@ class Parser {
       if (!this.#hasEntryAt(indent) || !scanner.sees(':')) return new Pair(key, empty(scanner.at));
     } else {
       if (!scanner.seesBlockKey()) throw new NotGoYaml();
-      key = this.#describedNode('block');
+      key = this.#nodeWithProperties('block');
       scanner.skipToToken('block');
       if (!scanner.sees(':')) throw new NotGoYaml();
     }
@@ -169,7 +170,7 @@ class Parser {
   }
 
   /** Parses a key, or a node inside brackets, together with its tag and its anchor. */
-  #describedNode(context: Context): Node {
+  #nodeWithProperties(context: Context): Node {
     const scanner = this.#scanner;
     const properties: Properties = {};
     let emptyAt: number;
@@ -179,7 +180,10 @@ class Parser {
     } while (this.#readProperty(properties, context));
     if (scanner.isAtDocumentEnd) throw new NotGoYaml();
     const isEmpty = ',]}'.includes(scanner.char) || scanner.sees(':');
-    return described(isEmpty ? empty(emptyAt) : this.#inlineNode(context, Infinity), properties);
+    return withProperties(
+      isEmpty ? empty(emptyAt) : this.#inlineNode(context, Infinity),
+      properties,
+    );
   }
 
   #inlineNode(context: Context, parentIndent: number): Node {
@@ -260,11 +264,11 @@ class Parser {
   #flowPair(keyContext: Context): Pair<Node, Node> {
     const scanner = this.#scanner;
     if (scanner.sees('?')) scanner.at++;
-    const pair = new Pair<Node, Node>(this.#describedNode(keyContext));
+    const pair = new Pair<Node, Node>(this.#nodeWithProperties(keyContext));
     scanner.skipToToken('flow');
     if (scanner.char !== ':') return pair;
     scanner.at++;
-    pair.value = this.#describedNode('flow');
+    pair.value = this.#nodeWithProperties('flow');
     scanner.skipToToken('flow');
     return pair;
   }
@@ -300,7 +304,7 @@ function empty(at: number): Scalar {
   return scalarOf('', Scalar.PLAIN, at, at);
 }
 
-function described(node: Node, properties: Properties): Node {
+function withProperties(node: Node, properties: Properties): Node {
   if (isAlias(node) && (properties.tag ?? properties.anchor) !== undefined) throw new NotGoYaml();
   return Object.assign(node, properties);
 }

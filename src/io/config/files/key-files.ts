@@ -10,7 +10,7 @@ import { isFields, Scalar } from '../../schema/tree.ts';
 import { pathText, type Problem } from '../problems.ts';
 import type { Reader } from '../reader.ts';
 import { Keys } from '../sections/heartbeats.ts';
-import { resolved } from './file-glob.ts';
+import { resolvePath } from './file-glob.ts';
 import type { NamedFile } from './named-files.ts';
 
 export interface KeyFile extends NamedFile {
@@ -23,7 +23,7 @@ export function readKeyFiles(reader: Reader): readonly KeyFile[] {
     const given = isFields(item) ? item['key_file'] : null;
     if (!(given instanceof Scalar)) return [];
     const path = [...at, 'key_file'];
-    return [{ name: given.text, heartbeat: i, path: pathText(path), ...reader.placeOf(path) }];
+    return [{ name: given.text, heartbeat: i, path: pathText(path), ...reader.positionOf(path) }];
   });
 }
 
@@ -44,7 +44,7 @@ export async function withKeyFiles(
     const heartbeat = heartbeats[position];
     if (heartbeat === undefined) continue;
     try {
-      const key = await readSecretFile('key_file', resolved(name, dirname(file)));
+      const key = await readSecretFile('key_file', resolvePath(name, dirname(file)));
       const hash = keys.add(heartbeat.name, key);
       if (hash.ok) heartbeats[position] = { ...heartbeat, keyHash: hash.value };
       else problems.push({ file, ...place, message: hash.message, hint: hash.hint });

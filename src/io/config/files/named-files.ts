@@ -5,7 +5,7 @@
 
 import { access, constants } from 'node:fs/promises';
 import { isFields, Scalar, type Path, type Value } from '../../schema/tree.ts';
-import { resolved } from './file-glob.ts';
+import { resolvePath } from './file-glob.ts';
 import { pathText, type Problem } from '../problems.ts';
 import type { Reader } from '../reader.ts';
 import type { TextPosition } from './yaml.ts';
@@ -23,7 +23,7 @@ export function readNamedFiles(reader: Reader): readonly NamedFile[] {
     if (value instanceof Scalar) {
       const { text: name } = value;
       if (isFile && name !== '')
-        files.push({ name, path: pathText(path), ...reader.placeOf(path) });
+        files.push({ name, path: pathText(path), ...reader.positionOf(path) });
     } else if (isFields(value)) {
       for (const [key, inner] of Object.entries(value)) {
         const namesFiles =
@@ -51,10 +51,10 @@ export async function warnOfUnreadable(
   const warnings: Problem[] = [];
   for (const { name, ...place } of files) {
     try {
-      await access(resolved(name, folder), constants.R_OK);
+      await access(resolvePath(name, folder), constants.R_OK);
     } catch (error) {
       const { code = 'unreadable' } = error as NodeJS.ErrnoException;
-      const message = `${resolved(name, folder)} cannot be read here (${code})`;
+      const message = `${resolvePath(name, folder)} cannot be read here (${code})`;
       const hint = `each member reads it when it ${place.path.startsWith('monitors') ? 'polls' : 'notifies'}`;
       warnings.push({ file, ...place, message, hint });
     }

@@ -51,7 +51,7 @@ export interface ParsedYaml {
   readonly oddities: readonly Fault[];
   /** Characters that are probably unintended. They are reported as warnings, or as the cause of other problems. */
   readonly strays: readonly Fault[];
-  placeOf(offset: number): TextPosition;
+  positionOf(offset: number): TextPosition;
   /**
    * Returns the position of the value at `path`. It falls back to the key if there is no value, and else to the nearest
    * parent.
@@ -96,7 +96,7 @@ export function parseYaml(source: string, { ignoresLater, keys }: YamlOptions = 
   const document = faults.length === 0 ? first : undefined;
   const root = document === undefined ? null : builder.build(document);
   const losses = yamlLosses(text, document?.contents, keys);
-  const placeOf = (offset: number): TextPosition => {
+  const positionOf = (offset: number): TextPosition => {
     const { line, col } = lines.linePos(offset);
     return { line: Math.max(1, line), column: Math.max(1, col) };
   };
@@ -110,11 +110,11 @@ export function parseYaml(source: string, { ignoresLater, keys }: YamlOptions = 
       ...documents.slice(read.length).map(ignoredDocument),
     ],
     strays: first === undefined ? [] : strayCharacters(text, first),
-    placeOf,
-    locate: (path) => placeOf(builder.offsetOf(root, path, 'value')),
+    positionOf,
+    locate: (path) => positionOf(builder.offsetOf(root, path, 'value')),
     locateWithin: (path, before) =>
-      placeOf(offsetAfter(text, builder.offsetOf(root, path, 'value'), before)),
-    locateKey: (path) => placeOf(builder.offsetOf(root, path, 'key')),
+      positionOf(offsetAfter(text, builder.offsetOf(root, path, 'value'), before)),
+    locateKey: (path) => positionOf(builder.offsetOf(root, path, 'key')),
   };
 }
 

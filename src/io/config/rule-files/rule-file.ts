@@ -103,7 +103,7 @@ function readGroup(reading: Reading, value: Value, path: Path): readonly Written
   const other = pathByName.get(given.name);
   if (other === undefined) pathByName.set(given.name, [...path, 'name']);
   else {
-    const message = `a group "${given.name}" is already on line ${reader.placeOf(other).line}`;
+    const message = `a group "${given.name}" is already on line ${reader.positionOf(other).line}`;
     reader.problem([...path, 'name'], message, 'names are unique in a file: rename one');
   }
   refuseMetricName(reader, shared, [...path, 'labels']);

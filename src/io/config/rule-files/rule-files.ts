@@ -12,7 +12,7 @@ import { LIMITS } from '../../../commands/limits.ts';
 import { RULE_GROUPS_MAX, type RuleGroup } from '../../../commands/rule-groups.ts';
 import { lacksRules } from '../../../projections/prometheus/definitions.ts';
 import { isFields, Scalar, type Path } from '../../schema/tree.ts';
-import { BadPattern, matchingPaths, resolved } from '../files/file-glob.ts';
+import { BadPattern, matchingPaths, resolvePath } from '../files/file-glob.ts';
 import type { TextPosition } from '../files/yaml.ts';
 import { pathText, type Problem } from '../problems.ts';
 import type { Reader } from '../reader.ts';
@@ -42,7 +42,7 @@ export function readRulePatterns(reader: Reader): readonly RulePattern[] {
     if (!(name instanceof Scalar) || !isFields(prometheus)) return [];
     const patterns = listed(prometheus['rule_files'], [...at, 'prometheus', 'rule_files']);
     return patterns.flatMap(([item, path]) => {
-      const place = { ...reader.placeOf(path), path: pathText(path) };
+      const place = { ...reader.positionOf(path), path: pathText(path) };
       return item instanceof Scalar ? [{ ...place, monitor: name.text, pattern: item.text }] : [];
     });
   });
@@ -85,7 +85,7 @@ export async function readRuleFiles(
     for (const path of await pathsOf(pattern, dirname(file), at, found)) {
       paths.add(path);
       if (groupsByPath.has(path)) continue;
-      const located = resolved(path, dirname(file));
+      const located = resolvePath(path, dirname(file));
       const text = await readText(located, 'rule_files');
       length += text.ok ? text.value.length : 0;
       if (groupsByPath.size === FILES_MAX || length > LIMITS.configText) {
@@ -212,5 +212,5 @@ export async function ruleFilePaths(
   return paths
     .flat()
     .slice(0, FILES_MAX)
-    .map((path) => resolved(path, folder));
+    .map((path) => resolvePath(path, folder));
 }

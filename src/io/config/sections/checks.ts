@@ -80,7 +80,7 @@ export function readChecks(
     });
     const other = alerts.map((alert) => pathByAlert.get(alert)).find((each) => each !== undefined);
     if (other !== undefined) {
-      const message = `has the same labels as the check on line ${reader.placeOf(other).line}: their alerts would be one`;
+      const message = `has the same labels as the check on line ${reader.positionOf(other).line}: their alerts would be one`;
       reader.problem([...path, 'name'], message, 'give one another name, severity or label');
     }
     for (const alert of alerts) pathByAlert.set(alert, [...path, 'name']);

@@ -24,7 +24,7 @@ import { jsonSchemaOf, writtenAs } from '../../schema/json-schema.ts';
 import type { Path } from '../../schema/tree.ts';
 import type { LabelFields, Pairs } from '../label-fields.ts';
 import type { Reader } from '../reader.ts';
-import { warnOfCron } from '../slips/cron-lines.ts';
+import { warnOfCron } from '../warnings/cron-lines.ts';
 import { zoneField } from './location.ts';
 import type { AlertSource } from './own-routes.ts';
 import { childRoutes } from './routes.ts';
@@ -105,7 +105,7 @@ export function readHeartbeats(
     checkAnnotations(reader, heartbeat, path);
     const [at, other] = [[...path, 'name'], pathByName.get(given.name)];
     if (other !== undefined) {
-      const message = `a heartbeat "${given.name}" is already on line ${reader.placeOf(other).line}`;
+      const message = `a heartbeat "${given.name}" is already on line ${reader.positionOf(other).line}`;
       reader.problem(at, message, 'names are unique: rename one');
     } else if (checks.size > 0 && checks.has(fingerprint(heartbeat.labels))) {
       const message = 'has the same labels as a check: their alerts would be one';

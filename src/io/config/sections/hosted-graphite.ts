@@ -14,7 +14,7 @@ import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { readSecretFile, UnusableSetting } from '../../lib/secret-files.ts';
 import { exclusive, fields, leaf, maybe, name, secret, url } from '../../schema/fields.ts';
 import { isFields, Scalar } from '../../schema/tree.ts';
-import { resolved } from '../files/file-glob.ts';
+import { resolvePath } from '../files/file-glob.ts';
 import type { NamedFile } from '../files/named-files.ts';
 import { pathText, type Problem } from '../problems.ts';
 import type { Reader } from '../reader.ts';
@@ -52,7 +52,7 @@ export function readPrefixFile(reader: Reader): NamedFile | null {
   const given = isFields(section) ? section['metric_prefix_file'] : null;
   if (!(given instanceof Scalar)) return null;
   const path = [SECTION, 'metric_prefix_file'];
-  return { name: given.text, path: pathText(path), ...reader.placeOf(path) };
+  return { name: given.text, path: pathText(path), ...reader.positionOf(path) };
 }
 
 /**
@@ -66,7 +66,7 @@ export async function withPrefixFile(
 ): Promise<{ readonly config: Config; readonly problems: readonly Problem[] }> {
   if (prefixFile === null) return { config, problems: [] };
   const { name: path, ...place } = prefixFile;
-  const prefix = await prefixIn(resolved(path, dirname(file)));
+  const prefix = await prefixIn(resolvePath(path, dirname(file)));
   if (!prefix.ok) {
     return { config, problems: [{ file, ...place, message: prefix.message, hint: prefix.hint }] };
   }

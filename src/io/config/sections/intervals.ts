@@ -130,7 +130,7 @@ export function readIntervals(reader: Reader, localZone?: string): readonly Time
       if (given === undefined) return [];
       const other = placeByName.get(given.name);
       if (other !== undefined) {
-        const message = `a time interval "${given.name}" is already on line ${reader.placeOf(other).line}`;
+        const message = `a time interval "${given.name}" is already on line ${reader.positionOf(other).line}`;
         reader.problem([...path, 'name'], message, 'names are unique: rename one');
       }
       placeByName.set(given.name, [...path, 'name']);

@@ -57,7 +57,7 @@ export function readMonitors(reader: Reader): readonly Monitor[] {
       all.push(given);
       const other = pathByName.get(given.name);
       if (other !== undefined) {
-        const message = `a monitor "${given.name}" is already on line ${reader.placeOf(other).line}`;
+        const message = `a monitor "${given.name}" is already on line ${reader.positionOf(other).line}`;
         reader.problem([...path, 'name'], message, 'names are unique: rename one');
       }
       pathByName.set(given.name, [...path, 'name']);

@@ -66,7 +66,7 @@ export class Names {
           continue;
         }
         const article = other.kind === 'escalation' ? 'an' : 'a';
-        const { line } = this.#reader.placeOf(other.path);
+        const { line } = this.#reader.positionOf(other.path);
         const hint =
           other.kind === kind
             ? 'names are unique: merge the two or rename one'

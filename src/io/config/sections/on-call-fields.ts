@@ -115,7 +115,7 @@ const contract = leaf(
 );
 
 /** Returns the schemas of the delivery keys that Tocsin adds to receivers and people. */
-export function promiseFields({ matchers }: LabelFields) {
+export function deliveryFields({ matchers }: LabelFields) {
   const except = matchers.superRefine(({ length }, context) => {
     if (length === 0) refuse(context, [], 'is an empty list', 'add a matcher, or remove the key');
   });

@@ -13,7 +13,7 @@ import { maybe } from '../../schema/fields.ts';
 import type { Path, Value } from '../../schema/tree.ts';
 import { pathText } from '../problems.ts';
 import type { Reader } from '../reader.ts';
-import type { SchedulePlace } from '../schedule-gaps.ts';
+import type { SchedulePosition } from '../schedule-gaps.ts';
 import { NOTIFIED, type Names } from './names.ts';
 import { escalationFields, period, scheduleFields } from './on-call-fields.ts';
 
@@ -33,10 +33,10 @@ export function readOnCall(
 }
 
 /** Returns the position of each schedule in the file. Call it only for a valid file. */
-export function placesOfSchedules(reader: Reader): readonly SchedulePlace[] {
+export function schedulePositionsOf(reader: Reader): readonly SchedulePosition[] {
   return itemsOf(reader, 'schedules', SCHEDULES_MAX).map(([, path]) => ({
     file: reader.file,
-    ...reader.placeOf(path),
+    ...reader.positionOf(path),
     path: pathText(path),
   }));
 }

@@ -20,16 +20,16 @@ import { withFilesIn } from '../../schema/http-config.ts';
 import { jsonOf } from '../files/json.ts';
 import { labelFields, type LabelFields } from '../label-fields.ts';
 import type { Reader } from '../reader.ts';
-import { warnOfIntegration } from '../slips/integrations.ts';
-import { warnOfReceivers } from '../slips/receivers.ts';
+import { warnOfIntegration } from '../warnings/integrations.ts';
+import { warnOfReceivers } from '../warnings/receivers.ts';
 import { NOTIFIED, type Names } from './names.ts';
-import { period, promiseFields } from './on-call-fields.ts';
+import { period, deliveryFields } from './on-call-fields.ts';
 import {
   refuseFallbackCycles,
   warnOfEmptyFallbacks,
-  withPromises,
-  type PromiseContext,
-} from './promises.ts';
+  withDeliveryKeys,
+  type DeliveryContext,
+} from './delivery-keys.ts';
 
 const SUFFIX = '_configs';
 
@@ -47,9 +47,14 @@ const SCHEMAS = INTEGRATIONS.map(({ schema }) => schema).toSorted((a, b) =>
 );
 
 /** The keys of a receiver that Alertmanager does not have. */
-export const PROMISE_KEYS: readonly string[] = Object.keys(promiseFields(labelFields(false)));
+export const DELIVERY_KEYS: readonly string[] = Object.keys(deliveryFields(labelFields(false)));
 
-const KNOWN_KEYS = ['name', 'labels', ...SCHEMAS.map(({ type }) => type + SUFFIX), ...PROMISE_KEYS];
+const KNOWN_KEYS = [
+  'name',
+  'labels',
+  ...SCHEMAS.map(({ type }) => type + SUFFIX),
+  ...DELIVERY_KEYS,
+];
 
 const afterField = maybe(period);
 
@@ -66,7 +71,7 @@ export function receiverFields(labels: LabelFields, section: 'receivers' | 'peop
     name: name(LIMITS.name),
     labels: maybe(labels.labels),
     ...Object.fromEntries(integrations),
-    ...promiseFields(labels),
+    ...deliveryFields(labels),
   });
 }
 
@@ -77,7 +82,7 @@ function withAfter(item: z.ZodType): z.ZodType {
   });
 }
 
-interface Context extends PromiseContext {
+interface Context extends DeliveryContext {
   readonly global: Pick<GlobalConfig, 'settings'>;
   readonly isPerson: boolean;
 }
@@ -88,7 +93,7 @@ export function readReceivers(
   global: Context['global'],
   names: Names,
 ): readonly Receiver[] {
-  const schemas = promiseFields(reader.labels);
+  const schemas = deliveryFields(reader.labels);
   const placed = new Map<Receiver, Path>();
   for (const section of ['receivers', 'people']) {
     const context = { reader, global, names, schemas, isPerson: section === 'people' };
@@ -130,7 +135,7 @@ function readReceiver(value: Fields, path: Path, context: Context): Receiver {
   }
   const integrations = items.flatMap((item) => readItem(item, context) ?? []);
   const receiver = { name: receiverName, integrations, ...(isPerson && { isPerson }) };
-  return withPromises(receiver, value, path, context);
+  return withDeliveryKeys(receiver, value, path, context);
 }
 
 /** One unparsed integration, which is an item of a list `<type>_configs`. */

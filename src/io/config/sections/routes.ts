@@ -11,7 +11,11 @@ import type { Route, RouteLabels } from '../../../commands/config.ts';
 import type { WrittenRoute } from '../../../commands/definitions.ts';
 import { annotationsFrom, type Labels } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { inherited, type Inherited, type Overrides } from '../../../commands/route-inheritance.ts';
+import {
+  inheritSettings,
+  type Inherited,
+  type OwnSettings,
+} from '../../../commands/route-inheritance.ts';
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
 import { duration, fields, flag, list, maybe, text } from '../../schema/fields.ts';
 import { isFields, type Path, type Value } from '../../schema/tree.ts';
@@ -129,7 +133,7 @@ export function readWrittenRoutes(
       activeIntervals: route.activeIntervals,
       labels: annotationsFrom(given.labels ?? []),
       routes: route.routes.map(written),
-      ...overridesOf(given),
+      ...ownSettingsOf(given),
     };
   };
   return routes.children(value, path, DEFAULTS, 0).map(written);
@@ -171,7 +175,7 @@ class RouteReader {
 
   read(value: Value, path: Path, parent: Inherited, depth: number): Route | undefined {
     const given = this.#reader.read(this.#fields, value, path);
-    const own = given === undefined ? parent : inherited(parent, overridesOf(given));
+    const own = given === undefined ? parent : inheritSettings(parent, ownSettingsOf(given));
     const children = isFields(value) ? value['routes'] : undefined;
     const routes = this.children(children, [...path, 'routes'], own, depth);
     if (given === undefined) return undefined;
@@ -260,7 +264,7 @@ class RouteReader {
   }
 }
 
-function overridesOf(given: Given): Overrides {
+function ownSettingsOf(given: Given): OwnSettings {
   const { escalation, group_by: groupBy, receiver = '' } = given;
   return {
     ...(receiver !== '' && { receiver }),

@@ -50,9 +50,9 @@ function checkExpiry(
     const hint = 'a series is forgotten only between two of its readings: give an hour or more';
     reader.problem(['series_expiry'], 'is under a minute', hint);
   }
-  const patient = config && missingPeriodsOf(config).find(([, ms]) => ms >= expiryMs);
-  if (patient === undefined) return;
-  const [name, missingMs] = patient;
+  const conflicting = config && missingPeriodsOf(config).find(([, ms]) => ms >= expiryMs);
+  if (conflicting === undefined) return;
+  const [name, missingMs] = conflicting;
   const message = `is not longer than "missing: ${durationText(missingMs)}" of the check ${name}`;
   const hint = 'its series would be forgotten before it can fire: use a longer time';
   reader.problem(['series_expiry'], message, hint);

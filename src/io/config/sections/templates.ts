@@ -39,9 +39,9 @@ export function readReceiverTexts(reader: Reader): readonly ReceiverText[] {
   const read = (value: Value, path: Path): void => {
     if (value instanceof Scalar) {
       if (!value.text.includes('{{')) return;
-      const { calls: all, definitions } = surveyed(reader, value.text, path);
+      const { calls: all, definitions } = surveyTemplate(reader, value.text, path);
       const calls = all.filter((call) => !definitions.has(call.name));
-      const place = { ...reader.placeOf(path), path: pathText(path) };
+      const place = { ...reader.positionOf(path), path: pathText(path) };
       texts.push({ ...place, text: value.text, isHtml: HTML_TEXT.test(place.path), calls });
     } else if (isFields(value)) {
       for (const [key, inner] of Object.entries(value)) read(inner, [...path, key]);
@@ -74,7 +74,7 @@ function itemsOf(value: Value | undefined, path: Path): readonly (readonly [Fiel
 
 const NOTHING: Survey = { definitions: new Map(), calls: [] };
 
-function surveyed(reader: Reader, text: string, path: Path): Survey {
+function surveyTemplate(reader: Reader, text: string, path: Path): Survey {
   try {
     return surveyOf({ name: '', text });
   } catch (error) {

@@ -1,6 +1,6 @@
 /** The `metric` of a criterion: a query with functions, or a pattern with an optional data view such as `:max`. */
 
-import { withPlainDots } from '../../../commands/series-path.ts';
+import { normalizeDots } from '../../../commands/series-path.ts';
 import { globProblem } from '../../../projections/match/glob.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 
@@ -27,7 +27,7 @@ export function readMetric(metric: string): Parsed<Metric> {
   const suffix = /:(\w+)$/.exec(metric)?.[1] ?? '';
   if (/^\d+pct$/.test(suffix)) return bad('percentiles are not supported as a data view');
   const view = VIEWS.get(suffix);
-  const pattern = withPlainDots(view === undefined ? metric : metric.slice(0, -suffix.length - 1));
+  const pattern = normalizeDots(view === undefined ? metric : metric.slice(0, -suffix.length - 1));
   const problem = globProblem(pattern);
   if (problem !== null) return bad(`is not a metric name or pattern: ${problem}`);
   return good({ pattern, valueOf: view ?? ((input) => input) });

@@ -6,7 +6,7 @@
  */
 
 import type { Batch } from '../../../commands/command.ts';
-import { ShortTexts } from '../../../commands/short-texts.ts';
+import { StringInterner } from '../../../commands/string-interner.ts';
 import { decodeBatch } from '../../../log/codec.ts';
 import type { Checks, Watchers } from '../../../projections/match/checks.ts';
 import { INITIAL_STATE } from '../../../projections/initial.ts';
@@ -42,7 +42,7 @@ export class StateMachine {
   #isReleased = false;
   /** The decoded batches of entries that are not folded yet, keyed by the entry's data. */
   readonly #batches = new WeakMap<Uint8Array, Batch>();
-  readonly #texts = new ShortTexts();
+  readonly #texts = new StringInterner();
   readonly #listeners = new Set<AppliedListener>();
   /** The transitions since listeners were last called. */
   #facts: AppliedFact[] = [];

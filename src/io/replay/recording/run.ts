@@ -306,7 +306,7 @@ export class Replay {
     const isGap = event.what === 'gap' && event.cause !== 'nobody listened';
     if (!isGap && !isInRange(this.#range, event.index, event.at)) return false;
     if (isIncluded || event.effectUnknown !== true) return isIncluded;
-    const verdict = alertFilter.judgeRecorded(event, (key) => this.labelsOf(key));
+    const verdict = alertFilter.classifyRecorded(event, (key) => this.labelsOf(key));
     if (verdict === 'maybe') this.possiblyMatching++;
     return verdict !== 'no';
   }

@@ -166,14 +166,14 @@ export class AlertFilter implements SelectedAlerts {
    * includes} has rejected. If the labels of an alert are unknown, the labels of its group are used, and the answer can
    * be `maybe`.
    */
-  judgeRecorded(event: TimelineEvent, labelsOf: (key: string) => Labels | undefined): Verdict {
+  classifyRecorded(event: TimelineEvent, labelsOf: (key: string) => Labels | undefined): Verdict {
     if (!('firing' in event)) return 'no';
     if (event.group === '') return 'maybe';
     const muted = 'muted' in event ? event.muted.map((each) => each.fingerprint) : [];
     let groupVerdict: Verdict | null = null;
     for (const key of [...event.firing, ...event.resolved, ...muted]) {
       const labels = labelsOf(key);
-      if (labels === undefined) groupVerdict ??= this.#judgeGroup(labelsInKey(event.group));
+      if (labels === undefined) groupVerdict ??= this.#classifyGroup(labelsInKey(event.group));
       else if (this.#matches(key, labels)) this.#foreseen.set(key, labels);
       if (groupVerdict !== 'yes' && !this.#foreseen.has(key)) continue;
       this.hasRecorded = true;
@@ -182,7 +182,7 @@ export class AlertFilter implements SelectedAlerts {
     return groupVerdict ?? 'no';
   }
 
-  #judgeGroup(labels: Labels): Verdict {
+  #classifyGroup(labels: Labels): Verdict {
     if (this.#query.kind === 'fingerprint') return 'no';
     const { matchers } = this.#query;
     const decidable = matchers.filter(({ name }) => labelValue(labels, name) !== '');

@@ -171,7 +171,7 @@ function withoutRules({ ruleGroups: _ruleGroups, ...monitor }: Monitor): Named {
 
 function ruleChanges(before: Config, after: Config): readonly string[] {
   const groupsOf = ({ monitors }: Config): readonly Named[] =>
-    numbered(
+    withUniqueNames(
       monitors.flatMap(({ name: monitor, ruleGroups = [] }) =>
         ruleGroups.map(({ id: _id, rules: _rules, name, ...rest }) => ({
           ...rest,
@@ -182,7 +182,7 @@ function ruleChanges(before: Config, after: Config): readonly string[] {
   const [a, b] = [[...indexRules(before).rules.values()], [...indexRules(after).rules.values()]];
   const shared = new Set([a, b].flatMap((all) => [...repeatedNames(all.map(({ rule }) => rule))]));
   const rulesOf = (all: readonly ConfiguredRule[]): readonly Named[] =>
-    numbered(
+    withUniqueNames(
       all.map(({ group, rule: { id: _id, keepFiringMs, name, ...rest } }) => ({
         ...rest,
         name: shared.has(name) ? name + labelsText(rest.labels) : name,
@@ -197,7 +197,7 @@ function ruleChanges(before: Config, after: Config): readonly string[] {
 }
 
 /** Makes names unique: the second item with the same name becomes `NAME (2)`. */
-function numbered(items: readonly Named[]): readonly Named[] {
+function withUniqueNames(items: readonly Named[]): readonly Named[] {
   const counts = new Map<string, number>();
   return items.map((item) => {
     const count = (counts.get(item.name) ?? 0) + 1;
@@ -301,7 +301,7 @@ function listChanges(
 }
 
 /** Fields whose values are never shown, because they may hold secrets or be too long for a line. */
-const ONLY_NAMED = new Set([
+const HIDDEN_FIELDS = new Set([
   'integrations',
   'settings',
   'parts',
@@ -317,7 +317,7 @@ function fieldChanges(what: string, before: object, after: object): readonly str
   return Object.keys({ ...b, ...a }).flatMap((field) => {
     if (field === 'routes' || textOf(a[field]) === textOf(b[field])) return [];
     if (field === 'labels') return labelChanges(what, a[field] as Labels, b[field] as Labels);
-    if (ONLY_NAMED.has(field)) return [`${what}: other ${field}`];
+    if (HIDDEN_FIELDS.has(field)) return [`${what}: other ${field}`];
     const [was, is] = [valueText(field, a[field]), valueText(field, b[field])];
     return [`${what}: ${keyOf(field)}${was} → ${is}`];
   });

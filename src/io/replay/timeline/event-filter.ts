@@ -98,7 +98,7 @@ export function isShown(event: TimelineEvent, filter: EventFilter, run: Replay):
   if (receiver !== null && !concerns(event, receiver)) return false;
   if (by !== null && !causesOf(event).some((cause) => isCause(cause, by))) return false;
   if (isFailed && !hasFailed(event)) return false;
-  if (isUncertain && !mayBeTwice(event)) return false;
+  if (isUncertain && !mayBeDuplicate(event)) return false;
   return text === null || hasText(event, text.toLowerCase(), run);
 }
 
@@ -140,7 +140,7 @@ function hasFailed(event: TimelineEvent): boolean {
   return event.what === 'replaced' && !NO_FAILURES.includes(event.cause);
 }
 
-function mayBeTwice(event: TimelineEvent): boolean {
+function mayBeDuplicate(event: TimelineEvent): boolean {
   return event.what === 'outcome'
     ? event.result === 'unknown'
     : event.what === 'attempt' && event.possibleDuplicate;

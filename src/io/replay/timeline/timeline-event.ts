@@ -167,7 +167,7 @@ export function detailText(event: TimelineEvent, causeText: CauseText = (cause) 
  * Merges several tables of handlers into one function. The function calls every handler for the kind of its argument,
  * and joins their results.
  */
-function joined<Source extends { readonly kind: string }, Rest extends unknown[], Result>(
+function mergeHandlers<Source extends { readonly kind: string }, Rest extends unknown[], Result>(
   tables: readonly (ByKind<Source, Rest, Result> | undefined)[],
 ): (source: Source, ...rest: Rest) => readonly Result[] {
   type Make = (source: Source, ...rest: Rest) => readonly Result[];
@@ -183,17 +183,17 @@ function joined<Source extends { readonly kind: string }, Rest extends unknown[]
 }
 
 /** Returns the timeline events for one transition. */
-export const eventsOf = joined<Transition, [Position, EntryContext], TimelineEvent>(
+export const eventsOf = mergeHandlers<Transition, [Position, EntryContext], TimelineEvent>(
   ALL.map(({ fromTransition }) => fromTransition),
 );
 
 const COMMAND_EVENTS: readonly Definition[] = [...new Set(Object.values(EVENTS_BY_COMMAND).flat())];
 
-const uncertainEventsOf = joined<Command, [Position, readonly Command[]], TimelineEvent>(
+const uncertainEventsOf = mergeHandlers<Command, [Position, readonly Command[]], TimelineEvent>(
   COMMAND_EVENTS.map(({ fromCommand }) => fromCommand),
 );
 
-const certainTransitionsOf = joined<Command, [number], Transition>(
+const certainTransitionsOf = mergeHandlers<Command, [number], Transition>(
   COMMAND_EVENTS.map(({ alwaysEmittedBy }) => alwaysEmittedBy),
 );
 

@@ -17,7 +17,7 @@
  */
 
 import type { Command } from '../../../commands/command.ts';
-import { inEntries } from '../../../commands/entry-size.ts';
+import { splitIntoEntries } from '../../../commands/entry-size.ts';
 import { OWN_FAULT_STATUS, type Attempt, type Outcome } from '../../../commands/delivery.ts';
 import { AttemptQueue, type SendLimits } from '../../../projections/notifications/attempt-queue.ts';
 import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
@@ -242,7 +242,7 @@ export class VirtualLeader {
     this.#settled = null;
     this.#actsAt = at + (this.#options.commitMs ?? 0);
     const begun: OpenAttempt[] = [];
-    for (const entry of inEntries(readableCommands(log.state, commands))) {
+    for (const entry of splitIntoEntries(readableCommands(log.state, commands))) {
       log.append(at, entry);
       for (const command of entry) {
         if (command.kind === 'attempt') begun.push(...this.#begin(command));

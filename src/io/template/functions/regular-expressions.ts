@@ -1,6 +1,6 @@
 /**
  * The template functions `match` and `reReplaceAll`. They use RE2, as Go does, and the same size limits as Tocsin's
- * other regular expressions (`LIMITS.expression…`). Each search is charged to the template's allowance. Pure.
+ * other regular expressions (`LIMITS.regexLength…`). Each search is charged to the template's allowance. Pure.
  */
 
 import { LIMITS } from '../../../commands/limits.ts';
@@ -100,7 +100,7 @@ function spendOnCompiling(expression: string, { allowance: { expressions }, spen
   if (expressions.has(expression)) return;
   // Nothing is charged, because an oversized regular expression is rejected before it is compiled.
   const size = writtenOutSize(expression);
-  if (size > LIMITS.expressionSize) return;
+  if (size > LIMITS.regexSize) return;
   if (expressions.size >= USUAL.expressions) {
     spend(COMPILE_STEPS.expression + size * COMPILE_STEPS.instruction);
     return;

@@ -159,8 +159,8 @@ function keysOf(
   const oldValue = scalarText(check['value']);
   const oldWhen = scalarText(check['when']);
   const implicitValue = second === undefined && !translation.inputs.has(only) ? only : '';
-  const value = renamed(oldValue === '' ? implicitValue : substituted(oldValue, expressions));
-  const when = renamed(substituted(oldWhen, expressions));
+  const value = renamed(oldValue === '' ? implicitValue : substituteInputs(oldValue, expressions));
+  const when = renamed(substituteInputs(oldWhen, expressions));
   const added = [...translation.inputs.values()].flatMap(({ exclude }) => exclude);
   const exclude = [...new Set([...itemsOf(check['exclude']).map(scalarText), ...added])];
   if (check['missing'] !== undefined && (isNamed || value !== '')) return null;
@@ -177,7 +177,7 @@ function keysOf(
 }
 
 /** Returns `expression` with the name of each input replaced by that input's translation. */
-function substituted(expression: string, expressions: ReadonlyMap<string, string>): string {
+function substituteInputs(expression: string, expressions: ReadonlyMap<string, string>): string {
   return expression.replaceAll(/(?<![\w.])[A-Za-z_]\w*\b(?!\s*\()/g, (word) =>
     asOperand(expressions.get(word) ?? word),
   );

@@ -24,7 +24,7 @@ import { durationText } from '../../../lib/time/durations.ts';
 import { allChecks } from '../../../../projections/conditions/check-of-alert.ts';
 import { checkOf } from './checks.ts';
 import { alertName, fingerprint, labels, pseudonym } from './fields.ts';
-import { policyOf, promisesOf, scheduleOf } from './on-call.ts';
+import { policyOf, deliveryKeysOf, scheduleOf } from './on-call.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
 import { emptyList, redact, type Redactors } from './redactors.ts';
 import type { Context } from './context.ts';
@@ -35,7 +35,7 @@ const URL = 'http://redacted.invalid/';
  * The required keys of each integration type, with dummy values. `to` is the pseudonym of the real destination, such as
  * `destination-7`. Destinations must stay distinct, because a reload pairs old and new integrations by destination.
  */
-const LEAST: Readonly<Record<string, (to: string) => object>> = {
+const REQUIRED_KEYS: Readonly<Record<string, (to: string) => object>> = {
   discord: (to) => ({ webhook_url: URL + to }),
   email: (to) => ({
     to: `${to}@redacted.invalid`,
@@ -232,11 +232,11 @@ export function receiverOf(receiver: Receiver, context: Context): object {
     const { afterMs, sendResolved, type } = integration;
     const destination = context.names.of('destination', destinationOf(integration));
     const after = afterMs === undefined ? undefined : durationText(afterMs);
-    const settings = { ...LEAST[type]?.(destination), send_resolved: sendResolved, after };
+    const settings = { ...REQUIRED_KEYS[type]?.(destination), send_resolved: sendResolved, after };
     (lists[`${type}_configs`] ??= []).push(settings);
   }
   const pseudonym = context.names.of(isPerson === true ? 'person' : 'receiver', name);
-  return { name: pseudonym, ...lists, ...promisesOf(receiver, context) };
+  return { name: pseudonym, ...lists, ...deliveryKeysOf(receiver, context) };
 }
 
 export function intervalOf({ name, parts }: TimeInterval, { names }: Context): object {

@@ -38,7 +38,7 @@ export function policyOf(
 }
 
 /** The keys of a receiver or person that promise something. */
-export function promisesOf(
+export function deliveryKeysOf(
   { digest, fallback, isPerson, resolvesAlways }: Receiver,
   { names, patterns }: Context,
 ): object {

@@ -72,7 +72,7 @@ export class Patterns {
     );
     const texts = new Set(matched.map((each) => escaped(this.#names.value(name, each))));
     const pattern = matched.length === 0 ? this.#names.of('pattern', value) : [...texts].join('|');
-    if (pattern.length > LIMITS.expression) {
+    if (pattern.length > LIMITS.regexLength) {
       throw new NotExported(
         `a matcher of the label ${name} matches ${matched.length} values, too many for one that lists them`,
       );

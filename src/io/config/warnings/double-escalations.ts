@@ -21,12 +21,12 @@ import type { RouteTree } from '../sections/routes.ts';
  * The limit on the work for one file. Each pair of routes counts as 1, and so does each of its matchers, and each route
  * against which an example alert is tested.
  */
-const STEPS_MAX = 200_000;
+const WORK_MAX = 200_000;
 /** How many alternatives of one regular expression are tried as label values. */
 const ALTERNATIVES_MAX = 16;
 
 /** A route that has an escalation policy. */
-interface PagingRoute {
+interface EscalatingRoute {
   readonly route: Route;
   readonly path: Path;
   /** The matchers of the route and of its ancestors. */
@@ -37,26 +37,26 @@ interface PagingRoute {
   readonly source: AlertSource | undefined;
 }
 
-export function warnOfDoublePages(
+export function warnOfDoubleEscalations(
   reader: Reader,
   config: Config,
   written: RouteTree['written'],
   sources: readonly AlertSource[],
 ): void {
-  const continuingByPolicy = new Map<string | undefined, PagingRoute[]>();
-  let steps = 0;
-  for (const later of pagingRoutes(config.route, written, sources)) {
+  const continuingByPolicy = new Map<string | undefined, EscalatingRoute[]>();
+  let work = 0;
+  for (const later of escalatingRoutes(config.route, written, sources)) {
     const { escalation } = later.route;
     const continuing = continuingByPolicy.get(escalation) ?? [];
     for (const earlier of continuing) {
-      steps += 1 + earlier.matchers.length + later.matchers.length;
-      if (steps > STEPS_MAX) return;
-      const labels = mayPageTogether(earlier.route, later.route)
+      work += 1 + earlier.matchers.length + later.matchers.length;
+      if (work > WORK_MAX) return;
+      const labels = mayBeActiveTogether(earlier.route, later.route)
         ? exampleAlert(earlier, later)
         : null;
       if (labels === null) continue;
       const routing = routingOf(config);
-      steps += routing.nodes.length;
+      work += routing.nodes.length;
       const taken = routesOf(routing, labels).map(({ route }) => route);
       if (!taken.includes(earlier.route) || !taken.includes(later.route)) continue;
       const alert =
@@ -76,13 +76,13 @@ export function warnOfDoublePages(
 }
 
 /** Returns the routes below the root that have an escalation policy, in the order in which routing visits them. */
-function pagingRoutes(
+function escalatingRoutes(
   root: Route,
   written: RouteTree['written'],
   sources: readonly AlertSource[],
-): readonly PagingRoute[] {
+): readonly EscalatingRoute[] {
   const sourceAt = new Map(sources.map((source) => [pathText(source.path), source]));
-  const below = (parent: Omit<PagingRoute, 'path'>): readonly PagingRoute[] =>
+  const below = (parent: Omit<EscalatingRoute, 'path'>): readonly EscalatingRoute[] =>
     parent.route.routes.flatMap((route) => {
       const path = written.get(route)?.path ?? [];
       const own = {
@@ -101,7 +101,7 @@ function pagingRoutes(
  * Returns whether two routes may be active at the same time. Routes with different time intervals are assumed never to
  * overlap, like office hours and nights.
  */
-function mayPageTogether(a: Route, b: Route): boolean {
+function mayBeActiveTogether(a: Route, b: Route): boolean {
   const [first, second] = [a, b].map(({ activeIntervals, muteIntervals }) =>
     activeIntervals.length + muteIntervals.length === 0
       ? null
@@ -111,7 +111,7 @@ function mayPageTogether(a: Route, b: Route): boolean {
 }
 
 /** Returns labels that satisfy the matchers of both routes, or null if no such labels are found. */
-function exampleAlert(earlier: PagingRoute, later: PagingRoute): Labels | null {
+function exampleAlert(earlier: EscalatingRoute, later: EscalatingRoute): Labels | null {
   const { source } = earlier;
   const fixed = new Map(source === undefined ? [] : labelPairs(source.labels));
   const byName = new Map<string, Matcher[]>();

@@ -7,11 +7,11 @@
 
 import { causeFrom } from '../../commands/causes.ts';
 import { durationText } from '../lib/time/durations.ts';
-import { alertsText, isNamed, nameAll, nameSome } from './alert-patterns.ts';
+import { alertsText, isNamed, matchExactly, eachMatchesSome } from './alert-patterns.ts';
 import { ALWAYS, isIn, timeRangeText } from './test-times.ts';
-import { paired } from './pairing.ts';
+import { pairItems } from './pairing.ts';
 import type { ExpectedNotification, ExpectedWithholding, PipelineTest } from './pipeline-test.ts';
-import type { Decision, SentNotification, Run } from './play.ts';
+import type { Decision, SentNotification, Run } from './run-test.ts';
 import { whyNotNotified } from './why-not.ts';
 
 /** One line of the comparison. */
@@ -24,13 +24,13 @@ export interface Comparison {
   readonly problem: string;
 }
 
-export interface Judgement {
+export interface TestOutcome {
   readonly passed: boolean;
   /** The comparisons for `pages`, grouped by receiver, then for `none`, and then for `withheld`. */
   readonly comparisons: readonly Comparison[];
 }
 
-export function judge(test: PipelineTest, run: Run): Judgement {
+export function compareRun(test: PipelineTest, run: Run): TestOutcome {
   const { none, pages, withheld } = test.expect;
   const receivers = [...new Set(pages.map(({ to }) => to))];
   const comparisons = [
@@ -44,7 +44,7 @@ export function judge(test: PipelineTest, run: Run): Judgement {
   return { passed: comparisons.every(({ problem }) => problem === ''), comparisons };
 }
 
-interface Played {
+interface FinishedTest {
   readonly test: PipelineTest;
   readonly run: Run;
 }
@@ -73,14 +73,14 @@ export function notificationsTo(
 function compareNotifications(
   expected: readonly ExpectedNotification[],
   actual: readonly SentNotification[],
-  played: Played,
+  finishedTest: FinishedTest,
 ): readonly Comparison[] {
-  const partners = paired(expected, actual, (a, b) => differences(a, b).length === 0);
+  const partners = pairItems(expected, actual, (a, b) => differences(a, b).length === 0);
   const taken = new Set(partners);
   const found = expected.map((notification, i): TimedComparison => {
     const partner = actual[partners[i] ?? -1] ?? nearest(notification, actual, taken);
     if (partner === undefined) {
-      const problem = whyNotNotified(notification, played);
+      const problem = whyNotNotified(notification, finishedTest);
       return {
         atMs: notification.at.from,
         expected: expectedText(notification),
@@ -147,8 +147,8 @@ function differences(
     ...(lateMs > 0 ? [`${durationText(lateMs)} too late`] : []),
     ...(earlyMs > 0 ? [`${durationText(earlyMs)} too early`] : []),
     ...(reason === null || reason === notification.reason ? [] : ['another reason']),
-    ...(firing === null || nameAll(firing, notification.firing) ? [] : ['other alerts fire']),
-    ...(resolved === null || nameAll(resolved, notification.resolved)
+    ...(firing === null || matchExactly(firing, notification.firing) ? [] : ['other alerts fire']),
+    ...(resolved === null || matchExactly(resolved, notification.resolved)
       ? []
       : ['other alerts are resolved']),
   ];
@@ -167,7 +167,7 @@ function compareNone(expected: ExpectedNotification, run: Run): readonly Compari
 
 function compareWithheld(expected: ExpectedWithholding, run: Run): Comparison {
   const { alerts, at, by, to } = expected;
-  const standing = standingDecisions(run, expected);
+  const standing = decisionsInForce(run, expected);
   const found = standing.find((decision) => isWithheldBy(decision, expected));
   const text = [
     'withheld:',
@@ -186,7 +186,7 @@ function compareWithheld(expected: ExpectedWithholding, run: Run): Comparison {
  * Returns the decisions that hold at some time of the expected range. These were made within the range, or were the
  * latest before it.
  */
-function standingDecisions(
+function decisionsInForce(
   { decisions }: Run,
   { at, to }: ExpectedWithholding,
 ): readonly Decision[] {
@@ -206,12 +206,12 @@ function isWithheldBy(decision: Decision, { alerts, by }: ExpectedWithholding): 
   const muted = decision.muted.filter(({ causes }) => causes.some(isOfCause));
   const isNamed =
     alerts === null ||
-    nameSome(
+    eachMatchesSome(
       alerts,
       muted.map(({ labels }) => labels),
     );
   if (muted.length > 0 && isNamed) return true;
-  const isAbout = alerts === null || nameSome(alerts, decision.firing);
+  const isAbout = alerts === null || eachMatchesSome(alerts, decision.firing);
   return !decision.notify && isAbout && decision.reason === by;
 }
 

@@ -8,7 +8,7 @@
 const LENGTH_MAX = 64;
 const KNOWN_MAX = 16_384;
 
-export class ShortTexts {
+export class StringInterner {
   readonly #known = new Map<string, string>();
 
   /** Replaces each short string of a freshly decoded list, in place, with an equal string that was seen recently. */

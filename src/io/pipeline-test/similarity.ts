@@ -3,20 +3,20 @@
 import { fingerprint } from '../../commands/labels.ts';
 import { durationText } from '../lib/time/durations.ts';
 import type { Incident, RecordedAttempt } from './incident.ts';
-import { paired } from './pairing.ts';
+import { pairItems } from './pairing.ts';
 import type { PipelineTest } from './pipeline-test.ts';
-import type { Run, SentNotification } from './play.ts';
+import type { Run, SentNotification } from './run-test.ts';
 
 /** A receiver that was down is retried within this time, so a notification may shift by as much. */
 const BACK_OFF_MS = 30_000;
 
 /** Returns a sentence that says how many notifications of the incident also occur in the run. */
-export function likenessOf(incident: Incident, test: PipelineTest, run: Run): string {
+export function similarityText(incident: Incident, test: PipelineTest, run: Run): string {
   const sent = incident.tries.filter(({ isDelivered }) => isDelivered);
   const toleranceMs = test.intervalMs + BACK_OFF_MS;
   const distanceMs = (a: RecordedAttempt, b: SentNotification): number =>
     Math.abs(a.at + a.tookMs - test.startAt - b.atMs);
-  const partners = paired(sent, run.notifications, (a, b) => {
+  const partners = pairItems(sent, run.notifications, (a, b) => {
     const isNear = distanceMs(a, b) <= toleranceMs && a.integration === b.integration;
     return isNear && fingerprintsOf(a) === fingerprintsOf(b);
   });

@@ -12,7 +12,7 @@ import { pathText } from '../problems.ts';
 import type { Reader } from '../reader.ts';
 import type { AlertSource } from '../sections/own-routes.ts';
 import type { RouteTree } from '../sections/routes.ts';
-import { warnOfDoublePages } from './double-pages.ts';
+import { warnOfDoubleEscalations } from './double-escalations.ts';
 
 /** How many preceding siblings are examined to find out whether a route is unreachable. */
 const SIBLINGS_MAX = 100;
@@ -46,7 +46,7 @@ export function warnOfEscalations(
   };
   visit(config.route);
   warnOfUnusedPolicies(reader, config);
-  warnOfDoublePages(reader, config, written, sources);
+  warnOfDoubleEscalations(reader, config, written, sources);
   warnOfSteps(reader, config, silent);
 }
 

@@ -93,7 +93,7 @@ const NODE = 'test';
 const ENTRIES_MAX = 100_000;
 
 /** Runs a test and returns its results. Throws `EntryLimitReached` if the test would take too long. */
-export function play(
+export function runTest(
   test: PipelineTest,
   config: ApplyConfig,
   { localTimeIn }: { readonly localTimeIn: LocalTimeIn },

@@ -12,14 +12,14 @@ import { partsOf } from '../../../projections/on-call/shifts.ts';
 import { durationText, HOUR_MS, YEAR_MS } from '../../lib/time/durations.ts';
 import { localTimeIn, offsetAt } from '../../lib/time/zone.ts';
 import type { Problem } from '../problems.ts';
-import type { SchedulePlace } from '../schedule-gaps.ts';
+import type { SchedulePosition } from '../schedule-gaps.ts';
 
 /**
  * The limit on the work for one file. Examining one rotation, or one part of a time interval, at one instant counts as
  * 1.
  */
-const STEPS_MAX = 1_000_000;
-const STEPS_PER_TURN = 1_000;
+const WORK_MAX = 1_000_000;
+const WORK_PER_TURN = 1_000;
 /**
  * The maximum number of periods that one search examines, where a period has one person on call or nobody. A year of
  * office hours has about 1,100.
@@ -28,7 +28,7 @@ const STRETCHES_MAX = 10_000;
 const NAMED_PEOPLE_MAX = 10;
 const START_YEARS_MAX = 10;
 
-type Slip = Pick<Problem, 'hint' | 'message'>;
+type Warning = Pick<Problem, 'hint' | 'message'>;
 
 /**
  * Returns the warnings for the rotations of all schedules. `places` has the positions of the schedules, in the same
@@ -36,7 +36,7 @@ type Slip = Pick<Problem, 'hint' | 'message'>;
  */
 export async function warnOfRotations(
   config: Config,
-  places: readonly SchedulePlace[],
+  places: readonly SchedulePosition[],
   now: number,
 ): Promise<readonly Problem[]> {
   const review = new Review(config, now);
@@ -46,8 +46,8 @@ export async function warnOfRotations(
     if (place === undefined) continue;
     for (const [position, rotation] of schedule.rotations.entries()) {
       const path = `${place.path}.rotations[${position}]`;
-      const slips = await review.slipsOf(schedule, rotation);
-      warnings.push(...slips.map((slip) => ({ ...place, path, ...slip })));
+      const found = await review.warningsFor(schedule, rotation);
+      warnings.push(...found.map((warning) => ({ ...place, path, ...warning })));
     }
   }
   return warnings;
@@ -57,8 +57,8 @@ class Review {
   readonly #config: Config;
   readonly #intervals: ReadonlyMap<string, Config['timeIntervals'][number]>;
   readonly #now: number;
-  #steps = 0;
-  #nextTurnAt = STEPS_PER_TURN;
+  #work = 0;
+  #nextTurnAt = WORK_PER_TURN;
 
   constructor(config: Config, now: number) {
     this.#config = config;
@@ -66,22 +66,22 @@ class Review {
     this.#now = now;
   }
 
-  async slipsOf(schedule: OnCallSchedule, rotation: Rotation): Promise<readonly Slip[]> {
-    if (this.#steps > STEPS_MAX || (rotation.end ?? Infinity) <= this.#now) return [];
-    const slips = [
+  async warningsFor(schedule: OnCallSchedule, rotation: Rotation): Promise<readonly Warning[]> {
+    if (this.#work > WORK_MAX || (rotation.end ?? Infinity) <= this.#now) return [];
+    const found = [
       shortShift(rotation),
       distantStart(schedule, rotation, this.#now),
       this.#otherZone(schedule, rotation),
       await this.#idle(schedule, rotation),
     ];
-    return slips.filter((slip) => slip !== null);
+    return found.filter((warning) => warning !== null);
   }
 
   /**
    * Warns if the schedule has a time zone, but a time interval of the rotation is in UTC. An interval without
    * `location` does not inherit the schedule's zone.
    */
-  #otherZone({ zone }: OnCallSchedule, rotation: Rotation): Slip | null {
+  #otherZone({ zone }: OnCallSchedule, rotation: Rotation): Warning | null {
     const seasons = [this.#now, this.#now + YEAR_MS / 2];
     if (seasons.every((at) => offsetAt(at, zone) === 0)) return null;
     const inUtc = this.#intervalsOf([rotation]).find(({ parts }) =>
@@ -97,7 +97,7 @@ class Review {
   }
 
   /** Warns if the whole rotation, or some of its people, have no shift within a year. */
-  async #idle(schedule: OnCallSchedule, rotation: Rotation): Promise<Slip | null> {
+  async #idle(schedule: OnCallSchedule, rotation: Rotation): Promise<Warning | null> {
     const { end, people, shiftMs, start } = rotation;
     const instant = (local: number): number => local - offsetAt(local, schedule.zone);
     const last = end === null ? Infinity : instant(end);
@@ -171,12 +171,12 @@ class Review {
     let stretches = 0;
     for (const { person } of partsOf({ config, schedule, overrides: [], localTimeIn }, from, to)) {
       waiting.delete(person ?? '');
-      this.#steps += cost;
-      if (this.#steps >= this.#nextTurnAt) {
-        this.#nextTurnAt = this.#steps + STEPS_PER_TURN;
+      this.#work += cost;
+      if (this.#work >= this.#nextTurnAt) {
+        this.#nextTurnAt = this.#work + WORK_PER_TURN;
         await setImmediate();
       }
-      if (waiting.size === 0 || ++stretches > STRETCHES_MAX || this.#steps > STEPS_MAX) return [];
+      if (waiting.size === 0 || ++stretches > STRETCHES_MAX || this.#work > WORK_MAX) return [];
     }
     return [...waiting];
   }
@@ -189,7 +189,7 @@ class Review {
 }
 
 /** Warns of a shift of a few minutes. Somebody who writes `shift: 1m` probably means a month. */
-function shortShift({ people, shiftMs }: Rotation): Slip | null {
+function shortShift({ people, shiftMs }: Rotation): Warning | null {
   const isMinutes = shiftMs < HOUR_MS / 4 && shiftMs % 60_000 === 0;
   if (!isMinutes || new Set(people).size < 2) return null;
   return {
@@ -206,7 +206,7 @@ function distantStart(
   { rotations }: OnCallSchedule,
   { start }: Rotation,
   now: number,
-): Slip | null {
+): Warning | null {
   if (rotations.length === 1 || start < now + START_YEARS_MAX * YEAR_MS) return null;
   return {
     message: `this rotation has no shift before the year ${new Date(start).getUTCFullYear()}`,

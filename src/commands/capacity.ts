@@ -5,7 +5,7 @@
 
 import { record, whole, type TypeOf } from './schema.ts';
 
-export const setRoomSchema = record({
+export const setCapacitySchema = record({
   /**
    * The capacity in rows, where a group counts as several rows. While the capacity is used up, new alerts of checks are
    * deferred.
@@ -13,4 +13,4 @@ export const setRoomSchema = record({
   rows: whole(0, Number.MAX_SAFE_INTEGER),
 });
 
-export type SetRoom = { readonly kind: 'room' } & TypeOf<typeof setRoomSchema>;
+export type SetCapacity = { readonly kind: 'room' } & TypeOf<typeof setCapacitySchema>;

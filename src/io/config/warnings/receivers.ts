@@ -56,14 +56,14 @@ function warnOfCopiedFallbacks(reader: Reader, placed: Placed): void {
   const byName = new Map([...placed.keys()].map((each) => [each.name, each]));
   const textOf = ({ settings, type }: Integration): string => `${type} ${settings}`;
   for (const [{ fallback, integrations, name }, path] of placed) {
-    const standIn = fallback && byName.get(fallback.receiver);
-    if (standIn === undefined || standIn.integrations.length === 0) continue;
+    const fallbackReceiver = fallback && byName.get(fallback.receiver);
+    if (fallbackReceiver === undefined || fallbackReceiver.integrations.length === 0) continue;
     const own = new Set(integrations.map(textOf));
-    if (!standIn.integrations.every((each) => own.has(textOf(each)))) continue;
+    if (!fallbackReceiver.integrations.every((each) => own.has(textOf(each)))) continue;
     reader.warning(
       [...path, 'fallback'],
-      `"${standIn.name}" has only integrations that "${name}" has too, so both fail together`,
-      `give "${standIn.name}" another destination`,
+      `"${fallbackReceiver.name}" has only integrations that "${name}" has too, so both fail together`,
+      `give "${fallbackReceiver.name}" another destination`,
     );
   }
 }

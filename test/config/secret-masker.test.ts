@@ -1,11 +1,11 @@
 /** Secrets that a text repeats are hidden, however many there are. */
 
 import { describe, expect, it } from 'vitest';
-import { HiddenTexts } from '../../src/io/config/hidden-texts.ts';
+import { SecretMasker } from '../../src/io/config/secret-masker.ts';
 
 describe('a text', () => {
   const replaced = (text: string, ...secrets: readonly string[]): string =>
-    new HiddenTexts(secrets).replace(text, '*');
+    new SecretMasker(secrets).replace(text, '*');
 
   it('has a mask in place of each secret', () => {
     expect(replaced('a=hunter22 b=hunter22hunter22', 'hunter22')).toBe('a=* b=**');

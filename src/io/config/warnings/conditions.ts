@@ -10,7 +10,7 @@ import type { Formula, Term } from '../../../projections/conditions/formula.ts';
 import type { Path } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
 
-type Slip = readonly [message: string, hint: string];
+type Warning = readonly [message: string, hint: string];
 type Binary = Extract<Term, { kind: 'binary' }>;
 
 const COMPARISONS: Partial<Record<Operator, (left: number, right: number) => boolean>> = {
@@ -37,23 +37,23 @@ export function warnOfConditions(
   formula: Formula,
   path: Path,
 ): void {
-  const warn = (key: string, slip: Slip | undefined): void => {
-    if (slip !== undefined) reader.warning([...path, key], ...slip);
+  const warn = (key: string, warning: Warning | undefined): void => {
+    if (warning !== undefined) reader.warning([...path, key], ...warning);
   };
   const { aggregates, value, when } = formula;
-  if (when !== null) warn('when', isConstant(when) ? CONSTANT : firstSlip(when, aggregates));
+  if (when !== null) warn('when', isConstant(when) ? CONSTANT : firstWarning(when, aggregates));
   if (check.value !== null)
-    warn('value', firstSlip(value, aggregates) ?? slipOfThreshold(check, value));
-  warn(check.levels[0]?.threshold?.kind ?? 'when', slipOfLevels(check));
+    warn('value', firstWarning(value, aggregates) ?? warningForThreshold(check, value));
+  warn(check.levels[0]?.threshold?.kind ?? 'when', warningForLevels(check));
 }
 
-const CONSTANT: Slip = ['uses no input, so it never changes', 'name an input, as in load > 5'];
+const CONSTANT: Warning = ['uses no input, so it never changes', 'name an input, as in load > 5'];
 
 /**
  * Warns if the names of the levels contradict their thresholds, as when `critical` is reached before `warning`.
  * `levels` is sorted by threshold, with the most extreme last.
  */
-function slipOfLevels({ levels }: ExpressionCheck): Slip | undefined {
+function warningForLevels({ levels }: ExpressionCheck): Warning | undefined {
   const ranked = levels
     .map(({ severity }) => ({
       severity,
@@ -70,7 +70,7 @@ function slipOfLevels({ levels }: ExpressionCheck): Slip | undefined {
 }
 
 /** Warns if `value` is a condition that can never cross the threshold, as with `value: errors > 10` and `above: 10`. */
-function slipOfThreshold({ levels }: ExpressionCheck, value: Term): Slip | undefined {
+function warningForThreshold({ levels }: ExpressionCheck, value: Term): Warning | undefined {
   const isUnreachable = levels.some(({ threshold }) => {
     if (threshold === null) return false;
     const { high, kind, low } = threshold;
@@ -83,7 +83,7 @@ function slipOfThreshold({ levels }: ExpressionCheck, value: Term): Slip | undef
   ];
 }
 
-function firstSlip(root: Term, aggregates: Formula['aggregates']): Slip | undefined {
+function firstWarning(root: Term, aggregates: Formula['aggregates']): Warning | undefined {
   const open = [root];
   for (let term = open.pop(); term !== undefined; term = open.pop()) {
     if (term.kind !== 'binary') {
@@ -93,14 +93,16 @@ function firstSlip(root: Term, aggregates: Formula['aggregates']): Slip | undefi
     }
     const isLogical = term.operator === '&&' || term.operator === '||';
     const operands = isLogical ? operandsOf(term) : [term.left, term.right];
-    const slip = isLogical ? slipOfChain(term.operator, operands) : slipOfOperation(term);
-    if (slip !== undefined) return slip;
+    const warning = isLogical
+      ? warningForChain(term.operator, operands)
+      : warningForOperation(term);
+    if (warning !== undefined) return warning;
     open.push(...operands);
   }
   return undefined;
 }
 
-function slipOfOperation({ left, operator, right }: Binary): Slip | undefined {
+function warningForOperation({ left, operator, right }: Binary): Warning | undefined {
   if (operator === '/' && numberOf(right) === 0)
     return ['divides by 0, which gives no value', 'correct the divisor'];
   const compare = COMPARISONS[operator];
@@ -130,7 +132,7 @@ function slipOfOperation({ left, operator, right }: Binary): Slip | undefined {
  * Warns of a chain of `&&` that is never true, or a chain of `||` that is always true. It tests the comparisons of each
  * value at their bounds, between the bounds and beyond them.
  */
-function slipOfChain(operator: Operator, operands: readonly Term[]): Slip | undefined {
+function warningForChain(operator: Operator, operands: readonly Term[]): Warning | undefined {
   if (operands.some((each) => numberOf(each) !== null) && operands.some(isTruthValue)) {
     return [
       `has a bare number beside ${operator}`,

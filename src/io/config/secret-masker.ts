@@ -9,17 +9,17 @@
  * The minimum length of a secret that is searched for in other strings. A shorter secret is often a common word or
  * number, and masking it everywhere would make the file unreadable.
  */
-export const TRACE_MIN = 6;
+export const SECRET_LENGTH_MIN = 6;
 
-export class HiddenTexts {
+export class SecretMasker {
   readonly #secrets: ReadonlySet<string>;
-  /** Maps the first {@link TRACE_MIN} characters of a secret to the lengths of all secrets that begin with them. */
+  /** Maps the first {@link SECRET_LENGTH_MIN} characters of a secret to the lengths of all secrets that begin with them. */
   readonly #lengths = new Map<string, Set<number>>();
 
   constructor(secrets: Iterable<string>) {
-    this.#secrets = new Set([...secrets].filter(({ length }) => length >= TRACE_MIN));
+    this.#secrets = new Set([...secrets].filter(({ length }) => length >= SECRET_LENGTH_MIN));
     for (const secret of this.#secrets) {
-      const start = secret.slice(0, TRACE_MIN);
+      const start = secret.slice(0, SECRET_LENGTH_MIN);
       const lengths = this.#lengths.get(start);
       if (lengths === undefined) this.#lengths.set(start, new Set([secret.length]));
       else lengths.add(secret.length);
@@ -32,7 +32,7 @@ export class HiddenTexts {
     const parts: string[] = [];
     let copied = 0;
     let hiddenEnd = 0;
-    for (let at = 0; at + TRACE_MIN <= text.length; at++) {
+    for (let at = 0; at + SECRET_LENGTH_MIN <= text.length; at++) {
       const end = this.#endOfSecret(text, at);
       if (end <= hiddenEnd) continue;
       // A secret that begins inside the previous secret extends its mask, and gets no second mask.
@@ -46,7 +46,7 @@ export class HiddenTexts {
   /** Returns the end of the longest secret that begins at `at`, or 0 if no secret begins there. */
   #endOfSecret(text: string, at: number): number {
     let end = 0;
-    for (const length of this.#lengths.get(text.slice(at, at + TRACE_MIN)) ?? []) {
+    for (const length of this.#lengths.get(text.slice(at, at + SECRET_LENGTH_MIN)) ?? []) {
       if (at + length > end && this.#secrets.has(text.slice(at, at + length))) end = at + length;
     }
     return end;

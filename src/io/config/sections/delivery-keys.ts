@@ -9,20 +9,20 @@ import type { Fields, Path } from '../../schema/tree.ts';
 import { sortedMatchers } from '../matcher-text.ts';
 import type { Reader } from '../reader.ts';
 import type { Names } from './names.ts';
-import type { promiseFields } from './on-call-fields.ts';
+import type { deliveryFields } from './on-call-fields.ts';
 
-export interface PromiseContext {
+export interface DeliveryContext {
   readonly reader: Reader;
   readonly names: Names;
-  readonly schemas: ReturnType<typeof promiseFields>;
+  readonly schemas: ReturnType<typeof deliveryFields>;
 }
 
 /** Returns the receiver with the settings of the delivery keys in `value`. */
-export function withPromises(
+export function withDeliveryKeys(
   receiver: Receiver,
   value: Fields,
   path: Path,
-  { names, reader, schemas }: PromiseContext,
+  { names, reader, schemas }: DeliveryContext,
 ): Receiver {
   const at = (key: keyof typeof schemas) => [value[key], [...path, key]] as const;
   const afterMs = reader.read(schemas.deliver_within, ...at('deliver_within'));
