@@ -82,7 +82,7 @@ export class RecordWriter implements VirtualLog {
         },
         configAt: () => ({ index: 0, confState: EMPTY_CONFIG }),
         onSnapshot: (index) => this.#onSnapshot(index),
-        onCut: nothing,
+        onPrune: nothing,
         onFailure: (error) => {
           throw error;
         },

@@ -56,7 +56,7 @@ export function checkMark(mark: DurablePosition | undefined, synced: DurablePosi
   const isSame = mark.sequence === synced.sequence;
   const isSynced =
     laterPosition(synced, mark) === synced && (!isSame || mark.index <= synced.index);
-  hold(3, isSynced, `${placeText(mark)} is beyond ${placeText(synced)}`);
+  hold(3, isSynced, `${positionText(mark)} is beyond ${positionText(synced)}`);
 }
 
 /**
@@ -65,10 +65,14 @@ export function checkMark(mark: DurablePosition | undefined, synced: DurablePosi
  */
 export function checkMarkRises(before: DurablePosition | undefined, next: DurablePosition): void {
   if (before === undefined) return;
-  hold(4, laterPosition(next, before) === next, `${placeText(next)} after ${placeText(before)}`);
+  hold(
+    4,
+    laterPosition(next, before) === next,
+    `${positionText(next)} after ${positionText(before)}`,
+  );
 }
 
-function placeText({ index, offset, sequence }: DurablePosition): string {
+function positionText({ index, offset, sequence }: DurablePosition): string {
   return `byte ${offset} of segment ${sequence} (entry ${index})`;
 }
 

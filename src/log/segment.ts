@@ -77,7 +77,7 @@ export async function scanSegment(
   let { chain } = header.previous;
   let end = HEADER_BYTES;
   let lastGroup = end;
-  let breathedAt = end;
+  let yieldedAt = end;
   let fault: Fault | undefined;
   while (end < image.length) {
     const group = walkGroup(image, view, { sequence: header.sequence, offset: end }, tail, digest);
@@ -93,9 +93,9 @@ export async function scanSegment(
     lastGroup = end;
     ({ tail, end } = group);
     chain = tail.chain ?? chain;
-    if (end - breathedAt >= YIELD_BYTES) {
+    if (end - yieldedAt >= YIELD_BYTES) {
       await yieldToEventLoop?.();
-      breathedAt = end;
+      yieldedAt = end;
     }
   }
   return { frames, runs, lastGroup, end, fault, tail: { ...tail, chain } };

@@ -17,11 +17,11 @@ export function emitCommitted(state: RaftState): void {
   emitSnapshot(state);
   if (state.install !== null) return;
   const upTo = Math.min(state.commit, state.log.durableIndex);
-  while (state.applying < upTo && state.fetchId === null && hasRoom(state)) {
+  while (state.applying < upTo && state.fetchId === null && hasCapacity(state)) {
     const from = state.applying + 1;
     const entries = state.log.slice(from, upTo, state.limits.applyBytesMax);
     if (entries === undefined) return fetch(state, from, upTo);
-    page(state, entries);
+    emitBatch(state, entries);
   }
 }
 
@@ -31,7 +31,7 @@ export function emitFetched(state: RaftState, entries: readonly Entry[]): void {
   const usable = last !== undefined && last.index <= state.commit;
   if (usable && state.log.agreesWith(state.applying + 1, entries)) {
     state.fetchId = null;
-    page(state, entries);
+    emitBatch(state, entries);
   } else {
     state.fetchId = FETCH_AGAIN;
   }
@@ -71,7 +71,7 @@ function emitSnapshot(state: RaftState): void {
   emit(state, { type: 'installSnapshot', snapshot: install });
 }
 
-function page(state: RaftState, entries: readonly Entry[]): void {
+function emitBatch(state: RaftState, entries: readonly Entry[]): void {
   const last = entries.at(-1)?.index ?? state.applying;
   const bytes = entries.reduce((sum, entry) => sum + entryBytes(entry), 0);
   state.applying = last;
@@ -79,8 +79,8 @@ function page(state: RaftState, entries: readonly Entry[]): void {
   emit(state, { type: 'apply', entries });
 }
 
-function hasRoom(state: RaftState): boolean {
-  const handed = state.applyInflight.reduce((sum, page) => sum + page.bytes, 0);
+function hasCapacity(state: RaftState): boolean {
+  const handed = state.applyInflight.reduce((sum, batch) => sum + batch.bytes, 0);
   return handed < state.limits.applyInflightBytesMax;
 }
 

@@ -88,13 +88,13 @@ function refuseToUncommit(state: RaftState, { prevIndex, prevTerm, entries }: Ap
  */
 function refuseAnother(
   { commit, leader, log, term }: RaftState,
-  place: { readonly index: number; readonly term: number },
+  position: { readonly index: number; readonly term: number },
   what: string,
 ): void {
-  const own = log.term(place.index);
-  if (place.index > commit || own === undefined || own === place.term) return;
+  const own = log.term(position.index);
+  if (position.index > commit || own === undefined || own === position.term) return;
   throw new CommittedConflict(
-    `the leader ${leader} of term ${term} has ${what} of term ${place.term} at index ${place.index}, ` +
+    `the leader ${leader} of term ${term} has ${what} of term ${position.term} at index ${position.index}, ` +
       `where this node has a committed entry of term ${own} (committed up to ${commit}): ` +
       'a member has lost entries that it acknowledged',
   );

@@ -80,7 +80,7 @@ export class Progress {
   }
 
   /** Whether entries may be sent now. */
-  hasRoom(): boolean {
+  hasCapacity(): boolean {
     if (this.state === 'snapshot') return false;
     return this.state === 'probe' ? !this.paused : !this.inflights.full();
   }

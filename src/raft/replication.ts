@@ -189,7 +189,7 @@ export function sortedPeers(state: RaftState): readonly Progress[] {
 }
 
 function entriesFor(state: RaftState, peer: Progress): readonly Entry[] {
-  if (!peer.hasRoom() || peer.fetchId !== null) return [];
+  if (!peer.hasCapacity() || peer.fetchId !== null) return [];
   const { lastIndex } = state.log;
   const held = state.log.slice(peer.next, lastIndex, state.limits.appendBytesMax);
   if (held !== undefined) return held;

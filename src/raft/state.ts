@@ -192,12 +192,12 @@ export function snapshotIndex({ snapshot }: Pick<RaftState, 'snapshot'>): number
 
 function checkRestored(restored: Restored, log: LogView): void {
   const { hardState, appliedIndex } = restored;
-  const places =
+  const positions =
     `first ${log.firstIndex}, last ${log.lastIndex}, commit ${hardState.commit}, ` +
     `applied ${appliedIndex}, snapshot ${snapshotIndex(restored)}`;
   if (hardState.commit > log.lastIndex && restored.damaged !== true) {
     throw new Error(
-      `raft: the log ends before what was committed (${places}); ` +
+      `raft: the log ends before what was committed (${positions}); ` +
         'entries were lost, so restore it as damaged and let it heal from the leader',
     );
   }
@@ -209,10 +209,10 @@ function checkRestored(restored: Restored, log: LogView): void {
   }
   if (appliedIndex > log.lastIndex) {
     throw new Error(
-      `raft: the state is ahead of the log (${places}); restore the log as empty after the snapshot`,
+      `raft: the state is ahead of the log (${positions}); restore the log as empty after the snapshot`,
     );
   }
   if (appliedIndex < log.compactedIndex || snapshotIndex(restored) < log.compactedIndex) {
-    throw new Error(`raft: no snapshot covers the start of the log (${places})`);
+    throw new Error(`raft: no snapshot covers the start of the log (${positions})`);
   }
 }

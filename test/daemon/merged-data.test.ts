@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { openStorage, type Storage } from '../../src/io/daemon/data/storage.ts';
-import { hasToTakeOver, takeOver } from '../../src/io/daemon/data/take-over.ts';
+import { hasPendingImports, runImports } from '../../src/io/daemon/data/imports.ts';
 import { carryOver } from '../../src/io/daemon/merge/carry-over.ts';
 import { MERGES_KEPT, type Merge } from '../../src/io/daemon/merge/merged-data.ts';
 import { canMerge } from '../../src/io/daemon/merge/restart.ts';
@@ -61,7 +61,7 @@ test.each([0, 2, 4])('after a crash with %i parts moved, the node is new once', 
   expect((await readdir(folder)).toSorted()).toEqual([...PARTS, 'merge.json'].toSorted());
   await opened(directory, (storage) => {
     expect(storage.file.facts.nodeId).toBe(fresh.nodeId);
-    expect(hasToTakeOver(storage)).toBe(true);
+    expect(hasPendingImports(storage)).toBe(true);
   });
 });
 
@@ -73,12 +73,12 @@ test('merges that follow each other are all carried over, and then only the newe
 
   const options = { dataDirectory: directory, classicNames: false };
   const modules = { node, clock: realClock, logger, signal };
-  await opened(directory, (storage) => takeOver(storage, options, modules));
+  await opened(directory, (storage) => runImports(storage, options, modules));
 
   expect(auditEvents(node.view().state, { before: Infinity, limit: 9 })).toHaveLength(4);
   await opened(directory, (storage) => {
     expect(storage.merges.map(({ folder }) => folder)).toEqual(folders.slice(1));
-    expect(hasToTakeOver(storage)).toBe(false);
+    expect(hasPendingImports(storage)).toBe(false);
   });
   expect(await readdir(path.join(directory, 'merged'))).toHaveLength(MERGES_KEPT);
 });

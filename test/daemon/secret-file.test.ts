@@ -15,11 +15,11 @@ it('a file that cannot be used is a failed reload until it is repaired', async (
   const clock = new HandClock(0);
   const secret = new SecretFile({ file, secrets: [SECRET], clock, logger: SILENT, onChange() {} });
 
-  await secret.look();
+  await secret.reload();
   expect(secret.failedReload).toMatchObject({ file: 'cluster-secret-file', result: 'refused' });
 
   await writeFile(file, SECRET);
-  await secret.look();
+  await secret.reload();
   expect(secret.failedReload).toBeNull();
 });
 

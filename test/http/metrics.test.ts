@@ -117,8 +117,8 @@ describe('GET /metrics', () => {
     const desk = await openDesk({}, { receivers: [receiver('team')] });
     const { clock, metrics, node } = desk;
     let notification = '';
-    node.onApplied(({ at, index }, { facts }) => {
-      const transitions = facts.map(({ transition }) => transition);
+    node.onApplied(({ at, index }, applied) => {
+      const transitions = applied.transitions.map(({ transition }) => transition);
       notification ||= transitions.find((each) => each.kind === 'notification')?.id ?? '';
       metrics.applied({ index, batch: { at, commands: [] }, transitions });
     });

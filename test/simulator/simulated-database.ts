@@ -21,7 +21,7 @@ interface Contents {
 }
 
 export class SimulatedDatabase implements KeyValues {
-  readonly place = 'simulated';
+  readonly location = 'simulated';
   /** Resolves when the power has failed. */
   readonly whenOff: Promise<void>;
   readonly #options: SimulatedDiskOptions;

@@ -93,8 +93,8 @@ export class InstantNode implements NodeHandle {
     this.#at = at;
     const view = this.view();
     const { index, term } = view;
-    const facts = transitions.map((transition) => ({ index, term, at, transition }));
-    for (const listener of this.#listeners) listener(view, { facts, omitted: 0 });
+    const applied = transitions.map((transition) => ({ index, term, at, transition }));
+    for (const listener of this.#listeners) listener(view, { transitions: applied, omitted: 0 });
     return { ok: true, index: this.#index, at };
   }
 

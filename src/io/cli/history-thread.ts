@@ -10,7 +10,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { freezeStates } from '../../projections/transaction.ts';
 import { HISTORY_PATHS } from '../api/history.ts';
 import { pastRoutesOf } from '../daemon/history/past-routes-of.ts';
-import { Past, refused, type Asked } from '../daemon/history/past.ts';
+import { Past, refused, type QueryContext } from '../daemon/history/past.ts';
 import { HistoryQueries } from '../daemon/history/queries.ts';
 import type { FromThread, HistorySettings, ToThread } from '../daemon/history/protocol.ts';
 
@@ -38,7 +38,7 @@ function say(message: FromThread): void {
   parentPort?.postMessage(message);
 }
 
-async function responseTo({ preview, url }: Ask['query'], asked: Asked): Promise<Response> {
+async function responseTo({ preview, url }: Ask['query'], asked: QueryContext): Promise<Response> {
   if (preview !== undefined) return queries.preview(preview, asked);
   const target = new URL(url, 'http://past');
   if (target.pathname === HISTORY_PATHS.output) {
@@ -53,7 +53,7 @@ async function responseTo({ preview, url }: Ask['query'], asked: Asked): Promise
 }
 
 async function answer({ cancelled, present, query }: Ask): Promise<void> {
-  const asked: Asked = {
+  const asked: QueryContext = {
     present,
     onProgress: () => {
       if (Atomics.load(cancelled, 0) === 1) throw new Cancelled('query cancelled');

@@ -26,7 +26,7 @@ import { memoryShares } from './process/memory-shares.ts';
 import { listenError } from './process/failure.ts';
 import { rollupBytesOf } from './history/rollup-bytes.ts';
 import { HistoryThread } from './history/history-thread.ts';
-import { httpTexts } from './http-texts.ts';
+import { httpFormats } from './http-formats.ts';
 import type { DaemonOptions, HostPort } from './options.ts';
 import { REVISION, VERSION } from './version.ts';
 import { exposure, type WebAccess } from './config/web-access.ts';
@@ -112,7 +112,7 @@ async function listen(
       revision: REVISION,
     },
     {
-      ...httpTexts(classicNames),
+      ...httpFormats(classicNames),
       redactConfig: (source) => configThread.ask('redact', source),
       writtenDefinitions: (source) => configThread.ask('definitions', source),
       alertmanagerConfig: (source) => configThread.ask('alertmanager', source),

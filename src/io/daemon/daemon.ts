@@ -36,7 +36,7 @@ import { createNode } from './create-node.ts';
 import { optionsToHeal } from './data/healing.ts';
 import { forceNewCluster, lastRecovery, recordRecovery, recoverByList } from './data/standalone.ts';
 import { openStorage, type Storage } from './data/storage.ts';
-import { hasToTakeOver, takeOver } from './data/take-over.ts';
+import { hasPendingImports, runImports } from './data/imports.ts';
 import { startInputs } from './inputs.ts';
 import { Instruments } from './instruments.ts';
 import { canMerge, optionsAfterRestart, orderMerge } from './merge/restart.ts';
@@ -210,7 +210,7 @@ class Daemon {
       ...untilEnd,
     });
     reloads.start({
-      reloadOwnFiles: () => Promise.all([this.#web?.reload(), this.#secretFile?.look()]),
+      reloadOwnFiles: () => Promise.all([this.#web?.reload(), this.#secretFile?.reload()]),
       isReady: () => slot.ready(),
       reloadConfiguration: () => config.reload(slot, actorOf('signal', 'SIGHUP')),
     });
@@ -225,10 +225,10 @@ class Daemon {
       slot.fill(node);
       this.#followList(node, peerList, storage);
       this.#keepFindable(node, joiner, clusterId);
-      if (hasToTakeOver(storage)) {
+      if (hasPendingImports(storage)) {
         // Hold all proposals until the import is done. An alert that arrived before the silences and sent notifications
         // were imported would be notified again.
-        const held = slot.holdUntil(this.#takeOver(node, storage));
+        const held = slot.holdUntil(this.#runImports(node, storage));
         // Wait only for an import into a cluster that this node has created, because only that cluster is sure to have
         // a leader.
         if (storage.file.facts.takesOver === true) await Promise.race([held, ended]);
@@ -294,10 +294,10 @@ class Daemon {
     }, fail);
   }
 
-  async #takeOver(node: Node, storage: Storage): Promise<void> {
+  async #runImports(node: Node, storage: Storage): Promise<void> {
     const { signal } = this.#ending;
     const modules = { node, clock: realClock, logger: this.#logger, signal };
-    await takeOver(storage, this.#options, modules).catch((error: Error) => {
+    await runImports(storage, this.#options, modules).catch((error: Error) => {
       if (!signal.aborted) this.#fail(error);
     });
   }
@@ -359,7 +359,7 @@ class Daemon {
   async #joinOrCreateCluster(storage: Storage, joiner: ClusterJoiner): Promise<string> {
     const { clusterId, founds } = await joiner.find(this.#ending.signal);
     checkShadow(clusterId, this.#options);
-    await storage.file.change({ founds, takesOver: founds && this.#options.takesOver });
+    await storage.file.change({ founds, takesOver: founds && this.#options.importsAlertmanager });
     this.#logger.info(founds ? 'new cluster' : 'joined the cluster', { clusterId });
     return clusterId;
   }

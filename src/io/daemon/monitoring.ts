@@ -31,9 +31,9 @@ export interface MonitoringOptions {
 /**
  * How often a member checks that it has a leader. It needs a timer, because a partitioned member applies no entries.
  */
-const LOOK_EVERY_MS = 1_000;
+const CHECK_EVERY_MS = 1_000;
 /** Polling stops after this many checks without a leader, which is longer than an election takes. */
-const LEADERLESS_LOOKS_MAX = 5;
+const LEADERLESS_CHECKS_MAX = 5;
 
 /** Starts and stops monitors as the configuration, the leader and the list of pollers change. */
 export function runMonitors(
@@ -56,23 +56,23 @@ export function runMonitors(
   );
   let applied: readonly unknown[] = [];
   // Do not poll before the node is first ready, because its state may be stale.
-  let leaderlessLooks = Infinity;
-  let cancelLook: (() => void) | null = null;
+  let leaderlessChecks = Infinity;
+  let cancelCheck: (() => void) | null = null;
   const follow = (): void => {
     const { state } = node.view();
-    if (node.ready()) leaderlessLooks = 0;
+    if (node.ready()) leaderlessChecks = 0;
     const all = monitorsOf(state);
     const leader = node.isServing() ? member : null;
-    const pollers = leaderlessLooks > LEADERLESS_LOOKS_MAX ? undefined : state.facts.pollers;
-    if (needsPollers(state)) cancelLook ??= realClock.after(LOOK_EVERY_MS, look);
+    const pollers = leaderlessChecks > LEADERLESS_CHECKS_MAX ? undefined : state.facts.pollers;
+    if (needsPollers(state)) cancelCheck ??= realClock.after(CHECK_EVERY_MS, check);
     const wanted = [all, leader, pollers];
     if (wanted.every((each, i) => each === applied[i])) return;
     applied = wanted;
     monitors.apply(shareOf(member, all.values(), { leader, pollers }));
   };
-  const look = (): void => {
-    cancelLook = null;
-    leaderlessLooks++;
+  const check = (): void => {
+    cancelCheck = null;
+    leaderlessChecks++;
     follow();
   };
   const unfollow = node.onApplied(follow);
@@ -80,7 +80,7 @@ export function runMonitors(
     reports: () => monitors.reports(),
     async stop() {
       unfollow();
-      cancelLook?.();
+      cancelCheck?.();
       monitors.stop();
     },
   };

@@ -43,8 +43,8 @@ export class NodeProxy implements NodeHandle {
   /** Sets the node. Called once. */
   fill(node: NodeHandle): void {
     this.#node = node;
-    node.onApplied((view, happened) => {
-      for (const listener of this.#listeners) listener(view, happened);
+    node.onApplied((view, applied) => {
+      for (const listener of this.#listeners) listener(view, applied);
     });
   }
 

@@ -35,7 +35,7 @@ export interface DaemonOptions {
   /** Set for a restart that heals damage. `starts` counts such restarts in this process. */
   readonly healing?: { readonly remedy: Remedy; readonly starts: number } | undefined;
   /** Whether a new cluster imports Alertmanager's storage from the data directory. */
-  readonly takesOver: boolean;
+  readonly importsAlertmanager: boolean;
   readonly name: string;
   readonly http: HostPort;
   /** Further addresses at which HTTP is served. */

@@ -80,7 +80,7 @@ function announcedIn({ key, value }: Entry, prefix: string): Announced | null {
  * The polling intervals. Polling is fast for a minute after a change, because nodes wait for each change while a
  * cluster forms.
  */
-const LOOK_MS = { lively: 500, quiet: 5_000 };
+const POLL_MS = { lively: 500, quiet: 5_000 };
 const LIVELY_MS = 60_000;
 
 /**
@@ -117,7 +117,7 @@ export function watchBook(
       report(announced);
     }
     const isLively = clock.monotonicMs() - changedAtMs < LIVELY_MS;
-    return isLively ? LOOK_MS.lively : LOOK_MS.quiet;
+    return isLively ? POLL_MS.lively : POLL_MS.quiet;
   }, clock);
 
   return () => {

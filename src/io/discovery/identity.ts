@@ -37,7 +37,7 @@ interface Identity {
   readonly founder: string;
 }
 
-export interface Wish {
+export interface WantedIdentity {
   readonly key: string;
   readonly nodeId: string;
   readonly clusterId: string;
@@ -45,14 +45,14 @@ export interface Wish {
 
 /** Creates the identity if none exists, and returns the stored identity. Waits until etcd answers. */
 export function claim(
-  { key, nodeId, clusterId }: Wish,
+  { key, nodeId, clusterId }: WantedIdentity,
   signal: AbortSignal,
   modules: IdentityModules,
 ): Promise<Claimed> {
-  const wish = written({ clusterId, founder: nodeId });
+  const wanted = encodeIdentity({ clusterId, founder: nodeId });
   return untilAnswered(
     async () => {
-      const { found } = await modules.calls.replace(key, null, wish);
+      const { found } = await modules.calls.replace(key, null, wanted);
       const identity = read(key, found ?? '');
       const { founder: founderId } = identity;
       return { founder: founderId === nodeId, clusterId: identity.clusterId, founderId };
@@ -68,22 +68,22 @@ export function claim(
  * epoch, or from another node for the same epoch.
  */
 export function restate(
-  { key, nodeId, clusterId }: Wish,
+  { key, nodeId, clusterId }: WantedIdentity,
   signal: AbortSignal,
   modules: IdentityModules,
 ): Promise<Restated> {
-  const wish = written({ clusterId, founder: nodeId });
+  const wanted = encodeIdentity({ clusterId, founder: nodeId });
   return untilAnswered<Restated>(
     async () => {
       const before = await modules.calls.read(key);
-      if (before === wish) return { ok: true };
+      if (before === wanted) return { ok: true };
       if (before !== null) {
         const { clusterId: old, founder } = read(key, before);
         if (!isLaterEpoch(clusterId, old)) {
           return { ok: false, message: conflict(key, old, founder, clusterId) };
         }
       }
-      const { done } = await modules.calls.replace(key, before, wish);
+      const { done } = await modules.calls.replace(key, before, wanted);
       if (!done) throw new Error(`${key} was modified concurrently`);
       return { ok: true };
     },
@@ -94,7 +94,7 @@ export function restate(
 
 const IDENTITY = z.object({ clusterId: z.string().min(1), founder: z.string().min(1) });
 
-function written({ clusterId, founder }: Identity): string {
+function encodeIdentity({ clusterId, founder }: Identity): string {
   return JSON.stringify({ clusterId, founder });
 }
 

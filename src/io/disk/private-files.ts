@@ -28,7 +28,7 @@ const OWN =
 /** Matches the names that a file system creates in its root. */
 const OF_SYSTEM = /^lost\+found$/;
 
-export interface Narrowed {
+export interface PermissionReport {
   /** How many files and directories were accessible to other users and have now been fixed. */
   readonly count: number;
   /** Some paths that other users can still access, because they are links or this user may not change them. */
@@ -39,7 +39,7 @@ export interface Narrowed {
  * Removes the permissions of all users except the owner from a data directory. The directory itself keeps its mode if
  * it also holds unrelated files, as a home directory does. Rejects if the directory cannot be listed.
  */
-export async function makePrivate(dataDirectory: string): Promise<Narrowed> {
+export async function makePrivate(dataDirectory: string): Promise<PermissionReport> {
   const group = await sharedGroupOf(dataDirectory);
   const report: Report = { count: 0, left: [], group };
   const names = await namesIn(dataDirectory);
@@ -72,18 +72,18 @@ interface Report {
 }
 
 /** Fixes the modes of a path and everything below it. Files that are removed meanwhile are ignored. */
-async function narrowAll(place: string, report: Report): Promise<void> {
-  const found = await lstat(place).catch(() => null);
+async function narrowAll(file: string, report: Report): Promise<void> {
+  const found = await lstat(file).catch(() => null);
   if (found === null) return;
   if (found.isSymbolicLink()) {
-    await noteLink(place, report);
+    await noteLink(file, report);
     return;
   }
   if (!found.isFile() && !found.isDirectory()) return;
-  if (excessOf(found, report) !== 0) await narrow(place, report, constants.O_NOFOLLOW);
+  if (excessOf(found, report) !== 0) await narrow(file, report, constants.O_NOFOLLOW);
   if (!found.isDirectory()) return;
-  for (const name of await namesIn(place).catch(() => [])) {
-    await narrowAll(path.join(place, name), report);
+  for (const name of await namesIn(file).catch(() => [])) {
+    await narrowAll(path.join(file, name), report);
   }
 }
 
@@ -91,15 +91,15 @@ async function narrowAll(place: string, report: Report): Promise<void> {
  * Reports a link whose target other users can access. The target is not changed, because its mode is up to the user who
  * made the link.
  */
-async function noteLink(place: string, { left }: Report): Promise<void> {
-  const target = await stat(place).catch(() => null);
-  if (target !== null && (target.mode & OTHERS) !== 0 && left.length < NAMED_MAX) left.push(place);
+async function noteLink(file: string, { left }: Report): Promise<void> {
+  const target = await stat(file).catch(() => null);
+  if (target !== null && (target.mode & OTHERS) !== 0 && left.length < NAMED_MAX) left.push(file);
 }
 
 /** Fixes the mode of one file. It works through a file handle, so that the file it changes is the file it checked. */
-async function narrow(place: string, report: Report, flag: number): Promise<void> {
+async function narrow(file: string, report: Report, flag: number): Promise<void> {
   try {
-    const handle = await open(place, constants.O_RDONLY | constants.O_NONBLOCK | flag);
+    const handle = await open(file, constants.O_RDONLY | constants.O_NONBLOCK | flag);
     try {
       const found = await handle.stat();
       const excess = excessOf(found, report);
@@ -116,7 +116,7 @@ async function narrow(place: string, report: Report, flag: number): Promise<void
     }
   } catch (error) {
     const isGone = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    if (!isGone && report.left.length < NAMED_MAX) report.left.push(place);
+    if (!isGone && report.left.length < NAMED_MAX) report.left.push(file);
   }
 }
 

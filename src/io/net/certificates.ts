@@ -177,10 +177,10 @@ function certificateProblem(socket: Socket, named: Named, isShared: IsShared): s
     socket instanceof TLSSocket
       ? (socket.getPeerCertificate().raw as Buffer | undefined)
       : undefined;
-  if (raw === undefined) return `${personOf(named)} presented no certificate`;
+  if (raw === undefined) return `${nodeText(named)} presented no certificate`;
   const { authorizationError, authorized } = socket as TLSSocket;
   if (!authorized) {
-    return `the certificate of ${personOf(named)} is not trusted (${String(authorizationError)}): the CA file of both members must contain the CA that signed it`;
+    return `the certificate of ${nodeText(named)} is not trusted (${String(authorizationError)}): the CA file of both members must contain the CA that signed it`;
   }
   const certificate = new X509Certificate(raw);
   return isShared(certificate, named) ? null : namesProblem(certificate.subjectAltName, named);
@@ -193,7 +193,7 @@ function namesProblem(subjectAltName: string | undefined, { nodeId, name }: Name
   );
   if (wanted.some((each) => names.includes(each))) return null;
   const held = names.join(', ') || 'nobody';
-  return `the certificate of ${personOf({ nodeId, name })} names ${held}: its subjectAltName must include ${wanted.join(' or ')}`;
+  return `the certificate of ${nodeText({ nodeId, name })} names ${held}: its subjectAltName must include ${wanted.join(' or ')}`;
 }
 
 /**
@@ -205,6 +205,6 @@ export function namesIn(subjectAltName: string): string[] {
   return entries.map((entry) => entry.trim());
 }
 
-function personOf({ nodeId, name }: Named): string {
+function nodeText({ nodeId, name }: Named): string {
   return `node ${name} (${nodeId})`;
 }

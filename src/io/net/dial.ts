@@ -174,8 +174,8 @@ class Greeting {
   }
 
   /** Adds a listener to the socket, and removes it when the handshake ends. */
-  #on<T extends readonly unknown[]>(event: string, listener: (...facts: T) => void): void {
-    const heard = listener as (...facts: readonly unknown[]) => void;
+  #on<T extends readonly unknown[]>(event: string, listener: (...args: T) => void): void {
+    const heard = listener as (...args: readonly unknown[]) => void;
     this.#socket.on(event, heard);
     this.#undo.push(() => this.#socket.off(event, heard));
   }

@@ -130,11 +130,11 @@ export async function listenForPeers(
     get refusals() {
       return acceptor.refusals;
     },
-    close: () => closed(server, acceptor),
+    close: () => closeServer(server, acceptor),
   };
 }
 
-async function closed(server: Server, acceptor: PeerAcceptor): Promise<void> {
+async function closeServer(server: Server, acceptor: PeerAcceptor): Promise<void> {
   const ended = new Promise((resolve) => server.close(resolve));
   acceptor.close();
   await ended;
@@ -167,7 +167,7 @@ class PeerAcceptor {
     raw.on('close', () => this.#left(pending));
     this.#pending.set(pending.key, pending);
     this.#limit(pending, HELLO_LIMIT_MS);
-    this.#sendOldestAway();
+    this.#closeOldest();
     if (this.#tlsServer === null) this.#readHello(pending, raw);
     else this.#sniff(pending, this.#tlsServer);
   }
@@ -179,10 +179,10 @@ class PeerAcceptor {
     sentence: string,
     encode: (answer: Answer) => Uint8Array,
   ): void {
-    const facts = { from: inbound.remoteHost, reason: sentence };
+    const fields = { from: inbound.remoteHost, reason: sentence };
     this.refusals++;
-    if (code !== 'retry') this.#modules.limitedLog.warn('peer rejected', facts, sentence);
-    else this.#modules.logger.debug('peer asked to retry', facts);
+    if (code !== 'retry') this.#modules.limitedLog.warn('peer rejected', fields, sentence);
+    else this.#modules.logger.debug('peer asked to retry', fields);
     inbound.part(encode(refused(code, sentence)));
   }
 
@@ -205,7 +205,7 @@ class PeerAcceptor {
         tlsServer.emit('connection', raw);
         return;
       }
-      this.#sendAway(pending, PLAIN_HERE_TLS);
+      this.#logRejection(pending, PLAIN_HERE_TLS);
       raw.resume().end(encodeAnswer(refused('refused', PLAIN_HERE_TLS)));
     });
   }
@@ -222,7 +222,7 @@ class PeerAcceptor {
       // If the socket has no address any more, it is already closed, and that is logged elsewhere.
       const pending = this.#pending.get(farEnd(socket));
       const { code = error.message } = error as NodeJS.ErrnoException;
-      if (pending !== undefined) this.#sendAway(pending, `TLS handshake failed: ${code}`);
+      if (pending !== undefined) this.#logRejection(pending, `TLS handshake failed: ${code}`);
       socket.destroy();
     });
     return server;
@@ -357,8 +357,8 @@ class PeerAcceptor {
         return `hello of ${problem.sizeBytes} bytes exceeds the limit of ${problem.sizeBytesMax}`;
       case 'tag': {
         const version = versionOf(problem.tag);
-        const told = version === null ? null : this.#problemOfVersion(version);
-        if (told !== null) return told;
+        const mismatch = version === null ? null : this.#problemOfVersion(version);
+        if (mismatch !== null) return mismatch;
         return problem.tag[0] === TLS_HANDSHAKE
           ? TLS_HERE_PLAIN
           : 'client does not speak the Tocsin peer protocol';
@@ -367,7 +367,7 @@ class PeerAcceptor {
   }
 
   /** Counts and logs a connection that is closed without a further answer. */
-  #sendAway(pending: PendingConnection, reason: string): void {
+  #logRejection(pending: PendingConnection, reason: string): void {
     pending.settled = true;
     this.refusals++;
     this.#modules.limitedLog.warn('peer rejected', { from: pending.remoteHost, reason }, reason);
@@ -376,15 +376,16 @@ class PeerAcceptor {
   #limit(pending: PendingConnection, limitMs: number): void {
     pending.cancelLimit();
     pending.cancelLimit = this.#modules.clock.after(limitMs, () => {
-      if (!pending.settled) this.#sendAway(pending, `no hello within ${limitMs / 1_000} s`);
+      if (!pending.settled) this.#logRejection(pending, `no hello within ${limitMs / 1_000} s`);
       pending.raw.destroy();
     });
   }
 
-  #sendOldestAway(): void {
+  #closeOldest(): void {
     const [oldest] = this.#pending.values();
     if (this.#pending.size <= PENDING_MAX || oldest === undefined) return;
-    if (!oldest.settled) this.#sendAway(oldest, `more than ${PENDING_MAX} handshakes are pending`);
+    if (!oldest.settled)
+      this.#logRejection(oldest, `more than ${PENDING_MAX} handshakes are pending`);
     oldest.raw.destroy();
   }
 
@@ -393,7 +394,7 @@ class PeerAcceptor {
     this.#forget(pending);
     // Do not log a connection that sent no data, because other programs open such connections to check the port.
     if (pending.settled || pending.raw.bytesRead === 0) return;
-    this.#sendAway(pending, this.#tlsServer === null ? LEFT_EARLY : LEFT_EARLY_WITH_TLS);
+    this.#logRejection(pending, this.#tlsServer === null ? LEFT_EARLY : LEFT_EARLY_WITH_TLS);
   }
 
   #forget(pending: PendingConnection): void {

@@ -49,7 +49,7 @@ export class OutgoingPeer {
   readonly #options: OutgoingPeerOptions;
   readonly #modules: OutgoingPeerModules;
   readonly #links: Readonly<Record<Channel, Link>>;
-  #toldAtMs = -Infinity;
+  #reportedAtMs = -Infinity;
   #lastProblem = '';
   #wasControlOpen = false;
   #hasBroken = false;
@@ -141,8 +141,8 @@ export class OutgoingPeer {
     this.#log(address, failure);
     if (failure.code === 'outdated') this.#options.onOutdated();
     const nowMs = this.#modules.clock.monotonicMs();
-    if (nowMs - this.#toldAtMs < UNREACHABLE_EVERY_MS) return;
-    this.#toldAtMs = nowMs;
+    if (nowMs - this.#reportedAtMs < UNREACHABLE_EVERY_MS) return;
+    this.#reportedAtMs = nowMs;
     this.#options.onUnreachable();
   }
 
@@ -152,14 +152,14 @@ export class OutgoingPeer {
    */
   #log(address: string, { code, problem }: Failure): void {
     const peer = this.#options.nodeId;
-    const facts = { peer, address, problem };
+    const fields = { peer, address, problem };
     if (code === 'refused' || code === 'outdated') {
-      this.#modules.limitedLog.warn('rejected by peer', facts, `${peer} ${problem}`);
+      this.#modules.limitedLog.warn('rejected by peer', fields, `${peer} ${problem}`);
     } else if (code === 'retry') {
-      this.#modules.logger.debug('peer not ready', facts);
+      this.#modules.logger.debug('peer not ready', fields);
     } else if (problem !== this.#lastProblem) {
       this.#lastProblem = problem;
-      this.#modules.limitedLog.warn('peer unreachable', facts, `${peer} ${problem}`);
+      this.#modules.limitedLog.warn('peer unreachable', fields, `${peer} ${problem}`);
     }
   }
 }

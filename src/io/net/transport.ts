@@ -219,8 +219,8 @@ class Tcp implements TcpTransport {
 
   send(to: string, frame: Uint8Array, channel: Channel): void {
     if (frame.length > this.#frameBytesMax) {
-      const facts = { to, sizeBytes: frame.length, sizeBytesMax: this.#frameBytesMax };
-      this.#limitedLog.warn('frame dropped: too large', facts, to);
+      const fields = { to, sizeBytes: frame.length, sizeBytesMax: this.#frameBytesMax };
+      this.#limitedLog.warn('frame dropped: too large', fields, to);
       this.#framesUndeliverable++;
       return;
     }

@@ -29,7 +29,7 @@ import { roleIn } from './cluster/member-status.ts';
 import type { Proposer } from './proposals/proposer.ts';
 import { ELECTION_TICKS, type RaftDriver } from './consensus/raft-driver.ts';
 import type { ReadIndex } from './consensus/read-index.ts';
-import type { Sender } from './delivery/sender.ts';
+import type { Dispatcher } from './delivery/dispatcher.ts';
 import type { StateMachine } from './consensus/state-machine.ts';
 import { Turns } from '../lib/turns.ts';
 
@@ -63,7 +63,7 @@ export interface LeadershipModules {
   readonly logTime: LogTimeKeeper;
   readonly announcement: Announcement;
   readonly proposer: Proposer;
-  readonly sender: Sender;
+  readonly dispatcher: Dispatcher;
   readonly decider: Decider;
   /** False once this node is stopping or has failed. */
   readonly isRunning: () => boolean;
@@ -307,11 +307,11 @@ export class Leadership {
    * entry.
    */
   *#lead(term: number): Steps<void> {
-    const orphans = yield* this.#modules.sender.orphans();
+    const interrupted = yield* this.#modules.dispatcher.interruptedOutcomes();
     const announced = yield* this.#modules.announcement.firstCommands();
     if (term !== this.#term || !this.isLeader() || !this.#modules.isRunning()) return;
     this.#leadingTerm = term;
-    this.#proposeLeaderStart(orphans, announced);
+    this.#proposeLeaderStart(interrupted, announced);
   }
 
   /**
@@ -319,19 +319,19 @@ export class Leadership {
    * accepted.
    */
   #proposeLeaderStart(all: readonly Outcome[], announced: readonly Command[]): void {
-    const { logTime, machine, proposer, sender } = this.#modules;
+    const { logTime, machine, proposer, dispatcher } = this.#modules;
     // There may be more open attempts than fit into one entry. The rest are reported after the commit.
-    const orphans = all.slice(0, ENTRY_COMMANDS);
+    const interrupted = all.slice(0, ENTRY_COMMANDS);
     const term = this.#term;
     const rules = this.#foundingRules();
     const commands: readonly Command[] = [
       logTime.gaps.leaderStart(machine.appliedAt),
       ...rules,
       ...readableCommands({ reducers: rules[0] ?? machine.state.reducers }, announced),
-      ...orphans,
+      ...interrupted,
     ];
     proposer.proposeFirst(commands, (result) => {
-      if (result.ok) sender.report(all.slice(orphans.length));
+      if (result.ok) dispatcher.report(all.slice(interrupted.length));
       this.#onLeaderStart(result, term);
     });
   }

@@ -131,11 +131,11 @@ export class Node implements NodeHandle, PeerReceiver {
     this.#parts.departures.announce();
     this.#parts.decider.stop();
     // Wait for attempts that are still being appended, and send them. Otherwise their outcome would be unknown.
-    await this.#settled();
-    await this.#parts.sender.drain(DRAIN_MS);
+    await this.#waitUntilIdle();
+    await this.#parts.dispatcher.drain(DRAIN_MS);
     await this.#parts.departures.leave();
     if (!this.#hasFailed()) this.#phase = 'stopping';
-    await this.#settled();
+    await this.#waitUntilIdle();
     this.#ticker.stop();
     this.#parts.forwarder.pause();
     this.#parts.statusPoller.pause();
@@ -327,7 +327,7 @@ export class Node implements NodeHandle, PeerReceiver {
   }
 
   /** Resolves when every proposal is applied or refused, or after {@link DRAIN_MS}. */
-  async #settled(): Promise<void> {
+  async #waitUntilIdle(): Promise<void> {
     const { clock } = this.#modules;
     const until = clock.monotonicMs() + DRAIN_MS;
     while (!this.#parts.proposer.isIdle) {
@@ -370,7 +370,7 @@ export class Node implements NodeHandle, PeerReceiver {
     if (this.#parts.leadership.isServing()) this.#parts.pollers.tick();
     const isDuty = this.#ticks % DUTY_TICKS === 0;
     if (isDuty) this.#runDuties();
-    if (isDuty || this.#parts.seriesExpiry.isLooking) this.#parts.seriesExpiry.tick();
+    if (isDuty || this.#parts.seriesExpiry.isScanning) this.#parts.seriesExpiry.tick();
   }
 
   /**
@@ -379,7 +379,7 @@ export class Node implements NodeHandle, PeerReceiver {
    */
   #ticksTogether(): number {
     const { cluster, fitness, machine, proposer, raft, rollbackCheck, seriesExpiry } = this.#parts;
-    const isBusy = !proposer.isIdle || fitness.isAsking || seriesExpiry.isLooking;
+    const isBusy = !proposer.isIdle || fitness.isAsking || seriesExpiry.isScanning;
     if (isBusy || !rollbackCheck.isOver) return 1;
     const { electionElapsed, leader, role, transferTarget } = raft.status();
     if (leader === null || transferTarget !== null) return 1;

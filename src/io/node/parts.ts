@@ -31,7 +31,7 @@ import type { Decider } from './delivery/decider.ts';
 import type { Forwarder } from './delivery/forwarder.ts';
 import type { ReceiverProbes } from './delivery/receiver-probes.ts';
 import type { SenderAnnouncer } from './delivery/sender-announcer.ts';
-import type { Sender } from './delivery/sender.ts';
+import type { Dispatcher } from './delivery/dispatcher.ts';
 import type { StatusPoller } from './delivery/status-poller.ts';
 import type { EffectHandler } from './effects.ts';
 import type { IncomingFrames } from './incoming-frames.ts';
@@ -79,7 +79,7 @@ export interface NodeParts {
   readonly probes: ReceiverProbes;
   readonly forwarder: Forwarder;
   readonly senderAnnouncer: SenderAnnouncer;
-  readonly sender: Sender;
+  readonly dispatcher: Dispatcher;
   readonly statusPoller: StatusPoller;
   readonly decider: Decider;
 

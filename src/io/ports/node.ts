@@ -73,15 +73,15 @@ export interface NodeHandle extends Ingest {
   onApplied(listener: AppliedListener): () => void;
 }
 
-export type AppliedListener = (view: View, happened: Happened) => void;
+export type AppliedListener = (view: View, applied: AppliedTransitions) => void;
 
 /** The transitions of a group of entries: the first few, and how many more were omitted. */
-export interface Happened {
-  readonly facts: readonly AppliedFact[];
+export interface AppliedTransitions {
+  readonly transitions: readonly AppliedTransition[];
   readonly omitted: number;
 }
 
-export interface AppliedFact {
+export interface AppliedTransition {
   readonly index: number;
   readonly term: number;
   readonly at: number;

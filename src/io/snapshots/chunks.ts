@@ -30,7 +30,7 @@ import {
 } from './parts.ts';
 import { READ_AHEAD, readChunk, readPages } from './read.ts';
 import { PageHashes } from './root.ts';
-import { notificationsFirst, SharedTexts } from './shared-texts.ts';
+import { notificationsFirst, SharedStrings } from './shared-strings.ts';
 import type { EventLoopYield } from '../lib/event-loop-yield.ts';
 import type { KeyValues, KeyValueWrite } from './key-value.ts';
 import { BATCH_KEYS_MAX, type SnapshotWrites } from './writes.ts';
@@ -98,7 +98,7 @@ export class StoredChunks {
   /** Returns the state that `manifest` describes, or a message about the first problem found. */
   async readState(manifest: Manifest, slices: EventLoopYield): Promise<State | string> {
     const pages: StatePage[] = [];
-    const texts = new SharedTexts();
+    const texts = new SharedStrings();
     const chunks = notificationsFirst(manifest.chunks);
     try {
       for await (const read of readPages(this.#db, { ...manifest, chunks }, texts.decode)) {
@@ -229,8 +229,8 @@ export class StoredChunks {
    */
   async #writeParts(hash: string, bytes: Uint8Array, slices: EventLoopYield): Promise<Uint8Array> {
     const parts = partsOf(bytes);
-    for (const [place, value] of parts.entries()) {
-      await this.#writes.batch([{ type: 'put', key: partKey(hash, place), value }]);
+    for (const [position, value] of parts.entries()) {
+      await this.#writes.batch([{ type: 'put', key: partKey(hash, position), value }]);
       await slices.pause();
     }
     return encodePartCount(parts.length);

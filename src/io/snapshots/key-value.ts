@@ -32,7 +32,7 @@ export type KeyValueWrite =
 
 export interface KeyValues extends ReadableKeyValues {
   /** The location of the database, for messages. */
-  readonly place: string;
+  readonly location: string;
   /**
    * Applies and syncs `writes`, then replaces the note if one is given. Until `syncDirectory` is called, a power cut
    * may undo the newest batches, each as a whole and the newest first.

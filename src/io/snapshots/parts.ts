@@ -19,8 +19,8 @@ export const PART_KEYS = { gt: 'part/', lt: 'part0' } as const;
 /** No msgpack value begins with this byte. */
 const NEVER_USED = 0xc1;
 
-export function partKey(chunkHash: string, place: number): string {
-  return `${PART_KEYS.gt}${chunkHash}/${place}`;
+export function partKey(chunkHash: string, position: number): string {
+  return `${PART_KEYS.gt}${chunkHash}/${position}`;
 }
 
 /** Returns the hash of the chunk that a part's key belongs to. */
@@ -29,8 +29,8 @@ export function hashOfPartKey(key: string): string {
 }
 
 export function partsOf(bytes: Uint8Array): readonly Uint8Array[] {
-  return Array.from({ length: Math.ceil(bytes.length / PART_BYTES) }, (_, place) => {
-    return bytes.subarray(place * PART_BYTES, (place + 1) * PART_BYTES);
+  return Array.from({ length: Math.ceil(bytes.length / PART_BYTES) }, (_, position) => {
+    return bytes.subarray(position * PART_BYTES, (position + 1) * PART_BYTES);
   });
 }
 

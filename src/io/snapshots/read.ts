@@ -142,11 +142,12 @@ async function readParts(db: ReadableKeyValues, hash: string, count: number): Pr
   if (!last.ok) return { ok: false, fault: `has a part that ${last.fault}` };
   const bytes = new Uint8Array((count - 1) * PART_BYTES + last.bytes.length);
   const hashing = hashInSteps(bytes);
-  for (let place = 0; place < count; place++) {
-    const part: ReadValue = place === count - 1 ? last : await readValue(db, partKey(hash, place));
+  for (let position = 0; position < count; position++) {
+    const part: ReadValue =
+      position === count - 1 ? last : await readValue(db, partKey(hash, position));
     if (!part.ok) return { ok: false, fault: `has a part that ${part.fault}` };
     if (part !== last && part.bytes.length !== PART_BYTES) return ANOTHER_HASH;
-    bytes.set(part.bytes, place * PART_BYTES);
+    bytes.set(part.bytes, position * PART_BYTES);
     hashing.next();
   }
   return runToCompletion(hashing) === hash ? { ok: true, bytes } : ANOTHER_HASH;

@@ -74,7 +74,7 @@ export async function openStoreIn(
     return { ok: true, store: new KeyValueSnapshots(db, { batchBytesMax, reducersMax }, pace) };
   }
   await db.close();
-  return { ok: false, code: 'newer-format', message: `${db.place}: ${newer}` };
+  return { ok: false, code: 'newer-format', message: `${db.location}: ${newer}` };
 }
 
 /**

@@ -88,7 +88,7 @@ export class SnapshotWrites {
       await write();
     } catch (error) {
       this.#failure = new SnapshotWriteFailed(
-        `${this.#db.place} cannot be written: ${(error as Error).message}. Nothing more is written ` +
+        `${this.#db.location} cannot be written: ${(error as Error).message}. Nothing more is written ` +
           'to it by this process: check the disk, then restart',
         { cause: error },
       );

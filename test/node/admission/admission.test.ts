@@ -31,7 +31,7 @@ class World {
     release: () => undefined,
     shortfall: () => Promise.resolve(null),
   };
-  isCutting = false;
+  isPruning = false;
   readonly clock = new HandClock(0);
   readonly proposed: Command[] = [];
   readonly offered: Observe[] = [];
@@ -51,7 +51,7 @@ class World {
         onRefused: (limit, count) => this.refused.push(`${limit} ${count}`),
       },
       {
-        isCutting: () => this.isCutting,
+        isPruning: () => this.isPruning,
         append: (commands) => {
           this.proposed.push(...commands);
           return Promise.resolve({ ok: true, index: 1, at: 1 });
@@ -100,11 +100,11 @@ const alert = (name: string): Command => ({
 describe('while history is dropped for --retention', () => {
   it('alerts wait until that ends, and later ones do not overtake them', async () => {
     const world = new World({});
-    world.isCutting = true;
+    world.isPruning = true;
     void world.admission.admit([alert('First')]);
     await world.pass(100);
     expect(world.proposed).toEqual([]);
-    world.isCutting = false;
+    world.isPruning = false;
     void world.admission.admit([alert('Second')]);
     await world.pass(100);
     expect(world.proposed).toEqual([alert('First'), alert('Second')]);
@@ -112,7 +112,7 @@ describe('while history is dropped for --retention', () => {
 
   it('alerts are accepted within a second, however long it takes', async () => {
     const world = new World({});
-    world.isCutting = true;
+    world.isPruning = true;
     void world.admission.admit([alert('First')]);
     await world.pass(1_000);
     expect(world.proposed).toEqual([alert('First')]);

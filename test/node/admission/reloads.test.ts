@@ -68,7 +68,7 @@ function admissionOf(
       seriesId: () => -1,
       onRefused: () => undefined,
     },
-    { isCutting: () => false, append, offer: () => false },
+    { isPruning: () => false, append, offer: () => false },
   );
 }
 

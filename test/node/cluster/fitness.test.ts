@@ -7,8 +7,8 @@ import {
   TRANSFER_PAUSE_MS,
   isSettled,
   mayTransfer,
-  successor,
-  troublesOf,
+  chooseSuccessor,
+  fitnessProblems,
   type Candidate,
   type TransferDecision,
 } from '../../../src/io/node/cluster/fitness.ts';
@@ -42,8 +42,8 @@ describe('a member takes the place of the leader', () => {
   test('never while the leader has no problem, whatever the others report', () => {
     fc.assert(
       fc.property(fitness, fc.array(fitness), (own, others) => {
-        fc.pre(troublesOf(own).length === 0);
-        expect(successor(own, candidates(others))).toBeNull();
+        fc.pre(fitnessProblems(own).length === 0);
+        expect(chooseSuccessor(own, candidates(others))).toBeNull();
       }),
     );
   });
@@ -51,7 +51,7 @@ describe('a member takes the place of the leader', () => {
   test('never when all report the same: a receiver that is down for all members moves nothing', () => {
     fc.assert(
       fc.property(fitness, fc.integer({ min: 1, max: 6 }), (own, count) => {
-        expect(successor(own, candidates(Array<Fitness>(count).fill(own)))).toBeNull();
+        expect(chooseSuccessor(own, candidates(Array<Fitness>(count).fill(own)))).toBeNull();
       }),
     );
   });
@@ -59,8 +59,8 @@ describe('a member takes the place of the leader', () => {
   test('never from one to the other and back while their figures do not change', () => {
     fc.assert(
       fc.property(fitness, fitness, (a, b) => {
-        const there = successor(a, [{ node: 'b', fitness: b }]);
-        const back = successor(b, [{ node: 'a', fitness: a }]);
+        const there = chooseSuccessor(a, [{ node: 'b', fitness: b }]);
+        const back = chooseSuccessor(b, [{ node: 'a', fitness: a }]);
         expect(there === null || back === null).toBe(true);
       }),
     );
@@ -75,7 +75,7 @@ describe('a member takes the place of the leader', () => {
           expect(led.has(leader)).toBe(false);
           led.add(leader);
           const others = candidates(all).filter(({ node }) => node !== `n${leader}`);
-          const decision = successor(all[leader] ?? FIT, others);
+          const decision = chooseSuccessor(all[leader] ?? FIT, others);
           if (decision === null) return;
           leader = Number(decision.to.slice(1));
         }
@@ -87,12 +87,12 @@ describe('a member takes the place of the leader', () => {
   test('only if it has no more unreachable receivers than the leader, and no other problem', () => {
     fc.assert(
       fc.property(fitness, fc.array(fitness, { minLength: 1 }), (own, others) => {
-        const decision = successor(own, candidates(others));
+        const decision = chooseSuccessor(own, candidates(others));
         if (decision === null) return;
         const chosen = others[Number(decision.to.slice(1))] ?? FIT;
         expect(chosen.unreachable.length).toBeLessThanOrEqual(own.unreachable.length);
-        expect(troublesOf(own)).toEqual(expect.arrayContaining([...troublesOf(chosen)]));
-        expect(troublesOf(own)).toContain(decision.because);
+        expect(fitnessProblems(own)).toEqual(expect.arrayContaining([...fitnessProblems(chosen)]));
+        expect(fitnessProblems(own)).toContain(decision.because);
       }),
     );
   });
@@ -101,7 +101,7 @@ describe('a member takes the place of the leader', () => {
     fc.assert(
       fc.property(fitness, fc.array(fitness, { minLength: 2, maxLength: 6 }), (own, others) => {
         const all = candidates(others);
-        expect(successor(own, all.toReversed())).toEqual(successor(own, all));
+        expect(chooseSuccessor(own, all.toReversed())).toEqual(chooseSuccessor(own, all));
       }),
     );
   });
@@ -118,14 +118,14 @@ describe('a member takes the place of the leader', () => {
   ];
   test.for(TROUBLES)('that %s, if it does not have the same problem', ([, trouble, because]) => {
     const own = { ...FIT, ...trouble };
-    expect(troublesOf(own)).toEqual([because]);
-    expect(successor(own, [{ node: 'b', fitness: FIT }])).toEqual({ to: 'b', because });
+    expect(fitnessProblems(own)).toEqual([because]);
+    expect(chooseSuccessor(own, [{ node: 'b', fitness: FIT }])).toEqual({ to: 'b', because });
   });
 
   test('never for a problem of which it has no figures of its own', () => {
     const unknown = { ...FIT, syncMs: null, descriptorsFree: null };
     const of = (own: Partial<Fitness>): TransferDecision | null =>
-      successor({ ...FIT, ...own }, [{ node: 'b', fitness: unknown }]);
+      chooseSuccessor({ ...FIT, ...own }, [{ node: 'b', fitness: unknown }]);
     expect(of({ syncMs: 5_000 })).toBeNull();
     expect(of({ descriptorsFree: 0 })).toBeNull();
     expect(of({ unreachable: KEYS })).toEqual({ to: 'b', because: 'receivers' });
@@ -133,7 +133,7 @@ describe('a member takes the place of the leader', () => {
 
   test('when both cannot reach some receivers, only if it reaches twice as many', () => {
     const missing = (own: number, other: number): TransferDecision | null =>
-      successor({ ...FIT, unreachable: KEYS.slice(0, own) }, [
+      chooseSuccessor({ ...FIT, unreachable: KEYS.slice(0, own) }, [
         { node: 'b', fitness: { ...FIT, unreachable: KEYS.slice(0, other) } },
       ]);
     expect(missing(2, 1)).not.toBeNull();
@@ -143,7 +143,7 @@ describe('a member takes the place of the leader', () => {
 
   test('the member with the fewest problems', () => {
     const own = { ...FIT, unreachable: KEYS };
-    const decision = successor(own, [
+    const decision = chooseSuccessor(own, [
       { node: 'a', fitness: { ...FIT, unreachable: KEYS.slice(0, 1) } },
       { node: 'b', fitness: { ...FIT, syncMs: 200 } },
       { node: 'c', fitness: FIT },

@@ -5,7 +5,7 @@ import type { Command } from '../../../src/commands/command.ts';
 import { nextCronTime } from '../../../src/io/lib/time/cron.ts';
 import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import { Decider } from '../../../src/io/node/delivery/decider.ts';
-import { Sender } from '../../../src/io/node/delivery/sender.ts';
+import { Dispatcher } from '../../../src/io/node/delivery/dispatcher.ts';
 import { VirtualClock } from '../../simulator/virtual-clock.ts';
 import { VirtualTime } from '../../simulator/virtual-time.ts';
 import { sendLimits } from '../../../src/projections/next-commands.ts';
@@ -77,7 +77,7 @@ async function firstProposals(
     random: { next: () => 0, uuid: () => 'id' },
     state: () => state,
   };
-  const sender = new Sender(
+  const dispatcher = new Dispatcher(
     { node: 'n1', clusterId: 'cluster-1', externalUrl: () => '' },
     {
       ...modules,
@@ -93,7 +93,7 @@ async function firstProposals(
   };
   new Decider(
     { node: 'n1', integrationTypes: new Set(['webhook']), limits: sendLimits() },
-    { ...modules, localTimeIn, nextCronTime, sender, appliedAt: () => START, now, propose },
+    { ...modules, localTimeIn, nextCronTime, dispatcher, appliedAt: () => START, now, propose },
   ).start(0);
   await time.run(1_000);
   return proposed;

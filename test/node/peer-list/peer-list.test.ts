@@ -144,7 +144,7 @@ describe('members', () => {
 
   it.each<[string, string, Setup, boolean]>([
     ['the list was changed to itself', 'a', { wantedList: ALL }, true],
-    ['it has one peer and no peer port', '', { isOrder: true, expect: null }, true],
+    ['it has one peer and no peer port', '', { forcesRecovery: true, expect: null }, true],
     ['its peers are only unreachable', 'a b c', { wantedList: ALL }, false],
     ['the list always named only itself', 'a', {}, false],
     ['the one address is another', 'b', { wantedList: ALL }, false],

@@ -8,7 +8,7 @@ import { VirtualClock } from '../../simulator/virtual-clock.ts';
 import { VirtualTime } from '../../simulator/virtual-time.ts';
 
 export interface Setup extends Partial<
-  Pick<PeerListOptions, 'expect' | 'isOrder' | 'label' | 'mergesInto'>
+  Pick<PeerListOptions, 'expect' | 'forcesRecovery' | 'label' | 'mergesInto'>
 > {
   /** It answers a survey without its list, and admits every node. */
   readonly isEarlierRelease?: boolean;
@@ -59,7 +59,14 @@ export class World {
     const self = { nodeId: id, name: id, peerAddress: `${id}:1`, httpAddress: '', clusterId: '' };
     const addresses = listed.split(' ').flatMap((host) => (host === '' ? [] : [`${host}:1`]));
     const list = new PeerList(
-      { expect: 'listed', isOrder: false, ...setup, addresses, isShadow: false, self: () => self },
+      {
+        expect: 'listed',
+        forcesRecovery: false,
+        ...setup,
+        addresses,
+        isShadow: false,
+        self: () => self,
+      },
       {
         clock: this.#clock,
         random: this.#random,

@@ -87,7 +87,7 @@ test('a breach does not overtake a posted reading of its series', async () => {
 describe('the queue', () => {
   const add = (queue: ProposalQueue, prefix: string, count: number, since: number): boolean => {
     const readings = readingsOf(many(prefix, count, 1));
-    if (prefix.startsWith('breach')) queue.advance(readings);
+    if (prefix.startsWith('breach')) queue.prioritize(readings);
     return queue.addOffered({ readings, lost: () => undefined }, since);
   };
   const take = (queue: ProposalQueue): readonly string[] =>

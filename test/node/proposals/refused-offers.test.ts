@@ -37,7 +37,7 @@ async function follower() {
       state: () => INITIAL_STATE,
       gapDetector: new GapDetector(
         'b',
-        { logClock: { now: () => 0 } as LogClock, knowsSteps: () => true },
+        { logClock: { now: () => 0 } as LogClock, canRecordJumps: () => true },
         0,
       ),
       offsetMs: () => 0,

@@ -30,7 +30,7 @@ class Queues {
     },
     namesInBreach: ({ ids, values }) =>
       new Set([...ids].filter((id, i) => id < 0 && values[i]! % 3 === 0).map((id) => -1 - id)),
-    advance: (readings) => void this.#advanced.add(readings),
+    prioritize: (readings) => void this.#advanced.add(readings),
   });
 
   /** Folds and settles the newest advanced readings, before all that were queued earlier. */

@@ -81,7 +81,7 @@ async function enforce({ log, snapshots, newest, now = 0, ...limits }: Kept): Pr
       snapshots,
       newest: () => newest,
       takeSnapshot: () => Promise.resolve(false),
-      onCut: (index) => cuts.push(index),
+      onPrune: (index) => cuts.push(index),
     },
   );
   await retention.enforce();
@@ -221,7 +221,7 @@ describe('a snapshot is due', () => {
         view: () => ({ state: INITIAL_STATE, index, term: 1, at: 1 }),
         configAt: () => ({ index: 0, confState: EMPTY_CONFIG }),
         onSnapshot: (at) => all.push(at),
-        onCut: () => undefined,
+        onPrune: () => undefined,
         onFailure: (error) => {
           throw error;
         },

@@ -8,7 +8,7 @@ import type { Command } from '../../../src/commands/command.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
 import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import { nodeDigest } from '../../../src/io/disk/digest.ts';
-import { middleOf } from '../../../src/io/node/time/log-clock.ts';
+import { medianOf } from '../../../src/io/node/time/log-clock.ts';
 import { NEWEST_BUILD } from '../../simulator/builds.ts';
 import { EPOCH_MS, SimulatedCluster } from '../../simulator/cluster.ts';
 import { type Host } from '../../simulator/host.ts';
@@ -376,11 +376,11 @@ describe('the clock of one member of three', () => {
 });
 
 test('of several clocks the middle one is believed, of an even number one of the middle two', () => {
-  expect(middleOf([0])).toEqual({ low: 0, high: 0 });
-  expect(middleOf([0, 5_000])).toEqual({ low: 0, high: 5_000 });
-  expect(middleOf([0, 6_000, 5_000])).toEqual({ low: 5_000, high: 5_000 });
-  expect(middleOf([0, -3, 9])).toEqual({ low: 0, high: 0 });
-  expect(middleOf([0, 7, 6, 5])).toEqual({ low: 5, high: 6 });
+  expect(medianOf([0])).toEqual({ low: 0, high: 0 });
+  expect(medianOf([0, 5_000])).toEqual({ low: 0, high: 5_000 });
+  expect(medianOf([0, 6_000, 5_000])).toEqual({ low: 5_000, high: 5_000 });
+  expect(medianOf([0, -3, 9])).toEqual({ low: 0, high: 0 });
+  expect(medianOf([0, 7, 6, 5])).toEqual({ low: 5, high: 6 });
 });
 
 describe('a cluster that restarts while one clock is an hour ahead', () => {

@@ -1,5 +1,5 @@
 /**
- * Bugs of the node around the core: of its loop, its log, its sender, its fold. Only whole clusters
+ * Bugs of the node around the core: of its loop, its log, its dispatcher, its fold. Only whole clusters
  * can notice most of them, and whole clusters must.
  */
 
@@ -21,7 +21,7 @@ const DRIVER = 'src/io/node/consensus/raft-driver.ts';
 const LEADERSHIP = 'src/io/node/leadership.ts';
 const MACHINE = 'src/io/node/consensus/state-machine.ts';
 const PROPOSER = 'src/io/node/proposals/proposer.ts';
-const SENDER = 'src/io/node/delivery/sender.ts';
+const DISPATCHER = 'src/io/node/delivery/dispatcher.ts';
 
 export const MUTANTS: readonly Mutant[] = [
   ...FRAME_MUTANTS,
@@ -131,21 +131,21 @@ export const MUTANTS: readonly Mutant[] = [
       {
         file: 'src/io/node/delivery/decider.ts',
         was: 'const result = await propose([command]);',
-        becomes: `if (command.kind === 'attempt') sender.start(command);\nconst result = await propose([command]);`,
+        becomes: `if (command.kind === 'attempt') dispatcher.start(command);\nconst result = await propose([command]);`,
       },
       {
-        file: SENDER,
+        file: DISPATCHER,
         was: 'if (notification === undefined || !this.#isOpen(id, attempt.try)) return;',
         becomes:
           'if (notification === undefined || this.#underWay.has(attemptKey(id, attempt.try))) return;',
       },
       {
-        file: SENDER,
+        file: DISPATCHER,
         was: 'try: notification.tries,\n      idempotencyKey',
         becomes: 'try: notification.tries + 1,\n      idempotencyKey',
       },
       {
-        file: SENDER,
+        file: DISPATCHER,
         was: 'isStale = !confirmed.isFresh() || !this.#isOpen(id, notification.tries);',
         becomes: 'isStale = !confirmed.isFresh();',
       },
@@ -155,7 +155,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'every attempt of a notification has a key of its own',
     edits: [
       {
-        file: SENDER,
+        file: DISPATCHER,
         was: '${keyOf(id, notification)}`,',
         becomes: '${keyOf(id, notification)}/${notification.tries}`,',
       },
@@ -173,7 +173,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a new leader does not end the attempts of its predecessor',
-    edits: [{ file: LEADERSHIP, was: '      ...orphans,\n', becomes: '' }],
+    edits: [{ file: LEADERSHIP, was: '      ...interrupted,\n', becomes: '' }],
   },
   {
     name: 'the state of a snapshot that arrived is not taken over',

@@ -119,7 +119,7 @@ export class Pod {
       {
         addresses: isAlone ? [] : list,
         expect: isAlone ? null : 'listed',
-        isOrder: isAlone,
+        forcesRecovery: isAlone,
         isShadow: false,
         label: this.label,
         mergesInto: this.facts.mergesInto,

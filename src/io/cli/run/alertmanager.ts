@@ -170,7 +170,7 @@ function optionsOf(
     flagNames: FLAG_NAMES,
     configFile: flags['config.file'],
     dataDirectory: flags['storage.path'],
-    takesOver: true,
+    importsAlertmanager: true,
     name: flags['cluster.peerName'] || defaultName(peer),
     http,
     moreHttp,

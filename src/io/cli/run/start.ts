@@ -314,7 +314,7 @@ function optionsOf(flags: Flags): Omit<DaemonOptions, 'peerTls' | 'programs'> {
     configFile: flags.config,
     shardingFile: flags.shardingConfig,
     dataDirectory: flags.dataDir,
-    takesOver: false,
+    importsAlertmanager: false,
     name: flags.name,
     http: flags.http,
     moreHttp: [],

@@ -44,7 +44,7 @@ export function createJoiner(
     {
       addresses: join,
       expect: discovery === null ? bootstrapExpect : null,
-      isOrder: listsOnlySelf,
+      forcesRecovery: listsOnlySelf,
       isShadow: shadow,
       // Truncate the label: `tocsin alertmanager` accepts labels that are too long for a survey message.
       label: clusterLabel.slice(0, LABEL_LENGTH_MAX).toWellFormed(),

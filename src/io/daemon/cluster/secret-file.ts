@@ -68,7 +68,7 @@ export async function warnOfReaders(
 }
 
 /** The file is polled, because file watching can miss a rename, or a change on a network disk or in a container. */
-const LOOK_EVERY_MS = 5_000;
+const CHECK_EVERY_MS = 5_000;
 
 export interface SecretFileOptions {
   readonly file: string;
@@ -88,7 +88,7 @@ export class SecretFile {
   constructor(options: SecretFileOptions) {
     this.#options = options;
     this.#secrets = JSON.stringify(options.secrets);
-    this.#waitAndLook();
+    this.#schedulePoll();
   }
 
   /** The latest failure to read the file, or null if the latest read succeeded. */
@@ -97,7 +97,7 @@ export class SecretFile {
   }
 
   /** Reads the file now. */
-  async look(): Promise<void> {
+  async reload(): Promise<void> {
     const { clock, file, logger, onChange } = this.#options;
     try {
       const secrets = await readSecretFile(file);
@@ -129,10 +129,10 @@ export class SecretFile {
     this.#cancel();
   }
 
-  #waitAndLook(): void {
-    this.#cancel = this.#options.clock.after(LOOK_EVERY_MS, () => {
-      void this.look().finally(() => {
-        if (!this.#isStopped) this.#waitAndLook();
+  #schedulePoll(): void {
+    this.#cancel = this.#options.clock.after(CHECK_EVERY_MS, () => {
+      void this.reload().finally(() => {
+        if (!this.#isStopped) this.#schedulePoll();
       });
     });
   }

@@ -48,7 +48,7 @@ export interface ConfigFileModules {
 
 /** How long a reload waits for the node to become ready. A proposal waits equally long for a leader. */
 const READY_TIMEOUT_MS = 10_000;
-const READY_LOOK_MS = 50;
+const READY_CHECK_MS = 50;
 const NOT_READY =
   'this node is not ready: it is replaying its log or has no leader; retry the reload';
 
@@ -277,7 +277,7 @@ export class ConfigFile implements NodeConfiguration {
   async #waitFor(node: Pick<NodeHandle, 'ready'>): Promise<void> {
     const { clock } = this.#modules;
     const untilMs = clock.monotonicMs() + READY_TIMEOUT_MS;
-    do await new Promise<void>((resolve) => clock.after(READY_LOOK_MS, resolve));
+    do await new Promise<void>((resolve) => clock.after(READY_CHECK_MS, resolve));
     while (!node.ready() && clock.monotonicMs() < untilMs);
     this.#waiting = null;
   }

@@ -40,7 +40,7 @@ export function inParts({ config: given, ...command }: ApplyConfig): ConfigInPar
     command,
     fields,
     values: Object.fromEntries(others.filter(([, value]) => !Array.isArray(value))),
-    routes: partsOf(listed(route, -1, [])),
+    routes: partsOf(flattenRoutes(route, -1, [])),
     lists: others.flatMap(([name, value]) =>
       Array.isArray(value) ? [[name, partsOf(value)] as const] : [],
     ),
@@ -60,9 +60,9 @@ export function* fromParts(parts: ConfigInParts): Steps<ApplyConfig> {
 }
 
 /** Flattens the routing tree into `all`. The recursion is safe because the schema limits the depth of the tree. */
-function listed(route: Route, parent: number, all: ListedRoute[]): readonly ListedRoute[] {
-  const place = all.push({ route: { ...route, routes: [] }, parent }) - 1;
-  for (const child of route.routes) listed(child, place, all);
+function flattenRoutes(route: Route, parent: number, all: ListedRoute[]): readonly ListedRoute[] {
+  const index = all.push({ route: { ...route, routes: [] }, parent }) - 1;
+  for (const child of route.routes) flattenRoutes(child, index, all);
   return all;
 }
 

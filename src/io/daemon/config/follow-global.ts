@@ -33,7 +33,7 @@ export function startDefinitions(
   const globalOf = (source: string) => file.globalOf(source);
   const definitions = new DefinitionChanges({ ...modules, classicNames, globalOf });
   const seen = { parsed: 0, followed: 0, isBusy: false, isStopped: false };
-  const look = (): void => {
+  const check = (): void => {
     const { config } = node.view().state;
     if (config === null || seen.isBusy || seen.isStopped) return;
     const { command, index } = config;
@@ -48,13 +48,13 @@ export function startDefinitions(
       if (isDone) seen.followed = index;
       const again = (): void => {
         seen.isBusy = false;
-        look();
+        check();
       };
       if (isDone || seen.isStopped) again();
       else clock.after(RETRY_MS, again);
     });
   };
-  const stopListening = node.onApplied(look);
+  const stopListening = node.onApplied(check);
   const stop = (): void => {
     seen.isStopped = true;
     stopListening();

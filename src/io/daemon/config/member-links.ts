@@ -9,7 +9,7 @@ import type { NodeHandle } from '../../ports/node.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
 import type { DaemonOptions } from '../options.ts';
 
-const LOOK_EVERY_MS = 1_000;
+const CHECK_EVERY_MS = 1_000;
 
 interface Modules {
   readonly node: Pick<NodeHandle, 'view'>;
@@ -34,7 +34,7 @@ export function warnOfMemberLinks(
   const isAlone = options.standalone || options.listsOnlySelf === true;
   const namesCluster = !isAlone && (options.join.length > 0 || options.etcd !== null);
   let cancel = (): void => undefined;
-  const look = (): void => {
+  const check = (): void => {
     const { config, members } = node.view().state;
     const hasLinks = directoryOf(config?.command.config ?? file).hasEscalationsOrFallbacks;
     if (hasLinks && (namesCluster || members.size > 1)) {
@@ -44,8 +44,8 @@ export function warnOfMemberLinks(
           hint: 'such a link fails while its member is down; give every member the same --external-url, which reaches any member',
         },
       );
-    } else if (!signal.aborted) cancel = clock.after(LOOK_EVERY_MS, look);
+    } else if (!signal.aborted) cancel = clock.after(CHECK_EVERY_MS, check);
   };
   signal.addEventListener('abort', () => cancel(), { once: true });
-  look();
+  check();
 }

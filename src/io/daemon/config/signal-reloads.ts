@@ -9,7 +9,7 @@
 import { pause } from '../../lib/time/within.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
 
-const READY_LOOK_MS = 50;
+const READY_CHECK_MS = 50;
 
 export interface ReloadTargets {
   /**
@@ -62,7 +62,7 @@ export class SignalReloads {
     logger.info('the configuration will be reloaded as soon as this node is ready');
     this.#isWaiting = true;
     while (!isReady() && !signal.aborted) {
-      await pause(READY_LOOK_MS, signal, clock).catch(() => undefined);
+      await pause(READY_CHECK_MS, signal, clock).catch(() => undefined);
     }
     this.#isWaiting = false;
     if (!signal.aborted) reloadConfiguration();

@@ -21,7 +21,7 @@ import { fileStamp } from './auto-reload.ts';
 
 const FLAG = '--web-config';
 /** How often the files are polled. A change is applied once they were the same at two consecutive polls. */
-const LOOK_EVERY_MS = 1_000;
+const CHECK_EVERY_MS = 1_000;
 /** Shorter tokens can be guessed. */
 const TOKEN_CHARACTERS_MIN = 16;
 
@@ -53,7 +53,7 @@ export class WebAccess {
   #lastReload: Promise<unknown> = Promise.resolve();
   #secretFiles: readonly string[];
   #use: (settings: WebSettings) => void = () => undefined;
-  #cancelLook: () => void = () => undefined;
+  #cancelPoll: () => void = () => undefined;
   #isClosed = false;
   #failedReload: FailedReload | null = null;
 
@@ -91,12 +91,12 @@ export class WebAccess {
   /** Starts polling the files, and calls `use` with the new settings after each change. */
   async follow(use: (settings: WebSettings) => void): Promise<void> {
     this.#use = use;
-    this.#lookLater(await this.#stamp());
+    this.#schedulePoll(await this.#stamp());
   }
 
   close(): void {
     this.#isClosed = true;
-    this.#cancelLook();
+    this.#cancelPoll();
   }
 
   /** Reads the files again, whether they have changed or not. */
@@ -148,17 +148,17 @@ export class WebAccess {
     return `${this.#file}: removing ${lost.join(' and ')} requires a restart`;
   }
 
-  #lookLater(seenBefore: string): void {
-    this.#cancelLook = this.#modules.clock.after(LOOK_EVERY_MS, () => {
-      void this.#look(seenBefore);
+  #schedulePoll(seenBefore: string): void {
+    this.#cancelPoll = this.#modules.clock.after(CHECK_EVERY_MS, () => {
+      void this.#poll(seenBefore);
     });
   }
 
-  async #look(seenBefore: string): Promise<void> {
+  async #poll(seenBefore: string): Promise<void> {
     const seen = await this.#stamp();
     const isNew = seen !== this.#tried && seen === seenBefore;
     if (isNew && !this.#isClosed) await this.reload();
-    if (!this.#isClosed) this.#lookLater(seen);
+    if (!this.#isClosed) this.#schedulePoll(seen);
   }
 
   async #stamp(): Promise<string> {

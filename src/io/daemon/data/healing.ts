@@ -64,16 +64,16 @@ function isMeantToBeAlone({
  * members. `node.json` changes last, so the next start repeats an interrupted move.
  */
 export async function setAsideToRejoin(
-  places: NodeFilePaths,
+  paths: NodeFilePaths,
   aside: string,
   nodeId: string,
 ): Promise<void> {
-  const { copies, directory } = places;
+  const { copies, directory } = paths;
   await mkdir(aside, { mode: 0o700 });
   for (const name of ['log', 'snapshots', 'readings', path.basename(copies)]) {
     await rename(path.join(directory, name), path.join(aside, name)).catch(unlessMissing);
   }
-  await NodeFile.replace(places, nodeId);
+  await NodeFile.replace(paths, nodeId);
 }
 
 function unlessMissing(error: NodeJS.ErrnoException): void {

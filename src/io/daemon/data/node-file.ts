@@ -71,14 +71,14 @@ const BLANK = { clusterId: null, founds: false, others: [], isStandalone: false 
 class InvalidNodeFile extends Error {}
 
 export class NodeFile {
-  readonly #places: NodeFilePaths;
+  readonly #paths: NodeFilePaths;
   /** What was wrong with the main file if it had to be replaced, otherwise null. */
   readonly problem: string | null;
   #facts: NodeFacts;
   #writing: Promise<void> = Promise.resolve();
 
-  private constructor(places: NodeFilePaths, { facts, problem }: ReadNodeFile) {
-    this.#places = places;
+  private constructor(paths: NodeFilePaths, { facts, problem }: ReadNodeFile) {
+    this.#paths = paths;
     this.#facts = facts;
     this.problem = problem;
   }
@@ -88,25 +88,25 @@ export class NodeFile {
    * there is a log. Rejects with a message for the operator.
    */
   static async open(
-    places: NodeFilePaths,
+    paths: NodeFilePaths,
     fresh: Pick<NodeFacts, 'nodeId' | 'starts'>,
     owner: LogIdentity | null = null,
   ): Promise<NodeFile> {
     let problem: string | null = null;
-    const known = await readBoth(places, owner).catch((error: Error) => {
+    const known = await readBoth(paths, owner).catch((error: Error) => {
       if (owner === null || !(error instanceof InvalidNodeFile)) throw error;
       problem = error.message;
       return null;
     });
-    const file = new NodeFile(places, known ?? { facts: { ...fresh, ...BLANK }, problem });
+    const file = new NodeFile(paths, known ?? { facts: { ...fresh, ...BLANK }, problem });
     await file.change({ starts: known === null ? fresh.starts : known.facts.starts + 1 });
     return file;
   }
 
   /** Rewrites the file for a new node id. The new node joins the same other members. */
-  static async replace(places: NodeFilePaths, nodeId: string): Promise<void> {
-    const { others = [], starts = 1 } = (await readBoth(places, null))?.facts ?? {};
-    await write(places.directory, { ...BLANK, nodeId, others, starts });
+  static async replace(paths: NodeFilePaths, nodeId: string): Promise<void> {
+    const { others = [], starts = 1 } = (await readBoth(paths, null))?.facts ?? {};
+    await write(paths.directory, { ...BLANK, nodeId, others, starts });
   }
 
   get facts(): NodeFacts {
@@ -116,7 +116,7 @@ export class NodeFile {
   /** Applies `changes`, which are durable when the promise resolves. Changes are written one after another. */
   change(changes: Partial<NodeFacts>): Promise<void> {
     this.#facts = { ...this.#facts, ...changes };
-    const { directory, copies } = this.#places;
+    const { directory, copies } = this.#paths;
     this.#writing = this.#writing.then(async () => {
       await write(directory, this.#facts);
       await write(copies, this.#facts);

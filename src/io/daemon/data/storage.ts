@@ -86,10 +86,10 @@ async function openParts(
   await closeToOthers(directory, logger);
   const merges = await setAside(directory);
   const witness = path.join(directory, WITNESS_FOLDER);
-  const places = { directory, copies: witness };
+  const paths = { directory, copies: witness };
   if (remedy === 'rejoin') {
     const aside = path.join(directory, `damaged-${clock.now()}`);
-    await setAsideToRejoin(places, aside, random.uuid());
+    await setAsideToRejoin(paths, aside, random.uuid());
     logger.warn('damaged data moved aside; this node joins its cluster as a new node', { aside });
   }
   const syncTimes = new SyncTimes(clock);
@@ -116,7 +116,7 @@ async function openParts(
   // If `node.json` is missing, the earlier start count is unknown. The current time in milliseconds is higher than any
   // earlier count.
   const fresh = { nodeId: identity?.nodeId ?? random.uuid(), starts: clock.now() };
-  const file = await NodeFile.open(places, fresh, identity).catch((error: Error) => error);
+  const file = await NodeFile.open(paths, fresh, identity).catch((error: Error) => error);
   if (file instanceof Error) return corrupt(`${file.message} ${START_ANEW}`);
   if (file.problem !== null) logger.warn('node.json recreated', { problem: file.problem });
   const problem = ownerProblem(directory, file, identity);

@@ -4,7 +4,7 @@ import type { Hono } from 'hono';
 import type { HttpEnv } from '../../http/env.ts';
 import type { HttpModules } from '../../http/modules.ts';
 import { pastRoutes } from '../../http/past-routes.ts';
-import { httpTexts } from '../http-texts.ts';
+import { httpFormats } from '../http-formats.ts';
 import { realClock, realRandom } from '../process/system-ports.ts';
 import type { PastNode } from './past-node.ts';
 import { recordedMessage } from './recorded-message.ts';
@@ -19,7 +19,7 @@ export function pastRoutesOf(
 ): Hono<HttpEnv> {
   const externalUrl = (): string => node.externalUrl();
   const modules: HttpModules = {
-    ...httpTexts(classicNames),
+    ...httpFormats(classicNames),
     node,
     clock: realClock,
     random: realRandom,

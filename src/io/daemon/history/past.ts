@@ -20,12 +20,12 @@ import type { Present } from './protocol.ts';
 /** How many states are cached. A client usually sends several queries for the same point. */
 const STATES_MAX = 3;
 
-interface Moment {
+interface PastState {
   readonly view: View;
   readonly now: number;
 }
 
-export interface Asked {
+export interface QueryContext {
   readonly present: Present;
   /** Called at intervals. Throws if the client has disconnected. */
   readonly onProgress: () => void;
@@ -36,7 +36,7 @@ export class Past {
   readonly #node = new PastNode();
   readonly #routes: Hono<HttpEnv>;
   /** The cached states by parsed point, the most recently used last. */
-  readonly #moments = new Map<string, Moment>();
+  readonly #moments = new Map<string, PastState>();
 
   constructor(dataDirectory: string, routesOver: (node: PastNode) => Hono<HttpEnv>) {
     this.#dataDirectory = dataDirectory;
@@ -44,7 +44,7 @@ export class Past {
   }
 
   /** Answers a request from the state at its `at` parameter. Rejects only if `onProgress` throws. */
-  async answer(target: URL, asked: Asked): Promise<Response> {
+  async answer(target: URL, asked: QueryContext): Promise<Response> {
     const moment = await this.#momentAt(target.searchParams.get('at') ?? '', asked);
     if (moment instanceof Response) return moment;
     target.searchParams.delete('at');
@@ -55,7 +55,7 @@ export class Past {
     return response;
   }
 
-  async #momentAt(text: string, asked: Asked): Promise<Moment | Response> {
+  async #momentAt(text: string, asked: QueryContext): Promise<PastState | Response> {
     const { now, offsetMs } = asked.present;
     const written = parsePoint(text, { now: now + offsetMs, zone: null });
     if (!written.ok) return refused(400, `at=${text}: ${written.message} (hint: ${written.hint})`);
@@ -81,7 +81,7 @@ export class Past {
     }
   }
 
-  #remember(key: string, moment: Moment): Moment {
+  #remember(key: string, moment: PastState): PastState {
     this.#moments.delete(key);
     this.#moments.set(key, moment);
     const [oldest] = this.#moments.keys();
@@ -93,8 +93,8 @@ export class Past {
 async function momentIn(
   recording: Recording,
   point: Point,
-  { onProgress, present }: Asked,
-): Promise<Moment | null> {
+  { onProgress, present }: QueryContext,
+): Promise<PastState | null> {
   const { appliedAt, appliedIndex } = present;
   // Stop at the applied index, because later entries in the log may be uncommitted.
   const isApplied = point.kind === 'index' ? point.index <= appliedIndex : point.at < appliedAt;

@@ -29,7 +29,7 @@ import { Replay } from '../../replay/recording/run.ts';
 import { explain } from '../../replay/story/stories.ts';
 import { detailText, whoText, type TimelineEvent } from '../../replay/timeline/timeline-event.ts';
 import { parseRange, rangeIn } from '../../replay/recording/written-range.ts';
-import { refused, type Asked } from './past.ts';
+import { refused, type QueryContext } from './past.ts';
 import type { HistorySettings } from './protocol.ts';
 import { RollupFiles } from './rollup-files.ts';
 
@@ -73,7 +73,7 @@ export class HistoryQueries {
    * Answers a query, or returns null if `path` is not handled here. Rejects only if `onProgress` throws or files cannot
    * be read.
    */
-  async answer(path: string, query: Query, asked: Asked): Promise<Response | null> {
+  async answer(path: string, query: Query, asked: QueryContext): Promise<Response | null> {
     const answer = this.#answers.get(path);
     if (answer === undefined) return null;
     const opened = await this.#open();
@@ -86,7 +86,7 @@ export class HistoryQueries {
   /** Previews a check. Rejects in the same cases as {@link answer}. */
   async preview(
     query: NonNullable<HistoryQuery['preview']>,
-    { onProgress, present }: Asked,
+    { onProgress, present }: QueryContext,
   ): Promise<Response> {
     const beganMs = performance.now();
     const opened = await this.#open();
@@ -216,7 +216,7 @@ async function timeline(recording: Recording, { asked, query, range }: Work): Pr
 }
 
 interface Work {
-  readonly asked: Asked;
+  readonly asked: QueryContext;
   readonly query: Query;
   readonly range: Range;
 }
@@ -272,7 +272,7 @@ async function* pieces(texts: AsyncIterable<string>): AsyncGenerator<Uint8Array>
 async function rangeOf(
   recording: Recording,
   query: Query,
-  { present }: Asked,
+  { present }: QueryContext,
 ): Promise<Range | Response> {
   const { appliedIndex, now, offsetMs } = present;
   const texts = { from: query.get('from') ?? undefined, to: query.get('to') ?? undefined };

@@ -74,7 +74,7 @@ export class RollupFiles implements Rollups {
     const bytes = await encodeRollup(minutes);
     this.#known.delete(name);
     if (bytes.length > this.#bytesMax) return;
-    const files = await this.#makeRoom(bytes.length);
+    const files = await this.#freeSpace(bytes.length);
     await mkdir(this.#folder, { recursive: true, mode: 0o700 });
     const file = path.join(this.#folder, name);
     await writeFile(`${file}.tmp`, bytes, { mode: 0o600 });
@@ -90,7 +90,7 @@ export class RollupFiles implements Rollups {
     }
   }
 
-  async #makeRoom(bytes: number): Promise<Map<string, File>> {
+  async #freeSpace(bytes: number): Promise<Map<string, File>> {
     const files = await this.#listed();
     let excess = bytes - this.#bytesMax;
     for (const file of files.values()) excess += file.bytes;

@@ -30,7 +30,7 @@ import type { Ack } from '../../../projections/tables/acks.ts';
 import type { CalendarLink } from '../../../projections/tables/calendar-links.ts';
 import type { DefinitionRow } from '../../../projections/tables/definitions.ts';
 import type { Override } from '../../../projections/tables/overrides.ts';
-import type { Carried, Sides } from './carried-rows.ts';
+import type { Carried, MergeStates } from './carried-rows.ts';
 
 type OldDefinition = readonly [key: string, row: DefinitionRow, model: Model];
 
@@ -64,42 +64,42 @@ export function definitionsToCarry({ config, definitions }: State): readonly Old
  */
 export function carriedDefinition(
   [key, row, model]: OldDefinition,
-  sides: Sides,
+  states: MergeStates,
 ): Carried<DefinitionChange> {
   const { at, attachment, kind, name, routes, text } = row;
-  const known = get(sides.present.definitions, key);
+  const known = get(states.present.definitions, key);
   if (known?.text === text) return 'known';
-  if (known === undefined && mayBeRemoved([key], at, sides)) return 'stale';
+  if (known === undefined && mayBeRemoved([key], at, states)) return 'stale';
   return { kind, name, expected: 0, definition: { text, attachment, model, routes } };
 }
 
 export function carriedOverride(
   [schedule, override]: readonly [string, Override],
-  sides: Sides,
+  states: MergeStates,
   actor: Actor,
 ): Carried<SetOverride> {
   const { at, ...content } = override;
   const { endsAt, id, startsAt } = override;
-  const known = overridesOf(sides.present, schedule);
-  if (endsAt <= sides.now || known.some((each) => each.id === id)) return 'known';
+  const known = overridesOf(states.present, schedule);
+  if (endsAt <= states.now || known.some((each) => each.id === id)) return 'known';
   // Of overlapping overrides, the last in the log wins. So do not carry an override that would undo a later override of
   // this cluster.
-  const carried = new Set(overridesOf(sides.old, schedule).map((each) => each.id));
+  const carried = new Set(overridesOf(states.old, schedule).map((each) => each.id));
   const isOvertaken = known.some(
     (each) =>
       each.at > at && each.startsAt < endsAt && each.endsAt > startsAt && !carried.has(each.id),
   );
-  if (isOvertaken || mayBeRemoved([id], at, sides)) return 'stale';
+  if (isOvertaken || mayBeRemoved([id], at, states)) return 'stale';
   return { kind: 'override', schedule, ...content, actor };
 }
 
 export function carriedCalendarLink(
   [id, { at, ...link }]: readonly [string, CalendarLink],
-  sides: Sides,
+  states: MergeStates,
   actor: Actor,
 ): Carried<CreateCalendarLink> {
-  if (get(sides.present.calendarLinks, id) !== undefined) return 'known';
-  return mayBeRemoved([id], at, sides) ? 'stale' : { kind: 'calendarLink', id, ...link, actor };
+  if (get(states.present.calendarLinks, id) !== undefined) return 'known';
+  return mayBeRemoved([id], at, states) ? 'stale' : { kind: 'calendarLink', id, ...link, actor };
 }
 
 /** Returns the ids of the calendar links that a cluster has revoked, as far back as its audit reaches. */
@@ -115,16 +115,16 @@ export function revokedCalendarLinks(state: State): readonly string[] {
  */
 export function carriedAck(
   [fingerprint, { at, author, comment, expiresAt }]: readonly [string, Ack],
-  sides: Sides,
+  states: MergeStates,
   actor: Actor,
 ): Carried<Acknowledge> {
-  const { now, present } = sides;
+  const { now, present } = states;
   const alert = get(present.alerts, fingerprint);
   const hasExpired = expiresAt !== 0 && expiresAt <= now;
   if (hasExpired || get(present.acks, fingerprint) !== undefined) return 'known';
   if (alert === undefined || alert.resolved || logTimeOf(alert.startsAt, alert) > at)
     return 'stale';
-  if (mayBeRemoved([labelsText(alert.labels), SEVERAL_ALERTS], at, sides)) return 'stale';
+  if (mayBeRemoved([labelsText(alert.labels), SEVERAL_ALERTS], at, states)) return 'stale';
   const durationMs = expiresAt === 0 ? null : expiresAt - now;
   const before = (alert.firedIndex ?? 0) + 1;
   return { kind: 'ack', alerts: [fingerprint], author, comment, durationMs, before, actor };
@@ -142,8 +142,12 @@ const lastEventsByAudit = new WeakMap<State['audit'], ReadonlyMap<string, number
  * Whether the present cluster may have had a row and removed it since `changedAt`, when the old cluster last changed
  * it.
  */
-function mayBeRemoved(subjects: readonly string[], changedAt: number, sides: Sides): boolean {
-  const { isRelated, present } = sides;
+function mayBeRemoved(
+  subjects: readonly string[],
+  changedAt: number,
+  states: MergeStates,
+): boolean {
+  const { isRelated, present } = states;
   const last = lastEventsOf(present);
   if (subjects.some((subject) => (last.get(auditText(subject)) ?? -1) >= changedAt)) return true;
   const oldest = oldestAudited(present);

@@ -23,7 +23,7 @@ import { get } from '../../../projections/store/table.ts';
 import { EXPIRED_KEEP_MS } from '../../../projections/suppressors/silences.ts';
 
 /** The two states of a merge: the node's old state, and the state of the present cluster that it has joined. */
-export interface Sides {
+export interface MergeStates {
   readonly old: State;
   /** The time of the last entry of the old state. */
   readonly oldAt: number;
@@ -49,10 +49,10 @@ const NOTIFIED_KEEP_MS = 3_600_000;
 /** Returns the command that carries a silence over. If both states have the silence, the version updated last wins. */
 export function carriedSilence(
   [id, silence]: readonly [string, Silence],
-  sides: Sides,
+  states: MergeStates,
   actor: Actor,
 ): Carried<Command> {
-  const { now, present } = sides;
+  const { now, present } = states;
   const { annotations, comment, createdBy, endsAt, matchers, startsAt, updatedAt } = silence;
   const known = get(present.silences, id);
   if (known !== undefined && known.updatedAt >= updatedAt) return 'known';
@@ -62,7 +62,7 @@ export function carriedSilence(
     }
     // Carry an expired silence too, because a member that merges later may still have it as active.
     if (endsAt + EXPIRED_KEEP_MS <= now || !hasRule(present, 'importedTimes')) return 'known';
-  } else if (known === undefined && mayBeForgotten(updatedAt, EXPIRED_KEEP_MS, sides)) {
+  } else if (known === undefined && mayBeForgotten(updatedAt, EXPIRED_KEEP_MS, states)) {
     return 'stale';
   }
   const content = { matchers, startsAt, endsAt, createdBy, comment, annotations };
@@ -75,18 +75,18 @@ export function carriedSilence(
  */
 export function carriedAlert(
   [fingerprint, alert]: readonly [string, Alert],
-  sides: Sides,
+  states: MergeStates,
 ): Carried<PushedAlert> {
   const { annotations, endsAt, generatorUrl, labels, origin, resolved, startsAt } = alert;
   // Skip alerts that Tocsin raised itself, because the present cluster evaluates its own checks.
   if (origin !== null) return 'known';
-  const known = get(sides.present.alerts, fingerprint);
+  const known = get(states.present.alerts, fingerprint);
   if (known !== undefined && (resolved || !known.resolved || startsAt <= known.endsAt)) {
     return 'known';
   }
   // The alert has expired, but its sender could not renew it during the merge, so it may still be firing.
-  if (!resolved && endsAt <= sides.now) return 'stale';
-  if (known === undefined && isStale(alert, sides)) return resolved ? 'known' : 'stale';
+  if (!resolved && endsAt <= states.now) return 'stale';
+  if (known === undefined && isStale(alert, states)) return resolved ? 'known' : 'stale';
   return { labels, annotations, startsAt, endsAt, generatorUrl };
 }
 
@@ -96,9 +96,9 @@ export function carriedAlert(
  */
 export function* carriedNotifications(
   [key, group]: readonly [string, Group],
-  sides: Sides,
+  states: MergeStates,
 ): Steps<Carried<Imported>> {
-  const known = get(sides.present.groups, key)?.told;
+  const known = get(states.present.groups, key)?.told;
   const notified: Imported['notified'][number][] = [];
   for (const [integration, told] of Object.entries(group.told)) {
     // An import must not replace a notification that the present cluster has sent itself.
@@ -108,8 +108,8 @@ export function* carriedNotifications(
       continue;
     const firing: string[] = [];
     for (const fingerprint of certainlyNotified(told, group.doubts?.[integration])) {
-      const alert = get(sides.old.alerts, fingerprint);
-      if (alert !== undefined && continues([fingerprint, alert], told.at, sides)) {
+      const alert = get(states.old.alerts, fingerprint);
+      if (alert !== undefined && continues([fingerprint, alert], told.at, states)) {
         firing.push(labelHash(alert.labels));
       }
       yield;
@@ -117,34 +117,38 @@ export function* carriedNotifications(
     if (firing.length > 0) notified.push({ integration, at: told.at, firing, resolved: [] });
   }
   if (notified.length === 0) return 'known';
-  const expiresAt = sides.now + NOTIFIED_KEEP_MS;
+  const expiresAt = states.now + NOTIFIED_KEEP_MS;
   return { kind: 'imported', group: group.text, receiver: group.receiver, expiresAt, notified };
 }
 
-function continues(entry: readonly [string, Alert], notifiedAt: number, sides: Sides): boolean {
+function continues(
+  entry: readonly [string, Alert],
+  notifiedAt: number,
+  states: MergeStates,
+): boolean {
   const [fingerprint, alert] = entry;
-  const known = get(sides.present.alerts, fingerprint);
+  const known = get(states.present.alerts, fingerprint);
   if (known !== undefined && !known.resolved) {
     return !alert.resolved && logTimeOf(known.startsAt, known) <= notifiedAt;
   }
-  if (alert.origin === null) return typeof carriedAlert(entry, sides) !== 'string';
-  return known === undefined && !alert.resolved && !isStale(alert, sides);
+  if (alert.origin === null) return typeof carriedAlert(entry, states) !== 'string';
+  return known === undefined && !alert.resolved && !isStale(alert, states);
 }
 
 /**
  * Whether the present cluster may have resolved and forgotten `alert`. This uses `startsAt`, because a gap moves
  * `updatedAt` even without a push.
  */
-function isStale(alert: Alert, sides: Sides): boolean {
-  return mayBeForgotten(logTimeOf(alert.startsAt, alert), RESOLVED_KEEP_MS, sides);
+function isStale(alert: Alert, states: MergeStates): boolean {
+  return mayBeForgotten(logTimeOf(alert.startsAt, alert), RESOLVED_KEEP_MS, states);
 }
 
 /**
  * Whether the present cluster may have ended a row more than `keepMs` ago, and so forgotten it. `changedAt` is when the
  * row last changed in the old cluster.
  */
-function mayBeForgotten(changedAt: number, keepMs: number, sides: Sides): boolean {
-  const { isRelated, now, oldAt, present } = sides;
+function mayBeForgotten(changedAt: number, keepMs: number, states: MergeStates): boolean {
+  const { isRelated, now, oldAt, present } = states;
   // Do not rely on `oldAt` for an earlier epoch. Its members may have run again later, without knowing what happened in
   // between.
   if (isRelated) return changedAt + keepMs <= now;

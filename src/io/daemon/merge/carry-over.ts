@@ -43,7 +43,7 @@ import {
   carriedNotifications,
   carriedSilence,
   type Carried,
-  type Sides,
+  type MergeStates,
 } from './carried-rows.ts';
 import type { Merge } from './merged-data.ts';
 
@@ -54,7 +54,7 @@ export interface CarryOverModules {
   readonly signal: AbortSignal;
 }
 
-export type OldState = Pick<Sides, 'old' | 'oldAt'>;
+export type OldState = Pick<MergeStates, 'old' | 'oldAt'>;
 
 /** Counts the rows of one table by outcome. */
 interface Tally {
@@ -144,7 +144,7 @@ export async function carryState(
 ): Promise<Readonly<Record<TableName, Tally>>> {
   const { logger, node } = modules;
   const isRelated = epochOf(from).origin === epochOf(node.status().clusterId).origin;
-  const sides = (): Sides => {
+  const states = (): MergeStates => {
     return { old, oldAt, isRelated, present: node.view().state, now: clientTime(node) };
   };
   const actor = actorFor(node);
@@ -155,9 +155,9 @@ export async function carryState(
     all.filter(([, { endsAt }]) => endsAt <= now === isExpired),
   );
   const silences = await carryRows(ordered, modules, {
-    *judge(entry) {
+    *select(entry) {
       yield;
-      return carriedSilence(entry, sides(), actor);
+      return carriedSilence(entry, states(), actor);
     },
     commands: (items) => items,
     onLeftOut: (
@@ -166,8 +166,8 @@ export async function carryState(
     ) => logger.error('silence not carried over', { silence, problem }),
   });
   const notifiedGroups = await carryRows(entries(old.groups), modules, {
-    *judge(entry) {
-      const each = sides();
+    *select(entry) {
+      const each = states();
       return hasRule(each.present, 'imports') ? yield* carriedNotifications(entry, each) : 'stale';
     },
     commands: (items) => items,
@@ -176,16 +176,16 @@ export async function carryState(
     list.map((override) => [schedule, override] as const),
   );
   const overrides = await carryRows(ofSchedules, modules, {
-    *judge(entry) {
+    *select(entry) {
       yield;
-      return carriedOverride(entry, sides(), actor);
+      return carriedOverride(entry, states(), actor);
     },
     commands: (items) => items,
     onLeftOut: ([schedule, { id }], problem = 'this cluster may have cancelled or replaced it') =>
       logger.error('override not carried over', { schedule, override: id, problem }),
   });
   const revoked = await carryRows(revokedCalendarLinks(old), modules, {
-    *judge(id) {
+    *select(id) {
       yield;
       const isValidHere = get(node.view().state.calendarLinks, id) !== undefined;
       return isValidHere ? ({ kind: 'revokeCalendarLink', id, actor } as const) : 'known';
@@ -193,18 +193,18 @@ export async function carryState(
     commands: (items) => items,
   });
   const calendarLinks = await carryRows(entries(old.calendarLinks), modules, {
-    *judge(entry) {
+    *select(entry) {
       yield;
-      return carriedCalendarLink(entry, sides(), actor);
+      return carriedCalendarLink(entry, states(), actor);
     },
     commands: (items) => items,
     onLeftOut: ([link], problem = 'this cluster may have revoked it') =>
       logger.error('calendar link not carried over', { link, problem }),
   });
   const definitions = await carryRows(definitionsToCarry(old), modules, {
-    *judge(entry) {
+    *select(entry) {
       yield;
-      return carriedDefinition(entry, sides());
+      return carriedDefinition(entry, states());
     },
     commands: (changes) => [
       { kind: 'define', request: randomUUID(), readWith: null, changes, actor },
@@ -213,16 +213,16 @@ export async function carryState(
       logger.error('definition not carried over', { definition, problem }),
   });
   const alerts = await carryRows(entries(old.alerts), modules, {
-    *judge(entry) {
+    *select(entry) {
       yield;
-      return carriedAlert(entry, sides());
+      return carriedAlert(entry, states());
     },
     commands: (items) => [{ kind: 'alerts', source: 'merge', alerts: items }],
   });
   const acknowledgements = await carryRows(entries(old.acks), modules, {
-    *judge(entry) {
+    *select(entry) {
       yield;
-      return carriedAck(entry, sides(), actor);
+      return carriedAck(entry, states(), actor);
     },
     commands: (items) => items,
   });
@@ -239,7 +239,7 @@ export async function carryState(
 }
 
 interface Table<Row, Item> {
-  readonly judge: (row: Row) => Steps<Carried<Item>>;
+  readonly select: (row: Row) => Steps<Carried<Item>>;
   readonly commands: (items: readonly Item[]) => readonly Command[];
   /** Called for a row that is not carried over. If `refusal` is undefined, the row was stale. */
   readonly onLeftOut?: (row: Row, refusal?: string) => void;
@@ -248,19 +248,19 @@ interface Table<Row, Item> {
 async function carryRows<Row, Item extends object>(
   rows: Iterable<Row>,
   modules: CarryOverModules,
-  { commands, judge, onLeftOut }: Table<Row, Item>,
+  { commands, select, onLeftOut }: Table<Row, Item>,
 ): Promise<Tally> {
   const tally = { carried: 0, stale: 0, refused: 0 };
-  function* judged(batch: readonly Row[]): Steps<readonly Carried<Item>[]> {
+  function* selectRows(batch: readonly Row[]): Steps<readonly Carried<Item>[]> {
     const results: Carried<Item>[] = [];
-    for (const row of batch) results.push(yield* judge(row));
+    for (const row of batch) results.push(yield* select(row));
     return results;
   }
   const carry = async (batch: readonly Row[], wasProposed = false): Promise<void> => {
     let results: readonly Carried<Item>[] = [];
     let items: readonly Item[] = [];
     const refusal = await commit(modules, async () => {
-      results = await finishedInTurns(modules.clock, judged(batch));
+      results = await finishedInTurns(modules.clock, selectRows(batch));
       items = results.filter((each) => typeof each !== 'string');
       if (items.length === 0) return [];
       return batch.length > 1 && bytesOf(commands(items)) > ENTRY_BYTES ? null : commands(items);

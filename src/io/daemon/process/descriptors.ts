@@ -9,7 +9,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import type { Clock } from '../../ports/system.ts';
 
-const LOOK_EVERY_MS = 2_000;
+const CHECK_EVERY_MS = 2_000;
 
 export class Descriptors {
   readonly #clock: Clock;
@@ -19,7 +19,7 @@ export class Descriptors {
   /** Starts reading the number at intervals, until `stop` is called. */
   constructor(clock: Clock) {
     this.#clock = clock;
-    this.#look();
+    this.#poll();
   }
 
   /** Returns the number of free descriptors, or null if it is unknown. */
@@ -31,7 +31,7 @@ export class Descriptors {
     this.#cancel();
   }
 
-  #look(): void {
+  #poll(): void {
     try {
       // Read the limit each time, because it can be changed for a running process.
       const limit = currentLimit();
@@ -40,7 +40,7 @@ export class Descriptors {
     } catch (error) {
       this.#free = isExhausted(error) ? 0 : null;
     }
-    this.#cancel = this.#clock.after(LOOK_EVERY_MS, () => this.#look());
+    this.#cancel = this.#clock.after(CHECK_EVERY_MS, () => this.#poll());
   }
 }
 

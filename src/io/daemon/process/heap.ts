@@ -19,7 +19,7 @@ import type { Clock } from '../../ports/system.ts';
 import { anonymousBytes } from './memory-limit.ts';
 import { memoryShares } from './memory-shares.ts';
 
-const LOOK_EVERY_MS = 2_000;
+const CHECK_EVERY_MS = 2_000;
 /** How often, and for how long, `measure` checks whether its collection has finished. */
 const MEASURE_MS = { every: 20, max: 5_000 };
 const MIB = 1024 * 1024;
@@ -129,7 +129,7 @@ export class Heap {
       this.#isRequested = false;
     });
     this.#observer.observe({ entryTypes: ['gc'] });
-    this.#look();
+    this.#poll();
   }
 
   /** Derives the heap's limit from the memory limit of the process. V8's own limit cannot be changed. */
@@ -244,10 +244,10 @@ export class Heap {
    * Lowers the measurement if memory was freed since the last collection. New allocations do not raise it, because they
    * may be garbage.
    */
-  #look(): void {
+  #poll(): void {
     this.#isRequested = false;
     this.#live = Math.min(this.#live, usedOfOldGeneration());
-    this.#cancel = this.#clock.after(LOOK_EVERY_MS, () => this.#look());
+    this.#cancel = this.#clock.after(CHECK_EVERY_MS, () => this.#poll());
   }
 }
 

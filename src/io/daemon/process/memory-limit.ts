@@ -36,7 +36,7 @@ export function cgroupMemoryLimit(
  * How often the limit is read. A pod can be resized in place, and `systemctl set-property` changes the limit of a
  * running service.
  */
-const LOOK_EVERY_MS = 10_000;
+const CHECK_EVERY_MS = 10_000;
 
 /** Polls `limitNow`, and calls `onChange` whenever the limit changes. Returns a function that stops the polling. */
 export function followMemoryLimit(
@@ -48,13 +48,13 @@ export function followMemoryLimit(
   onChange: (limitBytes: number | null) => void,
 ): () => void {
   let known = limitBytes;
-  const look = (): void => {
+  const check = (): void => {
     const present = limitNow(known);
     if (present !== known) onChange(present);
     known = present;
-    cancel = clock.after(LOOK_EVERY_MS, look);
+    cancel = clock.after(CHECK_EVERY_MS, check);
   };
-  let cancel = clock.after(LOOK_EVERY_MS, look);
+  let cancel = clock.after(CHECK_EVERY_MS, check);
   return () => cancel();
 }
 

@@ -8,7 +8,7 @@
  * HTTP_LIMITS}.
  */
 
-import type { AppliedFact, Happened, NodeHandle, View } from '../../ports/node.ts';
+import type { AppliedTransition, AppliedTransitions, NodeHandle, View } from '../../ports/node.ts';
 import type { Clock } from '../../ports/system.ts';
 import type { AppliedEvent, Changed, EventLine, ReloadEvent } from '../../api/events.ts';
 import { deferredAlerts } from '../../../projections/sources/registry.ts';
@@ -134,7 +134,7 @@ export class EventFeed {
     return eventBytes('reload', index, { index, why } satisfies ReloadEvent);
   }
 
-  #applied({ facts: all, omitted }: Happened): void {
+  #applied({ transitions: all, omitted }: AppliedTransitions): void {
     // Routine pings would crowd out everything else, as readings would.
     const facts = all.filter(
       ({ transition: each }) => each.kind !== 'ping' || each.signal === 'fail',
@@ -256,7 +256,7 @@ function eventBytes(name: string, index: number, data: AppliedEvent | ReloadEven
 const DETAIL_MAX = 300;
 
 /** A transition as the timeline of a replay prints it. */
-function linesOf({ at, index, term, transition }: AppliedFact): readonly EventLine[] {
+function linesOf({ at, index, term, transition }: AppliedTransition): readonly EventLine[] {
   return eventsOf(transition, { index, at }, { term, before: null, after: null }).map((event) => ({
     index: event.index,
     at: event.at,

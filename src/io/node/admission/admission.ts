@@ -24,7 +24,7 @@ import { createTableLimits, type TableLimit } from './table-limits.ts';
 
 export interface AdmissionModules {
   /** Whether the history exceeds its size limit and old parts are being deleted. */
-  readonly isCutting: () => boolean;
+  readonly isPruning: () => boolean;
   /** Proposes admitted commands. */
   readonly append: (commands: readonly Command[]) => Promise<Proposed>;
   /** Queues admitted readings. */
@@ -99,9 +99,9 @@ export class Admission {
    * `lost`.
    */
   admitReadings(readings: Observe, lost: OnReadingsLost): boolean {
-    const { isCutting, offer } = this.#modules;
+    const { isPruning, offer } = this.#modules;
     const count = readings.ids.length;
-    const shed = isCutting() ? OVER_RETENTION : this.shed(count);
+    const shed = isPruning() ? OVER_RETENTION : this.shed(count);
     if (shed !== null) {
       reportLeftOut({ ...shed, leftOut: count }, lost);
       return false;
@@ -130,7 +130,7 @@ export class Admission {
     const limit = this.#limits[command.kind] as TableLimit<Command> | undefined;
     if (limit === undefined) return { command, refusal: null };
     const refusal =
-      command.kind === 'observe' && this.#modules.isCutting()
+      command.kind === 'observe' && this.#modules.isPruning()
         ? OVER_RETENTION
         : this.shed(limit.inputs?.(command) ?? 1);
     return refusal === null ? limit.reserve(command, this.#context) : { command: null, refusal };
@@ -153,7 +153,7 @@ export class Admission {
   }
 
   #mustHold(): boolean {
-    return this.#modules.isCutting() || this.#context.budget.awaitsCollection();
+    return this.#modules.isPruning() || this.#context.budget.awaitsCollection();
   }
 
   async #hold(): Promise<void> {

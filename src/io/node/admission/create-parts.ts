@@ -53,7 +53,7 @@ export function createAdmission(
     seriesGeneration: () => machine.seriesGeneration(),
     offer: reservingOffer(proposer, shared),
     namesInBreach: (readings) => namesInBreach(state(), readings),
-    advance: (readings) => queue.advance(readings),
+    prioritize: (readings) => queue.prioritize(readings),
   });
   const pushes = new Pushes({
     view: () => machine.view(),
@@ -64,7 +64,7 @@ export function createAdmission(
     propose: (commands) => proposer.propose(commands),
   });
   const admission = new Admission(shared, {
-    isCutting: () => parts().housekeeping.isCutting(),
+    isPruning: () => parts().housekeeping.isPruning(),
     append: (commands) => {
       if (commands.length === 1 && commands[0]?.kind === 'alerts') return pushes.push(commands[0]);
       const readable = readableCommands(machine.state, commands);

@@ -67,7 +67,7 @@ export class SeriesExpiry {
   }
 
   /** Whether a round is in progress. It continues on the next tick. */
-  get isLooking(): boolean {
+  get isScanning(): boolean {
     return this.#nextId > 0;
   }
 

@@ -106,22 +106,22 @@ export class Announcement {
   #commands(): readonly Command[] {
     const state = this.#modules.state();
     const { configuration, name } = this.#options;
-    const facts = this.#facts(state);
-    const row = get(state.members, facts.node);
-    const isKnown = row !== undefined && isRecorded(row, facts);
-    const isTouched = row !== undefined && row.configHash !== facts.configHash;
+    const record = this.#record(state);
+    const row = get(state.members, record.node);
+    const isKnown = row !== undefined && isRecorded(row, record);
+    const isTouched = row !== undefined && row.configHash !== record.configHash;
     const isWanted = state.config === null || isTouched;
     const config = isWanted ? configuration.commandFor(state, row?.configHash ?? null) : null;
-    if (config !== null && row !== undefined && facts.configHash === this.#refusedHash) {
-      const withoutFile = { ...facts, configHash: row.configHash };
+    if (config !== null && row !== undefined && record.configHash === this.#refusedHash) {
+      const withoutFile = { ...record, configHash: row.configHash };
       return isRecorded(row, withoutFile) ? [] : [withoutFile];
     }
     // The node itself is the actor, because it applies the file at startup.
     const actor = actorOf('node', name);
-    return [...(config === null ? [] : [{ ...config, actor }]), ...(isKnown ? [] : [facts])];
+    return [...(config === null ? [] : [{ ...config, actor }]), ...(isKnown ? [] : [record])];
   }
 
-  #facts(state: State): SetMember {
+  #record(state: State): SetMember {
     const { addresses, configuration, name, version } = this.#options;
     const { http, peer } = addresses();
     return {
@@ -138,11 +138,11 @@ export class Announcement {
 }
 
 /** Whether a node's row in the state matches `record`. Called on every tick. */
-function isRecorded(row: Member, facts: SetMember): boolean {
-  for (const field in facts) {
+function isRecorded(row: Member, record: SetMember): boolean {
+  for (const field in record) {
     if (field === 'kind' || field === 'node') continue;
     const said = field as Exclude<keyof SetMember, 'kind' | 'node'>;
-    if (row[said] !== facts[said]) return false;
+    if (row[said] !== record[said]) return false;
   }
   return true;
 }

@@ -132,7 +132,7 @@ export class Departures {
     }
     if (frame.kind !== 'leaving') return false;
     const notice = this.#notices.get(from) ?? this.#note(from, incarnation);
-    if (frame.waits && this.#modules.isLeading() && this.#judge(from, notice)) {
+    if (frame.waits && this.#modules.isLeading() && this.#decideRelease(from, notice)) {
       this.#send(from, { kind: 'released', incarnation });
     }
     return true;
@@ -150,7 +150,7 @@ export class Departures {
   }
 
   /** On the leader: returns whether `node` may stop now. If it may not, starts the demotion that it has to wait for. */
-  #judge(node: NodeId, { atMs }: Notice): boolean {
+  #decideRelease(node: NodeId, { atMs }: Notice): boolean {
     const { demote, heardAtMs, raft } = this.#modules;
     const { config, configCommitted, id } = raft();
     const { promote, voters } = config.confState;

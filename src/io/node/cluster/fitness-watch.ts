@@ -18,8 +18,8 @@ import type { Clock, Logger } from '../../ports/system.ts';
 import {
   isSettled,
   mayTransfer,
-  successor,
-  troublesOf,
+  chooseSuccessor,
+  fitnessProblems,
   type Pauses,
   type TransferDecision,
 } from './fitness.ts';
@@ -157,7 +157,7 @@ export class FitnessWatch {
     } else if (this.#round === null) {
       this.#considerRound();
     } else if (this.#isOver(this.#round)) {
-      this.#judge(this.#round);
+      this.#evaluateRound(this.#round);
     }
   }
 
@@ -243,13 +243,13 @@ export class FitnessWatch {
 
   #considerRound(): void {
     const own = this.own();
-    const troubles = troublesOf(own);
-    if (troubles.length === 0) {
+    const problems = fitnessProblems(own);
+    if (problems.length === 0) {
       this.#resetRounds();
       return;
     }
     // Sort the integrations. Attempts fail in any order, but the set of unreachable integrations stays the same.
-    const concern = JSON.stringify([troubles, own.unreachable.toSorted()]);
+    const concern = JSON.stringify([problems, own.unreachable.toSorted()]);
     if (concern !== this.#concern) {
       this.#concern = concern;
       this.#pauseMs = PAUSE_MS.min;
@@ -294,11 +294,11 @@ export class FitnessWatch {
     return isLate || (unreachable !== null && answers.size === asked.length);
   }
 
-  #judge({ answers, startedAtMs, unreachable }: Round): void {
+  #evaluateRound({ answers, startedAtMs, unreachable }: Round): void {
     this.#round = null;
     const own = { ...this.own(), ...(unreachable === null ? {} : { unreachable }) };
     const others = [...answers].map(([node, fitness]) => ({ node, fitness }));
-    const decision = successor(own, others);
+    const decision = chooseSuccessor(own, others);
     if (decision === null) {
       this.#nextRoundAtMs = this.#nowMs() + this.#pauseMs;
       this.#pauseMs = Math.min(2 * this.#pauseMs, PAUSE_MS.max);

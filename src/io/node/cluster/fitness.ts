@@ -53,21 +53,24 @@ export interface TransferDecision {
  * Returns the problems that make a leader unfit. `receivers` comes last, because it needs a second measurement and may
  * be caused by the other problems.
  */
-export function troublesOf(fitness: Fitness): readonly TransferReason[] {
+export function fitnessProblems(fitness: Fitness): readonly TransferReason[] {
   const { descriptorsFree, lagMs, syncMs, unreachable } = fitness;
-  const troubles: TransferReason[] = [];
-  if (descriptorsFree !== null && descriptorsFree < DESCRIPTORS_MIN) troubles.push('descriptors');
-  if (syncMs !== null && syncMs > SYNC_MS_MAX) troubles.push('disk');
-  if (lagMs > LAG_MS_MAX) troubles.push('event loop');
-  if (unreachable.length > 0) troubles.push('receivers');
-  return troubles;
+  const problems: TransferReason[] = [];
+  if (descriptorsFree !== null && descriptorsFree < DESCRIPTORS_MIN) problems.push('descriptors');
+  if (syncMs !== null && syncMs > SYNC_MS_MAX) problems.push('disk');
+  if (lagMs > LAG_MS_MAX) problems.push('event loop');
+  if (unreachable.length > 0) problems.push('receivers');
+  return problems;
 }
 
 /**
  * Returns the member that should replace a leader whose fitness is `own`, with the reason. Null if no member should.
  */
-export function successor(own: Fitness, others: readonly Candidate[]): TransferDecision | null {
-  const reasons = troublesOf(own);
+export function chooseSuccessor(
+  own: Fitness,
+  others: readonly Candidate[],
+): TransferDecision | null {
+  const reasons = fitnessProblems(own);
   const fitter = others
     .map(({ node, fitness }) => ({ node, fitness, because: reasonFor(fitness, own, reasons) }))
     .filter(({ because }) => because !== null)
@@ -123,7 +126,7 @@ function isClearlyBetter(reason: TransferReason, fitness: Fitness, own: Fitness)
 function byFitness(a: Fitness, b: Fitness): number {
   return (
     a.unreachable.length - b.unreachable.length ||
-    troublesOf(a).length - troublesOf(b).length ||
+    fitnessProblems(a).length - fitnessProblems(b).length ||
     (a.syncMs ?? SYNC_MS_MAX) - (b.syncMs ?? SYNC_MS_MAX)
   );
 }

@@ -239,7 +239,7 @@ export class Membership {
     const refusal = this.refusalFor(nodeId) ?? this.#liveMemberNamed(name, nodeId);
     if (refusal !== null) return { code: 'refused', message: refusal };
     this.hint(nodeId, peerAddress);
-    const hindered = this.#modules.hasList() ? this.#makeRoomFor(candidate) : null;
+    const hindered = this.#modules.hasList() ? this.#replacePredecessor(candidate) : null;
     if (hindered !== null) return hindered;
     const { config, configCommitted } = this.#modules.raft();
     if (!members(config.confState).includes(nodeId)) {
@@ -261,7 +261,7 @@ export class Membership {
    * Removes the member that has the same name as `candidate`, and then admits `candidate`. Returns null if there is no
    * such member. If both were voters at once, the loss of the new node would cost two votes.
    */
-  #makeRoomFor(candidate: Candidate): Promise<MembershipAnswer> | null {
+  #replacePredecessor(candidate: Candidate): Promise<MembershipAnswer> | null {
     const { config, configCommitted } = this.#modules.raft();
     const all = members(config.confState);
     if (all.includes(candidate.nodeId) || !configCommitted) return null;
@@ -450,11 +450,11 @@ export class Membership {
     });
     for (const [id, row] of rows) {
       if (!this.#isGone(id)) continue;
-      const hasHeir = rows.some(([other, { name }]) => {
+      const hasSuccessor = rows.some(([other, { name }]) => {
         const isThere = !this.#isGone(other);
         return other !== id && name === row.name && confState.voters.includes(other) && isThere;
       });
-      if (hasHeir && this.#problemOfRemoving(id) === null) return id;
+      if (hasSuccessor && this.#problemOfRemoving(id) === null) return id;
     }
     return null;
   }

@@ -64,7 +64,7 @@ const REPORT_TICKS = 5;
 const REPORT_AGE_MS_MAX = 3_000;
 /** How long a request to finalize waits for a member that has just started. Clients wait for five seconds. */
 const WAIT_MS_MAX = 3_000;
-const LOOK_MS = 100;
+const POLL_MS = 100;
 
 const DONE: MembershipAnswer = { code: 'ok', message: '' };
 
@@ -129,7 +129,7 @@ export class Upgrade {
       if (ready() && obstacles.length === 0) return answerOf(await this.#switch(version, actor));
       const isCertain = obstacles.some(({ nodeId }) => this.#readsReports(nodeId) === false);
       if (isCertain || clock.monotonicMs() >= untilMs) return this.#refusal(obstacles);
-      await new Promise<void>((resolve) => clock.after(LOOK_MS, resolve));
+      await new Promise<void>((resolve) => clock.after(POLL_MS, resolve));
     }
   }
 

@@ -10,7 +10,7 @@ import { MalformedCommand } from '../../../commands/schema.ts';
 import type { Message } from '../../../raft/types.ts';
 import type { Clock } from '../../ports/system.ts';
 import type { Channel, FrameProblem, Transport } from '../../ports/transport.ts';
-import { decodeFrame, encodeFrame, type Frame, type Sender } from './wire.ts';
+import { decodeFrame, encodeFrame, type Frame, type FrameOrigin } from './wire.ts';
 
 export interface PeersModules {
   readonly clock: Clock;
@@ -31,14 +31,14 @@ interface Reading {
 }
 
 export class Peers {
-  readonly #self: Sender;
+  readonly #self: FrameOrigin;
   readonly #modules: PeersModules;
   readonly #clocks = new Map<string, Reading>();
   /** For each member, the latest append without entries that has not been sent yet. */
   readonly #emptyAppends = new Map<string, Append>();
   #refused = 0;
 
-  constructor(self: Sender, modules: PeersModules) {
+  constructor(self: FrameOrigin, modules: PeersModules) {
     this.#self = self;
     this.#modules = modules;
   }
@@ -104,11 +104,11 @@ export class Peers {
   receive(from: string, data: Uint8Array, incarnation: number): Frame | FrameProblem {
     const { clock, isKnown } = this.#modules;
     try {
-      const { sender, sentAt, frame } = decodeFrame(this.#self, data);
+      const { origin, sentAt, frame } = decodeFrame(this.#self, data);
       if (from === this.#self.nodeId)
         throw new MalformedCommand('frame', 'comes from this node itself');
-      if (sender.nodeId !== from) throw new MalformedCommand('frame', `is not from ${from}`);
-      if (sender.incarnation !== incarnation) {
+      if (origin.nodeId !== from) throw new MalformedCommand('frame', `is not from ${from}`);
+      if (origin.incarnation !== incarnation) {
         throw new MalformedCommand('frame', `is not from incarnation ${incarnation} of ${from}`);
       }
       if (isKnown(from)) {

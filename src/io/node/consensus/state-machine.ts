@@ -18,7 +18,7 @@ import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import type { Transition } from '../../../projections/transitions.ts';
 import type { Entry } from '../../../raft/types.ts';
-import type { AppliedFact, AppliedListener, NodeObserver, View } from '../../ports/node.ts';
+import type { AppliedTransition, AppliedListener, NodeObserver, View } from '../../ports/node.ts';
 import type { Manifest } from '../../ports/snapshots.ts';
 import type { StartPoint } from '../storage/restore.ts';
 
@@ -29,7 +29,7 @@ export interface StateMachineModules {
 }
 
 /** The most transitions passed to listeners in one call. There may be thousands, and each listener forwards them. */
-const FACTS_MAX = 32;
+const TRANSITIONS_MAX = 32;
 
 export class StateMachine {
   readonly #build: Build;
@@ -45,7 +45,7 @@ export class StateMachine {
   readonly #texts = new StringInterner();
   readonly #listeners = new Set<AppliedListener>();
   /** The transitions since listeners were last called. */
-  #facts: AppliedFact[] = [];
+  #transitions: AppliedTransition[] = [];
   #omitted = 0;
 
   constructor(build: Build, start: StartPoint, modules: StateMachineModules) {
@@ -105,10 +105,10 @@ export class StateMachine {
 
   notifyListeners(): void {
     const view = this.view();
-    const happened = { facts: this.#facts, omitted: this.#omitted };
-    this.#facts = [];
+    const applied = { transitions: this.#transitions, omitted: this.#omitted };
+    this.#transitions = [];
     this.#omitted = 0;
-    for (const listener of this.#listeners) listener(view, happened);
+    for (const listener of this.#listeners) listener(view, applied);
   }
 
   /** Caches the decoded form of an entry, so that the fold need not decode it again. */
@@ -135,7 +135,7 @@ export class StateMachine {
     this.#appliedAt = batch.at;
     this.#modules.advanceTo(batch.at);
     this.#modules.observer.applied({ index: entry.index, batch, transitions });
-    this.#noteFacts(entry, batch.at, transitions);
+    this.#noteTransitions(entry, batch.at, transitions);
     return batch;
   }
 
@@ -151,9 +151,9 @@ export class StateMachine {
     return batch;
   }
 
-  #noteFacts({ index, term }: Entry, at: number, transitions: readonly Transition[]): void {
-    const shown = transitions.slice(0, FACTS_MAX - this.#facts.length);
-    for (const transition of shown) this.#facts.push({ index, term, at, transition });
+  #noteTransitions({ index, term }: Entry, at: number, transitions: readonly Transition[]): void {
+    const shown = transitions.slice(0, TRANSITIONS_MAX - this.#transitions.length);
+    for (const transition of shown) this.#transitions.push({ index, term, at, transition });
     this.#omitted += transitions.length - shown.length;
   }
 

@@ -135,13 +135,13 @@ const MESSAGES = {
 const MESSAGE_TYPES = Object.keys(MESSAGES) as readonly Message['type'][];
 const messageType = oneOf(MESSAGE_TYPES);
 
-interface Passage {
+interface Endpoints {
   readonly from: string;
   readonly to: string;
 }
 
 /** Returns the schema of a Raft message. Its `from` and `to` are taken from the enclosing frame. */
-function messageSchema({ from, to }: Passage): Schema<Message> {
+function messageSchema({ from, to }: Endpoints): Schema<Message> {
   return {
     encode: (message, where) => [
       message.type,
@@ -339,7 +339,7 @@ const kindByNumber = new Map<unknown, FrameKind>(
 );
 
 /** The node that sends a frame: its cluster, its id and its incarnation. */
-export interface Sender {
+export interface FrameOrigin {
   readonly clusterId: string;
   readonly nodeId: string;
   readonly incarnation: number;
@@ -347,24 +347,29 @@ export interface Sender {
 
 /** A decoded frame with its envelope. */
 export interface Received {
-  readonly sender: Sender;
+  readonly origin: FrameOrigin;
   /** The wall clock of the sending node when it sent the frame. */
   readonly sentAt: number;
   readonly frame: Frame;
 }
 
 /** Encodes a frame. Throws {@link MalformedCommand} if no receiver would accept it. */
-export function encodeFrame(sender: Sender, to: string, sentAt: number, frame: Frame): Uint8Array {
-  const { clusterId, nodeId } = sender;
-  const passage = { from: nodeId, to };
+export function encodeFrame(
+  origin: FrameOrigin,
+  to: string,
+  sentAt: number,
+  frame: Frame,
+): Uint8Array {
+  const { clusterId, nodeId } = origin;
+  const endpoints = { from: nodeId, to };
   const [kind, body] =
     frame.kind === 'raft'
-      ? [RAFT, list(messageSchema(passage), MESSAGES_MAX).encode(frame.messages, 'raft')]
+      ? [RAFT, list(messageSchema(endpoints), MESSAGES_MAX).encode(frame.messages, 'raft')]
       : [
           FRAMES[frame.kind][0],
           (FRAMES[frame.kind][1] as Schema<unknown>).encode(frame, frame.kind),
         ];
-  return encodeWire([WIRE_VERSION, clusterId, nodeId, sender.incarnation, to, sentAt, kind, body]);
+  return encodeWire([WIRE_VERSION, clusterId, nodeId, origin.incarnation, to, sentAt, kind, body]);
 }
 
 /** Decodes a frame. Throws {@link MalformedCommand} if it is invalid, or is not addressed to `self`. */
@@ -384,22 +389,22 @@ export function decodeFrame(
   }
   if (to !== self.nodeId) throw new MalformedCommand('frame', 'is for another node');
   const nodeId = id.decode(from, 'frame.from');
-  const sender = {
+  const origin = {
     clusterId,
     nodeId,
     incarnation: incarnation.decode(started, 'frame.incarnation'),
   };
-  const passage = { from: nodeId, to: self.nodeId };
+  const endpoints = { from: nodeId, to: self.nodeId };
   return {
-    sender,
+    origin,
     sentAt: time.decode(sentAt, 'frame.sentAt'),
-    frame: bodyFrom(kind, body, passage),
+    frame: bodyFrom(kind, body, endpoints),
   };
 }
 
-function bodyFrom(kind: unknown, body: unknown, passage: Passage): Frame {
+function bodyFrom(kind: unknown, body: unknown, endpoints: Endpoints): Frame {
   if (kind === RAFT) {
-    const messages = list(messageSchema(passage), MESSAGES_MAX).decode(body, 'raft');
+    const messages = list(messageSchema(endpoints), MESSAGES_MAX).decode(body, 'raft');
     return { kind: 'raft', messages };
   }
   const known = kindByNumber.get(kind);

@@ -9,7 +9,7 @@ import { Decider } from './decider.ts';
 import { Forwarder } from './forwarder.ts';
 import { ReceiverProbes } from './receiver-probes.ts';
 import { SenderAnnouncer } from './sender-announcer.ts';
-import { Sender } from './sender.ts';
+import { Dispatcher } from './dispatcher.ts';
 import { StatusPoller } from './status-poller.ts';
 
 export function createDelivery(
@@ -17,7 +17,7 @@ export function createDelivery(
   earlier: Pick<NodeParts, 'admission' | 'logTime' | 'machine' | 'proposer'>,
 ): Pick<
   NodeParts,
-  'probes' | 'forwarder' | 'senderAnnouncer' | 'sender' | 'statusPoller' | 'decider'
+  'probes' | 'forwarder' | 'senderAnnouncer' | 'dispatcher' | 'statusPoller' | 'decider'
 > {
   const { modules, options, parts, state } = context;
   const { admission, logTime, machine, proposer } = earlier;
@@ -39,7 +39,7 @@ export function createDelivery(
     onConnect: (integration: string, isConnected: boolean) => probes.note(integration, isConnected),
   };
   const forwarder = new Forwarder(origin, sending);
-  const sender = new Sender(
+  const dispatcher = new Dispatcher(
     { ...origin, node: options.name },
     {
       ...sending,
@@ -68,7 +68,7 @@ export function createDelivery(
     {
       ...modules,
       state,
-      sender,
+      dispatcher,
       // Calendars use the believed wall clock, not log time.
       localTimeIn: (at, zone) => modules.localTimeIn(at + logTime.clock.offsetMs(), zone),
       nextCronTime: (cron, after) => {
@@ -84,5 +84,5 @@ export function createDelivery(
     ...sending,
     propose: (commands) => admission.admit(commands),
   });
-  return { probes, forwarder, senderAnnouncer, sender, statusPoller, decider };
+  return { probes, forwarder, senderAnnouncer, dispatcher, statusPoller, decider };
 }

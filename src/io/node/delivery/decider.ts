@@ -27,7 +27,7 @@ import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import type { Proposed } from '../../ports/ingest.ts';
 import type { Clock, Logger, Random } from '../../ports/system.ts';
-import type { Sender } from './sender.ts';
+import type { Dispatcher } from './dispatcher.ts';
 import { budgetAfterPreparing, Turns } from '../../lib/turns.ts';
 
 /** The longest sleep. Node.js cannot set a timer arbitrarily far ahead, and an extra wakeup costs nothing. */
@@ -50,7 +50,7 @@ export interface DeciderModules {
   readonly localTimeIn: LocalTimeIn;
   readonly nextCronTime: NextCronTime;
   readonly state: () => State;
-  readonly sender: Sender;
+  readonly dispatcher: Dispatcher;
   /** Returns the log time of the last folded entry. */
   readonly appliedAt: () => number;
   /** Returns the log time that an entry proposed now would carry. */
@@ -135,9 +135,9 @@ export class Decider {
   }
 
   #nextOptions(): NextOptions & Required<Pick<NextOptions, 'limits' | 'queue'>> {
-    const { appliedAt, localTimeIn, nextCronTime, sender } = this.#modules;
+    const { appliedAt, localTimeIn, nextCronTime, dispatcher } = this.#modules;
     const holdUntil = this.#holdUntil;
-    const underWay = sender.underWay();
+    const underWay = dispatcher.underWay();
     const queue = this.#queue;
     const calendars = { localTimeIn, nextCronTime };
     return { ...this.#options, ...calendars, underWay, queue, appliedAt: appliedAt(), holdUntil };
@@ -158,11 +158,11 @@ export class Decider {
    * committed.
    */
   async #proposeTogether(commands: readonly Command[], attempts: FirstAttempts): Promise<boolean> {
-    const { propose, sender } = this.#modules;
+    const { propose, dispatcher } = this.#modules;
     let first: readonly Attempt[] = [];
     const result = await propose(commands, (index) => (first = attempts(index)));
     if (!result.ok) return result.code === 'malformed' && this.#proposeApart(commands);
-    for (const each of [...commands, ...first]) if (each.kind === 'attempt') sender.start(each);
+    for (const each of [...commands, ...first]) if (each.kind === 'attempt') dispatcher.start(each);
     return true;
   }
 
@@ -172,9 +172,9 @@ export class Decider {
   }
 
   async #proposeOne(command: Command): Promise<boolean> {
-    const { logger, propose, sender } = this.#modules;
+    const { logger, propose, dispatcher } = this.#modules;
     const result = await propose([command]);
-    if (result.ok && command.kind === 'attempt') sender.start(command);
+    if (result.ok && command.kind === 'attempt') dispatcher.start(command);
     if (!result.ok && result.code === 'malformed') {
       logger.error('decision refused', { kind: command.kind, problem: result.message });
     }

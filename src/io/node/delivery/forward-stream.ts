@@ -105,7 +105,7 @@ export class ForwardStream {
     let result = NOTHING_LEFT;
     while (!this.#isClosed) {
       await finishedInTurns(clock, this.#collect());
-      const batch = [...taken(this.#changed), ...taken(this.#stale)];
+      const batch = [...takeBatch(this.#changed), ...takeBatch(this.#stale)];
       const alerts = this.#alertsOf(new Set(batch));
       const sent = alerts.length === 0 ? null : await push(this.#forward, alerts);
       if (this.#isClosed || (sent !== null && !this.#isTaken(sent, batch))) break;
@@ -233,7 +233,7 @@ export class ForwardStream {
 }
 
 /** Removes and returns the oldest fingerprints of `queue`, at most {@link BATCH}. */
-function taken(queue: Set<string>): readonly string[] {
+function takeBatch(queue: Set<string>): readonly string[] {
   const first: string[] = [];
   for (const fingerprint of queue) {
     queue.delete(fingerprint);

@@ -20,10 +20,10 @@ import type {
   Notifier,
 } from '../../ports/notifier.ts';
 import { ForwardStream } from './forward-stream.ts';
-import type { SenderModules, SenderOptions } from './sender.ts';
+import type { DispatcherModules, DispatcherOptions } from './dispatcher.ts';
 
-type ForwarderOptions = Omit<SenderOptions, 'node'>;
-type ForwarderModules = Omit<SenderModules, 'report'>;
+type ForwarderOptions = Omit<DispatcherOptions, 'node'>;
+type ForwarderModules = Omit<DispatcherModules, 'report'>;
 
 const NOT_LEADING: DeliveryResult = {
   result: 'retry',

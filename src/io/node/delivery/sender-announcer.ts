@@ -23,7 +23,7 @@ import type { Proposed } from '../../ports/ingest.ts';
 import { Canceller } from '../../lib/cancellation.ts';
 import type { DeliveryResult, Notifier } from '../../ports/notifier.ts';
 import type { FailedAnnouncement } from '../../ports/status.ts';
-import type { SenderModules } from './sender.ts';
+import type { DispatcherModules } from './dispatcher.ts';
 
 const ANNOUNCEMENTS_PER_REFRESH = 4;
 const PERIOD_MS_MIN = 1_000;
@@ -33,13 +33,16 @@ const GOODBYE_MS = 60_000;
  * an earlier release does not say when to ask. Each query makes the target walk over all its alerts.
  */
 const ASKING_MS = 600_000;
-const QUESTIONS_PER_LEASE = 4;
+const QUERIES_PER_LEASE = 4;
 /** The assumed time between two readings, used to turn `for: N of M` into a duration. */
 const READING_MS = 60_000;
 const NO_ALERTS = new TextEncoder().encode('[]');
 
-interface AnnouncerModules extends Pick<SenderModules, 'confirmLeadership' | 'logger' | 'state'> {
-  readonly clock: Pick<SenderModules['clock'], 'monotonicMs' | 'now'>;
+interface AnnouncerModules extends Pick<
+  DispatcherModules,
+  'confirmLeadership' | 'logger' | 'state'
+> {
+  readonly clock: Pick<DispatcherModules['clock'], 'monotonicMs' | 'now'>;
   readonly notifiers: ReadonlyMap<string, Pick<Notifier, 'post'>>;
   readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
 }
@@ -140,7 +143,8 @@ export class SenderAnnouncer {
       onAnswer: (body: string) => void (text = body),
     };
     const answer = await notifiers.get(FORWARD)?.post?.(settings, posting, new Canceller());
-    if (isAsking && answer?.result === 'delivered') await this.#takeOver(target, text, nowMs);
+    if (isAsking && answer?.result === 'delivered')
+      await this.#proposeMovedSeries(target, text, nowMs);
     // Extend the asking period, because a target that is down may still have the alerts when it comes back.
     else if (isAsking) this.#asksUntilMs = nowMs + ASKING_MS;
     else if (text !== '' && movedIn(text).shouldAsk === true)
@@ -174,7 +178,7 @@ export class SenderAnnouncer {
    * Proposes the moved series in a target's answer as a `takeOver` command. If the proposal is refused, the next
    * announcement asks for the same series again.
    */
-  async #takeOver(target: Target, text: string, nowMs: number): Promise<void> {
+  async #proposeMovedSeries(target: Target, text: string, nowMs: number): Promise<void> {
     const { announcement } = target;
     const { next, series } = movedIn(text);
     if (series.length > 0) {
@@ -184,7 +188,7 @@ export class SenderAnnouncer {
     const hasMore = next !== null && next > target.moved;
     target.moved = hasMore ? next : '';
     if (hasMore) target.dueMs = 0;
-    else target.askMs = nowMs + announcement.refreshMs / QUESTIONS_PER_LEASE;
+    else target.askMs = nowMs + announcement.refreshMs / QUERIES_PER_LEASE;
   }
 }
 

@@ -15,7 +15,7 @@ import type { Followed } from '../../../projections/tables/followed.ts';
 import { Canceller } from '../../lib/cancellation.ts';
 import type { MessageStatus } from '../../ports/notifier.ts';
 import { integrationAt } from './integrations.ts';
-import type { SenderModules } from './sender.ts';
+import type { DispatcherModules } from './dispatcher.ts';
 
 /** How long a message is polled. Twilio keeps a message in its queue for up to ten hours. */
 const FOLLOW_MS_MAX = 10 * 3_600_000;
@@ -30,7 +30,7 @@ const POLLS_MAX = { perIntegration: 4, total: 64 };
 const SEARCHED_ALERTS_MAX = 64;
 
 export interface StatusPollerModules extends Pick<
-  SenderModules,
+  DispatcherModules,
   'logger' | 'notifiers' | 'report' | 'state'
 > {
   /** Returns the current log time. */

@@ -14,7 +14,7 @@ import { isShadowCluster } from '../cluster/cluster-id.ts';
 import type { ListedNode, Survey } from './survey.ts';
 
 /** The node that evaluates the survey. */
-export interface Standing {
+export interface LocalNode {
   readonly self: SurveyAnswer;
   /** The ids of the other members of its cluster. */
   readonly members: readonly string[];
@@ -25,7 +25,7 @@ export interface Standing {
 type Answered = ListedNode & { readonly answer: SurveyAnswer };
 
 /** The listed nodes that belong to one cluster, summarized for ranking. */
-interface Side {
+interface ListedCluster {
   readonly clusterId: string;
   readonly count: number;
   readonly hasLeader: boolean;
@@ -43,21 +43,21 @@ export function withData(nodes: readonly ListedNode[]): readonly Answered[] {
 /** Returns the nodes that a node without data should ask to join: the listed members of the highest-ranking cluster. */
 export function nodesToJoin({ others }: Survey): readonly ListedNode[] {
   const nodes = withData(others);
-  const [best] = sidesOf(nodes.map(({ answer }) => answer));
+  const [best] = rankedClusters(nodes.map(({ answer }) => answer));
   return nodes.filter(({ answer }) => answer.clusterId === best?.clusterId);
 }
 
-export function viewOf(survey: Survey, standing: Standing): Omit<PeerListView, 'contenders'> {
+export function viewOf(survey: Survey, local: LocalNode): Omit<PeerListView, 'contenders'> {
   const { isElastic, others } = survey;
   const ids = others.map(({ answer }) => answer?.nodeId ?? '');
-  const { own, rivals } = sidesAround(survey, standing);
+  const { own, rivals } = localAndRivals(survey, local);
   const isOutranked =
-    mergeVerdict(survey, standing) !== null ||
-    rivals.some((rival) => rival.hasLeader && compareSides(rival, own) < 0);
+    mergeVerdict(survey, local) !== null ||
+    rivals.some((rival) => rival.hasLeader && compareClusters(rival, own) < 0);
   return {
     isWanted: isWanted(survey),
     size: others.length + 1,
-    nodeIds: [standing.self.nodeId, ...ids.filter((id) => id !== '')],
+    nodeIds: [local.self.nodeId, ...ids.filter((id) => id !== '')],
     allAnswered: !ids.includes(''),
     inCluster: own.count,
     isElastic,
@@ -66,34 +66,34 @@ export function viewOf(survey: Survey, standing: Standing): Omit<PeerListView, '
 }
 
 /** Returns the listed addresses whose nodes have data of another cluster or epoch, regardless of rank. */
-export function inOtherClusters(survey: Survey, { self }: Standing): readonly string[] {
+export function inOtherClusters(survey: Survey, { self }: LocalNode): readonly string[] {
   if (!isWanted(survey)) return [];
   return withData(survey.others)
     .filter(({ answer }) => isOtherCluster(answer, self))
     .map(({ listed }) => listed);
 }
 
-export function mergeVerdict(survey: Survey, standing: Standing): MergeVerdict | null {
+export function mergeVerdict(survey: Survey, local: LocalNode): MergeVerdict | null {
   if (!isWanted(survey)) return null;
-  return laterEpoch(survey, standing) ?? removal(survey, standing) ?? higherRank(survey, standing);
+  return laterEpoch(survey, local) ?? removal(survey, local) ?? higherRank(survey, local);
 }
 
 function isWanted({ namesSelf, others }: Survey): boolean {
   return namesSelf && others.length > 0;
 }
 
-function laterEpoch({ others }: Survey, { self }: Standing): MergeVerdict | null {
+function laterEpoch({ others }: Survey, { self }: LocalNode): MergeVerdict | null {
   const later = withData(others)
     .map(({ answer }) => answer)
     .filter(({ clusterId }) => isLaterEpoch(clusterId, self.clusterId));
-  const [newest] = sidesOf(later);
+  const [newest] = rankedClusters(later);
   if (newest === undefined) return null;
   const { clusterId } = newest;
   const because = `cluster ${self.clusterId} was recovered without this node, and continues as ${clusterId}`;
   return { kind: 'merge', clusterId, reason: 'later-epoch', because };
 }
 
-function removal({ others }: Survey, { members, self }: Standing): MergeVerdict | null {
+function removal({ others }: Survey, { members, self }: LocalNode): MergeVerdict | null {
   const { clusterId } = self;
   // If two nodes were separately recovered from one cluster, each has removed the other. That is not treated as a
   // removal here, so rank decides between them.
@@ -109,17 +109,17 @@ function removal({ others }: Survey, { members, self }: Standing): MergeVerdict 
   return { kind: 'merge', clusterId, reason: 'removed', because };
 }
 
-function higherRank(survey: Survey, standing: Standing): MergeVerdict | null {
-  const { own, rivals } = sidesAround(survey, standing);
+function higherRank(survey: Survey, local: LocalNode): MergeVerdict | null {
+  const { own, rivals } = localAndRivals(survey, local);
   const [rival] = rivals;
   if (rival?.hasLeader !== true) return null;
   const unknown = survey.others.filter(
     ({ answer }) => answer === null || (answer.hasData && answer.clusterId === ''),
   );
-  const absent = Math.max(0, standing.members.length + 1 - own.count);
-  const hasLeader = own.hasLeader || standing.leaderlessMs < LEADERLESS_MS;
+  const absent = Math.max(0, local.members.length + 1 - own.count);
+  const hasLeader = own.hasLeader || local.leaderlessMs < LEADERLESS_MS;
   const atBest = { ...own, hasLeader, count: own.count + Math.min(unknown.length, absent) };
-  if (compareSides(rival, atBest) >= 0) return null;
+  if (compareClusters(rival, atBest) >= 0) return null;
   const { clusterId, count } = rival;
   const ours = hasLeader ? String(own.count) : 'no leader';
   const because = `cluster ${clusterId} has a leader and ${count} of the ${survey.others.length + 1} listed nodes, and cluster ${own.clusterId} has ${ours}`;
@@ -127,16 +127,19 @@ function higherRank(survey: Survey, standing: Standing): MergeVerdict | null {
 }
 
 /** Returns the local cluster, and the rival clusters into which it could merge, the highest-ranking first. */
-function sidesAround(
+function localAndRivals(
   { others }: Survey,
-  { self }: Standing,
-): { readonly own: Side; readonly rivals: readonly Side[] } {
+  { self }: LocalNode,
+): { readonly own: ListedCluster; readonly rivals: readonly ListedCluster[] } {
   const answers = withData(others).map(({ answer }) => answer);
   const isRival = (answer: SurveyAnswer): boolean =>
     isOtherCluster(answer, self) && !isLaterEpoch(self.clusterId, answer.clusterId);
   return {
-    own: sideOf(self.clusterId, [self, ...answers.filter((answer) => isOwn(answer, self))]),
-    rivals: sidesOf(answers.filter(isRival)),
+    own: listedClusterOf(self.clusterId, [
+      self,
+      ...answers.filter((answer) => isOwn(answer, self)),
+    ]),
+    rivals: rankedClusters(answers.filter(isRival)),
   };
 }
 
@@ -156,20 +159,20 @@ function isOtherCluster(answer: SurveyAnswer, self: SurveyAnswer): boolean {
 /**
  * Groups `answers` by cluster, the highest-ranking cluster first. Only the latest epoch of each cluster is included.
  */
-function sidesOf(answers: readonly SurveyAnswer[]): readonly Side[] {
+function rankedClusters(answers: readonly SurveyAnswer[]): readonly ListedCluster[] {
   const ids = [...new Set(answers.map(({ clusterId }) => clusterId))];
   return ids
     .filter((id) => !ids.some((other) => isLaterEpoch(other, id)))
     .map((id) =>
-      sideOf(
+      listedClusterOf(
         id,
         answers.filter(({ clusterId }) => clusterId === id),
       ),
     )
-    .sort(compareSides);
+    .sort(compareClusters);
 }
 
-function sideOf(clusterId: string, answers: readonly SurveyAnswer[]): Side {
+function listedClusterOf(clusterId: string, answers: readonly SurveyAnswer[]): ListedCluster {
   const [first = ''] = answers.map(({ nodeId }) => nodeId).sort();
   return {
     clusterId,
@@ -180,7 +183,7 @@ function sideOf(clusterId: string, answers: readonly SurveyAnswer[]): Side {
 }
 
 /** Negative if `a` outranks `b`. */
-function compareSides(a: Side, b: Side): number {
+function compareClusters(a: ListedCluster, b: ListedCluster): number {
   return (
     Number(b.hasLeader) - Number(a.hasLeader) || b.count - a.count || compareStrings(a.key, b.key)
   );

@@ -14,7 +14,7 @@ export interface PeerListOptions {
    */
   readonly expect: number | 'listed' | null;
   /** True if the peer port is disabled and exactly one peer is listed. That forces this node to continue alone. */
-  readonly isOrder: boolean;
+  readonly forcesRecovery: boolean;
   readonly isShadow: boolean;
   /** Nodes with different labels never join each other. */
   readonly label?: string;

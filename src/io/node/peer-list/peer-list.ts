@@ -10,10 +10,10 @@ import { pause } from '../../lib/time/within.ts';
 import type { BootstrapRequest, BootstrapVote, JoinRequest } from '../../ports/membership.ts';
 import type { PeerListView, Respondent, SurveyAnswer, Verdict } from '../../ports/peer-list.ts';
 import { Creation, type FoundCluster } from './creation.ts';
-import { inOtherClusters, mergeVerdict, viewOf, type Standing } from './decisions.ts';
+import { inOtherClusters, mergeVerdict, viewOf, type LocalNode } from './decisions.ts';
 import { JoinGuard } from './join-guard.ts';
 import type { PeerListModules, PeerListOptions } from './options.ts';
-import { Order } from './order.ts';
+import { ForcedRecovery } from './forced-recovery.ts';
 import { Surveyor, type Survey } from './survey.ts';
 
 /** The running node. */
@@ -39,7 +39,7 @@ export class PeerList implements Respondent {
   readonly #modules: PeerListModules;
   readonly #surveyor: Surveyor;
   readonly #creation: Creation;
-  readonly #order: Order;
+  readonly #forcedRecovery: ForcedRecovery;
   #node: WatchedNode | null = null;
   /** The id of the cluster that `find` returned. Its log may not exist yet. */
   #found: string | null = null;
@@ -55,7 +55,7 @@ export class PeerList implements Respondent {
     this.guard = new JoinGuard(options, modules);
     this.#surveyor = new Surveyor(modules.network, modules.clock, options.self, this.guard);
     this.#creation = new Creation(options, modules, this.guard);
-    this.#order = new Order(options, modules);
+    this.#forcedRecovery = new ForcedRecovery(options, modules);
   }
 
   answer(askerId: string): SurveyAnswer {
@@ -84,7 +84,7 @@ export class PeerList implements Respondent {
   async find(signal: AbortSignal): Promise<FoundCluster> {
     const found = await this.#creation.find(() => this.#survey(), signal);
     this.#found = found.clusterId;
-    if (this.#last !== null && this.#isList()) this.#updateView(this.#last, this.#standing());
+    if (this.#last !== null && this.#isList()) this.#updateView(this.#last, this.#localNode());
     return found;
   }
 
@@ -118,30 +118,31 @@ export class PeerList implements Respondent {
   async #decide(signal: AbortSignal): Promise<Verdict | null> {
     const survey = await this.#survey();
     signal.throwIfAborted();
-    const standing = this.#standing();
-    this.#updateView(survey, standing);
-    if (await this.#order.isDue(survey, this.#hasLeader(), signal)) return { kind: 'recover' };
-    return mergeVerdict(survey, standing);
+    const local = this.#localNode();
+    this.#updateView(survey, local);
+    if (await this.#forcedRecovery.isDue(survey, this.#hasLeader(), signal))
+      return { kind: 'recover' };
+    return mergeVerdict(survey, local);
   }
 
-  #updateView(survey: Survey, standing: Standing): void {
+  #updateView(survey: Survey, local: LocalNode): void {
     const nowMs = this.#modules.clock.monotonicMs();
     const sinceMs = (listed: string): number => this.#contestedSinceMs.get(listed) ?? nowMs;
-    const others = inOtherClusters(survey, standing);
-    const noticing = standing.self.hasLeader ? others : [];
+    const others = inOtherClusters(survey, local);
+    const noticing = local.self.hasLeader ? others : [];
     this.#contestedSinceMs = new Map(noticing.map((listed) => [listed, sinceMs(listed)]));
     const contenders = others.filter((listed) => nowMs - sinceMs(listed) < NOTICED_MS);
-    this.#view = { ...viewOf(survey, standing), contenders };
+    this.#view = { ...viewOf(survey, local), contenders };
   }
 
   async #survey(): Promise<Survey> {
     const survey = await this.#surveyor.survey(this.#options.addresses);
     this.#last = survey;
-    if (this.#isList()) await this.#order.remember(survey);
+    if (this.#isList()) await this.#forcedRecovery.remember(survey);
     return survey;
   }
 
-  #standing(): Standing {
+  #localNode(): LocalNode {
     const { clock, store } = this.#modules;
     const nowMs = clock.monotonicMs();
     if (this.#leaderSeenMs === null || this.#hasLeader()) this.#leaderSeenMs = nowMs;
@@ -153,14 +154,14 @@ export class PeerList implements Respondent {
   }
 
   #isSettled(): boolean {
-    if (this.#view === null || this.#order.isWaiting || !this.#hasLeader()) return false;
+    if (this.#view === null || this.#forcedRecovery.isWaiting || !this.#hasLeader()) return false;
     const { inCluster, isWanted, size } = this.#view;
     const members = this.#modules.store.facts.others.length + 1;
     return inCluster === size && (!isWanted || members === size);
   }
 
   #isList(): boolean {
-    return this.#options.expect === 'listed' || this.#options.isOrder;
+    return this.#options.expect === 'listed' || this.#options.forcesRecovery;
   }
 
   #votes(): boolean {

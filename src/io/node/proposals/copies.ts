@@ -100,12 +100,12 @@ export class EntryPushes {
   #accepted(command: Command): Command | null {
     if (command.kind === 'lead') this.#hasGap = true;
     if (command.kind === 'request') this.#begin(command);
-    if (command.kind === 'silence') return this.#stamped(command);
+    if (command.kind === 'silence') return this.#stamp(command);
     if (command.kind === 'alerts') return this.#push(command);
     return command.kind === 'refresh' ? this.#refresh(command) : command;
   }
 
-  #stamped<Each extends Command>(command: Each): Each {
+  #stamp<Each extends Command>(command: Each): Each {
     const { offsetMs } = this.#moment;
     return offsetMs === 0 ? command : { ...command, offsetMs };
   }
@@ -133,8 +133,8 @@ export class EntryPushes {
       this.#written.set(key, this.#mayBeRepeated || !isComparable ? null : alert);
       return true;
     });
-    if (alerts.length === command.alerts.length) return this.#stamped(command);
-    return alerts.length === 0 ? null : this.#stamped({ ...command, alerts });
+    if (alerts.length === command.alerts.length) return this.#stamp(command);
+    return alerts.length === 0 ? null : this.#stamp({ ...command, alerts });
   }
 
   #refresh(command: RefreshAlerts): RefreshAlerts | null {
@@ -149,8 +149,8 @@ export class EntryPushes {
       fingerprints.push(key);
       ends.push(endsAt);
     }
-    if (ends.length === command.ends.length) return this.#stamped(command);
-    return ends.length === 0 ? null : this.#stamped({ ...command, fingerprints, ends });
+    if (ends.length === command.ends.length) return this.#stamp(command);
+    return ends.length === 0 ? null : this.#stamp({ ...command, fingerprints, ends });
   }
 
   /**

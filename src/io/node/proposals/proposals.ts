@@ -135,7 +135,7 @@ export class ProposalQueue {
    * to them.
    */
   readonly #breaches: Inputs;
-  readonly #advanced = new WeakSet<Command>();
+  readonly #prioritized = new WeakSet<Command>();
   /** In `#names`, prioritized proposals alternate with the oldest proposals, so that the oldest do not starve. */
   #isTurnOfOldest = false;
 
@@ -184,13 +184,13 @@ export class ProposalQueue {
   }
 
   /** Prioritizes `readings` over other new names, whether they are already queued or about to be queued. */
-  advance(readings: Observe): void {
-    this.#advanced.add(readings);
+  prioritize(readings: Observe): void {
+    this.#prioritized.add(readings);
   }
 
   /** Removes and returns as many of the node's own proposals as fit into one entry. */
   takeOwn(): readonly Proposal[] {
-    return this.#own.splice(0, Math.max(1, fitting(this.#own, ENTRY_BYTES)));
+    return this.#own.splice(0, Math.max(1, countFitting(this.#own, ENTRY_BYTES)));
   }
 
   /**
@@ -208,11 +208,11 @@ export class ProposalQueue {
     const isWhole = bytesMax >= ENTRY_BYTES;
     const keptBytes = this.#breaches.isEmpty ? 0 : BREACHES_BYTES_MAX;
     const known = this.#inputs.take((waiting) => {
-      return Math.max(isWhole ? 1 : 0, fitting(waiting, bytesMax - keptBytes));
+      return Math.max(isWhole ? 1 : 0, countFitting(waiting, bytesMax - keptBytes));
     });
     const breachBytes = Math.min(keptBytes, bytesMax - bytesIn(known));
     const breaches = this.#breaches.take((waiting) => {
-      return Math.min(fitting(waiting, breachBytes), fewNames(waiting, FEW_NAMES));
+      return Math.min(countFitting(waiting, breachBytes), countWithinNames(waiting, FEW_NAMES));
     });
     const taken = breaches.length === 0 ? known : [...known, ...breaches];
     if (names.max === 0 || (names.mayDefer && taken.length > 0)) return taken;
@@ -224,18 +224,20 @@ export class ProposalQueue {
   #takePaced(freeBytes: number, namesMax: number, mustTake: boolean): readonly Proposal[] {
     // Take nothing that was queued after a waiting breach, because it may hold a later reading of the same series.
     const before = this.#breaches.first?.since ?? Infinity;
-    const advanced = this.#isTurnOfOldest
+    const prioritized = this.#isTurnOfOldest
       ? []
       : this.#names.takeOne(
           (each) =>
-            this.#isAdvanced(each) && each.since < before && (mustTake || each.bytes <= freeBytes),
+            this.#isPrioritized(each) &&
+            each.since < before &&
+            (mustTake || each.bytes <= freeBytes),
         );
-    if (advanced.length > 0) {
+    if (prioritized.length > 0) {
       this.#isTurnOfOldest = true;
-      return advanced;
+      return prioritized;
     }
     const oldest = this.#names.take((waiting) => {
-      const few = Math.min(fitting(waiting, freeBytes), fewNames(waiting, namesMax));
+      const few = Math.min(countFitting(waiting, freeBytes), countWithinNames(waiting, namesMax));
       const front = waiting.slice(0, Math.max(mustTake ? 1 : 0, few));
       return front.filter(({ since }) => since < before).length;
     });
@@ -264,12 +266,12 @@ export class ProposalQueue {
     const names = namesInAll(proposal.commands);
     if (names === 0) return this.#inputs.push(proposal);
     const isSmall = names <= FEW_NAMES && proposal.bytes <= BREACHES_BYTES_MAX;
-    if (isSmall && this.#isAdvanced(proposal) && this.#breaches.push(proposal)) return true;
+    if (isSmall && this.#isPrioritized(proposal) && this.#breaches.push(proposal)) return true;
     return this.#names.push(proposal);
   }
 
-  #isAdvanced({ commands }: Proposal): boolean {
-    return commands.some((command) => this.#advanced.has(command));
+  #isPrioritized({ commands }: Proposal): boolean {
+    return commands.some((command) => this.#prioritized.has(command));
   }
 }
 
@@ -286,7 +288,7 @@ function bytesIn(proposals: readonly Proposal[]): number {
  * Returns how many proposals from the front contain at most `namesMax` new names together. The first proposal always
  * counts.
  */
-function fewNames(proposals: readonly Proposal[], namesMax: number): number {
+function countWithinNames(proposals: readonly Proposal[], namesMax: number): number {
   let names = 0;
   for (const [i, { commands }] of proposals.entries()) {
     names += namesInAll(commands);
@@ -301,7 +303,7 @@ export function offeredProposal(offered: Offered, since: number): Proposal {
 }
 
 /** Returns how many proposals from the front fit into `bytesMax` and into an entry's limit on commands. */
-function fitting(proposals: readonly Proposal[], bytesMax: number): number {
+function countFitting(proposals: readonly Proposal[], bytesMax: number): number {
   let bytes = 0;
   let commands = 0;
   for (const [i, proposal] of proposals.entries()) {

@@ -39,7 +39,7 @@ import { Requests, type Request } from './requests.ts';
 import type { Frame } from '../consensus/wire.ts';
 
 /** Each proposal is answered within this time, even if the cluster is unavailable. */
-const PATIENCE_MS = 10_000;
+const PROPOSAL_TIMEOUT_MS = 10_000;
 const QUEUE_FULL: Refusal = {
   ok: false,
   code: 'busy',
@@ -181,7 +181,7 @@ export class Proposer {
     if (this.isIdle && this.#forwarded.isEmpty) return;
     const { leader, tick } = this.#modules.leadership;
     this.#requests.retryUnanswered(leader(), tick(), this.#self.nodeId);
-    this.#requests.expire(this.#nowMs() - PATIENCE_MS);
+    this.#requests.expire(this.#nowMs() - PROPOSAL_TIMEOUT_MS);
     this.flushSoon();
   }
 

@@ -216,14 +216,14 @@ export class Requests {
     }
     if (proposal?.offered === undefined) return false;
     const { lost, readings, settled } = proposal.offered;
-    const { badCount, sample, sound } = separateInvalid(readings);
-    if (sound.length === 0) return false;
+    const { badCount, sample, valid } = separateInvalid(readings);
+    if (valid.length === 0) return false;
     if (badCount > 0) lost({ code: 'malformed', count: badCount, sample });
-    const parts = sound.map((part) => {
+    const parts = valid.map((part) => {
       const offered = {
         readings: part,
         lost,
-        settled: part === sound.at(-1) ? settled : undefined,
+        settled: part === valid.at(-1) ? settled : undefined,
       };
       return offeredProposal(offered, proposal.since);
     });

@@ -8,7 +8,7 @@ import { timesAt, type Observe } from '../../../commands/observe.ts';
 
 export interface SeparatedReadings {
   /** The valid readings, as commands that pass every check that is possible before encoding. */
-  readonly sound: readonly Observe[];
+  readonly valid: readonly Observe[];
   readonly badCount: number;
   /** One of the invalid readings, formatted for a log message. */
   readonly sample: string;
@@ -36,12 +36,12 @@ export function separateInvalid(readings: Observe): SeparatedReadings {
   }
   badCount += ids.length - count;
   if (badCount > 0)
-    return { sound: good.length === 0 ? [] : [onlyReadings(readings, good)], badCount, sample };
-  if (count < 2) return { sound: [], badCount: count, sample: sampleOf(readings, 0) };
+    return { valid: good.length === 0 ? [] : [onlyReadings(readings, good)], badCount, sample };
+  if (count < 2) return { valid: [], badCount: count, sample: sampleOf(readings, 0) };
   // Every reading is valid, so the command must be too large.
   const middle = count >> 1;
   return {
-    sound: [
+    valid: [
       onlyReadings(readings, good.slice(0, middle)),
       onlyReadings(readings, good.slice(middle)),
     ],

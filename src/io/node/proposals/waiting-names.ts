@@ -25,7 +25,7 @@ export interface WaitingNamesModules {
   /** Returns the positions in `readings.names` of the names that have a reading in breach. */
   readonly namesInBreach: (readings: Observe) => ReadonlySet<number>;
   /** Prioritizes `readings`, whether they are already queued or about to be queued. */
-  readonly advance: (readings: Observe) => void;
+  readonly prioritize: (readings: Observe) => void;
 }
 
 /**
@@ -44,7 +44,7 @@ const NONE: ReadonlySet<number> = new Set();
 interface Part {
   readonly readings: Observe;
   /** Whether the part may be prioritized. That requires that none of its names was already queued. */
-  readonly mayAdvance: boolean;
+  readonly mayPrioritize: boolean;
   /** The position of each name in `readings.names`. Built when the first later reading arrives. */
   positions: ReadonlyMap<string, number> | null;
   readonly later: Run[];
@@ -58,10 +58,10 @@ interface Run extends Pick<Observe, 'replaces' | 'source'> {
   readonly times: number[];
 }
 
-type Sender = Pick<Run, 'lost' | 'replaces' | 'source'>;
+type RunSource = Pick<Run, 'lost' | 'replaces' | 'source'>;
 
-function emptyRun(sender: Sender): Run {
-  return { ...sender, ids: [], values: [], times: [] };
+function emptyRun(runSource: RunSource): Run {
+  return { ...runSource, ids: [], values: [], times: [] };
 }
 
 export class WaitingNames {
@@ -93,7 +93,7 @@ export class WaitingNames {
     if (readings?.kind !== 'observe' || readings.names.length === 0) return append();
     const { names } = readings;
     if (!this.#hasAny(names) && this.#modules.namesInBreach(readings).size > 0) {
-      this.#modules.advance(readings);
+      this.#modules.prioritize(readings);
     }
     this.#countProposed(names, 1);
     return append().finally(() => this.#countProposed(names, -1));
@@ -108,12 +108,12 @@ export class WaitingNames {
       return this.#queue(readings, lost);
     for (const position of inBreach) {
       const part = found[position];
-      if (typeof part === 'object' && part.mayAdvance) this.#modules.advance(part.readings);
+      if (typeof part === 'object' && part.mayPrioritize) this.#modules.prioritize(part.readings);
     }
     const first: number[] = [];
     const rest: number[] = [];
-    const sender = { source: readings.source, replaces: readings.replaces, lost };
-    const known = emptyRun(sender);
+    const runSource = { source: readings.source, replaces: readings.replaces, lost };
+    const known = emptyRun(runSource);
     const times = sentTimes(readings);
     let [held, dropped] = [0, 0];
     for (let i = 0; i < ids.length; i++) {
@@ -127,7 +127,7 @@ export class WaitingNames {
         known.values.push(value);
         known.times.push(time);
       } else if (this.#laterCount < LATER_READINGS_MAX) {
-        this.#hold(partOrId, names[position] as string, { value, time }, sender);
+        this.#hold(partOrId, names[position] as string, { value, time }, runSource);
         held++;
       } else {
         dropped++;
@@ -147,7 +147,7 @@ export class WaitingNames {
       ...names.filter((_, i) => found[i] === -1 && !inBreach.has(i)),
     ]);
     const breaches = onlyReadings(readings, first);
-    if (!this.#hasAny(breaches.names)) this.#modules.advance(breaches);
+    if (!this.#hasAny(breaches.names)) this.#modules.prioritize(breaches);
     const taken = [this.#observe([], known), breaches, { ...others, names: [...fresh] }]
       .filter((each) => each.ids.length > 0 || each.names.length > 0)
       .map((each) => this.#queue(each, lost));
@@ -166,12 +166,12 @@ export class WaitingNames {
     }
   }
 
-  #queue(readings: Observe, lost: OnReadingsLost, mayAdvance = true): boolean {
+  #queue(readings: Observe, lost: OnReadingsLost, mayPrioritize = true): boolean {
     const { names } = readings;
     if (names.length === 0) return this.#modules.offer(readings, lost);
     const part: Part = {
       readings,
-      mayAdvance: mayAdvance && !this.#hasAny(names),
+      mayPrioritize: mayPrioritize && !this.#hasAny(names),
       positions: null,
       later: [],
     };
@@ -184,7 +184,7 @@ export class WaitingNames {
     part: Part,
     name: string,
     point: { readonly value: number; readonly time: number },
-    from: Sender,
+    from: RunSource,
   ): void {
     let run = part.later.at(-1);
     if (

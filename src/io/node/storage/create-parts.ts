@@ -21,7 +21,7 @@ export function createStorage(
       configAt: () => cluster.configApplied(),
       onSnapshot: (index, root) => latestSnapshot.taken(index, root),
       // From now on, members that lack the dropped entries get a snapshot instead.
-      onCut: (index) => step({ type: 'compacted', index }),
+      onPrune: (index) => step({ type: 'compacted', index }),
       onFailure,
     },
     { snapshotIndex: snapshot.index, at: start.appliedAt },

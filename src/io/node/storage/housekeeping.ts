@@ -35,7 +35,7 @@ export interface HousekeepingModules {
   readonly configAt: () => ConfigAt;
   readonly onSnapshot: (index: number, root: string) => void;
   /** Called before the entries up to `index` are dropped. */
-  readonly onCut: (index: number) => void;
+  readonly onPrune: (index: number) => void;
   readonly onFailure: (error: Error) => void;
 }
 
@@ -64,7 +64,7 @@ interface Point extends View {
 const ROUND_MS = 60_000;
 const FIRST_ROUND_MS = 5_000;
 /** Retention runs after each snapshot, and whenever this fraction of the retention size has been written. */
-const LOOK_PART = 1 / 16;
+const RETENTION_CHECK_PART = 1 / 16;
 /** The bytes that the log writes for an entry in addition to its data: its frame, its write group, and the vote. */
 const ENTRY_FRAMES_BYTES = 150;
 /**
@@ -110,11 +110,11 @@ export class Housekeeping {
   /** The readings and bytes since the current span of `snapshotMs` began. */
   #readingsInSpan = 0;
   #bytesInSpan = 0;
-  #bytesSinceLook = 0;
+  #bytesSinceRetention = 0;
   /** The state to save in the next snapshot. */
   #due: Point | null = null;
   #saving: Promise<void> | null = null;
-  #looking: Promise<void> | null = null;
+  #enforcing: Promise<void> | null = null;
   #compressing: Promise<void> | null = null;
   #cancelRound: () => void = () => undefined;
   #stopped = false;
@@ -148,18 +148,19 @@ export class Housekeeping {
   applied(applied: Applied): void {
     this.#pace.entryApplied();
     if (this.#isDueAfter(applied)) this.#take(this.#point());
-    this.#bytesSinceLook += applied.bytes + ENTRY_FRAMES_BYTES;
-    if (this.#bytesSinceLook >= this.#options.retentionBytes * LOOK_PART) this.#look();
+    this.#bytesSinceRetention += applied.bytes + ENTRY_FRAMES_BYTES;
+    if (this.#bytesSinceRetention >= this.#options.retentionBytes * RETENTION_CHECK_PART)
+      this.#enforceRetention();
   }
 
   /**
    * Whether the history exceeds its size limit and old parts are being dropped. Offered readings are refused until that
    * is done.
    */
-  isCutting(): boolean {
+  isPruning(): boolean {
     if (!this.#retention.isExceeded()) return false;
-    this.#look();
-    return this.#looking !== null;
+    this.#enforceRetention();
+    return this.#enforcing !== null;
   }
 
   #isDueAfter({ index, batch, bytes }: Applied): boolean {
@@ -197,7 +198,7 @@ export class Housekeeping {
     this.#readingsInSpan = 0;
     this.#bytesInSpan = 0;
     this.#due = null;
-    this.#look();
+    this.#enforceRetention();
   }
 
   /**
@@ -226,7 +227,7 @@ export class Housekeeping {
   /** Waits for running tasks and takes a last snapshot, so that the next start has nothing to fold. */
   async stop(): Promise<void> {
     this.halt();
-    await Promise.all([this.#saving, this.#looking, this.#compressing]);
+    await Promise.all([this.#saving, this.#enforcing, this.#compressing]);
     if (this.#modules.log.failure === undefined) await this.#snapshot(this.#point());
   }
 
@@ -234,7 +235,7 @@ export class Housekeeping {
     this.#cancelRound = this.#modules.clock.after(delayMs, () => {
       if (this.#isFarBehind) this.#take(this.#point());
       this.#isFarBehind = false;
-      this.#look();
+      this.#enforceRetention();
       this.#compress();
       if (!this.#stopped) this.#nextRound(ROUND_MS);
     });
@@ -254,7 +255,7 @@ export class Housekeeping {
       for (let point = this.#due; point !== null; point = this.#due) {
         this.#due = null;
         await this.#snapshot(point);
-        this.#look();
+        this.#enforceRetention();
       }
     } catch (error) {
       this.#due = null;
@@ -272,20 +273,20 @@ export class Housekeeping {
   }
 
   /** Enforces the retention limits, without waiting for a running compression. */
-  #look(): void {
-    if (this.#looking !== null || this.#stopped) return;
-    this.#bytesSinceLook = 0;
-    this.#looking = this.#retention
+  #enforceRetention(): void {
+    if (this.#enforcing !== null || this.#stopped) return;
+    this.#bytesSinceRetention = 0;
+    this.#enforcing = this.#retention
       .enforce()
       .catch((error: unknown) => this.#modules.onFailure(error as Error))
       .finally(() => {
-        this.#looking = null;
+        this.#enforcing = null;
       });
   }
 
   /** Whether shutdown or retention is waiting for the running tasks, which should then run at full speed. */
   #isAwaited(): boolean {
-    return this.#stopped || this.#looking !== null;
+    return this.#stopped || this.#enforcing !== null;
   }
 
   /** Returns the current state with the metadata for a snapshot. */

@@ -53,15 +53,15 @@ export class LatestSnapshot {
     // whole state.
     if (olderIndex > 0) step({ type: 'compacted', index: olderIndex });
     for (const to of others()) send(to, { kind: 'root', index, root });
-    this.#judge(this.#roots.own(index, root, leader()));
+    this.#failOn(this.#roots.own(index, root, leader()));
   }
 
   /** Compares the root of another member's snapshot at `index` with this node's root. */
   onRoot(from: NodeId, index: number, root: string): void {
-    this.#judge(this.#roots.other(from, index, root, this.#modules.leader()));
+    this.#failOn(this.#roots.other(from, index, root, this.#modules.leader()));
   }
 
-  #judge(problem: string | null): void {
+  #failOn(problem: string | null): void {
     if (problem !== null) this.#modules.onFailure(new StateDiffers(problem));
   }
 }

@@ -73,7 +73,7 @@ export async function openData(
     { ...logOptions(owner, options), create: isNew, verifyFrom: (loaded.manifest?.index ?? 0) + 1 },
     modules.log,
   );
-  if (!opened.ok) return salvaged(owner, loaded, opened.refusal.message, options, modules);
+  if (!opened.ok) return salvageData(owner, loaded, opened.refusal.message, options, modules);
   if (opened.cut !== undefined) logger.warn('torn tail cut, as after a crash', { ...opened.cut });
   const { log } = opened;
   // An existing log can be empty if the process crashed between creating it and writing its first entry. A healing log
@@ -83,14 +83,14 @@ export async function openData(
   const restored = await restore(loaded, log, options.build);
   if (restored.ok) return { ok: true, data: dataOf(log, restored.start, loaded, isNew) };
   await log.close();
-  return salvaged(owner, loaded, restored.message, options, modules);
+  return salvageData(owner, loaded, restored.message, options, modules);
 }
 
 /**
  * Quarantines a damaged log and continues as a member that has lost entries. Fails if there are no other members to
  * restore them.
  */
-async function salvaged(
+async function salvageData(
   owner: LogIdentity,
   loaded: LoadedSnapshot,
   problem: string,

@@ -34,7 +34,7 @@ export interface RetentionModules {
   /** Takes a snapshot now. Returns false if nothing was applied since the last snapshot. */
   readonly takeSnapshot: () => Promise<boolean>;
   /** Called before the entries up to `index` are dropped. */
-  readonly onCut: (index: number) => void;
+  readonly onPrune: (index: number) => void;
 }
 
 /**
@@ -119,7 +119,7 @@ export class Retention {
         this.#hasWarned = false;
         return;
       }
-      if (!(await this.#giveBack(excess))) {
+      if (!(await this.#freeSpace(excess))) {
         this.#isOver = true;
         await this.#warnOverLimit();
         return;
@@ -130,7 +130,7 @@ export class Retention {
   }
 
   /** Frees some disk space. Returns false if nothing more may be dropped. */
-  async #giveBack(excess: number): Promise<boolean> {
+  async #freeSpace(excess: number): Promise<boolean> {
     const { snapshots, takeSnapshot } = this.#modules;
     // Try to reclaim space in the snapshot store first only if that can free enough, because the log grows meanwhile.
     if (2 * this.#snapshotBytes > excess && (await snapshots.reclaim())) return true;
@@ -204,9 +204,9 @@ export class Retention {
   }
 
   async #cut(index: number): Promise<number> {
-    const { log, logger, onCut } = this.#modules;
+    const { log, logger, onPrune } = this.#modules;
     if (index < log.firstIndex) return 0;
-    onCut(index);
+    onPrune(index);
     const files = await log.prune(index + 1);
     if (files > 0) logger.info('old log segments deleted', { files, firstIndex: log.firstIndex });
     return files;

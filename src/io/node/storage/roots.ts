@@ -34,7 +34,7 @@ export class RootComparison {
     this.#early.delete(index);
     this.#byIndex.set(index, { own: root, others });
     trim(this.#byIndex);
-    return this.#judge(index, leader);
+    return this.#compare(index, leader);
   }
 
   /** Records another member's root at `index`. Returns an error message if this node must stop, otherwise null. */
@@ -47,10 +47,10 @@ export class RootComparison {
       return null;
     }
     known.others.set(node, root);
-    return this.#judge(index, leader);
+    return this.#compare(index, leader);
   }
 
-  #judge(index: number, leader: string | null): string | null {
+  #compare(index: number, leader: string | null): string | null {
     const roots = this.#byIndex.get(index);
     if (roots === undefined) return null;
     const { own, others } = roots;

@@ -42,7 +42,7 @@ export function keptOf(snapshots: readonly KeptSnapshot[], firstIndex: number): 
     if (slotsBetween(each, newest, HOUR_MS) <= HOURLY_SLOTS) kept.add(each);
   }
   for (const each of firstOfSlots(all, QUARTER_DAY_MS)) kept.add(each);
-  return bridged(all, kept).map(({ index }) => index);
+  return fillGaps(all, kept).map(({ index }) => index);
 }
 
 /**
@@ -76,21 +76,21 @@ function recent(all: readonly KeptSnapshot[], newest: KeptSnapshot): readonly Ke
  * Returns `kept` plus a snapshot wherever two neighbours would have too many readings between them. It prefers the
  * first snapshot of a minute, which all members have.
  */
-function bridged(
+function fillGaps(
   all: readonly KeptSnapshot[],
   kept: ReadonlySet<KeptSnapshot>,
 ): readonly KeptSnapshot[] {
   const counted = all.filter(({ readings }) => readings !== null);
   const firsts = new Set([...kept, ...firstOfSlots(counted, MINUTE_MS)]);
-  const some = bridgedBy(
+  const some = fillGapsFrom(
     all.filter((each) => firsts.has(each)),
     kept,
   );
-  return bridgedBy(all, new Set(some));
+  return fillGapsFrom(all, new Set(some));
 }
 
 /** Returns `kept` plus, for each gap with too many readings, the last snapshot of `all` that is still near enough. */
-function bridgedBy(
+function fillGapsFrom(
   all: readonly KeptSnapshot[],
   kept: ReadonlySet<KeptSnapshot>,
 ): readonly KeptSnapshot[] {

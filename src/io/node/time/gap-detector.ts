@@ -13,7 +13,7 @@ import type { LogClock } from './log-clock.ts';
 export interface GapDetectorModules {
   readonly logClock: LogClock;
   /** Whether all members can read the record of a jump in log time. */
-  readonly knowsSteps: () => boolean;
+  readonly canRecordJumps: () => boolean;
 }
 
 export class GapDetector {
@@ -43,7 +43,7 @@ export class GapDetector {
   }
 
   /** Records that this node, as leader, has just moved log time forward by `ms`. */
-  noteStep(ms: number): void {
+  noteJump(ms: number): void {
     this.#absentSince ??= this.#seenAt;
     this.#stepMs += ms;
     this.#seenAt = this.#now();
@@ -92,7 +92,7 @@ export class GapDetector {
 
   #lead(previousAt: number): Command {
     const lead = { kind: 'lead', node: this.#name, previousAt } as const;
-    const isSaid = this.#stepMs > 0 && this.#modules.knowsSteps();
+    const isSaid = this.#stepMs > 0 && this.#modules.canRecordJumps();
     return isSaid ? { ...lead, stepMs: this.#stepMs } : lead;
   }
 

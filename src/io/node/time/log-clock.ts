@@ -25,7 +25,7 @@ const TOLERANCE_MS = 500;
  */
 const CONFIRMED_MS = 500;
 /** How log time approaches the believed wall clock. */
-interface Manner {
+interface Correction {
   /** The fraction by which log time runs faster while it is behind, and slower while it is ahead. */
   readonly faster: number;
   readonly slower: number;
@@ -37,15 +37,15 @@ interface Manner {
  * The normal correction. A jump is harmless, because deadlines move with it. A slew changes the length of `for` by the
  * given fraction.
  */
-const GENTLY: Manner = { faster: 0.01, slower: 0.01, slewedMsMax: 1_000 };
+const SLOW_CORRECTION: Correction = { faster: 0.01, slower: 0.01, slewedMsMax: 1_000 };
 /**
  * The correction for reducer version 1. There, deadlines do not move with a jump, and clients' times are compared
  * directly with log time, so log time must catch up quickly by slewing.
  */
-const SOON: Manner = { faster: 1, slower: 0.5, slewedMsMax: 600_000 };
+const FAST_CORRECTION: Correction = { faster: 1, slower: 0.5, slewedMsMax: 600_000 };
 
 /** The median of several clocks. For an even number of clocks, `low` and `high` are the two middle clocks. */
-export interface Middle {
+export interface Median {
   readonly low: number;
   readonly high: number;
 }
@@ -53,9 +53,9 @@ export interface Middle {
 export interface LogClockModules {
   readonly clock: Clock;
   /** Returns how far the median clock of all voters is ahead of this node's clock. */
-  readonly middle: () => Middle;
+  readonly middle: () => Median;
   /** Whether all members can read the record of a jump in log time. */
-  readonly knowsSteps: () => boolean;
+  readonly canRecordJumps: () => boolean;
 }
 
 /**
@@ -110,7 +110,7 @@ export class LogClock implements Clock {
       this.#time = Math.max(this.#floor, this.#believed + nowMs);
     } else if (this.#leads) {
       const behind = this.#believed + nowMs - this.#time;
-      const { faster, slower } = this.#manner();
+      const { faster, slower } = this.#correction();
       if (behind > 0) this.#time += Math.min(behind, elapsed * faster);
       else this.#time += Math.max(behind, -elapsed * slower);
     }
@@ -148,7 +148,7 @@ export class LogClock implements Clock {
     else this.#candidate = null;
     this.#leads = leads;
     const behind = this.offsetMs();
-    const { slewedMsMax } = this.#isAccepted ? GENTLY : this.#manner();
+    const { slewedMsMax } = this.#isAccepted ? SLOW_CORRECTION : this.#correction();
     const isFar = behind > slewedMsMax;
     this.#isAccepted &&= !leads;
     if (!leads || !isFar) return 0;
@@ -206,8 +206,8 @@ export class LogClock implements Clock {
     return this.offsetMs();
   }
 
-  #manner(): Manner {
-    return this.#modules.knowsSteps() ? GENTLY : SOON;
+  #correction(): Correction {
+    return this.#modules.canRecordJumps() ? SLOW_CORRECTION : FAST_CORRECTION;
   }
 
   #believe(): void {
@@ -237,7 +237,7 @@ export class LogClock implements Clock {
 }
 
 /** Returns the median of several clocks, each given in milliseconds ahead of this node's clock. */
-export function middleOf(aheadMs: readonly number[]): Middle {
+export function medianOf(aheadMs: readonly number[]): Median {
   const sorted = aheadMs.toSorted((a, b) => a - b);
   return {
     low: sorted[(sorted.length - 1) >> 1] ?? 0,

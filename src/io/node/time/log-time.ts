@@ -17,7 +17,7 @@ import type { Transport } from '../../ports/transport.ts';
 import { ClockCheck } from './clock-check.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { GapDetector } from './gap-detector.ts';
-import { LogClock, middleOf } from './log-clock.ts';
+import { LogClock, medianOf } from './log-clock.ts';
 import type { Peers } from '../consensus/peers.ts';
 import { FITNESS_LEVEL } from '../consensus/wire.ts';
 
@@ -46,13 +46,13 @@ export class LogTimeKeeper {
 
   constructor(name: string, appliedAt: number, modules: LogTimeKeeperModules) {
     this.#modules = modules;
-    const knowsSteps = (): boolean => this.#isReadable();
+    const canRecordJumps = (): boolean => this.#isReadable();
     const { clock } = modules;
     // Returns how far the median clock of all voters is ahead of this node's clock.
-    const middle = (): ReturnType<typeof middleOf> =>
-      middleOf([0, ...this.#clockOffsets().filter((each) => each !== null)]);
-    this.clock = new LogClock({ clock, middle, knowsSteps }, appliedAt);
-    this.gaps = new GapDetector(name, { logClock: this.clock, knowsSteps }, appliedAt);
+    const middle = (): ReturnType<typeof medianOf> =>
+      medianOf([0, ...this.#clockOffsets().filter((each) => each !== null)]);
+    this.clock = new LogClock({ clock, middle, canRecordJumps }, appliedAt);
+    this.gaps = new GapDetector(name, { logClock: this.clock, canRecordJumps }, appliedAt);
     this.#clockCheck = new ClockCheck(modules);
   }
 
@@ -69,7 +69,7 @@ export class LogTimeKeeper {
     this.#wasLeading = isLeading;
     const stepMs = this.clock.tick(isLeading);
     if (stepMs > 0) {
-      this.gaps.noteStep(stepMs);
+      this.gaps.noteJump(stepMs);
       this.#modules.logger.warn('log time set forward: the clock has long been ahead of it', {
         stepMs,
       });

@@ -13,13 +13,13 @@ import { bytesIn, compactRange, type LevelFolder } from './open.ts';
 const NOTE = 'NEWEST';
 
 export class LevelKeyValues implements KeyValues {
-  readonly place: string;
+  readonly location: string;
   readonly #db: LevelFolder;
 
   /** `folder` is the directory of the open database `db`. */
   constructor(db: LevelFolder, folder: string) {
     this.#db = db;
-    this.place = folder;
+    this.location = folder;
   }
 
   get(key: string): Promise<Uint8Array | undefined> {
@@ -32,7 +32,7 @@ export class LevelKeyValues implements KeyValues {
 
   async batch(writes: readonly KeyValueWrite[], note?: string): Promise<void> {
     if (note === undefined) return this.#write(writes);
-    const file = path.join(this.place, NOTE);
+    const file = path.join(this.location, NOTE);
     // Sync the batch and the new note in parallel. Only then does the new note replace the old note.
     await Promise.all([this.#write(writes), writeSynced(`${file}.new`, note)]);
     await rename(`${file}.new`, file);
@@ -52,7 +52,7 @@ export class LevelKeyValues implements KeyValues {
   }
 
   async syncDirectory(): Promise<void> {
-    const folder = await open(this.place);
+    const folder = await open(this.location);
     try {
       await folder.sync();
     } finally {
@@ -61,7 +61,7 @@ export class LevelKeyValues implements KeyValues {
   }
 
   readNote(): Promise<string | null> {
-    return readNoteIn(this.place);
+    return readNoteIn(this.location);
   }
 
   compact(from: string, to: string): Promise<void> {
@@ -69,7 +69,7 @@ export class LevelKeyValues implements KeyValues {
   }
 
   bytes(): Promise<number> {
-    return bytesIn(this.place);
+    return bytesIn(this.location);
   }
 
   close(): Promise<void> {

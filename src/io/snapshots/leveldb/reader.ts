@@ -14,11 +14,11 @@ import { open, readdir, readFile, type FileHandle } from 'node:fs/promises';
 import path from 'node:path';
 import { Cursor, keyText, LevelDamage, MalformedBytes } from './bytes.ts';
 import { logRecords } from './log-records.ts';
-import { KeptBlocks, Table, type Entry, type KeyRange } from './table.ts';
+import { BlockCache, Table, type Entry, type KeyRange } from './table.ts';
 import { versionOf, type TableFile, type Version } from './version.ts';
 
 /** How often to list the files again because LevelDB replaced one of them while we were opening the others. */
-const LOOKS_MAX = 50;
+const ATTEMPTS_MAX = 50;
 
 /** A larger log file counts as damaged. LevelDB starts a new log after 4 MB plus one batch. */
 const LOG_BYTES_MAX = 1024 * 1024 * 1024;
@@ -199,14 +199,14 @@ interface OpenFiles {
  * replaced, so we try again. Otherwise the file is lost.
  */
 async function openFiles(folder: string): Promise<OpenFiles> {
-  for (let look = 1; ; look++) {
+  for (let attempt = 1; ; attempt++) {
     const listed = await listedFiles(folder);
     if (typeof listed === 'string') return openAll(folder, listed);
     const opened = await openListed(folder, listed.version);
     if (opened.missing.length === 0) return opened;
     const after = await listedFiles(folder);
     const isSame = typeof after !== 'string' && after.mark === listed.mark;
-    if (isSame || look === LOOKS_MAX) {
+    if (isSame || attempt === ATTEMPTS_MAX) {
       return { ...opened, problems: missingProblems(opened.missing) };
     }
     await closeAll(opened);
@@ -235,7 +235,7 @@ const FILES_NAMED_MAX = 5;
 async function listedFiles(
   folder: string,
 ): Promise<{ readonly version: Version; readonly mark: string } | string> {
-  for (let look = 1; ; look++) {
+  for (let attempt = 1; ; attempt++) {
     const current = await bytesOf(path.join(folder, 'CURRENT'));
     if (current === null) return 'CURRENT is missing';
     const name = /^(MANIFEST-\d+)\n$/.exec(current.toString('latin1'))?.[1];
@@ -250,7 +250,7 @@ async function listedFiles(
       }
     }
     // Try again, because a process that opens the database starts a new manifest and deletes the old one.
-    if (look === LOOKS_MAX) return `${name} is missing`;
+    if (attempt === ATTEMPTS_MAX) return `${name} is missing`;
   }
 }
 
@@ -310,7 +310,7 @@ class Opening {
   readonly missing: string[] = [];
   readonly #folder: string;
   readonly #tables: RangedTable[] = [];
-  readonly #kept = new KeptBlocks();
+  readonly #kept = new BlockCache();
   readonly #logs: OpenLog[] = [];
 
   constructor(folder: string) {

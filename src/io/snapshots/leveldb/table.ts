@@ -30,22 +30,22 @@ const KEPT_BYTES_MAX = 64 * 1024 * 1024;
  * chunk may share its block with a chunk of several megabytes. Without the cache, that block would be read again for
  * each neighbour.
  */
-export class KeptBlocks {
+export class BlockCache {
   /** The most recently used block is last. */
   readonly #blocks = new Map<string, Block>();
   #bytes = 0;
 
-  get(place: string): Block | undefined {
-    const block = this.#blocks.get(place);
+  get(cacheKey: string): Block | undefined {
+    const block = this.#blocks.get(cacheKey);
     if (block === undefined) return undefined;
-    this.#blocks.delete(place);
-    this.#blocks.set(place, block);
+    this.#blocks.delete(cacheKey);
+    this.#blocks.set(cacheKey, block);
     return block;
   }
 
-  keep(place: string, block: Block): void {
-    if (this.#blocks.has(place)) return;
-    this.#blocks.set(place, block);
+  keep(cacheKey: string, block: Block): void {
+    if (this.#blocks.has(cacheKey)) return;
+    this.#blocks.set(cacheKey, block);
     this.#bytes += block.bytes;
     for (const [oldest, { bytes }] of this.#blocks) {
       if (this.#bytes <= KEPT_BYTES_MAX) return;
@@ -65,7 +65,7 @@ export class Table {
   readonly file: string;
   readonly #handle: FileHandle;
   readonly #size: number;
-  readonly #kept: KeptBlocks;
+  readonly #kept: BlockCache;
   #index: Promise<readonly BlockHandle[]> | null = null;
 
   constructor(
@@ -74,7 +74,7 @@ export class Table {
       handle,
       size,
     }: { readonly file: string; readonly handle: FileHandle; readonly size: number },
-    kept: KeptBlocks,
+    kept: BlockCache,
   ) {
     this.file = file;
     this.#handle = handle;
@@ -166,12 +166,12 @@ export class Table {
   }
 
   async #entries({ at, size }: BlockHandle): Promise<readonly Entry[]> {
-    const place = `${this.file} ${at}`;
-    const kept = this.#kept.get(place);
+    const cacheKey = `${this.file} ${at}`;
+    const kept = this.#kept.get(cacheKey);
     if (kept !== undefined) return kept.entries;
     const block = await this.#block(at, size);
     const entries = this.#parsed(at, () => entriesIn(block).map(entryOf));
-    this.#kept.keep(place, { entries, bytes: block.length });
+    this.#kept.keep(cacheKey, { entries, bytes: block.length });
     return entries;
   }
 

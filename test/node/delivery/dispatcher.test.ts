@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { VirtualClock } from '../../simulator/virtual-clock.ts';
 import { VirtualTime } from '../../simulator/virtual-time.ts';
-import { Sender } from '../../../src/io/node/delivery/sender.ts';
+import { Dispatcher } from '../../../src/io/node/delivery/dispatcher.ts';
 import type { DeliveryResult, Notifier } from '../../../src/io/ports/notifier.ts';
 import { OWN_FAULT_STATUS, type Outcome } from '../../../src/commands/delivery.ts';
 import { LIMITS } from '../../../src/commands/limits.ts';
@@ -37,7 +37,7 @@ const TRYING: Notification = {
 test('a node that leads again records an unknown outcome for the attempt of a crashed leader, although its own attempt still runs', () => {
   const time = new VirtualTime();
   let state = stateWith(TRYING);
-  const sender = new Sender(
+  const dispatcher = new Dispatcher(
     { node: 'n1', clusterId: 'c', externalUrl: () => '' },
     {
       clock: new VirtualClock({ epochMs: 0 }, { time }),
@@ -50,12 +50,12 @@ test('a node that leads again records an unknown outcome for the attempt of a cr
       onConnect: quiet,
     },
   );
-  sender.start({ kind: 'attempt', notification: '7.0', try: 1, node: 'n1' });
-  expect(runToCompletion(sender.orphans())).toEqual([]);
+  dispatcher.start({ kind: 'attempt', notification: '7.0', try: 1, node: 'n1' });
+  expect(runToCompletion(dispatcher.interruptedOutcomes())).toEqual([]);
 
   // Another leader recorded that attempt as unknown, made the next one, and crashed.
   state = stateWith({ ...TRYING, tries: 2, node: 'n2' });
-  expect(runToCompletion(sender.orphans())).toMatchObject([
+  expect(runToCompletion(dispatcher.interruptedOutcomes())).toMatchObject([
     { notification: '7.0', try: 2, result: 'unknown' },
   ]);
 });
@@ -86,7 +86,7 @@ test.for(SINCE)(
         return { result: 'delivered', status: 200, detail: '' };
       },
     };
-    const sender = new Sender(
+    const dispatcher = new Dispatcher(
       { node: 'n1', clusterId: 'c', externalUrl: () => '' },
       {
         clock: new VirtualClock({ epochMs: 0 }, { time }),
@@ -99,7 +99,7 @@ test.for(SINCE)(
         onConnect: quiet,
       },
     );
-    sender.start({ kind: 'attempt', notification: '7.0', try: 1, node: 'n1' });
+    dispatcher.start({ kind: 'attempt', notification: '7.0', try: 1, node: 'n1' });
     state = stateWith({ ...TRYING, ...change });
     connected();
     await time.run(1);
@@ -125,7 +125,7 @@ test.for(ANSWERS)('it records the part of %s that fits', async ([, result, rest]
   const time = new VirtualTime();
   const reported: Outcome[] = [];
   const state = stateWith(TRYING);
-  const sender = new Sender(
+  const dispatcher = new Dispatcher(
     { node: 'n1', clusterId: 'c', externalUrl: () => '' },
     {
       clock: new VirtualClock({ epochMs: 0 }, { time }),
@@ -146,7 +146,7 @@ test.for(ANSWERS)('it records the part of %s that fits', async ([, result, rest]
       onConnect: quiet,
     },
   );
-  sender.start({ kind: 'attempt', notification: '7.0', try: 1, node: 'n1' });
+  dispatcher.start({ kind: 'attempt', notification: '7.0', try: 1, node: 'n1' });
   await time.run(1);
   const { status, detail } = result;
   const said = {
@@ -185,7 +185,7 @@ test.for([
     told.push(uncertainForMs);
     return Promise.resolve(answered('delivered', {}));
   };
-  const sender = new Sender(
+  const dispatcher = new Dispatcher(
     { node: 'n1', clusterId: 'c', externalUrl: () => '' },
     {
       clock: new VirtualClock({ epochMs: 0 }, { time }),
@@ -197,7 +197,7 @@ test.for([
       onConnect: quiet,
     },
   );
-  sender.start({ kind: 'attempt', notification: '7.0', try: 1, node: 'n1' });
+  dispatcher.start({ kind: 'attempt', notification: '7.0', try: 1, node: 'n1' });
   await time.run(1);
   expect(told).toEqual([expected]);
 });
@@ -235,7 +235,7 @@ test('it records no failure of a receiver to which it sent nothing because anoth
     },
   };
   const state = { ...stateWith(TRYING), reducers: { version: 4 } };
-  const sender = new Sender(
+  const dispatcher = new Dispatcher(
     { node: 'n1', clusterId: 'c', externalUrl: () => '' },
     {
       clock: new VirtualClock({ epochMs: 0 }, { time }),
@@ -247,7 +247,7 @@ test('it records no failure of a receiver to which it sent nothing because anoth
       onConnect: quiet,
     },
   );
-  sender.start({ kind: 'attempt', notification: '7.0', try: 1, node: 'n1' });
+  dispatcher.start({ kind: 'attempt', notification: '7.0', try: 1, node: 'n1' });
   await time.run(1);
   expect(reported).toMatchObject([{ result: 'retry', status: OWN_FAULT_STATUS }]);
 });

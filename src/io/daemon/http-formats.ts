@@ -13,7 +13,7 @@ import { createStatusPage } from '../ui/status/page.ts';
 import { localTimeIn } from '../lib/time/zone.ts';
 import { VERSION } from './version.ts';
 
-export function httpTexts(classicNames: boolean) {
+export function httpFormats(classicNames: boolean) {
   return {
     localTimeIn,
     parseMatchers: (text) => parseMatchers(text, classicNames),

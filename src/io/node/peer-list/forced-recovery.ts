@@ -19,7 +19,7 @@ const LAPSE_MS = 180_000;
 const ELECTION_MS = 5_000;
 const ROUND_MS = 500;
 
-export class Order {
+export class ForcedRecovery {
   readonly #options: PeerListOptions;
   readonly #modules: PeerListModules;
   #waitsSinceMs: number | null = null;
@@ -42,7 +42,7 @@ export class Order {
    * Whether this node must recover alone now. `isMember` is true if the node is running and leads or follows a leader.
    */
   async isDue(survey: Survey, isMember: boolean, signal: AbortSignal): Promise<boolean> {
-    if (!this.#isGiven(survey)) return false;
+    if (!this.#isRequested(survey)) return false;
     const { clock, logger, store } = this.#modules;
     if (store.facts.others.length === 0) {
       await this.#lapse();
@@ -68,9 +68,9 @@ export class Order {
     return this.#waitsSinceMs !== null && !this.#hasLapsed;
   }
 
-  #isGiven({ namesSelf, others }: Survey): boolean {
+  #isRequested({ namesSelf, others }: Survey): boolean {
     if (this.#hasLapsed) return false;
-    if (this.#options.isOrder) return true;
+    if (this.#options.forcesRecovery) return true;
     const { wantedList = [] } = this.#modules.store.facts;
     return namesSelf && others.length === 0 && wantedList.length > 0 && !this.#isStored();
   }

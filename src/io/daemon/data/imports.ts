@@ -16,19 +16,19 @@ import { carryOver, type CarryOverModules } from '../merge/carry-over.ts';
 import type { DaemonOptions } from '../options.ts';
 import type { Storage } from './storage.ts';
 
-type TakeOverOptions = Pick<DaemonOptions, 'classicNames' | 'dataDirectory'>;
+type ImportOptions = Pick<DaemonOptions, 'classicNames' | 'dataDirectory'>;
 
 /** How often the node checks whether all members can read an import. */
-const LOOK_MS = 50;
+const POLL_MS = 50;
 
-export function hasToTakeOver({ file, merges }: Storage): boolean {
+export function hasPendingImports({ file, merges }: Storage): boolean {
   return file.facts.takesOver === true || merges.some(({ step }) => step !== 'done');
 }
 
 /** Runs the pending imports, and resolves when they are committed. Rejects if `signal` aborts. */
-export async function takeOver(
+export async function runImports(
   storage: Storage,
-  options: TakeOverOptions,
+  options: ImportOptions,
   modules: CarryOverModules,
 ): Promise<void> {
   if (storage.file.facts.takesOver === true) {
@@ -42,7 +42,7 @@ export async function takeOver(
 }
 
 async function importAlertmanager(
-  { classicNames, dataDirectory: folder }: TakeOverOptions,
+  { classicNames, dataDirectory: folder }: ImportOptions,
   { logger, node, signal }: CarryOverModules,
 ): Promise<void> {
   // Loaded on use, because protobufjs takes memory and few nodes ever need it.
@@ -53,7 +53,7 @@ async function importAlertmanager(
     logger.error('import from Alertmanager failed', { error: stored.message });
     return;
   }
-  while (!hasRule(node.view().state, 'imports')) await sleep(LOOK_MS, undefined, { signal });
+  while (!hasRule(node.view().state, 'imports')) await sleep(POLL_MS, undefined, { signal });
   const { state } = node.view();
   const rules = {
     classicNames,

@@ -38,14 +38,14 @@ const BEGUN_PER_TURN = 64;
 /** The longest an attempt may take, even if its receiver has a longer timeout. */
 const SEND_MS_MAX = 5 * 60_000;
 
-export interface SenderOptions {
+export interface DispatcherOptions {
   readonly node: string;
   readonly clusterId: string;
   /** Returns the external URL of this cluster, used if the configuration sets none. */
   readonly externalUrl: () => string;
 }
 
-export interface SenderModules {
+export interface DispatcherModules {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly notifiers: ReadonlyMap<string, Notifier>;
@@ -63,9 +63,9 @@ interface UnderWay {
   readonly cancel: Canceller;
 }
 
-export class Sender {
-  readonly #options: SenderOptions;
-  readonly #modules: SenderModules;
+export class Dispatcher {
+  readonly #options: DispatcherOptions;
+  readonly #modules: DispatcherModules;
   /** The unfinished attempts that this process started, by {@link attemptKey}. */
   readonly #underWay = new Map<string, UnderWay>();
   /** Attempts that are committed but not yet started. The limit on concurrent attempts also bounds this list. */
@@ -75,7 +75,7 @@ export class Sender {
   #isTurnOver: () => boolean = () => false;
   readonly #outcomes: OutcomeBatch;
 
-  constructor(options: SenderOptions, modules: SenderModules) {
+  constructor(options: DispatcherOptions, modules: DispatcherModules) {
     this.#options = options;
     this.#modules = modules;
     this.#outcomes = new OutcomeBatch(modules);
@@ -90,7 +90,7 @@ export class Sender {
    * Returns an `unknown` outcome for each open attempt that this process does not know, such as an attempt of a leader
    * that crashed. A new leader records these outcomes first.
    */
-  *orphans(): Steps<readonly Outcome[]> {
+  *interruptedOutcomes(): Steps<readonly Outcome[]> {
     const open = yield* openAttemptsInSteps(this.#modules.state());
     const known = new Set(this.#underWay.keys());
     for (const outcome of this.#outcomes.waiting) {
@@ -112,7 +112,7 @@ export class Sender {
       }));
   }
 
-  /** Proposes outcomes that {@link orphans} returned. */
+  /** Proposes outcomes that {@link interruptedOutcomes} returned. */
   report(outcomes: readonly Outcome[]): void {
     if (outcomes.length > 0) this.#modules.report(outcomes);
   }

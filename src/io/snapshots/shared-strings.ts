@@ -42,7 +42,7 @@ export function notificationsFirst(chunks: readonly Chunk[]): readonly Chunk[] {
   return [...chunks.filter(isFirst), ...chunks.filter((each) => !isFirst(each))];
 }
 
-export class SharedTexts {
+export class SharedStrings {
   /** The alerts seen in notifications, by fingerprint. */
   readonly #notified = new Map<string, NotifiedAlert>();
   readonly #byName = new Map<string, Labels[]>();
