@@ -1,7 +1,9 @@
 /**
- * Candidates: the instances of checks that may continue an orphan under other labels.
+ * Candidates for succession. After an edit, an alert whose labels no check produces any more is an orphan
+ * (`orphans.ts`). A candidate is an instance of a check that might continue that alert under other labels.
  *
- * Promise: plain checks, single patterns and named inputs look alike from here. To ask for the results of a candidate writes nothing.
+ * This file gives plain checks, single patterns and named inputs one interface. Reading the results of a candidate does
+ * not change the state.
  */
 
 import { fingerprint, labelValue, type Labels } from '../../commands/labels.ts';
@@ -39,12 +41,12 @@ export type Result = 'breach' | 'no breach' | 'unknown';
 export interface Candidate {
   /** The labels of the alert of each level, the lowest level first. */
   readonly levels: readonly Labels[];
-  /** The longest that the candidate needs from now on to fire for a breach that lasts. */
+  /** The longest time from now that the candidate needs to fire, if the breach lasts. */
   readonly decidesInMs: number;
   phaseOf(level: number): Phase;
-  /** The result of each level on the data that is there now. */
+  /** Returns the result of each level, evaluated on the data that has arrived so far. */
   results(orphan: Orphan): Steps<readonly Result[]>;
-  /** Gives a level the phase and the start of the orphan. */
+  /** Gives a level the phase and the start time of the orphan. */
   adopt(level: number, orphan: Orphan): void;
 }
 
@@ -52,13 +54,16 @@ export function severityOf(labels: Labels): string {
   return labelValue(labels, 'severity');
 }
 
-/** When the alert of a firing orphan began. */
+/** Returns when the alert of a firing orphan began, or undefined if that alert does not fire. */
 function startOf(tx: Transaction, { labels }: Orphan): number | undefined {
   const alert = tx.get('alerts', fingerprint(labels));
   return alert === undefined || alert.resolved ? undefined : Math.min(alert.startsAt, tx.at);
 }
 
-/** `newest` has the newest reading of the series, if that is known. */
+/**
+ * Returns the candidate for a plain check on the series `id`. `newest` holds the newest reading of the series, if
+ * known.
+ */
 export function plainCandidate(
   tx: Transaction,
   compiled: CompiledCheck,
@@ -105,7 +110,7 @@ export function plainCandidate(
   };
 }
 
-/** Where the row of an instance is stored, and how it is evaluated. */
+/** Reads, writes and evaluates the row of an instance, wherever that row is stored. */
 interface InstanceAccess {
   readonly subject: Subject;
   read(): Instance;
@@ -113,7 +118,10 @@ interface InstanceAccess {
   evaluate(instance: Instance, now: number): Steps<Evaluation>;
 }
 
-/** The instance of a single pattern on the series `id`, which has a track of the check. */
+/**
+ * Returns the candidate for a check with a single pattern on the series `id`. The series must have a track of the
+ * check.
+ */
 export function seriesCandidate(
   tx: Transaction,
   compiled: CompiledExpressionCheck,
@@ -136,7 +144,10 @@ export function seriesCandidate(
   });
 }
 
-/** The row `key` of `instances`. The edit has created it, so it gets its timer at the end of the entry. */
+/**
+ * Returns the candidate for the row `key` of `instances`. The edit created that row, so its timer is set at the end of
+ * the entry.
+ */
 export function namedCandidate(
   tx: Transaction,
   compiled: CompiledExpressionCheck,
@@ -153,8 +164,9 @@ export function namedCandidate(
 }
 
 /**
- * Whether the orphan went on although its own last result had no breach, by a policy that the check still has. Otherwise a
- * result without a breach comes from the edit, which has narrowed the check.
+ * Whether the orphan was kept alive by `cooldown`, `keep_firing_for` or `N of M` although its last result was no
+ * breach. If so, "no breach" after the edit proves nothing. If not, "no breach" means that the edit has narrowed the
+ * check.
  */
 function outlastsRecovery({ among, keepFiringMs }: ExpressionCheck, { alert }: Orphan): boolean {
   if (alert.phase === 'firing' && alert.coolsUntil > 0) return true;
@@ -166,7 +178,7 @@ function expressionCandidate(tx: Transaction, access: InstanceAccess): Candidate
   const { subject } = access;
   const { compiled } = subject;
   const { check, formula } = compiled;
-  /** Many orphans may ask one instance over many series, so it is evaluated once. */
+  /** Cached, because many orphans may ask for the result of one instance that covers many series. */
   let evaluated: FormulaResult | undefined;
   const withSilence = (instance: Instance, { missingFrom }: Orphan): Instance =>
     missingFrom === null ? instance : { ...instance, missingFrom };

@@ -1,4 +1,7 @@
-/** From the labels of an alert back to its check, plain or with expressions. The name is not enough: checks may share one. */
+/**
+ * Finds the check that raises an alert, from the labels of the alert. The name alone is not enough, because checks may
+ * share a name.
+ */
 
 import type { Check, Config } from '../../commands/config.ts';
 import type { ExpressionCheck } from '../../commands/expression-checks.ts';
@@ -21,12 +24,12 @@ export function isPlain(check: AnyCheck): check is Check {
   return 'condition' in check;
 }
 
-/** A plain check has one level. */
+/** Returns the levels of a check. A plain check has exactly one. */
 export function levelsOf(check: AnyCheck): ExpressionCheck['levels'] {
   return isPlain(check) ? [{ severity: null, threshold: check.condition }] : check.levels;
 }
 
-/** The sorted names of the labels that differ between the instances of a check. */
+/** Returns the sorted names of the labels that differ between the instances of a check. */
 function capturesOf(check: AnyCheck): readonly string[] {
   if (isPlain(check) || !check.isNamed) return ['series'];
   const captures = check.inputs.flatMap(({ pattern }) => namedPattern(pattern).captures);
@@ -37,7 +40,7 @@ export interface CheckOfAlert {
   readonly check: AnyCheck;
   /** The index of the level. */
   readonly level: number;
-  /** The name of its series, or the values of its captures. */
+  /** The name of the alert's series, or the values of its captures. */
   readonly values: readonly string[];
   readonly labels: Labels;
 }
@@ -59,7 +62,7 @@ function checksByName(config: Config): ReadonlyMap<string, Namesakes> {
   return byName;
 }
 
-/** The alerts that the checks with the name of an alert can raise for its series or its captures. */
+/** Returns every alert that the checks with the name of `alert` can raise for the same series or captures. */
 export function namesakesOf(config: Config | undefined, alert: Labels): readonly CheckOfAlert[] {
   if (config === undefined) return [];
   const namesakes = checksByName(config).get(labelValue(alert, 'alertname')) ?? [];
@@ -74,7 +77,7 @@ export function namesakesOf(config: Config | undefined, alert: Labels): readonly
   });
 }
 
-/** Undefined for an alert that no check of the configuration raises. */
+/** Returns undefined if no check of the configuration raises this alert. */
 export function checkOfAlert(config: Config | undefined, alert: Labels): CheckOfAlert | undefined {
   return namesakesOf(config, alert).find(({ labels }) => sameLabels(labels, alert));
 }

@@ -1,8 +1,8 @@
 /**
- * On which shard a check is evaluated, and which checks cannot be sharded.
+ * Decides on which shard a check is evaluated, and rejects checks that cannot be sharded.
  *
- * Promise: all series of an instance of an accepted check have one owner, because they have one path or their paths are
- * named in full.
+ * A check is accepted only if one shard owns all series of each instance. That is the case if the series share one
+ * path, or if their paths have no wildcards and happen to have the same owner.
  */
 
 import type { Shard } from '../../commands/config.ts';
@@ -15,7 +15,7 @@ const CAPTURE = /</;
 export const SPREAD_HINT =
   'combine the series with an aggregate rule of the relay and check the result, or move the check to a cluster without "shard" to which the relay also sends them';
 
-/** Why the inputs of a check would lie on several shards; null if they would not. */
+/** Explains why the inputs of a check would be spread over several shards. Returns null if they would not. */
 export function whySpread(shard: Shard | undefined, check: ExpressionCheck): string | null {
   if (shard === undefined || shard.of.length === 1 || !check.isNamed) return null;
   const inputs = check.inputs.map(({ name, pattern }) => ({ name, path: pathOf(pattern) }));
@@ -31,12 +31,12 @@ export function whySpread(shard: Shard | undefined, check: ExpressionCheck): str
   return `${start}: ${first.name} is on ${first.place}, ${other.name} on ${other.place}`;
 }
 
-/** Whether a shard evaluates the instance without captures of a check, also while that has no series. */
+/** Whether this shard evaluates a check without captures, even while the check has no series. */
 export function isHomeOf(shard: Shard | undefined, { inputs }: ExpressionCheck): boolean {
   return owns(shard, inputs[0]?.pattern ?? '');
 }
 
-/** Whether no sender can give this shard a series that matches a pattern. */
+/** Whether all series that match `pattern` belong to other shards, so that this shard never receives them. */
 export function isElsewhere(shard: Shard | undefined, pattern: string): boolean {
   if (shard === undefined) return false;
   const path = pathOf(pattern);

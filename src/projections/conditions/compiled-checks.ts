@@ -1,7 +1,7 @@
 /**
- * The expression checks of an applied configuration, compiled, and which of their inputs match a series.
+ * Compiles the expression checks of the applied configuration, and finds the inputs that match a series.
  *
- * Promise: a pure function of the configuration and the ids of its checks; the cache changes no result.
+ * The result depends only on the configuration and on the ids of its checks. The cache never changes a result.
  */
 
 import type { Config } from '../../commands/config.ts';
@@ -17,22 +17,22 @@ import { compileFormula, type Formula } from './formula.ts';
 import { quietRangeOf, type QuietRange } from './quiet-series.ts';
 
 export interface CompiledExpressionCheck {
-  /** Stays with the check through reloads. */
+  /** The id stays the same across reloads. */
   readonly id: number;
   readonly check: ExpressionCheck;
   readonly formula: Formula;
   readonly quiet: QuietRange | null;
 }
 
-/** An input of a check, by its index. */
+/** A check, and the index of one of its inputs. */
 export type Feed = readonly [compiled: CompiledExpressionCheck, input: number];
 
 export interface ExpressionChecks {
   readonly checks: readonly ExpressionCheck[];
-  /** Both in the order of the configuration. */
+  /** `checks` and `all` are in the order of the configuration. */
   readonly all: readonly CompiledExpressionCheck[];
   readonly byId: ReadonlyMap<number, CompiledExpressionCheck>;
-  /** Of all inputs. */
+  /** The index over the patterns of all inputs. */
   readonly index: GlobList;
   readonly feedsOf: (series: string) => readonly Feed[];
 }
@@ -42,7 +42,10 @@ export type Configured = Pick<State, 'config' | 'facts'>;
 const NONE: ExpressionChecks = { ...runToCompletion(indexed([], [], null)), feedsOf: () => [] };
 const cache = new WeakMap<AppliedConfig, ExpressionChecks>();
 
-/** What makes a check the same one after a reload: all that decides the labels of its alerts. */
+/**
+ * Returns the key that identifies a check across reloads. It covers everything that determines the labels of its
+ * alerts.
+ */
 export function expressionCheckKey({ inputs, isNamed, labels, levels }: ExpressionCheck): string {
   const captures = inputs.flatMap(({ pattern }) => pattern.match(/<\w+>/g) ?? []);
   const instances = isNamed ? [...new Set(captures)].sort().join('') : 'series';
@@ -55,10 +58,13 @@ export function expressionChecksOf(state: Configured): ExpressionChecks {
   return cache.get(config) ?? runToCompletion(compileExpressionChecks(state));
 }
 
-/** What has changed since the checks before: a definition leaves most of them the same objects, and their index is extended. */
+/**
+ * What changed the checks. A change of one definition leaves most checks as the same objects, so their index can be
+ * extended.
+ */
 export type ChangedBy = 'reload' | 'definition';
 
-/** The same in steps. A check that is unchanged since `before` is the same object. */
+/** Like `expressionChecksOf`, but yields. A check that has not changed since `before` remains the same object. */
 export function* compileExpressionChecks(
   { config, facts }: Configured,
   before: ExpressionChecks = NONE,
@@ -71,7 +77,10 @@ export function* compileExpressionChecks(
   return all;
 }
 
-/** The checks that a change would apply; new ones get ids that are valid only in the result. */
+/**
+ * Compiles the checks of a change that is not applied yet. New checks get temporary ids, which are valid only in the
+ * result.
+ */
 export function* plannedChecks(
   config: Config,
   state: Configured,
@@ -143,7 +152,10 @@ function compiledCheck(id: number, check: ExpressionCheck): CompiledExpressionCh
   return { id, check, formula: compiled.formula, quiet: quietRangeOf(check, compiled.formula) };
 }
 
-/** Not by their JSON: keys have another order in a snapshot than in the log, and members would disagree. */
+/**
+ * Compares two values deeply. JSON strings cannot be compared for this, because keys have a different order in a
+ * snapshot than in the log, and members would disagree.
+ */
 export function isSameData(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return a === b;
@@ -154,14 +166,19 @@ export function isSameData(a: unknown, b: unknown): boolean {
   );
 }
 
-/** The check of a row. Throws when there is none, because a reload removes the rows with their check. */
+/**
+ * Returns the check that a row belongs to. Throws if there is none, which is a bug: a reload removes a check's rows
+ * with it.
+ */
 export function checkWithId({ byId }: ExpressionChecks, id: number): CompiledExpressionCheck {
   const compiled = byId.get(id);
   if (compiled === undefined) throw new Error(`a row belongs to check ${id}, which does not exist`);
   return compiled;
 }
 
-/** The labels of the alert of one level. `values` is the name of the series, or the values of the captures. */
+/**
+ * Returns the labels of the alert of one level. `values` holds the name of the series, or the values of the captures.
+ */
 export function labelsOfLevel(
   { check, formula }: CompiledExpressionCheck,
   values: readonly string[],
@@ -176,7 +193,10 @@ export function labelsOfLevel(
   ]);
 }
 
-/** The series that must exist for a check, so that it can be missing without ever having had a reading. */
+/**
+ * Returns the series that a check with `missing` names in full, or null. That series is created without a reading, so
+ * that it can be reported as missing even if it never reports.
+ */
 export function requiredSeries({ check, formula }: CompiledExpressionCheck): string | null {
   return !check.isNamed && formula.usesMissing ? (formula.inputs[0]?.glob.literal ?? null) : null;
 }

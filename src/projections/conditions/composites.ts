@@ -1,9 +1,9 @@
 /**
- * The cause of a composite alert of Hosted Graphite's API: the series that makes its condition true. The alert gets the
- * name and the value of that series, so that `a || b` never names a healthy metric.
+ * Finds the cause of a composite alert of Hosted Graphite's API: the series that makes the alert's condition true. The
+ * alert gets the name and the value of that series, so that `a || b` never names a healthy metric.
  *
- * Promise: a firing alert keeps its cause until another series alone makes the condition true. So the recovery names the
- * series that has recovered.
+ * A firing alert keeps its cause as long as that series still makes the condition true. So the resolved notification
+ * names the series that recovered.
  */
 
 import {
@@ -22,10 +22,13 @@ import { labelsOfLevel, type CompiledExpressionCheck } from './compiled-checks.t
 import type { Evaluation, SeriesOfInput } from './evaluation.ts';
 import type { Formula, Term } from './formula.ts';
 
-/** Marks the check of an alert of that API. It connects the events of the log with the alert, whatever its name was. */
+/**
+ * The annotation that marks a check as an alert of Hosted Graphite's API. It links events of the log to that alert,
+ * even if the alert was renamed.
+ */
 export const ID_ANNOTATION = 'hosted_graphite_id';
 
-/** An annotation that renders as this text. */
+/** Returns an annotation template that renders as exactly `text`. */
 export function literal(text: string): string {
   return text.includes('{{') ? `{{ ${JSON.stringify(text).replaceAll('{', '\\u007b')} }}` : text;
 }
@@ -35,28 +38,28 @@ export function isComposite(tx: Transaction, { check }: CompiledExpressionCheck)
   return isOfApi && hasRule(tx, 'compositeCauses');
 }
 
-/** One letter of the alert's expression. */
+/** One criterion of a composite alert, which its expression refers to by a letter such as `a`. */
 interface Criterion {
   readonly input: number;
-  /** Whether one series of the input meets the criterion. */
+  /** Tests whether one series of the input meets the criterion. */
   readonly test: Term;
   /** The value that is compared with a threshold; null for `missing`. */
   readonly value: Term | null;
 }
 
-/** A criterion that makes the condition true; under `!` it does so by not being met. */
+/** A criterion that makes the condition true. Under `!`, a criterion does that by not being met. */
 interface Reason extends Criterion {
   readonly isMet: boolean;
 }
 
 interface Cause {
-  /** As the annotation `metric` has it. */
+  /** The value for the annotation `metric`. */
   readonly metric: string;
-  /** NaN without a value. */
+  /** NaN if the series has no value. */
   readonly value: number;
 }
 
-/** The check as it applies to this evaluation: its annotation `metric` and its value come from the cause. */
+/** Returns a copy of the check for this evaluation, whose annotation `metric` and whose value come from the cause. */
 export function* withCause(
   tx: Transaction,
   compiled: CompiledExpressionCheck,
@@ -81,7 +84,10 @@ export function* withCause(
   };
 }
 
-/** The annotations with which an edit continues the alert that has these labels. A composite alert keeps its cause. */
+/**
+ * Returns the annotations for the alert with these labels when it continues after an edit. A composite alert keeps its
+ * cause.
+ */
 export function continuedAnnotations(
   tx: Transaction,
   compiled: CompiledExpressionCheck,
@@ -89,7 +95,7 @@ export function continuedAnnotations(
 ): Labels {
   const { annotations } = compiled.check;
   const old = isComposite(tx, compiled) ? tx.get('alerts', fingerprint(labels)) : undefined;
-  // The metric of a simple alert is a template of its label `series`.
+  // A simple alert needs no cause: its annotation `metric` is a template that prints the label `series`.
   if (old === undefined || labelValue(labels, 'series') !== '') return annotations;
   const metric = labelValue(old.annotations, 'metric');
   const value = labelValue(old.annotations, 'value') === '' ? NaN : 0;
@@ -108,11 +114,14 @@ interface Search {
   readonly compiled: CompiledExpressionCheck;
   readonly seriesOf: SeriesOfInput;
   readonly evaluation: Evaluation;
-  /** The metric that the firing alert names; null unless it fires. */
+  /** The metric that the firing alert names, or null if the alert does not fire. */
   readonly known: string | null;
 }
 
-/** The known cause if it still is one, or else the first. Criteria that are met come first, and `missing` last of them. */
+/**
+ * Returns the current cause if it still makes the condition true, and otherwise the first cause found. Criteria that
+ * are met are searched before negated criteria, and thresholds before `missing`.
+ */
 function* causeAmong(search: Search, reasons: readonly Reason[]): Steps<Cause | null> {
   const rank = ({ isMet, value }: Reason): number => (isMet ? 0 : 2) + (value === null ? 1 : 0);
   let first: Cause | null = null;
@@ -127,7 +136,7 @@ function* causeAmong(search: Search, reasons: readonly Reason[]): Steps<Cause | 
   return first;
 }
 
-/** The known cause with its present value, once the condition is false. */
+/** Returns the last cause with its current value, for use once the condition has become false. */
 function* recoveredCause(search: Search, criteria: readonly Criterion[]): Steps<Cause | null> {
   if (search.known === null) return null;
   for (const criterion of criteria) {
@@ -139,7 +148,10 @@ function* recoveredCause(search: Search, criteria: readonly Criterion[]): Steps<
   return { metric: search.known, value: NaN };
 }
 
-/** For each series of a criterion its cause, or null if its result is not `isMet`. With null for `isMet`, all count. */
+/**
+ * Yields a cause for each series of a criterion, or null for a series whose result differs from `isMet`. If `isMet` is
+ * null, every series counts.
+ */
 function* causesOf(
   { compiled: { check, formula }, evaluation, seriesOf, tx }: Search,
   { input, test, value }: Criterion,
@@ -149,7 +161,7 @@ function* causesOf(
   const isPolled = pattern.startsWith(`hg.${labelValue(check.annotations, ID_ANNOTATION)}.`);
   const causeOf = (series: string): Cause | null => {
     if (isMet !== null && Boolean(evaluation.valueOf(test)) !== isMet) return null;
-    // The pattern of a monitor's series is its prefix and a `*`.
+    // The pattern for a polled series is the monitor's prefix followed by `*`. Remove that prefix.
     const name = isPolled ? nameInPart(series.slice(pattern.length - 1)) : series;
     return { metric: literal(name), value: value === null ? NaN : evaluation.valueOf(value) };
   };
@@ -164,7 +176,7 @@ function* causesOf(
   }
 }
 
-/** The criteria through which a term has the result `wanted`; none if it has the other result. */
+/** Yields the criteria that give `term` the result `wanted`. Yields nothing if the term has the opposite result. */
 function* reasonsOf(
   formula: Formula,
   term: Term,
@@ -182,7 +194,10 @@ function* reasonsOf(
   }
 }
 
-/** The API writes each criterion as `default(TEST, 0)`, or as `default(max(TEST), 0)` if its metric has wildcards. */
+/**
+ * Yields the criteria of a term. The API writes each criterion as `default(TEST, 0)`, or as `default(max(TEST), 0)` if
+ * its metric has wildcards.
+ */
 function* criteriaOf(formula: Formula, term: Term): Generator<Criterion> {
   if (term.kind === 'not') {
     yield* criteriaOf(formula, term.of);

@@ -1,4 +1,4 @@
-/** Continues the alerts of expression checks that fired on the former shard of a series. */
+/** Continues the alerts of expression checks that were firing on the previous shard of a series. */
 
 import { fingerprint } from '../../commands/labels.ts';
 import type { MovedSeries } from '../../commands/senders.ts';
@@ -19,7 +19,10 @@ import { subjectOf } from './instance-rows.ts';
 import { subjectOfSeries } from './tracks.ts';
 import { NEVER, READ_AT } from '../windows/samples.ts';
 
-/** An instance that has had a reading, a value or an alert continues only the alerts that it presumes. */
+/**
+ * Fires the `moved` alerts on the instances of the series `id`. If an instance has already had a reading, a value or an
+ * alert here, it continues only its presumed alerts (see `mayPresume`).
+ */
 export function continueLevels(tx: Transaction, id: number, moved: MovedSeries['alerts']): void {
   const tracks = tx.rowAt('tracks', id)?.map((track) => {
     const { checkId, instance, samples } = track;
@@ -50,7 +53,7 @@ function continued<Row extends Instance>(
     ? compiled.check.levels.map((_, level) => movedAlert(tx, compiled, instance, level))
     : (instance.presumed ?? []);
   let { alerts } = instance;
-  // The highest level first, so that it inhibits the others from their first moment.
+  // Begin with the highest level, so that it inhibits the lower levels as soon as they fire.
   for (const candidate of candidates.toReversed()) {
     const { level } = candidate;
     const own = fingerprint(labelsOf(subject, { level }));

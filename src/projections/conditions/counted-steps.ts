@@ -1,8 +1,8 @@
 /**
- * Evaluates each step of an instance whose check counts steps: for `N of M`, or for a window over an expression.
+ * Evaluates an instance once for each step, if its check counts steps. `N of M` and windows over an expression do.
  *
- * Promise: steps that arrive together count as if they had arrived one by one. A late point changes the windows over expressions
- * from its step on; `N of M` does not count it.
+ * Steps that arrive in one batch count as if they had arrived one by one. A late point corrects the windows over
+ * expressions from its step onwards, but `N of M` does not count it.
  */
 
 import { listeningTime } from '../time/gaps.ts';
@@ -16,7 +16,7 @@ import { judged } from './levels.ts';
 import { evaluationOf, rowsIn, stepTimesOf, type SharedResults } from './named-evaluation.ts';
 import { lacksStep } from './steps.ts';
 
-/** The most steps that one evaluation makes up for; older steps are left out. It is more than a series keeps. */
+/** The most steps that one evaluation catches up on. Older steps are skipped. A series keeps fewer points than this. */
 const STEPS_MAX = 128;
 
 export function* withCountedSteps(
@@ -28,16 +28,16 @@ export function* withCountedSteps(
   const { changedFrom = Infinity, ...rest } = before;
   const [rows, now] = [rowsIn(tx), listeningTime(tx.facts, tx.at)];
   const times = yield* stepTimesOf(rows, compiled, before, now, shared);
-  // After the clocks of all senders were set back, the steps start anew.
+  // If the clocks of all senders were set back, start counting steps again.
   const isAhead = times.newest !== 0 && times.newest < (before.lastStep ?? 0);
   let row: NamedInstance = isAhead ? { ...rest, lastStep: 0, stepWindows: [] } : rest;
   const counted = row.lastStep ?? 0;
-  // `N of M` evaluates only its last step again.
+  // A changed point can revise any step of a window over an expression, but only the last step of `N of M`.
   const isRevised =
     compiled.formula.stepWindows > 0 ? changedFrom <= counted : changedFrom === counted;
   const from = isRevised ? stepBefore(row, changedFrom) : counted;
   const steps = times.after(from).slice(-STEPS_MAX);
-  // Steps that are held back now are evaluated again when their wait ends.
+  // Remember the steps that are held back now, so that they are evaluated again when their wait ends.
   const reached = steps.at(-1)?.[0] ?? from;
   if (reached < counted && times.isAnyHeld) row = { ...row, changedFrom: reached + 1 };
   for (const [time, previous] of steps) {
@@ -45,7 +45,8 @@ export function* withCountedSteps(
     if (time < counted && compiled.formula.stepWindows === 0) continue;
     const step = { time, pollMs: times.pollMs, logTime: tx.at };
     const evaluation = yield* evaluationOf(rows, compiled, row, now, shared, step);
-    // A function over series goes on without a series that lacks its point, or one lost line would stop it for a whole fleet.
+    // Skip the step if an input without wildcards lacks its point. A function over series is evaluated even if one
+    // series lacks its point, because otherwise one lost line would stop the check for a whole fleet.
     if (evaluation.samples.some((each) => each && lacksStep(each, time, previous))) {
       row = { ...row, lastStep: Math.max(time, row.lastStep ?? 0) };
       continue;
@@ -69,7 +70,9 @@ export function* withCountedSteps(
   return row;
 }
 
-/** The last step before a point time that a window over an expression has; 0 without such a step. */
+/**
+ * Returns the time of the last step before `time` in the instance's windows over expressions, or 0 if there is none.
+ */
 function stepBefore({ stepWindows = [] }: NamedInstance, time: number): number {
   const [samples] = stepWindows;
   if (samples === undefined) return 0;

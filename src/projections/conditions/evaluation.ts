@@ -1,8 +1,8 @@
 /**
- * One evaluation of a formula for one instance. NaN stands for "no value"; it is never stored.
+ * Evaluates a formula once for one instance. NaN stands for "no value", and is never stored.
  *
- * Promise: it writes nothing, so queries can evaluate too. Both sides of every operator are evaluated, because each
- * `held` must see every result, and each term must report when it changes.
+ * An evaluation does not change the state, so queries can use it too. It always evaluates both sides of an operator,
+ * because each `held` must see every result, and each term must report when its value will change.
  */
 
 import { endOfWait, RETURN_MS, type Resumptions } from '../time/gaps.ts';
@@ -40,7 +40,7 @@ import {
 } from './operators.ts';
 import type { Positions } from './steps.ts';
 
-/** The series of an input, in the order of their ids. */
+/** Returns the series of an input, in the order of their ids. */
 export type SeriesOfInput = (input: number) => Iterable<readonly [id: number, samples: Samples]>;
 
 /** The result of a function over series. */
@@ -52,32 +52,35 @@ export interface AggregateResult {
   readonly doubts: number;
 }
 
-/** The step that an evaluation stands for. It adds a point to each window over an expression. */
+/** The step for which an evaluation is made. Such an evaluation adds a point to each window over an expression. */
 export interface Step {
-  /** Its point time. Later points of the inputs do not count. */
+  /** The point time of the step. Later points of the inputs are ignored. */
   readonly time: number;
   readonly pollMs: number;
   readonly logTime: number;
 }
 
-/** Series that are evaluated between two pauses: about a millisecond. */
+/** The number of series to evaluate between two yields. They take about a millisecond. */
 const SERIES_PER_STEP = 2_048;
 
 const NOTHING_HELD: readonly number[] = [];
 
-/** Doubts are bits. Each is a reason why a result may only show that an edit has left the instance without its past. */
+/**
+ * Bit flags. Each is a reason to doubt a result after an edit: the instance may only lack the data from before the
+ * edit.
+ */
 export const DOUBTS = {
-  /** An input has no series yet, or a series has had no reading since the check got it. */
+  /** An input has no series yet, or a series has had no reading since the check began to watch it. */
   unread: 1,
-  /** A `held` or a `missing` is false only because its time is not up. */
+  /** A `held` or a `missing` is false only because its duration has not elapsed yet. */
   tooEarly: 2,
 } as const;
 
 export interface FormulaResult {
   readonly value: number;
-  /** 1 without the key `when`. */
+  /** The result of the key `when`, or 1 if the check has no such key. */
   readonly when: number;
-  /** The {@link DOUBTS} about `when` if that is false, and otherwise about `value`. */
+  /** The {@link DOUBTS} about `when` if `when` is false, and otherwise the doubts about `value`. */
   readonly doubts: number;
   /** Whether `value` is a total that still lacks points or series. */
   readonly isIncomplete: boolean;
@@ -87,16 +90,16 @@ export interface FormulaResult {
 
 export class Evaluation implements Horizon {
   changesAt = Infinity;
-  /** Whether a `missing` was true. */
+  /** Whether any `missing` evaluated to true. */
   hasMissed = false;
-  /** The samples that each input stands for; undefined without a series. */
+  /** The samples of each input, or undefined for an input without a series. */
   readonly samples: (Samples | undefined)[];
-  /** Where the series of named inputs stand; null if no series waits for another. */
+  /** Tells which series are held back at an earlier step. Null if no series waits for another. */
   positions: Positions | null = null;
   step: Step | null = null;
-  /** Whether totals are incomplete while the instance is young, because it may not know all its series yet. */
+  /** Whether totals over series count as incomplete in a new instance, which may not know all its series yet. */
   awaitsSeries = false;
-  /** The windows over expressions, with the points of {@link step}. */
+  /** The windows over expressions, including the points that this evaluation added for {@link step}. */
   stepWindows: readonly Samples[] | undefined;
   readonly #staleAfterMs: number;
   readonly #instance: Instance;
@@ -104,21 +107,21 @@ export class Evaluation implements Horizon {
   readonly #gaps: Resumptions;
   #results: AggregateResult[] | null = null;
   #held: number[] | null = null;
-  /** The pairs of each `held` that has lasted, and whose expression has no value now. */
+  /** The key and start time of each `held` whose duration has elapsed, but whose expression has no value now. */
   #lasted: number[] | null = null;
   #heldBefore: Map<number, number> | null = null;
-  /** The series that a function over series is at; -1 outside of one. */
+  /** The id of the series that a function over series is visiting, or -1 outside such a function. */
   #series = -1;
   /** The doubts about the terms evaluated so far. */
   #doubts = 0;
-  /** These two describe the term that was evaluated last: see `operators.ts`. */
+  /** `#range` and `#isIncomplete` describe the term that was evaluated last (see `operators.ts`). */
   #range: Range = null;
   #isIncomplete = false;
-  /** The slots of the windows over expressions whose expression was evaluated, as bits. */
+  /** One bit for each window over an expression, set once this evaluation has computed the expression. */
   #steppedSlots = 0;
-  /** The same for the windows whose expression is an incomplete total. */
+  /** One bit for each window over an expression, set if the expression is an incomplete total. */
   #incompleteSlots = 0;
-  /** Series since the last pause, each by the cost of its formula. */
+  /** The work since the last yield: the number of series, weighted by the cost of the formula. */
   #work = 0;
 
   /** `now` is a listening time. */
@@ -138,8 +141,8 @@ export class Evaluation implements Horizon {
   }
 
   /**
-   * The `held` of the instance after this evaluation; the same list if nothing has changed. With `keepsLasted`, a `held` that
-   * has lasted keeps its time while its expression has no value.
+   * Returns the instance's new list `held`, or the same list if nothing changed. With `keepsLasted`, a `held` whose
+   * duration has elapsed keeps its start time while its expression has no value.
    */
   heldAfter(keepsLasted: boolean): readonly number[] {
     const before = this.#instance.held;
@@ -149,7 +152,9 @@ export class Evaluation implements Horizon {
     return isSame ? before : after;
   }
 
-  /** A copy for further questions, which change neither the `held` nor the deadline of this evaluation. */
+  /**
+   * Returns a copy for evaluating further terms without changing the `held` times or the deadline of this evaluation.
+   */
   fork(): Evaluation {
     const copy = new Evaluation(this.#staleAfterMs, this.#instance, this.#now, [...this.samples]);
     copy.positions = this.positions;
@@ -158,13 +163,19 @@ export class Evaluation implements Horizon {
     return copy;
   }
 
-  /** Lets an input stand for one of its series, as inside a function over series; `id` is -1 outside of one. */
+  /**
+   * Makes `input` refer to one of its series, as inside a function over series. Pass -1 as `id` outside such a
+   * function.
+   */
   select(input: number, id: number, samples: Samples | undefined): void {
     this.#series = id;
     this.samples[input] = samples;
   }
 
-  /** Computes the functions over series, which must precede {@link valueOf}. `shared` has the results that instances can share. */
+  /**
+   * Computes the functions over series. Call it before {@link valueOf}. `shared` caches the results that all instances
+   * share.
+   */
   *aggregate(
     { aggregates, cost }: Formula,
     seriesOf: SeriesOfInput,
@@ -216,7 +227,8 @@ export class Evaluation implements Horizon {
     return {
       value: ordered ? medianOf(weight, (rank) => ordered[rank]) : resultOf(name, total, weight),
       range: rangeBetween(resultOf(name, low, weight), resultOf(name, high, weight)),
-      // One young window among many must not leave the result open, or a fleet whose hosts come and go would never alert.
+      // One incomplete window among many does not make the result incomplete. Otherwise a fleet whose hosts come and go
+      // would never alert.
       isIncomplete:
         name !== 'count' && incomplete > 0 && (2 * incomplete >= weight || name === 'min'),
       changesAt: this.changesAt,
@@ -224,7 +236,7 @@ export class Evaluation implements Horizon {
     };
   }
 
-  /** Evaluates both expressions of a formula. */
+  /** Evaluates the expressions `value` and `when` of a formula. */
   resultOf(formula: Formula): FormulaResult {
     this.#doubts = 0;
     const value = this.valueOf(formula.value);
@@ -287,12 +299,12 @@ export class Evaluation implements Horizon {
     }
   }
 
-  /** Whether the newest point of a series does not count yet, because other series lack their point of that step. */
+  /** Whether the newest point of a series is ignored for now, because other series lack their point of that step. */
   isHeldBack(samples: Samples): boolean {
     return hasPointTimes(samples) && this.#endOf(samples) < samples.length;
   }
 
-  /** The position after the newest point of a series that counts. */
+  /** Returns the position after the newest point of the series that this evaluation may use. */
   #endOf(samples: Samples): number {
     if (this.positions === null && this.step === null) return samples.length;
     const heldAt = this.positions?.heldAt(samples, this) ?? Infinity;
@@ -326,14 +338,17 @@ export class Evaluation implements Horizon {
     return this.#isOver(samples[READ_AT] as number, waitMs);
   }
 
-  /** Whether a total lacks the point before its newest point, which may still come in a moment. */
+  /**
+   * Whether a `sum` or `count` lacks the point before its newest point, and that point may still arrive in a moment.
+   */
   #awaitsPoint(samples: Samples, { name }: Window): boolean {
     if ((name !== 'sum' && name !== 'count') || !hasSkippedPoint(samples)) return false;
     return !this.hasCome((samples[READ_AT] as number) + overtakenWaitMs(samples));
   }
 
   #overSteps({ of, slot, window }: Term & { readonly kind: 'overSteps' }): number {
-    // Inside a function over series it is asked for each series, and its expression is evaluated once.
+    // Inside a function over series, this term is reached once for each series. Evaluate its expression only the first
+    // time.
     if ((this.#steppedSlots & (1 << slot)) === 0) {
       this.#steppedSlots |= 1 << slot;
       const series = this.#series;
@@ -367,7 +382,8 @@ export class Evaluation implements Horizon {
     if (result === undefined) return NaN;
     this.#doubts |= result.doubts;
     this.#range = result.range;
-    // An instance that continues an alert after an edit began with the series that were known, and waits only for their readings.
+    // An instance that continues an alert after an edit already has all known series. So its total waits only until
+    // each series has reported, and not for `stale_after`.
     const { alerts, startedAt } = this.#instance;
     const hasAll =
       result.doubts === 0 &&
@@ -381,7 +397,7 @@ export class Evaluation implements Horizon {
     return this.awaitsSeries && !this.hasCome(this.#instance.startedAt + ms);
   }
 
-  /** An operator between the term that was evaluated last and a number. */
+  /** Applies an operator to the term that was evaluated last and a constant. */
   #applied(operator: '==' | '*', value: number, number: number): number {
     this.#range = rangeOfOperator(operator, value, this.#range, number, null);
     this.#isIncomplete = false;
@@ -396,21 +412,21 @@ export class Evaluation implements Horizon {
     return Math.abs(value);
   }
 
-  /** Whether a listening time has come. If not, the instance must be evaluated again then. */
+  /** Whether a listening time has been reached. If not, schedules the next evaluation of the instance for that time. */
   hasCome(time: number): boolean {
     if (time <= this.#now) return true;
     this.changesAt = Math.min(this.changesAt, time);
     return false;
   }
 
-  /** Whether senders may still be returning after a long gap. A lack of data means nothing yet. */
+  /** Whether senders may still be reconnecting after a long gap. Until then, a lack of data proves nothing. */
   awaitsSenders(): boolean {
     const resumedAt = this.#gaps.resumedAt?.at(-1);
     if (resumedAt === undefined) return false;
     return !this.hasCome(resumedAt + Math.min(this.#staleAfterMs, RETURN_MS));
   }
 
-  /** Whether a wait for a reading is over. */
+  /** Whether a wait of `waitMs` for a reading, begun at `since`, has run out. */
   #isOver(since: number, waitMs: number): boolean {
     return this.hasCome(endOfWait(this.#gaps, since + waitMs, waitMs));
   }
@@ -421,7 +437,10 @@ export class Evaluation implements Horizon {
     return false;
   }
 
-  /** A side of `&&` or `||` that decides alone, and about which there is no doubt, removes the doubts about the other side. */
+  /**
+   * Evaluates a binary operator. If one side of `&&` or `||` decides the result beyond doubt, doubts about the other
+   * side are dropped.
+   */
   #binary({ left, operator, right }: Term & { readonly kind: 'binary' }): number {
     const before = this.#doubts;
     this.#doubts = 0;
@@ -446,7 +465,10 @@ export class Evaluation implements Horizon {
     return applied(operator, first, second);
   }
 
-  /** An open result of its expression neither starts the time of a `held` nor ends it. */
+  /**
+   * Evaluates `held`. While the result of its expression is open (see `operators.ts`), its time neither starts nor
+   * ends.
+   */
   #hold(slot: number, value: number, ms: number): number {
     const isOpen = this.#range !== null;
     this.#range = null;
@@ -478,7 +500,7 @@ function decidesAlone(operator: '&&' | '||', side: number): boolean {
   return operator === '&&' ? side === 0 : Boolean(side);
 }
 
-/** From when `missing` counts for an input without a reading. */
+/** Returns the listening time from which `missing` counts for an input that has had no reading. */
 export function silentSince({ missingFrom, startedAt }: Instance): number {
   return missingFrom ?? startedAt;
 }

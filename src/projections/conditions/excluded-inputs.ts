@@ -1,7 +1,8 @@
 /**
- * Ends the alerts of an instance of named inputs when `exclude` takes all series of one input away.
+ * Resolves the alerts of an instance of named inputs when an edit of `exclude` removes all series of one input.
  *
- * The instance lives on through its other inputs, but it never has a value again, and `no_data: keep` would let it fire for ever.
+ * The instance still exists because of its other inputs, but it will never have a value again. With `no_data: keep`,
+ * its alert would otherwise fire for ever.
  */
 
 import { fingerprint } from '../../commands/labels.ts';
@@ -16,7 +17,10 @@ import { namedCandidate } from './candidates.ts';
 import type { CompiledExpressionCheck } from './compiled-checks.ts';
 import type { Orphan } from './orphans.ts';
 
-/** `key` is the instance after the edit. An orphan that ends is removed from `orphans`, which has them by fingerprint. */
+/**
+ * `key` names the instance after the edit. `orphans` is keyed by fingerprint, and each resolved orphan is removed from
+ * it.
+ */
 export function* endAlertsOfExcludedInputs(
   tx: Transaction,
   compiled: CompiledExpressionCheck,
@@ -28,7 +32,7 @@ export function* endAlertsOfExcludedInputs(
   for (const [level, labels] of candidate.levels.entries()) {
     const orphan = orphans.get(fingerprint(labels)) ?? null;
     if (orphan === null || !(yield* hasExcludedInput(tx, compiled, orphan))) continue;
-    // With `default` or `||`, the other inputs can still decide.
+    // With `default` or `||`, the other inputs can still decide the result.
     if ((yield* candidate.results(orphan))[level] !== 'unknown') continue;
     orphans.set(fingerprint(labels), null);
     endAlert(tx, orphan.source, orphan.alert.phase, 'check changed', orphan.alert.value);

@@ -1,10 +1,10 @@
 /**
- * The syntax of the expressions of checks: numbers, inputs, the operators of C, and functions.
+ * Parses the expressions of checks: numbers, inputs, the operators of C, and functions.
  *
- * Promise: time and depth are bounded for every text, and a mistake has its position.
+ * Parsing takes bounded time and stack depth for any string, and every error carries its position.
  */
 
-/** The functions over time that take any expression. The others take only an input. */
+/** The functions over time that accept any expression. The other functions over time accept only an input. */
 const OVER_EXPRESSIONS = ['avg', 'min', 'max', 'median'] as const;
 export const AGGREGATIONS = [...OVER_EXPRESSIONS, 'sum', 'count'] as const;
 export const WINDOW_FUNCTIONS = [...AGGREGATIONS, 'rate', 'delta'] as const;
@@ -12,7 +12,7 @@ export const WINDOW_FUNCTIONS = [...AGGREGATIONS, 'rate', 'delta'] as const;
 export type WindowFunction = (typeof WINDOW_FUNCTIONS)[number];
 export type Aggregation = (typeof AGGREGATIONS)[number];
 
-/** From the weakest binding to the strongest. Of two that begin alike, the longer is first. */
+/** Ordered from the lowest precedence to the highest. `<=` precedes `<`, so that the longer operator is tried first. */
 const OPERATORS = [
   ['||'],
   ['&&'],
@@ -30,7 +30,7 @@ export interface InputName {
   readonly position: number;
 }
 
-/** `position` is the offset in the text. */
+/** `position` is the offset in the source string. */
 export type Expression = { readonly position: number } & (
   | InputName
   | { readonly kind: 'number'; readonly value: number }
@@ -53,7 +53,7 @@ export type Expression = { readonly position: number } & (
   | { readonly kind: 'default'; readonly of: Expression; readonly value: number }
 );
 
-/** A mistake in an expression or a pattern, at an offset in its text. */
+/** An error in an expression or a pattern, with its offset in the source string. */
 export class Mistake extends Error {
   readonly position: number;
   readonly hint: string | undefined;
@@ -65,7 +65,7 @@ export class Mistake extends Error {
   }
 }
 
-/** In all expressions of a check. */
+/** The most functions over time in all expressions of one check. */
 export const TIME_FUNCTIONS_MAX = 8;
 
 const DEPTH_MAX = 32;
@@ -80,7 +80,7 @@ const SPACE = /\s*/y;
 const DURATION = /^(?:(\d+)y)?(?:(\d+)w)?(?:(\d+)d)?(?:(\d+)h)?(?:(\d+)m)?(?:(\d+)s)?(?:(\d+)ms)?$/;
 const UNITS_MS = [365 * DAY_MS, 7 * DAY_MS, DAY_MS, 3_600_000, 60_000, 1_000, 1];
 
-/** What people write from habit in other languages, with its spelling here. */
+/** Hints for tokens that people type out of habit from other languages. */
 const HABITS: Readonly<Record<string, string>> = {
   and: 'write &&',
   or: 'write ||',
@@ -95,7 +95,10 @@ const HABITS: Readonly<Record<string, string>> = {
   '.': 'patterns stand under series; an expression uses their names',
 };
 
-/** Habits of several characters, by the text before the mistake and the text from it on. They come before {@link HABITS}. */
+/**
+ * Hints for habits of several characters. Each has a pattern for the text before the error and a pattern for the text
+ * from the error on. These hints take priority over {@link HABITS}.
+ */
 const LONG_HABITS: readonly (readonly [before: RegExp, from: RegExp, hint: string])[] = [
   [/$/, /^=>/, 'write >='],
   [/$/, /^=</, 'write <='],
@@ -107,7 +110,7 @@ const LONG_HABITS: readonly (readonly [before: RegExp, from: RegExp, hint: strin
   [/\bnot $/i, /^/, 'write ! in place of not, and put the whole expression in quotes'],
 ];
 
-/** Throws a {@link Mistake}. */
+/** Throws a {@link Mistake} if the expression is invalid. */
 export function parseExpression(text: string): Expression {
   return new Parser(text).parse();
 }

@@ -1,7 +1,8 @@
 /**
- * Which readings of unknown series are in breach, as far as one reading can tell.
+ * Estimates which new series are in breach, from their first readings alone, so that the node can propose them first.
  *
- * Promise: it writes nothing, and its work is bounded. The answer is an estimate that only orders input: the fold judges.
+ * The estimate does not change the state, and its work is bounded. It affects only the order of input: the fold does
+ * the real evaluation.
  */
 
 import type { Observe } from '../../commands/observe.ts';
@@ -16,14 +17,17 @@ import { emptyPoints } from '../windows/layout.ts';
 import { pointAt, withPoint } from '../windows/points.ts';
 import type { Samples } from '../windows/samples.ts';
 
-/** Work for one command, in visited rows: a few milliseconds. Names of ordinary checks take under half a row each. */
+/**
+ * The most work for one command, counted in visited rows: a few milliseconds. With ordinary checks, a name costs less
+ * than half a row.
+ */
 const ROWS_MAX = 512;
-/** An evaluation takes as long as so many nodes of an index. */
+/** One evaluation takes about as long as visiting this many nodes of an index. */
 const EVALUATION_NODES = 4;
 
 const NEW_INSTANCE: Instance = { startedAt: 0, wakeAt: 0, hadValue: false, held: [], alerts: [] };
 
-/** The positions in `names` of those with a reading in breach. */
+/** Returns the positions in `readings.names` of the new series that have a reading in breach. */
 export function namesInBreach(state: Configured, readings: Observe): ReadonlySet<number> {
   const { ids, names, values } = readings;
   const found = new Set<number>();
@@ -44,7 +48,7 @@ export function namesInBreach(state: Configured, readings: Observe): ReadonlySet
   return found;
 }
 
-/** Evaluates a check as if this were its only reading. */
+/** Evaluates a check as if this were the only reading that it ever had. */
 function breachesAlone([{ check, formula }, input]: Feed, reading: number): boolean {
   visitNodes(EVALUATION_NODES * formula.cost);
   const retention = formula.inputs[input] as Input;
@@ -58,7 +62,7 @@ function breachesAlone([{ check, formula }, input]: Feed, reading: number): bool
   const value = evaluation.valueOf(formula.value);
   const when = formula.when === null ? 1 : evaluation.valueOf(formula.when);
   if (when === 0) return false;
-  // Other series add to a total, so one that is too low tells nothing.
+  // Other series will add to a total, so a total that is too low proves nothing.
   const isTotal = formula.aggregates.some(({ name }) => name === 'sum' || name === 'count');
   return check.levels.some(({ threshold }) => {
     if (threshold === null) return !Number.isNaN(when);

@@ -1,8 +1,8 @@
 /**
- * The inputs and expressions of a check, bound to one another and ready to be evaluated.
+ * Compiles the inputs and expressions of a check into a formula that can be evaluated.
  *
- * Promise: the reader of the configuration and the fold use this one compiler, so the fold can evaluate whatever the
- * reader has accepted.
+ * The configuration reader and the fold use this same compiler, so the fold can evaluate everything that the reader
+ * accepts.
  */
 
 import type { ExpressionCheck } from '../../commands/expression-checks.ts';
@@ -20,8 +20,10 @@ import { namedPattern, singlePattern, type InputPattern } from './input-patterns
 import type { Retention } from '../windows/points.ts';
 import type { Window } from '../windows/samples.ts';
 
-/** `input` and `slot` are indexes. `overSteps` is a window over an expression, which has one point for each step.
- * `isTotal` is set for `sum` and `count`, which grow with the number of series. */
+/**
+ * A node of a compiled expression. `input` and `slot` are indexes. `overSteps` is a window over an expression, which
+ * has one point for each step. `isTotal` is set for `sum` and `count`, which grow with the number of series.
+ */
 export type Term =
   | { readonly kind: 'number'; readonly value: number }
   | { readonly kind: 'input'; readonly input: number }
@@ -44,13 +46,13 @@ export type Term =
   | { readonly kind: 'aggregate'; readonly slot: number; readonly isTotal: boolean }
   | { readonly kind: 'default'; readonly of: Term; readonly value: number };
 
-/** A function over series. */
+/** A function over series, such as `sum(cpu)`. */
 export interface Aggregate {
   readonly name: Aggregation;
-  /** The input over whose series it runs. */
+  /** The index of the input whose series the function combines. */
   readonly input: number;
   readonly of: Term;
-  /** Whether its result is the same for all instances. */
+  /** Whether the result is the same for all instances of the check. */
   readonly isShared: boolean;
 }
 
@@ -64,22 +66,28 @@ export interface Formula {
   readonly captures: readonly string[];
   readonly value: Term;
   readonly when: Term | null;
-  /** Inner ones come before those that contain them. */
+  /** The functions over series. An inner function comes before the function that contains it. */
   readonly aggregates: readonly Aggregate[];
   readonly usesMissing: boolean;
-  /** The number of its `held`. */
+  /** The number of `held` calls. */
   readonly holds: number;
-  /** The number of its windows over expressions. */
+  /** The number of windows over expressions. */
   readonly stepWindows: number;
-  /** Whether each step of its named inputs must be evaluated, because `N of M` or a window over an expression counts steps. */
+  /**
+   * Whether every step of the named inputs must be evaluated, because `N of M` or a window over an expression counts
+   * steps.
+   */
   readonly countsSteps: boolean;
-  /** Whether it has something that reducer version 8 cannot evaluate. */
+  /** Whether the formula uses a feature that reducer version 8 cannot evaluate. */
   readonly needsPointTimes: boolean;
-  /** The durations of its longest window, `missing`, and function over time of any kind; 0 without one. */
+  /**
+   * The longest window, the longest `missing`, and the longest function over time of any kind. Each is 0 if there is
+   * none.
+   */
   readonly windowMs: number;
   readonly missingMs: number;
   readonly longestMs: number;
-  /** An evaluation takes as long as so many visited rows, for each series. */
+  /** The cost of an evaluation for each series, counted in visited rows. */
   readonly cost: number;
   /** The names of the inputs that no expression reads. */
   readonly unused: readonly string[];
@@ -91,7 +99,7 @@ export type FormulaSource = Pick<
 > &
   Partial<Pick<ExpressionCheck, 'among'>>;
 
-/** The key of a check that has a mistake; an input is named by its index. */
+/** The part of a check that has an error: the key `value`, the key `when`, or the index of an input. */
 export type FormulaPart = 'value' | 'when' | number;
 
 export type CompiledFormula =
@@ -115,7 +123,7 @@ export function needsPointTimes(source: FormulaSource): boolean {
   return compiled.ok && compiled.formula.needsPointTimes;
 }
 
-/** What the argument of a function over series reads, without the functions over series inside it. */
+/** The inputs that the argument of a function over series reads, not counting nested functions over series. */
 interface Reads {
   readonly inputs: Set<number>;
   isShared: boolean;
@@ -137,7 +145,7 @@ class Compiler {
   #longestMs = 0;
   #terms = 0;
   #stepWindows = 0;
-  /** The sum of the durations of the windows over expressions around the term that is being compiled. */
+  /** The total duration of the windows over expressions that enclose the term being compiled. */
   #enclosingMs = 0;
   #needsPointTimes = false;
 
@@ -284,7 +292,7 @@ class Compiler {
     return window;
   }
 
-  /** A window over an expression has one value for an instance, also inside a function over series. */
+  /** Compiles a window over an expression. It has one value for each instance, even inside a function over series. */
   #overSteps(node: Expression & { readonly kind: 'window' }, reads: Reads | null): Term {
     const { ms, name } = node;
     if (reads !== null) reads.isShared = false;
@@ -312,7 +320,7 @@ class Compiler {
     return { kind: 'aggregate', slot, isTotal: name === 'sum' || name === 'count' };
   }
 
-  /** Returns how many came before it. */
+  /** Counts a function over time towards the limit, and returns its index among these functions. */
   #countTimeFunction({ ms, position }: Expression & { readonly ms: number }): number {
     this.#longestMs = Math.max(this.#longestMs, ms);
     if (this.#timeFunctions < TIME_FUNCTIONS_MAX) return this.#timeFunctions++;

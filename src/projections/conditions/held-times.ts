@@ -1,12 +1,15 @@
-/** The list in which an instance keeps since when each `held` is true: pairs of a key and a listening time. */
+/**
+ * Helpers for an instance's list `held`, which records since when the expression of each `held` call has been true. The
+ * list consists of pairs of a key and a listening time.
+ */
 
 import type { Steps } from '../store/steps.ts';
 import { TIME_FUNCTIONS_MAX } from './expression.ts';
 
-/** Pairs that are read between two pauses: about a millisecond. */
+/** The number of pairs to read between two yields. They take about a millisecond. */
 const PAIRS_PER_STEP = 2_048;
 
-/** The `held` of an instance without the times of these series; the same list if it has none. */
+/** Returns `held` without the pairs that belong to `series`, or the same list if it has no such pairs. */
 export function* heldWithout(
   held: readonly number[],
   series: ReadonlySet<number>,

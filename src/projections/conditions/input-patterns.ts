@@ -1,33 +1,39 @@
-/** The patterns of named inputs: globs in which `<name>` captures one whole part or tag value. */
+/**
+ * Parses the patterns of named inputs. These are globs in which `<name>` captures one whole part of a path, or a tag
+ * value.
+ */
 
 import { parseGlob, tagValues, type Glob, type Part } from '../match/glob.ts';
 import { compareStrings } from '../store/compare-strings.ts';
 import { Mistake } from './expression.ts';
 
 export interface InputPattern {
-  /** With a star for each capture. */
+  /** The pattern with `*` in place of each capture. */
   readonly glob: Glob;
   /** Sorted by name. `from` is the index of a part, or the name of a tag. */
   readonly captures: readonly { readonly name: string; readonly from: number | string }[];
-  /** Whether it has wildcards besides its captures. */
+  /** Whether the pattern has wildcards in addition to its captures. */
   readonly hasWildcards: boolean;
 }
 
 const CAPTURE = /^<([A-Za-z_]\w*)>$/;
 
-/** The only pattern of a check, in which `<name>` is text. Throws a {@link Mistake}. */
+/**
+ * Parses the pattern of a check without named inputs, where `<name>` is literal text. Throws a {@link Mistake} if it is
+ * invalid.
+ */
 export function singlePattern(text: string): InputPattern {
   return { glob: globOf(text), captures: [], hasWildcards: false };
 }
 
-/** Throws a {@link Mistake}. */
+/** Parses the pattern of a named input. Throws a {@link Mistake} if it is invalid. */
 export function namedPattern(text: string): InputPattern {
   const { parts, tags } = globOf(text);
   const captures: InputPattern['captures'][number][] = [];
   let hasWildcards = false;
   const starred = ({ text: part }: Part, from: number | string): string => {
     const name = CAPTURE.exec(part)?.[1];
-    // In a class, as in `[<]`, they are characters.
+    // Inside a character class, as in `[<]`, angle brackets are ordinary characters.
     if (name === undefined && /[<>]/.test(part.replaceAll(/\[[^[\]]*\]/g, ''))) {
       const hint = 'a capture is a label name in <> and a whole part or tag value: web.<dc>.cpu';
       throw new Mistake(`${part} is not a capture`, text.indexOf(part), hint);
@@ -48,7 +54,7 @@ export function namedPattern(text: string): InputPattern {
   return { glob: globOf([path, ...values].join(';')), captures, hasWildcards };
 }
 
-/** The values of the captures in a series that matches the pattern. */
+/** Returns the values of the captures in a series name that matches the pattern. */
 export function capturedIn({ captures }: InputPattern, series: string): readonly string[] {
   if (captures.length === 0) return [];
   const [path = ''] = series.split(';', 1);

@@ -1,8 +1,10 @@
 /**
- * The rows of checks with named inputs, and which series each row has.
+ * Creates and removes the rows of the table `instances`, and assigns series to them. Only checks with named inputs use
+ * this table.
  *
- * An instance has the series of the inputs with all captures. A *shared row* has the series of the inputs without captures, or of
- * one input with some of the captures. It has no alert, and passes its readings on to the instances that it lists.
+ * An *instance* holds the series of the inputs that have all captures of the check. A *shared row* holds the series of
+ * the inputs without captures, or of one input with only some of the captures. A shared row has no alert. It lists the
+ * instances that use its series, and passes its readings on to them.
  */
 
 import { endAlert } from '../life-cycle/life-cycle.ts';
@@ -34,7 +36,7 @@ export function subjectOf(compiled: CompiledExpressionCheck, { captures }: Named
   return { compiled, values: () => captures };
 }
 
-/** What identifies a row within its check. */
+/** Identifies a row within its check. */
 type RowName = readonly [captures: readonly string[], sharedInput?: number];
 
 function rowName(formula: Formula, input: number, captures: readonly string[]): RowName {
@@ -42,12 +44,12 @@ function rowName(formula: Formula, input: number, captures: readonly string[]): 
   return hasSome ? [captures, input] : [captures];
 }
 
-/** The row that has a series as one input of a check. */
+/** Returns the name of the row that holds `series` for one input of a check. */
 export function rowOfSeries(formula: Formula, input: number, series: string): RowName {
   return rowName(formula, input, capturedIn(formula.inputs[input] as Input, series));
 }
 
-/** The row that has the series of one input for the instance with these captures. */
+/** Returns the name of the row from which the instance with these captures takes the series of one input. */
 export function rowOfInput(formula: Formula, input: number, captures: readonly string[]): RowName {
   const own = (formula.inputs[input] as Input).captures.map(
     ({ name }) => captures[formula.captures.indexOf(name)] ?? '',
@@ -55,14 +57,17 @@ export function rowOfInput(formula: Formula, input: number, captures: readonly s
   return rowName(formula, input, own);
 }
 
-/** The shared rows that list the row with these captures; none unless that row is an instance with captures. */
+/**
+ * Returns the names of the shared rows that list the instance with these captures. A row that is not an instance with
+ * captures has no shared rows.
+ */
 export function sharedRowsOf(formula: Formula, captures: readonly string[]): readonly RowName[] {
   if (captures.length === 0 || captures.length < formula.captures.length) return [];
   const ofInputs = formula.inputs.map((_, input) => rowOfInput(formula, input, captures));
   return [[[]], ...ofInputs.filter(([, sharedInput]) => sharedInput !== undefined)];
 }
 
-/** A row, which is created if it does not exist. */
+/** Returns a row, and creates it if it does not exist. */
 export function ensureInstance(
   tx: Transaction,
   compiled: CompiledExpressionCheck,
@@ -87,7 +92,7 @@ export function ensureInstance(
   return row;
 }
 
-/** Changes the lists of the shared rows that serve the instance with these captures. */
+/** Applies `change` to the list of instances in each shared row that the instance with these captures uses. */
 function changeListed(
   tx: Transaction,
   compiled: CompiledExpressionCheck,
@@ -103,12 +108,12 @@ function changeListed(
   }
 }
 
-/** The row without captures lasts as long as its check. */
+/** Whether a row must be kept. The row without captures is kept as long as its check exists. */
 function isNeeded({ captures, instances, series }: NamedInstance): boolean {
   return captures.length === 0 || instances.length > 0 || series.some((list) => list.length > 0);
 }
 
-/** Adds a series to the row that its captures name, and returns the key of that row. */
+/** Adds a series to the row for its captures, and returns the key of that row. */
 export function joinInstance(
   tx: Transaction,
   compiled: CompiledExpressionCheck,
@@ -124,7 +129,7 @@ export function joinInstance(
   return key;
 }
 
-/** Removes a series. An instance with captures ends with its last series. */
+/** Removes a series from its row. An instance with captures is removed with its last series. */
 export function leaveInstance(
   tx: Transaction,
   key: string,
@@ -147,7 +152,7 @@ export function leaveInstance(
   changeListed(tx, compiled, row.captures, (list) => withoutItem(list, key));
 }
 
-/** Removes a row with its timer, and ends its alerts. */
+/** Removes a row and its timer, and resolves its alerts. */
 export function removeInstance(
   tx: Transaction,
   key: string,

@@ -1,32 +1,33 @@
 /**
- * The one timer of an instance.
+ * Manages the timers of instances. Each instance has at most one timer.
  *
- * Promise: it is never later than the next deadline. An early timer is not moved, so most readings change no timer.
+ * The timer never fires later than the instance's next deadline. A timer that is too early is left alone, so most
+ * readings change no timer.
  */
 
 import { gapsSince } from '../time/gaps.ts';
 import type { Instance } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';
 
-/** Named inputs are evaluated once a second, so a result may come that much after its time. */
+/** How late a result can be, because some instances of named inputs are evaluated only once a second. */
 export const EVALUATION_MARGIN_MS = 2_000;
 
-/** The timer of the instance of a single pattern. */
+/** Returns the timer key for the instance of a single pattern on one series. */
 export function trackTimer(check: number, series: number): string {
   return `track:${check}:${series}`;
 }
 
-/** The timer of a row of `instances`. */
+/** Returns the timer key for a row of `instances`. */
 export function instanceTimer(key: string): string {
   return `instance:${key}`;
 }
 
-/** The log time at which a listening time comes, unless there is another gap. */
+/** Converts a future listening time to log time, assuming that no further gap occurs. */
 export function logTimeOfDeadline(tx: Transaction, listeningTime: number): number {
   return listeningTime + gapsSince(tx.facts, 0);
 }
 
-/** Whether the timer of an instance is absent or later than this log time. */
+/** Whether the instance has no timer, or a timer that fires after the log time `dueAt`. */
 export function needsTimer({ wakeAt }: Instance, dueAt: number): boolean {
   return dueAt !== Infinity && (wakeAt === 0 || wakeAt > dueAt);
 }

@@ -1,8 +1,8 @@
 /**
- * What an edited expression check keeps of its past: since when each `held` is true, and its windows over expressions.
- * `windows/conversion.ts` keeps the windows of its series.
+ * Decides what an edited expression check keeps from before the edit: the start time of each `held`, and its windows
+ * over expressions. The windows over series are kept by `windows/conversion.ts`.
  *
- * Promise: expressions are compared by their meaning, so neither their spelling nor the names of their inputs matter.
+ * Expressions are compared by their meaning, so their spelling and the names of their inputs do not matter.
  */
 
 import type { Instance } from '../tables/conditions.ts';
@@ -17,14 +17,14 @@ import { canFill } from '../windows/conversion.ts';
 export interface Meaning {
   /** Equal for two checks whose `value` and `when` mean the same. */
   readonly key: string;
-  /** Each `held`: the key of its expression, and its slot in the formula. */
+  /** For each `held`: the key of its expression, and its slot in the formula. */
   readonly holds: readonly { readonly key: string; readonly slot: number }[];
   readonly windows: readonly Window[];
-  /** The key of each window over an expression, by its slot. */
+  /** The key of each window over an expression, indexed by slot. */
   readonly stepWindows: readonly string[];
 }
 
-/** The meaning of every plain check: it judges the reading itself. */
+/** The meaning of every plain check, which evaluates the reading itself. */
 export const PLAIN_MEANING: Meaning = { key: 'series;', holds: [], windows: [], stepWindows: [] };
 
 const meanings = new WeakMap<CompiledExpressionCheck, Meaning>();
@@ -35,7 +35,7 @@ export function meaningOf(compiled: CompiledExpressionCheck): Meaning {
   const { aggregates, inputs, value, when } = compiled.formula;
   const holds: Meaning['holds'][number][] = [];
   const stepWindows: string[] = [];
-  // A single pattern only selects the instances, and each of them computes the same.
+  // A single pattern only selects the series. What is computed for each series does not depend on the pattern.
   const inputKey = (input: number): string =>
     compiled.check.isNamed ? JSON.stringify(inputs[input]?.glob.text) : 'series';
   const keyOf = (term: Term): string => {
@@ -76,13 +76,16 @@ export function meaningOf(compiled: CompiledExpressionCheck): Meaning {
   return meaning;
 }
 
-/** An instance of a check before the edit. */
+/** An instance of a check as it was before the edit. */
 export interface EarlierInstance {
   readonly compiled: CompiledExpressionCheck;
   readonly instance: Instance;
 }
 
-/** The past with which an instance goes on. If the check computes something else now, only each `held` and each window that stays keeps its past. */
+/**
+ * Returns the instance with which an edited check continues. If the check now computes something else, only the `held`
+ * calls and windows that are still in it keep their history.
+ */
 export function keptInstance(
   compiled: CompiledExpressionCheck,
   fresh: Instance,
@@ -104,12 +107,15 @@ export function keptInstance(
   const stepWindows = after.stepWindows.map(
     (key) => old?.[before.stepWindows.indexOf(key)] ?? EMPTY_STEP_WINDOW,
   );
-  // Without `lastStep`, a new window is filled from the points that the series still have.
+  // If a window is new, drop `lastStep`, so that the window is filled from the points that the series still have.
   const isWhole = lastStep !== undefined && !stepWindows.includes(EMPTY_STEP_WINDOW);
   return { ...fresh, held, ...(old && { stepWindows }), ...(isWhole && { lastStep }) };
 }
 
-/** How long after an edit some window of a check gives too small a number, so that "no breach" proves nothing. */
+/**
+ * Returns for how long after an edit a new or longer window gives too small a total. Until then, "no breach" proves
+ * nothing.
+ */
 export function incompleteForMs(before: Meaning, after: Meaning): number {
   const lackingMs = after.windows.filter(needsFullWindow).map((window) => {
     const sources = before.windows.filter((each) => canFill(each, window));

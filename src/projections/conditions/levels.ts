@@ -1,8 +1,8 @@
 /**
- * From the results of a formula to the alerts of one instance: thresholds, the policy without data, `for`,
- * `keep_firing_for` and `cooldown`. Each level has its own alert.
+ * Turns the results of a formula into the alerts of one instance. It applies the thresholds, `no_data`, `for`,
+ * `keep_firing_for` and `cooldown`. Each level of a check has its own alert.
  *
- * Promise: a level has a row only while it differs from one that was never in breach.
+ * To save memory, a level has a row only while its state differs from the state of a level that was never in breach.
  */
 
 import { STALE_AFTER_MS, type ExpressionCheck } from '../../commands/expression-checks.ts';
@@ -30,15 +30,21 @@ import { EVALUATION_MARGIN_MS } from './instance-timers.ts';
 import { applied, rangeOfIncomplete, rangeOfOperator, type Range } from './operators.ts';
 
 /**
- * Why an instance is evaluated. `N of M` counts each `reading`, and a `revision` replaces the reading that it counted last.
- * After `start` only its timer is set, unless it misses a series: its windows are empty.
+ * Why an instance is evaluated.
+ * - `reading`: a new reading arrived. `N of M` counts it.
+ * - `revision`: a poll corrected the reading that `N of M` counted last.
+ * - `timer`: time has passed.
+ * - `start`: the instance is new, so its windows are empty. Only its timer is set, unless a `missing` is already true.
  */
 export type Occasion = 'reading' | 'revision' | 'timer' | 'start';
 
-/** The instance that is judged. */
+/** Identifies the instance that is evaluated. */
 export interface Subject {
   readonly compiled: CompiledExpressionCheck;
-  /** The name of its series, or the values of its captures. Only alerts need it. */
+  /**
+   * Returns the name of the instance's series, or the values of its captures. It is a function, because only alerts
+   * need it.
+   */
   readonly values: () => readonly string[];
 }
 
@@ -52,7 +58,10 @@ export const QUIET: Omit<LevelAlert, 'level'> = {
   value: 0,
 };
 
-/** The instance after an evaluation, the same object if nothing has changed. `evaluation` gets the deadlines. */
+/**
+ * Evaluates an instance, fires or resolves its alerts, and returns its new row, or the same row if nothing changed. The
+ * time of the next evaluation is recorded in `evaluation.changesAt`.
+ */
 export function judged<Row extends Instance>(
   tx: Transaction,
   subject: Subject,
@@ -70,7 +79,7 @@ export function judged<Row extends Instance>(
     return instance;
   }
   let { alerts, hadValue } = instance;
-  // The highest level first, so that it inhibits the others from their first moment.
+  // Begin with the highest level, so that it inhibits the lower levels as soon as they fire.
   for (let level = check.levels.length - 1; level >= 0; level--) {
     const before = alerts.find((each) => each.level === level);
     let result = resultOfLevel(check, level, value, when, before);
@@ -96,7 +105,8 @@ export function judged<Row extends Instance>(
     const isQuiet = alert.phase === 'clear' && alert.recent === 0 && alert.coolsUntil <= now;
     if (alert !== before || isQuiet) alerts = withLevel(alerts, level, isQuiet ? [] : [alert]);
   }
-  // Otherwise the first reading after a silence would resolve the alert, although that reading is in breach.
+  // A firing alert keeps its `held` times while there is no value. Otherwise the first reading after a silence would
+  // resolve the alert, although that reading is in breach.
   const isFiring = alerts.some(({ phase }) => phase === 'firing');
   const held = evaluation.heldAfter(isFiring && hasRule(tx, 'lastingHolds'));
   const isSame =
@@ -121,14 +131,20 @@ export function hasFired({ phase }: LevelAlert): boolean {
   return phase === 'firing' || phase === 'deferred';
 }
 
-/** Whether an instance has presumed alerts, or gets them with its first value. */
+/**
+ * Whether an instance has presumed alerts, or will get them with its first value.
+ *
+ * On a shard, a new series may have been firing on its previous shard, and news of that alert can arrive after the
+ * first readings. So the instance tracks a presumed alert: the state that the alert would have now if it had been
+ * firing.
+ */
 export function mayPresume(
   tx: Transaction,
   { check, formula }: CompiledExpressionCheck,
   { hadValue, presumed }: Instance,
 ): boolean {
   if (hadValue) return presumed !== undefined;
-  // Any other check fires by itself if the cause of a moved alert lasts.
+  // Other checks need no presumed alerts: they fire by themselves if the breach of a moved alert lasts.
   return expectsHandOvers(tx) && (usesLastResults(check) || check.keepFiringMs + formula.holds > 0);
 }
 
@@ -136,7 +152,7 @@ function usesLastResults({ among, levels }: ExpressionCheck): boolean {
   return among !== null || levels.some(({ threshold }) => threshold && hasRecover(threshold));
 }
 
-/** The alert of a level that was firing on another shard until now. */
+/** Returns the row of a level whose alert was firing on another shard until now. */
 export function movedAlert(
   tx: Transaction,
   { check: { among }, formula: { longestMs } }: CompiledExpressionCheck,
@@ -148,17 +164,18 @@ export function movedAlert(
     level,
     phase: 'firing',
     isInBreach: true,
-    // A breach that is older than its instance does not end for a `held` whose time is not up: see `lacksEvidence`.
+    // Date the breach before the instance, so that a `held` whose duration has not elapsed cannot resolve it (see
+    // `lacksEvidence`).
     changedAt: hasRule(tx, 'lateTakeOvers') ? startedAt - 1 : now,
     since: tx.at,
-    // Windows that are not full yet would end it falsely.
+    // Keep firing until the windows are full, because a partial window could resolve the alert falsely.
     coolsUntil: longestMs === 0 ? 0 : now + longestMs + EVALUATION_MARGIN_MS,
     recent: among === null ? 0 : lowestBits(-1, among.readings),
     value: 0,
   };
 }
 
-/** A presumed alert after an evaluation; an empty list if a real alert would have ended. */
+/** Returns a list with the presumed alert after an evaluation, or an empty list if a real alert would have resolved. */
 function judgedPresumed(
   check: ExpressionCheck,
   instance: Instance,
@@ -186,12 +203,18 @@ function judgedPresumed(
   return evaluation.hasCome(dueAt(check, alert)) ? [] : [alert];
 }
 
-/** Whether "no breach" comes from windows that are not full yet, and `recover` or `N of M` would remember that result. */
+/**
+ * Whether to ignore "no breach" because the windows are not full yet. `recover` and `N of M` would remember that wrong
+ * result.
+ */
 function awaitsWindows(check: ExpressionCheck, alert: LevelAlert, evaluation: Evaluation): boolean {
   return usesLastResults(check) && !evaluation.hasCome(alert.coolsUntil);
 }
 
-/** Whether "no breach" proves nothing, because the breach is older than the instance that an edit or a move has started, and that instance lacks its past. */
+/**
+ * Whether "no breach" proves nothing. That is the case if the alert was inherited through an edit or a move between
+ * shards, and the new instance still lacks the readings or the elapsed time on which the breach rested.
+ */
 function lacksEvidence(
   { staleAfterMs }: ExpressionCheck,
   { startedAt }: Instance,
@@ -201,7 +224,7 @@ function lacksEvidence(
 ): boolean {
   if (!alert.isInBreach || alert.changedAt >= startedAt) return false;
   if ((doubts & DOUBTS.tooEarly) !== 0) return true;
-  // A series that is dead must not hold the alert for a long `stale_after`.
+  // Limit the wait, so that a dead series does not keep the alert firing for a long `stale_after`.
   const waitMs = Math.min(staleAfterMs, STALE_AFTER_MS);
   return (doubts & DOUBTS.unread) !== 0 && !evaluation.hasCome(startedAt + waitMs);
 }
@@ -216,7 +239,7 @@ export function withLevel(
   );
 }
 
-/** 1 in breach, 0 not, NaN without a value. */
+/** Returns 1 if the level is in breach, 0 if it is not, and NaN if there is no value. */
 export function resultOfLevel(
   { among, levels }: ExpressionCheck,
   level: number,
@@ -234,7 +257,10 @@ function wasInBreach(among: ExpressionCheck['among'], alert: LevelAlert | undefi
   return alert !== undefined && (among === null ? alert.isInBreach : alert.recent % 2 === 1);
 }
 
-/** Whether the data that is still to come could change the result of a level. Such a result begins and ends no alert. */
+/**
+ * Whether data that is still to come could change the result of a level. Such a result neither fires nor resolves an
+ * alert.
+ */
 export function isOpenResult(
   { among, levels }: ExpressionCheck,
   level: number,
@@ -284,12 +310,12 @@ function withResult(
   return recent === alert.recent ? alert : { ...alert, recent };
 }
 
-/** `count` is from 1 to 32. */
+/** Returns the lowest `count` bits of `bits`. `count` must be from 1 to 32. */
 export function lowestBits(bits: number, count: number): number {
   return (bits << (32 - count)) >>> (32 - count);
 }
 
-/** The listening time at which the phase changes if the result stays; Infinity for never. */
+/** Returns the listening time at which the phase changes if the result stays the same, or Infinity if it never does. */
 function dueAt({ forMs, keepFiringMs }: ExpressionCheck, alert: LevelAlert): number {
   const { changedAt, coolsUntil, isInBreach, phase } = alert;
   if (phase === 'firing')
@@ -298,13 +324,16 @@ function dueAt({ forMs, keepFiringMs }: ExpressionCheck, alert: LevelAlert): num
   return coolsUntil === 0 ? Infinity : coolsUntil;
 }
 
-/** The log time at which a pending alert fires if its breach lasts; null if that depends on readings or on capacity. */
+/**
+ * Returns the log time at which a pending alert fires if its breach lasts. Returns null if that depends on further
+ * readings or on free capacity.
+ */
 export function firesAtOf(facts: Facts, check: ExpressionCheck, alert: LevelAlert): number | null {
   if (alert.phase === 'deferred' || !alert.isInBreach) return null;
   return dueAt(check, alert) + gapsSince(facts, 0);
 }
 
-/** Changes the phase if that is due, with its alert and its transition. */
+/** Moves a level to its next phase if that is due, updates its alert, and returns its new row. */
 function advanced(
   tx: Transaction,
   subject: Subject,
@@ -325,7 +354,7 @@ function advanced(
       coolsUntil: check.cooldownMs === 0 ? 0 : now + check.cooldownMs,
     };
   }
-  // Under `N of M` an alert is pending while the newest reading is in breach.
+  // With `N of M`, an alert stays pending as long as the newest reading is in breach.
   if (!alert.isInBreach && alert.recent % 2 === 0) {
     if (alert.phase === 'clear') return alert;
     endAlert(tx, alertOfLevel(subject, alert), alert.phase, 'recovered');
@@ -343,7 +372,9 @@ function advanced(
   return alert.phase === phase ? alert : { ...alert, phase };
 }
 
-/** Fires or defers the alert of a level, or gives a firing alert its value and annotations. Returns the new phase. */
+/**
+ * Fires or defers the alert of a level, or updates the value and annotations of a firing alert. Returns the new phase.
+ */
 export function fireLevel(
   tx: Transaction,
   subject: Subject,

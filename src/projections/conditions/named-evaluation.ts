@@ -1,7 +1,8 @@
 /**
- * The evaluation of an instance of named inputs, from the rows of a state or of a transaction.
+ * Prepares the evaluation of an instance of named inputs, from the rows of a state or of a transaction.
  *
- * Promise: it writes nothing. What the instances of a check share is computed once for all that stand at the same step.
+ * Nothing here changes the state. Results that the instances of a check share are computed once for all instances that
+ * are at the same step.
  */
 
 import { hasRule } from '../rules.ts';
@@ -19,7 +20,7 @@ import type { Aggregate, Formula } from './formula.ts';
 import { instanceKey, rowOfInput } from './instance-rows.ts';
 import { Positions, StepTimes } from './steps.ts';
 
-/** The tables of a state or of a transaction. */
+/** Read access to the tables of either a state or a transaction. */
 export interface ConditionRows extends Pick<State, 'reducers'> {
   readonly facts: Resumptions;
   readonly tracksOf: (series: number) => readonly Track[] | undefined;
@@ -35,14 +36,17 @@ export function rowsIn(tx: Transaction): ConditionRows {
   };
 }
 
-/** What is known of the series without captures of one check. The keys say for which step, and where these series are held. */
+/**
+ * Cached results for the series of one check's inputs without captures. The keys of the maps name the step, and the
+ * times at which these series are held back.
+ */
 interface SharedOfCheck {
   positions?: Positions;
   readonly aggregates: Map<string, Map<Aggregate, AggregateResult>>;
   readonly stepTimes: Map<string, StepTimes>;
 }
 
-/** Results that the instances of a check share; valid until a reading or the time changes. */
+/** Results that the instances of a check share. They are valid until a reading arrives or time advances. */
 export type SharedResults = Map<Formula, SharedOfCheck>;
 
 function sharedOf(shared: SharedResults, formula: Formula): SharedOfCheck {
@@ -51,13 +55,16 @@ function sharedOf(shared: SharedResults, formula: Formula): SharedOfCheck {
   return known;
 }
 
-/** The series of each input of an instance, also where a shared row has them. */
+/**
+ * Returns a function that lists the series of each input of an instance, including the series that a shared row holds.
+ */
 export function seriesOfInputs(
   rows: ConditionRows,
   compiled: CompiledExpressionCheck,
   row: NamedInstance,
 ): SeriesOfInput {
-  // A generator function that is created for each call gets a prototype of its own, which costs more than the evaluation.
+  // Do not create a generator function here: V8 would give each one its own prototype, which costs more than the
+  // evaluation.
   return (input) => seriesOfInput(rows, compiled, row, input);
 }
 
@@ -80,14 +87,17 @@ function* seriesOfInput(
   }
 }
 
-/** The indexes of the inputs whose series all instances share, or of the other inputs. */
+/**
+ * Returns the indexes of the inputs whose series all instances share if `areShared`, and otherwise of the remaining
+ * inputs.
+ */
 function inputsOf({ captures, inputs }: Formula, areShared: boolean): readonly number[] {
   const isShared = (input: number): boolean =>
     captures.length > 0 && inputs[input]?.captures.length === 0;
   return [...inputs.keys()].filter((input) => isShared(input) === areShared);
 }
 
-/** Null if no series of the instance waits for another. */
+/** Returns the positions of the instance's series, or null if no series waits for another. */
 function* positionsOf(
   formula: Formula,
   seriesOf: SeriesOfInput,
@@ -104,7 +114,10 @@ function* positionsOf(
   return positions.holdsAny ? positions : null;
 }
 
-/** An evaluation at a listening time, with its functions over series computed. Without `step` it uses the newest complete step. */
+/**
+ * Returns an evaluation at the listening time `now`, with its functions over series already computed. Without `step`,
+ * it uses the newest complete step.
+ */
 export function* evaluationOf(
   rows: ConditionRows,
   compiled: CompiledExpressionCheck,
@@ -132,7 +145,7 @@ export function* evaluationOf(
   return evaluation;
 }
 
-/** The times of the points of all series of an instance. */
+/** Collects the point times of all series of an instance. */
 export function* stepTimesOf(
   rows: ConditionRows,
   compiled: CompiledExpressionCheck,
@@ -162,7 +175,10 @@ export function* stepTimesOf(
   return times;
 }
 
-/** A pattern without wildcards matches several series if they differ in a tag that it does not name. */
+/**
+ * Returns the samples of the series that reported last. Even a pattern without wildcards can match several series, if
+ * they differ in a tag that the pattern does not name.
+ */
 function* newestOf(all: ReturnType<SeriesOfInput>): Steps<Samples | undefined> {
   let newest: Samples | undefined;
   for (const [, samples] of all) {

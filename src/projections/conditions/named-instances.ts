@@ -1,8 +1,9 @@
 /**
- * When the instances of checks with named inputs are evaluated: at the end of each entry that brings them a reading or a timer.
+ * Schedules the evaluation of instances of named inputs. An instance is evaluated at the end of each entry that brings
+ * it a reading or fires its timer.
  *
- * Promise: an instance with a function over series is evaluated at most once a second, and a shared row passes its readings on at
- * most once a second.
+ * To bound the cost, an instance with a function over series is evaluated at most once a second, and a shared row
+ * passes its readings on at most once a second.
  */
 
 import { hasRule } from '../rules.ts';
@@ -36,10 +37,12 @@ import {
 import { quietUntil } from './quiet-series.ts';
 
 const EVALUATION_INTERVAL_MS = 1_000;
-/** About a thousand series. */
+/** A list of this many chunks holds about a thousand series. */
 const FEW_CHUNKS = 8;
 
-/** Notes that a series of a row has got a point with this time, and now has these samples. */
+/**
+ * Marks a row for evaluation, because one of its series received a point with this `time`, and now has these `samples`.
+ */
 export function markInstance(
   tx: Transaction,
   compiled: CompiledExpressionCheck,
@@ -54,12 +57,15 @@ export function markInstance(
 
 function noteChange(tx: Transaction, key: string, time: number): void {
   const row = tx.get('instances', key);
-  // A point after the last step changes no step that was evaluated.
+  // A point after the last evaluated step cannot change a step that was already evaluated.
   if (row === undefined || time > (row.lastStep ?? Infinity)) return;
   if (time < (row.changedFrom ?? Infinity)) tx.put('instances', key, { ...row, changedFrom: time });
 }
 
-/** Whether an instance of one series has no alert, gets none from these samples, and has the timer that it needs. */
+/**
+ * Whether the evaluation of an instance with one series can be skipped: it has no alert, these samples raise none, and
+ * its timer is early enough.
+ */
 function staysQuiet(
   tx: Transaction,
   { quiet }: CompiledExpressionCheck,
@@ -74,7 +80,9 @@ function staysQuiet(
   return !needsTimer(row, logTimeOfDeadline(tx, until));
 }
 
-/** Drops the `held` times of series that have left: a new series may get the id before the next evaluation. */
+/**
+ * Drops the `held` times of series that were removed, because a new series may reuse the id before the next evaluation.
+ */
 function* dropHeldOfLeftSeries(tx: Transaction): Steps<void> {
   for (const [key, ids] of tx.seriesLeft) {
     yield* dropHeld(tx, key, ids);
@@ -91,7 +99,9 @@ function* dropHeld(tx: Transaction, key: string, ids: ReadonlySet<number>): Step
   if (held !== row.held) tx.put('instances', key, { ...row, held });
 }
 
-/** The timer of an instance. The readings of this entry come first, so it is evaluated after them. */
+/**
+ * Handles the timer of an instance. It only marks the instance, so that the readings of this entry are folded first.
+ */
 export function instanceDue(tx: Transaction, key: string): void {
   const row = tx.get('instances', key);
   if (row === undefined) return;
@@ -99,13 +109,16 @@ export function instanceDue(tx: Transaction, key: string): void {
   tx.instancesToEvaluate.set(key, 'timer');
 }
 
-/** Evaluates the instances that this entry has touched, or sets their timers where that would be too early. */
+/**
+ * Evaluates the instances that this entry has marked. If an instance was evaluated too recently, sets its timer
+ * instead.
+ */
 export function* judgeInstances(tx: Transaction): Steps<void> {
   yield* dropHeldOfLeftSeries(tx);
   const checks = expressionChecksOf(tx);
   const shared: SharedResults = new Map();
   const rows = rowsIn(tx);
-  // A shared row adds its instances, and the iteration reaches them.
+  // A shared row adds its instances to this map, and the loop then visits them too.
   for (const [key, occasion] of tx.instancesToEvaluate) {
     yield* tx.yieldWithTimers('foldTimers');
     tx.instancesToEvaluate.delete(key);
@@ -145,7 +158,10 @@ export function* judgeInstances(tx: Transaction): Steps<void> {
   }
 }
 
-/** The listening time of the next evaluation without a reading. A quiet instance needs none, unless silence would begin a breach. */
+/**
+ * Returns the listening time at which to evaluate the instance again if no reading arrives. An instance without an
+ * alert needs such an evaluation only if silence would start a breach.
+ */
 function deadlineOf(
   tx: Transaction,
   compiled: CompiledExpressionCheck,
@@ -164,7 +180,7 @@ function isClear({ alerts, hadValue, presumed }: NamedInstance): boolean {
   return hadValue && alerts.length === 0 && presumed === undefined;
 }
 
-/** Marks the instances that a shared row serves, and returns that row. */
+/** Marks for evaluation the instances that use a shared row, and returns the updated shared row. */
 function* passedOn(
   tx: Transaction,
   { changedFrom, ...row }: NamedInstance,
@@ -187,7 +203,8 @@ function* judgedComposite(
   const seriesOf = seriesOfInputs(rowsIn(tx), compiled, before);
   const subject = subjectOf(yield* withCause(tx, compiled, seriesOf, evaluation), before);
   const row = judged(tx, subject, before, evaluation, occasion);
-  // `judged` updates an alert only for a new value, and not at all right after an edit.
+  // `judged` updates an alert only if its value changed, and not at all right after an edit. The cause may have changed
+  // anyway.
   const value = evaluation.valueOf(subject.compiled.formula.value);
   const [alert] = row.alerts;
   if (alert?.phase !== 'firing') return row;
@@ -196,7 +213,7 @@ function* judgedComposite(
   return current === alert ? row : { ...row, alerts: row.alerts.with(0, current) };
 }
 
-/** Whether an instance without captures is empty because its series go to another shard. */
+/** Whether an instance without captures is empty only because its series belong to another shard. */
 function isOfOtherShard(
   tx: Transaction,
   { check, formula }: CompiledExpressionCheck,
@@ -207,8 +224,8 @@ function isOfOtherShard(
 }
 
 /**
- * Whether an instance is left to the timer of its shared row, which is due within a second. A function over many shared
- * series is then computed once a second, and not for each entry.
+ * Whether an instance can wait for the timer of its shared row, which fires within a second. A function over many
+ * shared series is then computed once a second, and not for every entry.
  */
 export function waitsForSharedRow(
   rows: ConditionRows,

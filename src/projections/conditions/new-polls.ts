@@ -1,6 +1,6 @@
 /**
- * The checks that an edit has pointed to the series of a new query. These series exist only after the first poll, so until
- * then nobody knows whether the problem of the old query goes on.
+ * Finds the checks that an edit has pointed to the series of a new Graphite query. These series exist only after the
+ * first poll. Until then it is unknown whether the problem that the old query reported still exists.
  */
 
 import type { Monitor } from '../../commands/config.ts';
@@ -12,12 +12,14 @@ import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 import { expressionChecksOf } from './compiled-checks.ts';
 
-/** One poll may fail, and a further poll may be needed for a value. */
+/** How many polls to wait for. One poll may fail, and a value may need two successful polls. */
 const POLLS_AWAITED = 3;
-/** One request of Hosted Graphite's API makes up to four monitors. A reload with more new prefixes waits for the first so many. */
+/**
+ * The most new series prefixes that one reload waits for. One request to Hosted Graphite's API creates at most four.
+ */
 const PREFIXES_MAX = 64;
 
-/** By the name of each such check, what an alert that it replaces waits for. */
+/** Returns, by check name, how long the resolution of the check's old alert waits for the new series. */
 export function* checksOfNewPolls(tx: Transaction): Steps<ReadonlyMap<string, Replacement>> {
   const awaited = new Map<string, Replacement>();
   const known = yield* monitorsByPrefix(tx.base);

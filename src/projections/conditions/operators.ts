@@ -1,18 +1,22 @@
 /**
- * The operators of expressions, on values and on results that are still open. NaN stands for "no value".
+ * Implements the operators of expressions. NaN stands for "no value".
  *
- * A `sum`, `count` or `delta` is *incomplete* while points or series are still to come, and is then too near to 0. Its comparison
- * with a number is *open* if more data could change the result. An open result has a range of the values that it may take.
+ * A `sum`, `count` or `delta` is *incomplete* while points or series are still to come, and is then too close to 0. Its
+ * comparison with a number is *open* if more data could change the result: an incomplete sum of 40 may or may not end
+ * up below 100. An open result carries the range of values that it may still take.
  */
 
 import type { Operator } from './expression.ts';
 
-/** Null for a result that is certain. */
+/** The values that an open result may still take. Null if the result is certain. */
 export type Range = readonly [low: number, high: number] | null;
 
 const TRUE_OR_FALSE: Range = [0, 1];
 
-/** An operator in three-valued logic: no value spreads, unless the other side decides alone. */
+/**
+ * Applies an operator in three-valued logic. If one side has no value, the result has none, unless the other side of
+ * `&&` or `||` decides alone.
+ */
 export function applied(operator: Operator, left: number, right: number): number {
   if (operator === '&&' && (left === 0 || right === 0)) return 0;
   if (operator === '||' && (Boolean(left) || Boolean(right))) return 1;
@@ -50,7 +54,7 @@ function ofValues(operator: Operator, left: number, right: number): number | boo
   }
 }
 
-/** Each comparison with its sides swapped. */
+/** For each comparison, the operator that means the same when its sides are swapped. */
 const MIRRORED: Partial<Record<Operator, Operator>> = {
   '<': '>',
   '<=': '>=',
@@ -60,7 +64,10 @@ const MIRRORED: Partial<Record<Operator, Operator>> = {
   '!=': '!=',
 };
 
-/** The range of an operator between an incomplete value and a number. Arithmetic uses the value as it is. */
+/**
+ * Returns the range of a comparison between an incomplete value and a number. Returns null for arithmetic, which uses
+ * the value as it is.
+ */
 export function rangeOfIncomplete(
   operator: Operator,
   value: number,
@@ -77,7 +84,7 @@ export function rangeOfIncomplete(
   return flips ? TRUE_OR_FALSE : null;
 }
 
-/** The range of an operator whose sides have these values and ranges. */
+/** Returns the range of an operator's result, given the values and ranges of its two sides. */
 export function rangeOfOperator(
   operator: Operator,
   left: number,

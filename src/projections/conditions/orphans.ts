@@ -1,4 +1,7 @@
-/** Orphans: the pending and firing alerts of a check that an edit has changed or removed, until another check continues them. */
+/**
+ * Orphans are the pending and firing alerts of a check that an edit has changed or removed. While the edit is folded,
+ * each orphan is either continued by a check of the new configuration, or resolved.
+ */
 
 import type { Check, Condition } from '../../commands/config.ts';
 import { labelsOfAlert, type SourceAlert } from '../life-cycle/life-cycle.ts';
@@ -16,7 +19,7 @@ import { EVALUATION_MARGIN_MS } from './instance-timers.ts';
 import { incompleteForMs, meaningOf, PLAIN_MEANING, type Meaning } from './kept-history.ts';
 import { alertOfLevel, lowestBits, QUIET, type Subject } from './levels.ts';
 
-/** What an edit compares of a check, whether the check is plain or has expressions. */
+/** The parts of a check that are compared across an edit. Plain checks and expression checks have the same shape. */
 export interface CheckShape {
   readonly name: string;
   readonly meaning: Meaning;
@@ -35,25 +38,30 @@ export function shapeOf(compiled: CompiledExpressionCheck): CheckShape {
 }
 
 export interface Orphan {
-  /** The alert as its former check had it. */
+  /** The alert as its former check raised it. */
   readonly source: SourceAlert;
   readonly labels: Labels;
   readonly shape: CheckShape;
   readonly alert: LevelAlert;
-  /** The listening time from which its `missing` counted, if it was in breach under one. */
+  /**
+   * If the alert was in breach of a `missing`: the listening time from which that `missing` counted. Otherwise null.
+   */
   readonly missingFrom: number | null;
-  /** The ids of the series of its instance, for each input. */
+  /** For each input, the ids of the series of the alert's instance. */
   readonly series: readonly SortedList<number>[];
-  /** The values of the captures of its instance. */
+  /** The values of the captures of the alert's instance. */
   readonly captures: readonly string[];
 }
 
-/** The listening time of a past log time. */
+/** Converts a past log time to listening time. */
 export function listenedAt({ facts }: Transaction, at: number): number {
   return listeningTime(facts, at) + gapsSince(facts, at);
 }
 
-/** Called before the breach is dropped, while the newest reading of its series is known. */
+/**
+ * Returns the orphan for a breach of a plain check. Call it before the breach is dropped, while the newest reading is
+ * known.
+ */
 export function orphanOfBreach(tx: Transaction, check: Check, id: number, breach: Breach): Orphan {
   const { since } = breach;
   const { kind, missingMs } = check.condition;
@@ -87,7 +95,7 @@ export function orphansOfInstance(
   });
 }
 
-/** The row with which a level of an expression check continues an orphan. */
+/** Returns the row with which a level of an expression check continues an orphan. */
 export function continuedLevel(
   tx: Transaction,
   compiled: CompiledExpressionCheck,
@@ -96,7 +104,8 @@ export function continuedLevel(
 ): LevelAlert {
   const { among } = compiled.check;
   const isFiring = alert.phase === 'firing';
-  // A firing alert that had no count of readings must not resolve at the next reading in breach.
+  // If the old check had no `N of M`, treat all M readings as breaches. Otherwise the next reading would resolve the
+  // alert, even if that reading is in breach.
   const isUncounted = alert.recent === 0 && alert.isInBreach && isFiring;
   const recent = among === null ? 0 : lowestBits(isUncounted ? -1 : alert.recent, among.readings);
   if (!isFiring || !hasRule(tx, 'successors')) return { ...alert, level, recent };
@@ -106,7 +115,7 @@ export function continuedLevel(
     alert.coolsUntil,
     waitMs === 0 ? 0 : now + waitMs + EVALUATION_MARGIN_MS,
   );
-  // A breach that is older than its instance is known to be inherited, also if it began in this millisecond.
+  // Date the breach before the new instance, even if it began in this millisecond. That marks it as inherited.
   const changedAt = alert.isInBreach ? Math.min(alert.changedAt, now - 1) : alert.changedAt;
   return { ...alert, level, recent, changedAt, coolsUntil };
 }

@@ -1,8 +1,9 @@
 /**
- * The short way for nearly all readings: an instance of one series without an alert, whose check compares its reading or one
- * window with thresholds.
+ * The fast path that nearly all readings take. It applies to an instance with one series and no alert, whose check
+ * compares the reading or one window with thresholds.
  *
- * Promise: it changes no result. Such an instance has no timer unless silence would begin a breach.
+ * The fast path gives the same results as a full evaluation. Such an instance has no timer, unless silence would start
+ * a breach.
  */
 
 import type { ExpressionCheck } from '../../commands/expression-checks.ts';
@@ -19,14 +20,14 @@ import {
 import { emptyAfterMs, valueOfPoints } from '../windows/values.ts';
 import type { Formula } from './formula.ts';
 
-/** The values at which no level is in breach. */
+/** The range of values in which no level is in breach. */
 export interface QuietRange extends Bounds {
-  /** Null for the reading. */
+  /** The window that is compared, or null if the reading itself is compared. */
   readonly window: Window | null;
   readonly staleAfterMs: number;
 }
 
-/** Null for a check that has no short way. */
+/** Returns null if the check cannot use the fast path. */
 export function quietRangeOf(
   check: ExpressionCheck,
   { inputs, value, when }: Formula,
@@ -44,7 +45,10 @@ export function quietRangeOf(
   return { low, high, needsValue: noData === 'fire', window, staleAfterMs };
 }
 
-/** The listening time at which a breach begins without another reading; `now` if it has, or there is no value. */
+/**
+ * Returns the listening time at which a breach would start if no further reading arrives. Returns `now` if the series
+ * is in breach already or has no value, and so needs a full evaluation.
+ */
 export function quietUntil(range: QuietRange, samples: Samples, now: number): number {
   const { high, low, needsValue, staleAfterMs, window } = range;
   if (window !== null && !hasPointTimes(samples)) return withinUntil(samples, window, now, range);

@@ -1,10 +1,10 @@
-/** The thresholds by which checks judge each reading of a series alone. */
+/** Lists the thresholds that are compared directly with each reading of a series. */
 
 import type { Condition } from '../../commands/config.ts';
 import { checksOf, checksOfSeries } from '../match/checks.ts';
 import { expressionChecksOf, type Configured } from './compiled-checks.ts';
 
-/** Those of plain checks, and of the levels of checks that have no window, expression, named input or `N of M`. */
+/** Returns the thresholds of plain checks, and of the levels of checks without a window, an expression or `N of M`. */
 export function readingConditionsOf(state: Configured, series: string): readonly Condition[] {
   const plain = checksOfSeries(checksOf(state.config, state.facts), series);
   const levels = expressionChecksOf(state)

@@ -1,9 +1,10 @@
 /**
- * What an edit of checks, by a reload or through the API, does to their rows and their alerts.
+ * Updates the rows and alerts of checks after an edit, whether by a reload or through the API.
  *
- * Promise: an unchanged check keeps all its rows and timers. A changed check keeps what `kept-history.ts` says. A pending or
- * firing alert goes on wherever the new configuration has an alert with its labels, also between a plain check and an
- * expression check; the next reading is judged by the new condition. All other alerts go to `succession.ts`.
+ * An unchanged check keeps all its rows and timers. A changed check keeps what `kept-history.ts` allows. A pending or
+ * firing alert continues if a check of the new configuration can raise an alert with the same labels, even if a plain
+ * check became an expression check or the reverse. The next reading is then evaluated with the new condition. All other
+ * alerts are passed to `succession.ts`.
  */
 
 import type { Check } from '../../commands/config.ts';
@@ -61,25 +62,28 @@ export class ConditionsReload {
   readonly #plainBefore: AllChecks['plain'];
   readonly #before: ExpressionChecks;
   readonly #after: ExpressionChecks;
-  /** The series of the checks that differ; null where all are read. */
+  /** The ids of the series that the changed checks match, or null if all series must be read. */
   readonly #series: readonly number[] | null;
   /** The new and the changed checks. */
   readonly #started: readonly CompiledExpressionCheck[];
-  /** The removed ones, and the changed ones as they were. */
+  /** The removed checks, and the old versions of the changed checks. */
   readonly #stopped: readonly CompiledExpressionCheck[];
   readonly #startedNames: ReadonlySet<string>;
-  /** Before version 9, a check keeps its past only if its inputs and expressions have the same text. */
+  /**
+   * Used before reducer version 9: the checks that keep their history, because their inputs and expressions have the
+   * same text.
+   */
   readonly #keepWindows = new Set<CompiledExpressionCheck>();
-  /** By fingerprint. */
+  /** Keyed by fingerprint. */
   readonly #orphans = new LargeMap<string, Orphan>();
-  /** By the keys that {@link earlierKeys} gives. */
+  /** The instances from before the edit, under the keys that {@link earlierKeys} returns. */
   readonly #earlierInstances = new LargeMap<string, EarlierInstance>();
-  /** The newest reading of each series that an orphan may have, by the id of the series. */
+  /** The newest reading of each series that may belong to an orphan, keyed by series id. */
   readonly #newest = new LargeMap<number, Samples>();
-  /** Null before version 9. */
+  /** Null before reducer version 9. */
   readonly #succession: Succession | null;
 
-  /** The configuration of `tx` is already the new one. */
+  /** `tx` must already have the new configuration. */
   constructor(tx: Transaction, before: AllChecks, series: readonly number[] | null = null) {
     this.#tx = tx;
     this.#series = series;
@@ -136,7 +140,8 @@ export class ConditionsReload {
       if (this.hasChanges) {
         for (const orphan of orphans) this.#orphans.set(fingerprint(orphan.labels), orphan);
       } else if (orphans.length > 0) {
-        // All checks are ready, and a million orphans would take too much memory.
+        // No expression check has changed, so settle these orphans now. Collecting a million of them would take too
+        // much memory.
         for (const orphan of orphans) yield* this.#settle(orphan);
         this.#newest.set(id, null);
       }
@@ -151,7 +156,7 @@ export class ConditionsReload {
     const tx = this.#tx;
     const orphan = orphanOfBreach(tx, check, id, breach);
     if (orphan.missingFrom === null && this.#succession !== null) {
-      // Only a `missing` check records the time of a reading closely enough.
+      // Only a `missing` check records when a series was last read. For other series, assume that it was just now.
       const readAt = tx.rowAt('seen', id) ?? tx.at;
       this.#newest.set(id, [listenedAt(tx, readAt), orphan.alert.value + 0, readAt]);
     }
@@ -183,7 +188,8 @@ export class ConditionsReload {
       const compiled = checkWithId(this.#before, row.checkId);
       this.#orphan(subjectOf(compiled, row), row, row);
       for (const each of row.sharedInput === undefined ? earlierKeys(compiled, row) : []) {
-        // The order of a table differs between members, so the lowest id wins.
+        // Members iterate over a table in different orders. To get the same result on all of them, let the lowest check
+        // id win.
         const isFirst = (this.#earlierInstances.get(each)?.compiled.id ?? Infinity) > compiled.id;
         if (isFirst) this.#earlierInstances.set(each, { compiled, instance: row });
       }
@@ -209,7 +215,7 @@ export class ConditionsReload {
           yield entryOf(instanceKey(id, ...name));
       }
     }
-    // A shared row that serves no instance is known only to its series.
+    // A shared row that no instance uses can only be found through its series.
     for (const row of tx.rowsAmong('tracks', this.#series)) {
       yield undefined;
       for (const { checkId, instance } of row?.[1] ?? []) {
@@ -269,7 +275,10 @@ export class ConditionsReload {
     return startTrack(this.#tx, feed, id, samples, instance);
   }
 
-  /** What a new track takes from the tracks that the edit has stopped on its series, first from the track of the same check. */
+  /**
+   * Returns what a new track inherits from the tracks that the edit stopped on the same series. The old track of the
+   * same check has priority.
+   */
   #keptOf(
     [compiled, input]: Feed,
     id: number,
@@ -287,7 +296,8 @@ export class ConditionsReload {
         samples,
         windows: checkWithId(this.#before, checkId).formula.inputs[own]?.windows ?? [],
       }));
-    // The time of a plain check's reading is not known exactly, and a difference to it would be wrong.
+    // A `rate` or `delta` cannot start from the reading of a plain check, because the exact time of that reading is
+    // unknown.
     const plain = known.length > 0 || windows.some(takesDifferences) ? null : this.#newest.get(id);
     const samples = samplesFor(windows, plain ? [{ samples: plain, windows: [] }] : known);
     const [{ compiled: old, instance } = { compiled, instance: '' }] = stopped;
@@ -306,12 +316,15 @@ export class ConditionsReload {
       yield* endAlertsOfExcludedInputs(tx, compiled, key, this.#orphans);
       const earlier = this.#pastOf(compiled, row);
       tx.put('instances', key, this.#continued(subjectOf(compiled, row), row, earlier));
-      // Without a series there is no reading to wait for.
+      // An instance without series gets no reading, so evaluate it now.
       if (row.series.every((list) => list.length === 0)) tx.instancesToEvaluate.set(key, 'timer');
     }
   }
 
-  /** The past that a new row of `instances` takes from the row that it continues; undefined without one. */
+  /**
+   * Returns the history that a new row of `instances` inherits from the row that it continues, or undefined if there is
+   * none.
+   */
   #pastOf(compiled: CompiledExpressionCheck, row: NamedInstance): Instance | undefined {
     const found = earlierKeys(compiled, row).map((key) => this.#earlierInstances.get(key) ?? null);
     if (this.#succession === null)
@@ -320,7 +333,10 @@ export class ConditionsReload {
     return earlier && keptInstance(compiled, row, earlier);
   }
 
-  /** A new instance with the history of `earlier`, and with the orphans that have the labels of its levels. */
+  /**
+   * Returns the new instance with the history of `earlier`. It adopts each orphan that has the labels of one of its
+   * levels.
+   */
   #continued<Row extends Instance>(subject: Subject, fresh: Row, earlier: Instance = fresh): Row {
     const { hadValue, held, lastStep, startedAt, stepWindows } = earlier;
     const { levels } = subject.compiled.check;
@@ -355,7 +371,7 @@ export class ConditionsReload {
       yield;
       if (orphan !== null) left.push([key, orphan]);
     }
-    // The order of a table differs between members, and a successor lists its predecessors.
+    // Sort, because members iterate over a table in different orders, and a successor stores its predecessors in order.
     if (this.#succession !== null)
       left = [...(yield* sortInSteps(left, ([a], [b]) => compareStrings(a, b)))];
     const others: Orphan[] = [];
@@ -368,7 +384,7 @@ export class ConditionsReload {
     for (const orphan of others) yield* this.#settle(orphan);
   }
 
-  /** Whether a plain check with the labels of the orphan has continued it. */
+  /** Hands the orphan to a plain check that raises the same labels, if there is one. Returns whether it did. */
   #givesToPlainCheck({ alert, labels, source }: Orphan): boolean {
     const tx = this.#tx;
     const name = labelValue(labels, 'series');
@@ -395,13 +411,16 @@ export class ConditionsReload {
   }
 }
 
-/** What a new track has of the past. `earlier` is the instance of a single pattern. */
+/** What a new track inherits. `earlier` is the old instance, and is set only for a check with a single pattern. */
 interface KeptTrack {
   readonly samples: Samples;
   readonly earlier?: Instance | undefined;
 }
 
-/** Before version 9: all of its own track if the check is among `keepers`, and otherwise only the newest reading. */
+/**
+ * The rule before reducer version 9: a check in `keepers` keeps its whole track, and any other check only the newest
+ * reading.
+ */
 function keptByText(
   [compiled, input]: Feed,
   before: readonly Track[],
@@ -414,14 +433,20 @@ function keptByText(
   return { samples, earlier: typeof kept?.instance === 'object' ? kept.instance : undefined };
 }
 
-/** How surely a check after the edit is a check before it: by its id, by what it computes, by its name, or not at all (0). */
+/**
+ * Rates how likely `compiled` is the edited version of `old`: 3 for the same id, 2 for the same computation, 1 for the
+ * same name, and otherwise 0.
+ */
 function kinship(old: CompiledExpressionCheck, compiled: CompiledExpressionCheck): number {
   if (old.id === compiled.id) return 3;
   if (meaningOf(old).key === meaningOf(compiled).key) return 2;
   return old.check.name === compiled.check.name ? 1 : 0;
 }
 
-/** The keys under which a row of `instances` is found after the edit, in the order of {@link kinship}. */
+/**
+ * Returns the keys under which an old row of `instances` can be found after the edit, from the strongest {@link
+ * kinship} down.
+ */
 function earlierKeys(compiled: CompiledExpressionCheck, { captures }: NamedInstance): string[] {
   const values = JSON.stringify(captures);
   const { check, id } = compiled;

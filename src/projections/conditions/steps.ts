@@ -1,10 +1,11 @@
 /**
- * The steps of named inputs: which points of its series an instance evaluates together.
+ * Aligns the series of an instance of named inputs, so that it evaluates points of the same step together.
  *
- * The series of one sender get their points with equal times, but in separate lines. So a series that has a new point is *held*
- * at its earlier point, as long as another series of the instance still stands at the time of that earlier point.
+ * A sender gives its series equal timestamps, but sends them on separate lines. So when a series receives a new point,
+ * it is *held* at its previous point for as long as another series of the instance has not advanced beyond that time.
  *
- * Promise: all of it follows from the samples and the time; a wait is stored nowhere. A series that has stopped costs the others one step.
+ * No wait is stored: everything follows from the samples and the current time. A series that has stopped delays the
+ * other series by about one step.
  */
 
 import type { Steps } from '../store/steps.ts';
@@ -22,21 +23,30 @@ import {
 import { momentMs, stepWaitMs } from '../windows/points.ts';
 import { READ_AT, type Horizon, type Samples } from '../windows/samples.ts';
 
-/** Series that are read between two pauses: about a millisecond. */
+/** The number of series to read between two yields. They take about a millisecond. */
 const SERIES_PER_PAUSE = 2_048;
 
-/** A series whose step is longer than the step of the others by more than this factor keeps its value, and is not awaited. */
+/** A series is not awaited if its step is longer than the step of the waiting series by more than this factor. */
 const SAME_STEP_FACTOR = 1.5;
 
 const SECOND_MS = 1_000;
 
-/** Where some series stand. Only series whose sender gives times take part, because equal times of arrival are chance. */
+/**
+ * Records at which point times the series of an instance stand. Only series with timestamps from their sender take
+ * part, because equal arrival times are a coincidence.
+ */
 export class Positions {
-  /** By the time of their newest point: the shortest step among those series, or 0 if a step is not known. */
+  /**
+   * Maps the time of a newest point to the shortest step among the series that stand there, or to 0 if a step is
+   * unknown.
+   */
   readonly #stepsByNewest = new Map<number, number>();
-  /** By the time of the point before their newest point: when the first next point is due, and the latest newest point. */
+  /**
+   * Groups the series by the time of their second newest point. For each group: the earliest time at which a next point
+   * is due, and the time of the latest point.
+   */
   readonly #byPrevious = new Map<number, { dueTime: number; latest: number }>();
-  /** The times of the points before the newest, at which a series may be held. */
+  /** The times of all older points at which some series could be held. */
   readonly #earlierTimes = new Set<number>();
   readonly #now: number;
   /** The positions of the series that all instances of the check share. */
@@ -73,13 +83,13 @@ export class Positions {
     });
   }
 
-  /** Whether some series has a point after a time at which another series stands. */
+  /** Whether the series stand at different times, so that a series may have to be held. */
   get holdsAny(): boolean {
     if (this.#shared !== null && this.#shared.#stepsByNewest.size > 0) return true;
     return this.#stepsByNewest.size > 1;
   }
 
-  /** Equal for two instances that hold their shared series at the same points. */
+  /** A cache key that is equal for two instances that hold their shared series at the same points. */
   get sharedKey(): string {
     const shared = this.#shared;
     if (shared === null) return '';
@@ -91,7 +101,10 @@ export class Positions {
       .join();
   }
 
-  /** The point time at which a series is held; Infinity if its newest point counts. `horizon` learns when that ends. */
+  /**
+   * Returns the point time at which a series is held, or Infinity if it is not held. Records the end of the wait in
+   * `horizon`.
+   */
   heldAt(samples: Samples, horizon: Horizon): number {
     if (!hasSenderTimes(samples)) return Infinity;
     let held = Infinity;
@@ -106,8 +119,9 @@ export class Positions {
   }
 
   /**
-   * The same for series that stand a second beside that time: a sender may read its clock for each line. With short steps, that second
-   * could belong to either step. Shared series are left out, because {@link sharedKey} knows only equal times.
+   * Like `#awaitedStep`, but for series that stand one second before or after `time`, because a sender may read its
+   * clock for each line. It does not apply to steps of two seconds or less, where that second could belong to either
+   * step. Nor does it apply with shared series, because {@link sharedKey} compares only equal times.
    */
   #awaitedStepNear(time: number, next: number): number | undefined {
     const hasShared = this.#shared !== null && this.#shared.#stepsByNewest.size > 0;
@@ -115,13 +129,14 @@ export class Positions {
     return this.#stepsByNewest.get(time - SECOND_MS) ?? this.#stepsByNewest.get(time + SECOND_MS);
   }
 
-  /** The step of the series that are awaited at a time; undefined if none is. */
+  /** Returns the step of the series that are awaited at `time`, or undefined if no series is awaited there. */
   #awaitedStep(time: number): number | undefined {
     const shared = this.#shared;
     const [own, other] = [this.#stepsByNewest.get(time), shared && shared.#stepsByNewest.get(time)];
     if (own !== undefined || typeof other === 'number')
       return Math.min(own ?? Infinity, other ?? Infinity);
-    // One series went from here to the next step, and another series to a later step: its point between is lost or late.
+    // No series stands at `time`. But if one series went from there to the next step and another skipped that step, the
+    // skipped point is lost or late, and is awaited.
     const [a, b] = [this.#byPrevious.get(time), shared && shared.#byPrevious.get(time)];
     const dueTime = Math.min(a?.dueTime ?? Infinity, b?.dueTime ?? Infinity);
     return dueTime <= Math.max(a?.latest ?? 0, b?.latest ?? 0) ? 0 : undefined;
@@ -133,10 +148,12 @@ function hasSenderTimes(samples: Samples): boolean {
 }
 
 /**
- * Visits the times at which a series can be held now, from the newest, each with the time of the next point and the end of the wait.
- * - At the point before its newest point, until it gets a further point. So a step that stays incomplete is never evaluated.
- * - At the points of its last burst, such as a spool or a poll, for one step.
- * - One point further back, for a moment (`isLastChance`): the other series may only have lost one line, and send the next at once.
+ * Calls `visit` for each time at which a series can be held now, newest first, with the time of the following point and
+ * the end of the wait. A series can be held:
+ * - at its second newest point, until it receives a further point. So a step that stays incomplete is never evaluated;
+ * - at the points of its last burst, such as a spool or a poll, for one step;
+ * - one point further back, for a moment (`isLastChance`). The other series may have lost only one line, and be about
+ *   to send the next.
  */
 function forHoldableTimes(
   samples: Samples,
@@ -158,18 +175,21 @@ function forHoldableTimes(
   }
 }
 
-/** The points of some series from which the steps of an instance follow. */
+/** Collects the point times of several series, and derives the steps of an instance from them. */
 export class StepTimes {
-  /** For each time of a point that is not held back: the latest time of a point before it in the same series, or 0. */
+  /**
+   * Maps the time of each point that is not held back to the latest time of a preceding point in the same series, or to
+   * 0.
+   */
   readonly #previous = new Map<number, number>();
   /** The time of the earliest point that is held back. */
   #heldFrom = Infinity;
-  /** The time of the newest point among the series that are not stale; 0 without such a series. */
+  /** The time of the newest point among the series that are not stale, or 0 if all are stale. */
   newest = 0;
-  /** The longest interval of a poll that delivers one of the series. */
+  /** The longest poll interval among the series. */
   pollMs = 0;
 
-  /** Series whose last reading arrived before the listening time `freshFrom` are stale. */
+  /** Adds series, except stale series, whose last reading arrived before the listening time `freshFrom`. */
   *addAll(
     all: Iterable<readonly [id: number, samples: Samples]>,
     heldAt: (samples: Samples) => number,
@@ -210,8 +230,10 @@ export class StepTimes {
   }
 
   /**
-   * The steps after the step `last`, which is 0 for all steps; each with the time of the point before it. A step begins when some series
-   * has its next point since the last step. So senders whose points have different phases still make one step for each interval.
+   * Returns the steps after the step `last`, each with the time of the point before it. Pass 0 to get all steps.
+   *
+   * A new step begins when some series has advanced since the last step. So senders that report at different seconds of
+   * the interval still produce only one step for each interval.
    */
   after(last: number): readonly (readonly [time: number, before: number])[] {
     let latest = last;
@@ -226,7 +248,7 @@ export class StepTimes {
   }
 }
 
-/** Whether a series had a point at the step `before`, and lacks its point of the step `time`. */
+/** Whether a series had a point at the step `before`, but has none at the step `time`. */
 export function lacksStep(samples: Samples, time: number, before: number): boolean {
   if (!hasSenderTimes(samples)) return false;
   const end = endOfPointsUntil(samples, time);

@@ -1,11 +1,12 @@
 /**
- * Finds the successors of an orphan whose labels no check gives any more, and ends the orphan.
+ * Handles an orphan whose labels no check produces after an edit: finds the alerts that succeed it, and ends the
+ * orphan.
  *
- * A successor belongs to a related check that watches a series of the orphan. It begins with the phase of the orphan if it
- * is in breach now, or if it cannot be evaluated yet.
+ * A successor is an alert of a related check that watches one of the orphan's series. It starts in the phase of the
+ * orphan if it is in breach now, or if it cannot be evaluated yet.
  *
- * Promise: a firing orphan ends as `check changed` only if no related check watches its series, or none finds a breach
- * in complete data.
+ * A firing orphan resolves as `check changed` only if no related check watches its series, or if none of them finds a
+ * breach in complete data.
  */
 
 import { fingerprint } from '../../commands/labels.ts';
@@ -36,7 +37,7 @@ import { checksOfNewPolls } from './new-polls.ts';
 import { shapeOf, shapeOfPlain, type CheckShape, type Orphan } from './orphans.ts';
 import type { Samples } from '../windows/samples.ts';
 
-/** The checks of both kinds, before or after an edit. */
+/** The plain checks and the expression checks, either before or after an edit. */
 export interface AllChecks {
   readonly plain: Checks;
   readonly expressions: ExpressionChecks;
@@ -44,9 +45,10 @@ export interface AllChecks {
 
 /**
  * How a check after the edit relates to the check of an orphan.
- * - `edited`: it is that check, under its name or under a new name with the same condition.
- * - `renamed`: it has a new name and another condition, and the old name is gone. It fires at the edit only if it is in breach.
- * - `namesake`: it has the same name and was not changed. It is a successor only where it fires already.
+ * - `edited`: it is the same check, under its old name, or under a new name with the same condition.
+ * - `renamed`: it has a new name and a different condition, and the old name is gone. It fires at the edit only if it
+ *   is in breach.
+ * - `namesake`: it has the same name and was not changed. It is a successor only if it is already firing.
  */
 type Relation = 'edited' | 'renamed' | 'namesake';
 
@@ -59,7 +61,7 @@ export class Succession {
   readonly #tx: Transaction;
   readonly #before: AllChecks;
   readonly #after: AllChecks;
-  /** The newest reading of a series, where the edit knows one. */
+  /** Returns the newest reading of a series, if it is known. */
   readonly #newestOf: (series: number) => Samples | undefined;
   readonly #named = new LargeMap<string, Candidate>();
   #names: { readonly before: ReadonlySet<string>; readonly after: ReadonlySet<string> } | undefined;
@@ -107,13 +109,17 @@ export class Succession {
     }
     if (first === undefined || isOnlyEdited)
       return replaceAlert(this.#tx, source, successors, { lastValue });
-    // To fire several unknown instances, or a check that may be unrelated, could page falsely. The resolution waits for them.
+    // Firing several instances without a result, or a check that may be unrelated, could page falsely. So do not fire
+    // them, but delay the orphan's resolution until they have been evaluated.
     const waitMs = unknown.reduce((most, [each]) => Math.max(most, each.decidesInMs), 0);
     const possible = unknown.flatMap(([{ levels }]) => levels.map(fingerprint));
     replaceAlert(this.#tx, source, possible, { lastValue, undecidedUntil: this.#tx.at + waitMs });
   }
 
-  /** The instances of related checks that have a series of the orphan; failing that, the instances with its captures. */
+  /**
+   * Returns the instances of related checks that watch a series of the orphan. If there are none, returns the instances
+   * with the orphan's captures.
+   */
   *#relatedTo(orphan: Orphan): Steps<readonly Related[]> {
     const tx = this.#tx;
     const found: Related[] = [];
@@ -122,7 +128,7 @@ export class Succession {
       if (seen.get(key) !== undefined) return;
       seen.set(key, true);
       const relation = this.#relationOfExpression(orphan, compiled);
-      // The row that only holds the shared series of a check has no alerts.
+      // A shared row is no candidate, because it has no alerts.
       const isInstance =
         tx.get('instances', key)?.captures.length === compiled.formula.captures.length;
       if (relation === null || !isInstance) return;
@@ -159,7 +165,7 @@ export class Succession {
     return found;
   }
 
-  /** The checks with named inputs that have this name, or compute the same. */
+  /** Returns the new checks with named inputs that have this name or, failing that, compute the same. */
   #namedChecksLike({ meaning, name }: CheckShape): readonly CompiledExpressionCheck[] {
     if (this.#namedChecks === undefined) {
       this.#namedChecks = new Map();
@@ -185,7 +191,10 @@ export class Succession {
     return this.#relation(orphan.shape, shapeOf(compiled), before, compiled.check);
   }
 
-  /** `before` is what the check with the same id was before the edit; undefined for a check that gives new labels. */
+  /**
+   * Returns how a check relates to the orphan's check `old`, or null if they are unrelated. `before` is the check with
+   * the same id before the edit, and is undefined if the check produces new labels.
+   */
   #relation(old: CheckShape, shape: CheckShape, before: unknown, after: unknown): Relation | null {
     if (shape.name === old.name) return isSameData(before, after) ? 'namesake' : 'edited';
     if (isSameData(before, after)) return null;
@@ -203,8 +212,9 @@ function namesOf({ expressions, plain }: AllChecks): ReadonlySet<string> {
 }
 
 /**
- * The levels of a candidate that continue an orphan: the level with its severity or at its position, unless that is
- * not in breach. Otherwise all levels in breach, or the lowest level that is unknown.
+ * Returns the levels of a candidate that continue an orphan. That is the level with the same severity or position,
+ * unless its result is "no breach". Otherwise it is all levels in breach or, failing that, the lowest level without a
+ * result.
  */
 function levelsFor(orphan: Orphan, { levels }: Candidate, results: readonly Result[]): number[] {
   let same = levels.findIndex((labels) => severityOf(labels) === severityOf(orphan.labels));
@@ -215,14 +225,16 @@ function levelsFor(orphan: Orphan, { levels }: Candidate, results: readonly Resu
   return results.includes('unknown') ? [results.indexOf('unknown')] : [];
 }
 
-/** A level takes the phase of an orphan, unless its own alert is as far already. */
+/** Gives a level the phase of an orphan, unless the level's own alert has already reached that phase. */
 function adopt(candidate: Candidate, level: number, orphan: Orphan): void {
   const phase = candidate.phaseOf(level);
   const isBehind = phase === 'clear' || (phase !== 'firing' && orphan.alert.phase === 'firing');
   if (isBehind) candidate.adopt(level, orphan);
 }
 
-/** The fingerprints of the firing alerts among these levels of a candidate; among all its levels if none are given. */
+/**
+ * Returns the fingerprints of the firing alerts among these levels of a candidate. An empty `levels` means all levels.
+ */
 function firingAmong(candidate: Candidate, levels: readonly number[]): readonly string[] {
   return candidate.levels.flatMap((labels, level) => {
     const isAsked = levels.length === 0 || levels.includes(level);

@@ -1,7 +1,7 @@
 /**
- * What the rows of expression checks take of the heap, for the memory budget (docs/adr/0044).
+ * Estimates the heap that the rows of expression checks use, for the memory budget (docs/adr/0044).
  *
- * Promise: it writes nothing, and reads no track: their sizes follow from the names of the series.
+ * Nothing here changes the state or reads a track. The sizes follow from the names of the series and from the checks.
  */
 
 import type { Config } from '../../commands/config.ts';
@@ -22,20 +22,20 @@ import type { Input } from './formula.ts';
 import { samplesLengthMax } from '../windows/points.ts';
 import { emptyPoints } from '../windows/layout.ts';
 
-/** The most that a window over an expression takes. */
+/** The most bytes that one window over an expression uses. */
 const STEP_WINDOW_BYTES =
   Float64Array.BYTES_PER_ELEMENT *
   samplesLengthMax({ windows: [{ name: 'median', ms: 1, slot: 0 }], keepMs: 1, isStepped: false });
 
-/** By the lineage of the checks. */
+/** The results of `largestTrackBytes`, keyed by the lineage of the checks' index. */
 const largest = new WeakMap<object, number>();
 
-/** What a series takes as long as it exists. */
+/** Returns the bytes that the tracks of a series use while it is not in breach. */
 export function presentTrackBytes(checks: ExpressionChecks, series: string): number {
   return sumOf(checks.feedsOf(series), presentBytes);
 }
 
-/** The most that a series can take. */
+/** Returns the most bytes that the tracks and alerts of a series can use. */
 export function worstTrackBytes(checks: ExpressionChecks, series: string): number {
   if (checks.byId.size === 0) return 0;
   const bytes = sumOf(checks.feedsOf(series), worstBytes);
@@ -43,20 +43,23 @@ export function worstTrackBytes(checks: ExpressionChecks, series: string): numbe
   return bytes;
 }
 
-/** The largest result of {@link worstTrackBytes} so far. */
+/** Returns the largest result of {@link worstTrackBytes} so far. */
 export function largestTrackBytes(checks: ExpressionChecks): number {
   return largest.get(checks.index.lineage) ?? 0;
 }
 
 interface TrackGrowth {
-  /** By how much more all series can take, and one series. */
+  /** `worst` is the most by which all series together can grow, and `largest` the most by which one series can grow. */
   readonly worst: number;
   readonly largest: number;
-  /** The rows of new and changed checks, which the fold creates while it holds the old ones. */
+  /** The bytes of the rows of new and changed checks, which the fold creates while it still holds the old rows. */
   readonly foldBytes: number;
 }
 
-/** Reads no series unless an expression check is new or changed, and then only those of the checks that differ. */
+/**
+ * Estimates how much more memory the tracks need under `config`. It reads only the series of new, changed or removed
+ * checks, and no series unless a check is new or changed.
+ */
 export function* trackGrowthBy(config: Config, state: State, by: ChangedBy): Steps<TrackGrowth> {
   const before = yield* compileExpressionChecks(state);
   const after = yield* plannedChecks(config, state, by);
@@ -72,7 +75,7 @@ export function* trackGrowthBy(config: Config, state: State, by: ChangedBy): Ste
     growth.largest = Math.max(growth.largest, more);
     growth.foldBytes += sumOf(
       feeds.filter(isStarted),
-      // A track begins with the points of the earlier tracks of its series, or empty.
+      // A new track starts with the points of the series' earlier tracks, or empty if there were none.
       (feed) =>
         presentBytes(feed) - (earlier.length > 0 ? 0 : pointBytes(feed)) + ROW_BYTES.missingTimer,
     );
@@ -89,7 +92,7 @@ function trackBytes([{ formula }, input]: Feed): number {
   return ROW_BYTES.track + Float64Array.BYTES_PER_ELEMENT * numbers;
 }
 
-/** What the points and summaries of a track can take. */
+/** Returns the most bytes that the points and summaries of a track can use. */
 function pointBytes([{ formula }, input]: Feed): number {
   const retention = formula.inputs[input] as Input;
   const numbers = samplesLengthMax(retention) - emptyPoints(retention.windows).length;
@@ -101,9 +104,11 @@ function presentBytes(feed: Feed): number {
 }
 
 /**
- * With each level in breach, and with a second track, because a snapshot in progress keeps the one that a reading replaces.
- * The most points that a track can have count once: that is also room for two tracks with half as many, which is the usual case.
- * Each series with captures may be an instance of its own.
+ * Returns the most bytes for one input of a series. It assumes that each level is in breach, and that each series with
+ * captures is its own instance.
+ *
+ * It also counts a second track, because a snapshot in progress keeps the track that a reading replaces. The maximum of
+ * points is counted only once. That is enough for two tracks with half as many points, which is the usual case.
  */
 function worstBytes(feed: Feed): number {
   const [{ check, formula }, input] = feed;

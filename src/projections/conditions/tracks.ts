@@ -1,8 +1,9 @@
 /**
- * What expression checks keep for each series: a track for each input that matches it.
+ * Maintains tracks. A series has one track for each input of an expression check that matches it, and the track holds
+ * the series' recent points.
  *
- * Promise: a single pattern is judged at each reading. A reading of a named input only marks its instance, which is
- * judged at the end of the entry.
+ * A check with a single pattern is evaluated at each reading. A reading of a named input only marks its instance, which
+ * is evaluated at the end of the entry.
  */
 
 import { endAlert } from '../life-cycle/life-cycle.ts';
@@ -68,7 +69,7 @@ export function trackSeries(tx: Transaction, id: number, name: string): void {
   tx.setRow('tracks', id, tracks);
 }
 
-/** `instance` is used for a single pattern only. */
+/** Returns a new track. `instance` is used only if the check has a single pattern. */
 export function startTrack(
   tx: Transaction,
   [compiled, input]: Feed,
@@ -83,7 +84,7 @@ export function startTrack(
   return { checkId: compiled.id, input, samples, instance: own };
 }
 
-/** Folds one reading. `isPast`: the same poll has a later point of this series. */
+/** Folds one reading into the tracks of a series. `isPast` is set if the same poll has a later point of this series. */
 export function trackReading(
   tx: Transaction,
   checks: ExpressionChecks,
@@ -123,7 +124,7 @@ export function trackReading(
   tx.setRow('tracks', id, after);
 }
 
-/** The instance of a single pattern after a point has changed its samples from `before` to `samples`. */
+/** Evaluates the instance of a single pattern after a point has changed its samples from `before` to `samples`. */
 function judgedPoint(
   tx: Transaction,
   compiled: CompiledExpressionCheck,
@@ -135,19 +136,22 @@ function judgedPoint(
   isPast: boolean,
 ): Instance {
   const { check, formula } = compiled;
-  // A poll repeats its newest point after older points, and only then are they judged.
+  // The point is already known. A poll repeats its newest point after any older points, so evaluate these older points
+  // now.
   if (samples === before)
     return isPast ? earlier : judgedSeries(tx, compiled, id, samples, earlier, 'timer');
   const instance =
     formula.stepWindows === 0 ? earlier : withSteps(tx, compiled, id, samples, earlier, point);
-  // The past of a poll can restart `for`. It must not end an alert that is in breach again, nor begin an alert that is over.
+  // An older point of a poll can restart `for`. But it must not resolve an alert that is in breach again by now, nor
+  // fire an alert for a breach that is already over.
   const isPending = instance.alerts.length > 0 && !instance.alerts.some(hasFired);
   if (isPast && check.among === null && !isPending) return instance;
   if (point.time >= newestTime(samples)) {
     const isRevision = point.replaces && point.time === newestTime(before);
     return judgedSeries(tx, compiled, id, samples, instance, isRevision ? 'revision' : 'reading');
   }
-  // A late point takes its place in a window. A check without a window judges it, but only for a breach that nobody has seen.
+  // This point is late. A window already includes it. A check without a window evaluates the point itself, but only
+  // while no level is in breach, so that a late point can start a breach and never ends one.
   if (formula.windowMs > 0 || formula.holds > 0 || check.among !== null)
     return judgedSeries(tx, compiled, id, samples, instance, 'timer');
   const end = endOfPointsUntil(samples, point.time);
@@ -156,7 +160,10 @@ function judgedPoint(
   return judgedSeries(tx, compiled, id, samples, instance, 'timer', step);
 }
 
-/** Gives the windows over expressions a point for the time of this point, and again for each later time, whose value may depend on it. */
+/**
+ * Adds a point to the windows over expressions for the time of `point`. Also recomputes each later step, whose value
+ * may depend on that point.
+ */
 function withSteps(
   tx: Transaction,
   compiled: CompiledExpressionCheck,
@@ -165,7 +172,7 @@ function withSteps(
   before: Instance,
   point: Point,
 ): Instance {
-  // After the sender's clock was set back, the windows start anew.
+  // If the sender's clock was set back, start the windows again.
   const isAhead = before.stepWindows?.some((each) => newestTime(each) > newestTime(samples));
   let instance = isAhead === true ? { ...before, stepWindows: [] } : before;
   for (let at = endOfPointsUntil(samples, point.time - 1); at < samples.length; at += 2) {
@@ -186,7 +193,7 @@ function withSteps(
   return instance;
 }
 
-/** The timer of the instance of a single pattern. */
+/** Handles the timer of the instance of a single pattern. */
 export function trackDue(tx: Transaction, checkId: number, id: number): void {
   const tracks = tx.rowAt('tracks', id) ?? [];
   const position = tracks.findIndex((each) => each.checkId === checkId);
@@ -205,7 +212,7 @@ export function trackDue(tx: Transaction, checkId: number, id: number): void {
   tx.setRow('tracks', id, tracks.with(position, { checkId, input, samples, instance }));
 }
 
-/** An evaluation of a single pattern at a listening time. */
+/** Returns an evaluation of a single pattern on one series, at the listening time `now`. */
 export function evaluationOfSeries(
   { check, formula }: CompiledExpressionCheck,
   id: number,
@@ -251,7 +258,7 @@ function judgedSeries(
   return wakingAt(tx, compiled, id, after, evaluation.changesAt);
 }
 
-/** The instance with a timer that is not later than a listening time. */
+/** Returns the instance with a timer that fires no later than the listening time `deadline`. */
 function wakingAt(
   tx: Transaction,
   compiled: CompiledExpressionCheck,
@@ -266,7 +273,7 @@ function wakingAt(
     : instance;
 }
 
-/** Removes the tracks of a series that is removed, while it still has its name. */
+/** Removes the tracks of a series and resolves their alerts. Call it before the series loses its name. */
 export function forgetTracks(tx: Transaction, id: number, cause: RemovalCause): void {
   const tracks = tx.rowAt('tracks', id);
   if (tracks === undefined) return;

@@ -1,4 +1,4 @@
-/** What queries read of expression checks: their instances, and the values behind a result. */
+/** Gives queries read access to expression checks: to their instances, and to the values behind a result. */
 
 import { listeningTime } from '../time/gaps.ts';
 import type { State } from '../state.ts';
@@ -18,7 +18,7 @@ import { evaluationOfSeries } from './tracks.ts';
 export interface InstanceView {
   readonly compiled: CompiledExpressionCheck;
   readonly instance: Instance | NamedInstance;
-  /** The name of its series, or the values of its captures. */
+  /** The name of the instance's series, or the values of its captures. */
   readonly values: readonly string[];
   readonly seriesOf: SeriesOfInput;
 }
@@ -32,7 +32,10 @@ export function rowsOfState(state: State): ConditionRows {
   };
 }
 
-/** All instances. Undefined stands for a row without one, so that the caller can pause there too. */
+/**
+ * Yields all instances. It also yields undefined for other rows, so that the caller can yield to the event loop there
+ * too.
+ */
 export function* instancesOf(state: State): Generator<InstanceView | undefined> {
   const checks = expressionChecksOf(state);
   for (const [id, tracks] of rowsOf(state.tracks)) {
@@ -57,7 +60,10 @@ export function* instancesOf(state: State): Generator<InstanceView | undefined> 
   }
 }
 
-/** An evaluation of an instance at a log time; `valueOf` then gives the value of any term of its formula. */
+/**
+ * Returns an evaluation of an instance at the log time `at`. Its `valueOf` then gives the value of any term of the
+ * formula.
+ */
 export function* evaluationAt(state: State, view: InstanceView, at: number): Steps<Evaluation> {
   const { compiled, instance } = view;
   const now = listeningTime(state.facts, at);

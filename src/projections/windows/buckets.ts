@@ -1,8 +1,9 @@
 /**
- * Samples as reducer version 8 keeps them: windows that count readings by their arrival. Old logs are folded with them.
+ * Windows as reducer version 8 keeps them: readings are counted in buckets by their time of arrival. Logs of that
+ * version are still folded this way.
  *
- * A window is the number of its newest bucket, and then a total and a weight for each of 11 buckets, from the newest. A bucket
- * is a tenth of the window. Times are listening times unless they say otherwise.
+ * Each window is stored as the number of its newest bucket, followed by a total and a weight for each of 11 buckets,
+ * newest first. A bucket covers a tenth of the window. Times are listening times unless stated otherwise.
  */
 
 import { TIME_FUNCTIONS_MAX } from '../conditions/expression.ts';
@@ -25,7 +26,7 @@ const HEADER = 3;
 const BUCKETS = 11;
 const WINDOW_LENGTH = 1 + 2 * BUCKETS;
 
-/** The position of a window after so many others. */
+/** Returns the position in the samples of the window that follows `before` other windows. */
 export function offsetOfWindow(before: number): number {
   return HEADER + before * WINDOW_LENGTH;
 }
@@ -36,7 +37,7 @@ function offsetOf({ slot }: Window): number {
 
 const ZEROS: Samples = Array.from({ length: offsetOfWindow(TIME_FUNCTIONS_MAX) }, () => 0);
 
-/** Empty windows, with the newest reading of `earlier` if there is one. */
+/** Returns samples with empty windows, and with the newest reading of `earlier` if that is given. */
 export function emptySamples(windows: readonly Window[], earlier?: Samples): Samples {
   const header = earlier ?? [NEVER, 0, 0];
   const samples = ZEROS.slice(0, offsetOfWindow(windows.length));
@@ -54,7 +55,7 @@ export function withReading(
   const samples = before.slice();
   for (const window of windows) add(samples, window, value, now, logTime);
   samples[READ_AT] = now;
-  // Snapshots have no minus zero.
+  // Adding 0 turns minus zero into zero, which snapshots cannot tell apart.
   samples[READING] = value + 0;
   samples[READ_AT_LOG_TIME] = logTime;
   return samples;
@@ -78,14 +79,14 @@ function add(samples: number[], window: Window, value: number, now: number, logT
     if (samples[READ_AT] === NEVER) return;
     const previous = samples[READING] as number;
     if (name === 'delta' || value >= previous) amount = value - previous;
-    // A counter also rises during a gap, so the span is in log time.
+    // Measure the span in log time, because a counter also rises during a gap.
     if (name === 'rate') more = logTime - (samples[READ_AT_LOG_TIME] as number);
   }
   samples[position] = storable(combined(name, samples[position] as number, weight, amount));
   samples[position + 1] = weight + more;
 }
 
-/** A bucket that has readings, with its first and its last log time. */
+/** A bucket that has readings, with the first and the last log time that it covers. */
 interface Bucket {
   readonly beginsAt: number;
   readonly endsAt: number;
@@ -93,7 +94,7 @@ interface Bucket {
   readonly weight: number;
 }
 
-/** The newest bucket is first. */
+/** Returns the buckets that have readings, newest first. */
 export function bucketsOf(samples: Samples, window: Window): readonly Bucket[] {
   const offset = offsetOf(window);
   const gapsMs = (samples[READ_AT_LOG_TIME] as number) - (samples[READ_AT] as number);
@@ -107,7 +108,9 @@ export function bucketsOf(samples: Samples, window: Window): readonly Bucket[] {
   })).filter(({ total, weight }) => total !== 0 || weight !== 0);
 }
 
-/** The value of a window; NaN for none. It lowers `horizon` to the time at which its oldest bucket leaves. */
+/**
+ * Returns the value of a window, or NaN if it has none. Records in `horizon` when the oldest bucket leaves the window.
+ */
 export function valueOfBuckets(
   samples: Samples,
   window: Window,
@@ -131,7 +134,10 @@ export function valueOfBuckets(
   return resultOf(window.name, total, weight);
 }
 
-/** The time at which the value of a window gets out of bounds as its buckets leave; `now` if it is out or absent. */
+/**
+ * Returns the time at which the value of a window leaves `bounds` as its buckets expire. Returns `now` if the value is
+ * already outside, or if there is no value.
+ */
 export function withinUntil(samples: Samples, window: Window, now: number, bounds: Bounds): number {
   const count = bucketsLeft(samples, window, now);
   const { high, low, needsValue } = bounds;
@@ -143,7 +149,7 @@ export function withinUntil(samples: Samples, window: Window, now: number, bound
     const amount = samples[position] as number;
     const more = samples[position + 1] as number;
     if (amount === 0 && more === 0) continue;
-    // The value so far is that after this bucket has left.
+    // At this point, `value` is what the window will have once this bucket has expired.
     if (value < low || value > high || (needsValue && Number.isNaN(value))) decisive = age;
     total = combined(window.name, total, weight, amount);
     weight += more;
@@ -157,12 +163,12 @@ function bucketAt({ ms }: Window, now: number): number {
   return Math.floor((now * 10) / ms);
 }
 
-/** How many of the stored buckets are still in the window. */
+/** Returns how many of the stored buckets are still inside the window. */
 function bucketsLeft(samples: Samples, window: Window, now: number): number {
   return BUCKETS - Math.max(0, bucketAt(window, now) - (samples[offsetOf(window)] as number));
 }
 
-/** `age` is 0 for the newest bucket. */
+/** Returns when a bucket leaves the window. `age` is 0 for the newest bucket. */
 function leavesAt(samples: Samples, window: Window, age: number): number {
   return Math.ceil((((samples[offsetOf(window)] as number) - age + BUCKETS) * window.ms) / 10);
 }

@@ -1,8 +1,9 @@
 /**
- * Samples for other windows, or from the buckets of reducer version 8: what an edit and an upgrade keep of a series.
+ * Converts the samples of a series when an edit changes its windows, or when an upgrade from reducer version 8 replaces
+ * buckets with points.
  *
- * Promise: a window that stays keeps its value. Any other window gets the points that are still known, and knows from when it
- * has them all.
+ * An unchanged window keeps its value. Any other window gets the points that are still known, and records the time from
+ * which it is complete.
  */
 
 import { bucketsOf } from './buckets.ts';
@@ -30,13 +31,16 @@ import {
 } from './samples.ts';
 import { addSummary, summariesOf, type Summary } from './summaries.ts';
 
-/** The samples of a series, with the windows for which they were kept. */
+/** The samples of a series, together with the windows for which they were kept. */
 export interface WindowedSamples {
   readonly samples: Samples;
   readonly windows: readonly Window[];
 }
 
-/** Samples with buckets as samples with points, whose times are the times of arrival. Other samples are returned as they are. */
+/**
+ * Converts samples with buckets to samples with points, using arrival times as point times. Returns other samples
+ * unchanged.
+ */
 export function withPointTimes(before: Samples, windows: readonly Window[]): Samples {
   if (hasPointTimes(before)) return before;
   const samples = emptyPoints(windows);
@@ -55,13 +59,16 @@ export function withPointTimes(before: Samples, windows: readonly Window[]): Sam
   return samples;
 }
 
-/** The buckets of a window without the newest reading, which becomes a point. The newest summary is first. */
+/**
+ * Converts the buckets of a window to summaries, newest first. The newest reading is left out, because it becomes a
+ * point.
+ */
 function summariesOfBuckets(samples: Samples, window: Window): readonly Summary[] {
   const { name } = window;
   let [time, value] = [samples[READ_AT_LOG_TIME] as number, samples[READING] as number];
   return bucketsOf(samples, window).flatMap(({ beginsAt, endsAt, total, weight }, i) => {
     if (takesDifferences(window)) {
-      // The weight of a `rate` is the time that its differences span.
+      // In a bucket of `rate`, the weight is the time that its differences span.
       time = name === 'rate' ? time - weight : beginsAt;
       value -= total;
       return Number.isFinite(value) ? { first: time, last: time, amount: value, weight: 0 } : [];
@@ -71,13 +78,15 @@ function summariesOfBuckets(samples: Samples, window: Window): readonly Summary[
     const amount = hasNewest && isTotal ? total - value : total;
     const count = hasNewest ? weight - 1 : weight;
     const last = Math.min(endsAt, time);
-    // One reading stands in the middle of its bucket.
+    // If a bucket has one reading, assume that it arrived in the middle of the bucket.
     const first = count === 1 ? Math.round((beginsAt + last) / 2) : beginsAt;
     return count <= 0 ? [] : { first, last: count === 1 ? first : last, amount, weight: count };
   });
 }
 
-/** The samples for the windows of an edited check, from what other checks and the check itself have kept of the series. */
+/**
+ * Builds the samples for the windows of an edited check, from what all checks had kept of the series before the edit.
+ */
 export function samplesFor(windows: readonly Window[], known: readonly WindowedSamples[]): Samples {
   const sources = known
     .map((each) => ({ ...each, samples: withPointTimes(each.samples, each.windows) }))
@@ -94,7 +103,8 @@ export function samplesFor(windows: readonly Window[], known: readonly WindowedS
       .flatMap((each) => each.windows.map((from) => ({ from, samples: each.samples })))
       .filter(({ from }) => canFill(from, window))
       .sort((a, b) => distance(a.from, window) - distance(b.from, window));
-    // Summaries continue only the points with which they were kept.
+    // Summaries can be reused only with the points next to which they were kept. Otherwise points would be missing or
+    // count twice.
     const fits = source !== undefined && pointsIn(source.samples) === pointsIn(base);
     const summaries = fits ? summariesOf(source.samples, source.from) : [];
     for (const each of summaries) addSummary(samples, window, each);
@@ -110,12 +120,18 @@ function pointsIn(samples: Samples): number {
   return (samples.length - pointsAt(samples)) / 2;
 }
 
-/** The summaries of a much longer window are too coarse: they would put old points into the new window. */
+/**
+ * Whether the summaries of `from` can fill the window `to`. The summaries of a much longer window are too coarse: they
+ * would put old points into the new window.
+ */
 export function canFill(from: Window, to: Window): boolean {
   return from.name === to.name && from.ms <= 5 * to.ms;
 }
 
-/** Orders windows as sources: the same duration first, then longer windows, which have all that is needed. */
+/**
+ * Rates `from` as a source for `to`; lower is better. The same duration is best, then longer windows, which cover all
+ * of `to`.
+ */
 function distance(from: Window, to: Window): number {
   return from.ms >= to.ms ? 1 - to.ms / from.ms : 2 - from.ms / to.ms;
 }

@@ -1,20 +1,23 @@
 /**
- * Holes: stretches of a series whose points were lost because no node listened.
+ * Tracks holes: periods in which the points of a series were lost because no node was listening.
  *
- * Promise: a hole does not lower a `sum` or a `count`, because their windows reach further back by the lost time. So a restart
- * is not taken for a drop in traffic. Each late point that fills a hole gives one step of that time back.
+ * A window of `sum` or `count` reaches further back by the lost time, so that a restart does not look like a drop in
+ * traffic. Each late point that falls into a hole reduces the lost time by one step.
  */
 
 import { endOfSection, HOLES, spliceSection, STEP } from './layout.ts';
 import type { Samples } from './samples.ts';
 
-/** A hole is three numbers: the times of the points on both sides of it, and the time that is lost between them. */
+/**
+ * A hole is stored as three numbers: the time of the point before it, the time of the point after it, and the lost
+ * time.
+ */
 const FROM = 0;
 const TO = 1;
 const LOST_MS = 2;
 const HOLE_LENGTH = 3;
 
-/** Enough for a rolling restart within one window. A further hole replaces the oldest. */
+/** Enough for a rolling restart within one window. A further hole replaces the oldest hole. */
 const HOLES_MAX = 4;
 
 export function addHole(samples: number[], from: number, to: number, lostMs: number): void {
@@ -23,7 +26,7 @@ export function addHole(samples: number[], from: number, to: number, lostMs: num
   spliceSection(samples, HOLES, endOfSection(samples, HOLES), 0, from, to, lostMs);
 }
 
-/** Accounts for a late point. */
+/** Reduces the lost time of the hole into which a late point falls. */
 export function fillHole(samples: number[], time: number): void {
   for (let at = HOLES + 1; at < endOfSection(samples, HOLES); at += HOLE_LENGTH) {
     if (time <= (samples[at + FROM] as number) || time >= (samples[at + TO] as number)) continue;
@@ -32,7 +35,10 @@ export function fillHole(samples: number[], time: number): void {
   }
 }
 
-/** The old edge of a window of `ms` that ends at the point time `end`, without the time that is lost in holes. */
+/**
+ * Returns where a window of `ms` begins if it ends at the point time `end`, extended by the time that was lost in
+ * holes.
+ */
 export function edgeBeforeHoles(samples: Samples, end: number, ms: number): number {
   let edge = end - ms;
   for (let at = endOfSection(samples, HOLES) - HOLE_LENGTH; at > HOLES; at -= HOLE_LENGTH) {

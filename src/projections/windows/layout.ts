@@ -1,46 +1,62 @@
 /**
- * Where the numbers stand in samples that hold points by their own time.
+ * The layout of samples that hold points by their own time.
  *
- * The list has a header, a section for the holes, a section for each window, and then the newest points, oldest first, each as
- * its time and its value. A section begins with its length. A *point time* is in epoch milliseconds, by the sender's clock.
+ * The list consists of a header, a section for the holes, a section for each window, and then the most recent points,
+ * oldest first. Each point is a time followed by a value, and each section begins with its length. The constants below
+ * are positions in the list. A *point time* is in epoch milliseconds on the sender's clock.
  */
 
 import { NEVER, type Samples, type Window } from './samples.ts';
 
-/** The position of the first point, as a negative number. Samples with buckets never have a negative number here. */
+/**
+ * Holds the position of the first point, negated. The sign tells this form from samples with buckets, which are never
+ * negative here.
+ */
 const POINTS_AT = 3;
-/** The usual distance between two points; 0 while that is not known. */
+/** Holds the usual interval between two points, or 0 while that is unknown. */
 export const STEP = 4;
-/** The interval of the poll that delivers the points; 0 if they are pushed. */
+/** Holds the interval of the poll that delivers the points, or 0 if they are pushed. */
 export const POLL_MS = 5;
-/** Where the time of the newest point comes from: one of {@link CLOCKS}. */
+/** Holds the source of the newest point's time: one of {@link CLOCKS}. */
 export const CLOCK = 6;
-/** A *burst* is a run of points that arrive much faster than their step. This is the listening time at which the last burst began. */
+/**
+ * Holds the listening time at which the last burst began. A *burst* is a run of points that arrive much faster than
+ * their step.
+ */
 export const BURST_AT = 7;
-/** The point time of the newest point before the last burst; 0 without one. */
+/** Holds the time of the newest point before the last burst, or 0 if there was none. */
 export const BEFORE_BURST = 8;
-/** The listening time since which only points older than the newest point have arrived; 0 if the last point was not older. */
+/**
+ * Holds the listening time since which every arriving point was older than the newest point, or 0 if the last point was
+ * not.
+ */
 export const OLDER_SINCE = 9;
-/** How many points in a row have arrived *live*: as long after the point before them as their times say. */
+/** Holds how many points in a row arrived *live*, that is, at the same intervals as their timestamps. */
 export const LIVE_POINTS = 10;
-/** The section of the holes. */
+/** The section of the holes begins here. */
 export const HOLES = 11;
 
 export const CLOCKS = {
-  /** The sender gave no time. */
+  /** The sender gave no timestamp, so the point has its time of arrival. */
   arrival: 0,
   sender: 1,
-  /** Its own time was not kept, or its clock seemed to jump. The time follows from its arrival, until the next point shows the sender's clock. */
+  /**
+   * The point's timestamp was not kept, or the sender's clock seemed to jump. Its time is estimated from its arrival,
+   * until the next point shows the sender's clock.
+   */
   assumed: 2,
 } as const;
 
-/** In the section of a window: the point time from which the window knows all points. */
+/** An offset in a window's section. It holds the point time from which the window has seen all points. */
 export const SINCE = 1;
-/** In the section of a window: the length of the time slot that one summary covers. */
+/** An offset in a window's section. It holds the length of the time slot that one summary covers. */
 export const SLOT_MS = 2;
 export const SUMMARIES = 3;
 
-/** A window of 64 points is exact. It also needs the point before it, and an evaluation may lag three points behind. */
+/**
+ * The most points that samples keep. A window is exact up to 64 points. It also needs the point before it, and an
+ * evaluation may be held three points back.
+ */
 export const POINTS_MAX = 68;
 
 export function emptyPoints(windows: readonly Window[]): number[] {
@@ -49,25 +65,25 @@ export function emptyPoints(windows: readonly Window[]): number[] {
   return samples;
 }
 
-/** The samples of a window over an expression before its first step. */
+/** The samples of a window over an expression that has had no step yet. */
 export const EMPTY_STEP_WINDOW: Samples = emptyPoints([{ name: 'avg', ms: 0, slot: 0 }]);
 
 export function hasPointTimes(samples: Samples): boolean {
   return samples.length > POINTS_AT && (samples[POINTS_AT] as number) < 0;
 }
 
-/** The position of the oldest point. */
+/** Returns the position of the oldest point. */
 export function pointsAt(samples: Samples): number {
   return -(samples[POINTS_AT] as number);
 }
 
-/** The time of the newest point; 0 without a point, and for samples with buckets. */
+/** Returns the time of the newest point, or 0 if the samples have no point or use buckets. */
 export function newestTime(samples: Samples): number {
   if (!hasPointTimes(samples) || pointsAt(samples) === samples.length) return 0;
   return samples[samples.length - 2] as number;
 }
 
-/** The position after the newest point whose time is `time` or earlier. */
+/** Returns the position after the newest point whose time is `time` or earlier. */
 export function endOfPointsUntil(samples: Samples, time: number): number {
   const first = pointsAt(samples);
   let end = samples.length;
@@ -75,7 +91,7 @@ export function endOfPointsUntil(samples: Samples, time: number): number {
   return end;
 }
 
-/** The position of the section of a window. */
+/** Returns the position at which the section of a window begins. */
 export function sectionOf(samples: Samples, { slot }: Pick<Window, 'slot'>): number {
   let section = HOLES;
   for (let i = 0; i <= slot; i++) section += samples[section] as number;
@@ -86,7 +102,7 @@ export function endOfSection(samples: Samples, section: number): number {
   return section + (samples[section] as number);
 }
 
-/** As `splice`, within a section. */
+/** Like `Array.splice`, but also updates the length of the section and the position of the first point. */
 export function spliceSection(
   samples: number[],
   section: number,

@@ -1,7 +1,7 @@
 /**
- * Adds a point to the samples of a series, at the place that its own time gives it.
+ * Inserts a point into the samples of a series, in the order of its own timestamp.
  *
- * Promise: while a window holds at most 64 points, its samples give the same values for every order of arrival.
+ * As long as a window holds at most 64 points, it has the same value for every order of arrival.
  */
 
 import { addHole, dropHolesBefore, edgeBeforeHoles, fillHole } from './holes.ts';
@@ -42,53 +42,60 @@ import {
 } from './summaries.ts';
 
 export interface Point {
-  /** Its point time. */
+  /** The point time, in epoch milliseconds on the sender's clock. */
   readonly time: number;
   readonly value: number;
-  /** False if `time` is only the time of its arrival. */
+  /** False if the point had no usable timestamp, and `time` is its time of arrival. */
   readonly hasOwnTime: boolean;
-  /** Whether it replaces the point with the same time, as the points of a poll do. */
+  /** Whether the point replaces a point with the same time. The points of a poll do. */
   readonly replaces: boolean;
-  /** The interval of that poll; otherwise 0. */
+  /** The interval of the poll that delivered the point, or 0 if it was pushed. */
   readonly pollMs: number;
-  /** Its arrival as a listening time, and as a log time. */
+  /** `now` is the arrival as a listening time, and `logTime` is the arrival as a log time. */
   readonly now: number;
   readonly logTime: number;
 }
 
-/** A point without a time of its own. */
+/** Returns a point that has no timestamp of its own. */
 export function pointAt(logTime: number, now: number, value: number): Point {
   return { time: logTime, value, hasOwnTime: false, replaces: false, pollMs: 0, now, logTime };
 }
 
-/** What an input needs of the past of its series. */
+/** How much history of its series an input needs. */
 export interface Retention {
   readonly windows: readonly Window[];
-  /** How far back its windows reach, with the windows over expressions around them. */
+  /** How far back the input's windows reach, including the windows over expressions that enclose them. */
   readonly keepMs: number;
-  /** Whether it can be evaluated for an earlier step than its newest, because it waits for other series. */
+  /** Whether the input may be evaluated at an earlier step than its newest, because it waits for other series. */
   readonly isStepped: boolean;
 }
 
-/** Four points show three steps, and one odd step among three does not count. */
+/** The fewest points to keep. Four points give three intervals, whose median ignores one irregular interval. */
 const POINTS_MIN = 4;
 
-/** The longest wait for the other points of a step, and the shortest time after which a clock counts as set back. */
+/** The longest wait for the other points of a step. Also the shortest time after which a clock counts as set back. */
 const MINUTE_MS = 60_000;
-/** The points that a sender writes together arrive within this time. */
+/** Points that a sender writes together are assumed to arrive within this time. */
 const MOMENT_MS_MAX = 5_000;
 
-/** A clock has jumped if a point is ahead by so many steps and by so long, after so many points that arrived live. */
+/**
+ * A sender's clock counts as jumped if a point is ahead by at least `JUMP_STEPS_MIN` steps and `JUMP_MS_MIN`, after
+ * `LIVE_POINTS_MIN` points that arrived live.
+ */
 const JUMP_STEPS_MIN = 5;
 const JUMP_MS_MIN = 10_000;
 const LIVE_POINTS_MIN = 3;
 
-/** Returns `before` itself if the point tells nothing new, as when a poll repeats it. */
+/**
+ * Returns the samples with the point added. Returns `before` itself if the point is already known, as when a poll
+ * repeats it.
+ */
 export function withPoint(before: Samples, retention: Retention, point: Point): Samples {
   if (point.replaces && isKnown(before, retention, point)) return before;
   let samples = before.slice();
   if (samples[CLOCK] === CLOCKS.assumed && !point.replaces) adoptClock(samples, retention, point);
-  // The next point shows whether the clock has jumped for good, or only this point had a wrong time.
+  // After an apparent jump, store the point at its expected time. The next point shows whether the clock has jumped for
+  // good, or only this point had a wrong time.
   const hasJumped = hasClockJumped(samples, point);
   const time = hasJumped ? expectedTime(samples, point) : point.time;
   const { value } = point;
@@ -97,7 +104,7 @@ export function withPoint(before: Samples, retention: Retention, point: Point): 
   if (time > newest && !hasJumped) noteHole(samples, point, newest);
   const end = endOfPointsUntil(samples, time);
   const isOldest = end === pointsAt(samples);
-  // Snapshots have no minus zero.
+  // Adding 0 turns minus zero into zero, which snapshots cannot tell apart.
   if (point.replaces && !isOldest && samples[end - 2] === time) {
     samples[end - 1] = value + 0;
   } else {
@@ -123,38 +130,41 @@ export function withPoint(before: Samples, retention: Retention, point: Point): 
   samples[READ_AT] = point.now;
   samples[READ_AT_LOG_TIME] = point.logTime;
   prune(samples, retention, isOldest);
-  // A list that has grown has unused capacity, and its copy has none.
+  // Return a copy, because an array that has grown keeps unused capacity.
   return samples.slice();
 }
 
-/** How many numbers the samples of a series can have, without holes. */
+/** Returns the greatest length that the samples of a series can reach, not counting holes. */
 export function samplesLengthMax({ isStepped, keepMs, windows }: Retention): number {
   const points = isStepped || keepMs > 0 ? POINTS_MAX : POINTS_MIN;
   const summaries = windows.reduce((sum, each) => sum + SUMMARIES + summariesLengthMax(each), 0);
   return HOLES + 1 + summaries + 2 * points;
 }
 
-/** How long an instance waits for the other points of a step, when this series has its point already. */
+/** Returns how long this series waits for the other points of a step, once it has its own point. */
 export function stepWaitMs(samples: Samples): number {
   return Math.min(paceOf(samples), MINUTE_MS);
 }
 
-/** A time that is clearly shorter than the step of a series. */
+/** Returns a short wait, clearly shorter than the step of the series. */
 export function momentMs(samples: Samples): number {
   return Math.min(Math.ceil((samples[STEP] as number) / 2), MOMENT_MS_MAX);
 }
 
-/** How long a window waits for a point that its newest point has overtaken. */
+/** Returns how long a window waits for a point that its newest point has overtaken. */
 export function overtakenWaitMs(samples: Samples): number {
   return Math.min(samples[STEP] as number, MOMENT_MS_MAX);
 }
 
-/** The time from one arrival of a series to the next; 0 while that is not known. */
+/** Returns the usual time between two arrivals of a series, or 0 while that is unknown. */
 function paceOf(samples: Samples): number {
   return Math.max(samples[STEP] as number, samples[POLL_MS] as number);
 }
 
-/** Whether the samples have this point, or may have summarized it. A new poller repeats all points that it gets. */
+/**
+ * Whether the samples already have this point, or may have summarized it. After a failover, the new poller sends all
+ * points again.
+ */
 function isKnown(
   samples: Samples,
   { keepMs, windows }: Retention,
@@ -166,7 +176,10 @@ function isKnown(
   return hasSummaries || time < newestTime(samples) - keepMs;
 }
 
-/** The time that a point would have if the clock of its sender had gone on evenly: a whole number of steps after the newest point. */
+/**
+ * Returns the time that a point would have if its sender's clock had run evenly: a whole number of steps after the
+ * newest point.
+ */
 function expectedTime(samples: Samples, { logTime }: Point): number {
   const [silentMs, step] = [
     logTime - (samples[READ_AT_LOG_TIME] as number),
@@ -175,7 +188,10 @@ function expectedTime(samples: Samples, { logTime }: Point): number {
   return newestTime(samples) + (step === 0 ? silentMs : step * Math.round(silentMs / step));
 }
 
-/** Whether the points of a series have arrived one by one, and this point is much further ahead than the silence before it explains. */
+/**
+ * Whether the points of a series have been arriving live, and this point is much further ahead than the time since the
+ * last arrival explains.
+ */
 function hasClockJumped(samples: Samples, point: Point): boolean {
   if (point.replaces || samples[CLOCK] !== CLOCKS.sender) return false;
   const aheadMs = point.time - expectedTime(samples, point);
@@ -183,7 +199,7 @@ function hasClockJumped(samples: Samples, point: Point): boolean {
   return samples[LIVE_POINTS] === LIVE_POINTS_MIN;
 }
 
-/** Moves the stored times onto the clock that this point shows. */
+/** Shifts all stored times so that they agree with the clock that stamped `point`. */
 function adoptClock(samples: number[], { windows }: Retention, point: Point): void {
   const ms = point.time - expectedTime(samples, point);
   for (let at = pointsAt(samples); at < samples.length; at += 2)
@@ -227,7 +243,7 @@ function noteOldest(samples: number[], { windows }: Retention, time: number): vo
   }
 }
 
-/** The median of the last three distances between points; of two distances the shorter. */
+/** Returns the median of the last three intervals between points, or the shorter interval if there are only two. */
 function stepOf(samples: Samples): number {
   const first = pointsAt(samples);
   let [shortest, second, count] = [Infinity, Infinity, 0];
@@ -242,11 +258,14 @@ function stepOf(samples: Samples): number {
   return count === 3 ? second : shortest;
 }
 
-/** Removes what no evaluation needs any more. If there are still too many points, the oldest point goes into summaries. */
+/**
+ * Removes the points that no evaluation needs any more. If too many points remain, moves the oldest point into the
+ * summaries.
+ */
 function prune(samples: number[], retention: Retention, isOldestLate: boolean): void {
   const { isStepped, keepMs, windows } = retention;
   const oldest = samples[pointsAt(samples)] as number;
-  // The earliest point time for which the series may still be evaluated.
+  // The earliest point time at which the series may still be evaluated.
   const earliest = isStepped
     ? Math.max(oldest, (samples[BEFORE_BURST] as number) - 2 * (samples[STEP] as number))
     : newestTime(samples);
@@ -254,7 +273,7 @@ function prune(samples: number[], retention: Retention, isOldestLate: boolean): 
   dropHolesBefore(samples, edge);
   const first = pointsAt(samples);
   let kept = first;
-  // The newest point outside the window stays, for the first difference of `rate` and `delta`.
+  // Keep the newest point before the window, because `rate` and `delta` need it for their first difference.
   while (samples.length - kept > 2 * POINTS_MIN && (samples[kept + 2] as number) <= edge) kept += 2;
   const overflows = kept === first && samples.length - first > 2 * POINTS_MAX;
   const [value, nextValue] = [samples[first + 1] as number, samples[first + 3] as number];
@@ -271,7 +290,10 @@ function prune(samples: number[], retention: Retention, isOldestLate: boolean): 
   }
 }
 
-/** `fall` is the value of the point if the counter fell after it, and 0 if not; null for a late point, whose neighbours are unknown. */
+/**
+ * Adds a point to the summaries of a window. `fall` is the point's value if the counter was reset after it, and
+ * otherwise 0. It is null for a late point, whose neighbours are unknown.
+ */
 function summarize(
   samples: number[],
   window: Window,
@@ -280,7 +302,7 @@ function summarize(
   fall: number | null,
 ): void {
   const isRate = window.name === 'rate';
-  // A late point would make that fall count twice.
+  // Drop a late point next to a counter reset, because it would make that reset count twice.
   if (isRate && fall === null && hasFallAround(samples, window, time)) return;
   const weight = isRate ? (fall ?? 0) : takesDifferences(window) ? 0 : 1;
   addSummary(samples, window, { first: time, last: time, amount, weight });

@@ -1,9 +1,9 @@
 /**
- * The samples of a series: what a check keeps of that series for one of its inputs.
+ * Samples are what a check keeps of one series for one of its inputs.
  *
- * Samples are one list of numbers, because each reading copies them. The list has one of two forms. From reducer version 9
- * on it holds points by their own time (`points.ts`); before, it held buckets by arrival (`buckets.ts`). Both forms begin
- * with the same three numbers.
+ * They are a flat list of numbers, because each reading copies them. The list has one of two forms. From reducer
+ * version 9 on, it holds points by their own time (`points.ts`). In earlier versions it holds buckets by arrival
+ * (`buckets.ts`). Both forms begin with the same three numbers.
  */
 
 import type { WindowFunction } from '../conditions/expression.ts';
@@ -13,17 +13,17 @@ export type Samples = readonly number[];
 export interface Window {
   readonly name: WindowFunction;
   readonly ms: number;
-  /** Its index among the windows of its input. */
+  /** The index of this window among the windows of its input. */
   readonly slot: number;
 }
 
-/** The position of the listening time at which the last reading arrived. */
+/** The position that holds the listening time at which the last reading arrived. */
 export const READ_AT = 0;
-/** The position of the value of the newest point. */
+/** The position that holds the value of the newest point. */
 export const READING = 1;
 export const READ_AT_LOG_TIME = 2;
 
-/** The value at {@link READ_AT} of a series that has had no reading. */
+/** The value at {@link READ_AT} if the series has had no reading. */
 export const NEVER = -1;
 
 /** Whether a function gives too small a number until its window is full. */
@@ -31,12 +31,14 @@ export function needsFullWindow({ name }: Window): boolean {
   return name === 'sum' || name === 'count' || name === 'delta';
 }
 
-/** Whether a function uses the differences between points, and not their values. */
+/** Whether a function uses the differences between points instead of their values. */
 export function takesDifferences({ name }: Window): boolean {
   return name === 'rate' || name === 'delta';
 }
 
-/** Adds an amount to the total of a function. `weight` is the number of amounts in the total so far. */
+/**
+ * Returns the running total of a function after one more amount. `weight` is the number of amounts in the total so far.
+ */
 export function combined(
   name: WindowFunction,
   total: number,
@@ -48,12 +50,15 @@ export function combined(
   return total + amount;
 }
 
-/** A total in the form that may be stored: the bytes of NaN differ between machines, and snapshots have no minus zero. */
+/**
+ * Returns a total in a form that is safe to store. The bytes of NaN differ between machines, and snapshots lose minus
+ * zero.
+ */
 export function storable(total: number): number {
   return Number.isFinite(total) ? total + 0 : Infinity;
 }
 
-/** The result of a function from its total and weight; NaN for no value. */
+/** Returns the result of a function from its total and weight, or NaN if it has no value. */
 export function resultOf(name: WindowFunction, total: number, weight: number): number {
   if (name === 'count') return weight;
   if (weight === 0) return NaN;
@@ -62,15 +67,15 @@ export function resultOf(name: WindowFunction, total: number, weight: number): n
   return Number.isFinite(result) ? result : NaN;
 }
 
-/** The earliest listening time at which a result can change without a reading. */
+/** Collects the earliest listening time at which a result can change even if no reading arrives. */
 export interface Horizon {
   changesAt: number;
 }
 
-/** The values at which no level of a check is in breach. */
+/** The range of values in which no level of a check is in breach. */
 export interface Bounds {
   readonly low: number;
   readonly high: number;
-  /** Whether the lack of a value is a breach too. */
+  /** Whether having no value is a breach too. */
   readonly needsValue: boolean;
 }

@@ -1,24 +1,27 @@
 /**
- * Summaries: what a window keeps of the points that no longer fit into its samples. One summary covers one time slot.
+ * Summaries hold what a window keeps of the points that no longer fit into its samples. Each summary covers one time
+ * slot.
  *
- * Promise: the size of a window does not depend on the rate of its points. A slot is a tenth of the window, and for a median
- * at most a 64th.
+ * So the size of a window does not depend on how often its series reports. A slot is a tenth of the window, or at most
+ * a 64th for a median.
  */
 
 import { endOfSection, sectionOf, SLOT_MS, spliceSection, SUMMARIES } from './layout.ts';
 import { combined, storable, takesDifferences, type Samples, type Window } from './samples.ts';
 
 export interface Summary {
-  /** The times of its oldest and its newest point. A median keeps only the oldest time. */
+  /** The times of the summary's oldest and newest point. A median stores only the oldest time. */
   readonly first: number;
   readonly last: number;
-  /** For `median`, `rate` and `delta` the value of its oldest point; otherwise the total of the function. */
+  /**
+   * For `median`, `rate` and `delta`: the value of the oldest point. For other functions: their total over the points.
+   */
   readonly amount: number;
-  /** For `rate` the sum of the values after which the counter fell; otherwise the number of its points. */
+  /** For `rate`: the sum of the values after which the counter was reset. For other functions: the number of points. */
   readonly weight: number;
 }
 
-/** The positions within a summary. */
+/** The offsets of the fields within a stored summary. */
 export const FIRST = 0;
 export const AMOUNT = 1;
 export const WEIGHT = 2;
@@ -26,14 +29,17 @@ export const LAST = 3;
 
 const SLOTS = 10;
 const MEDIAN_SLOTS = 64;
-/** The slots of a median begin shorter by this factor and double, so that a young window is not represented by one point. */
+/**
+ * The slots of a median start this many times shorter, and double as needed. Otherwise one point would represent all of
+ * a window that has only just begun to fill.
+ */
 const MEDIAN_SLOT_GROWTH = 1_024;
 
 export function summaryLength({ name }: Window): number {
   return name === 'median' ? LAST : LAST + 1;
 }
 
-/** The most numbers that the summaries of a window take. Both edges may cut a slot. */
+/** Returns the most numbers that the summaries of a window use. Each end of the window may add a partial slot. */
 export function summariesLengthMax(window: Window): number {
   return ((window.name === 'median' ? MEDIAN_SLOTS : SLOTS) + 2) * summaryLength(window);
 }
@@ -49,7 +55,7 @@ export function summariesOf(samples: Samples, window: Window): readonly Summary[
   return all;
 }
 
-/** Adds a summary to a window, where it joins the summary of the same slot if there is one. */
+/** Adds a summary to a window. If the window already has a summary for that slot, merges the two. */
 export function addSummary(samples: number[], window: Window, summary: Summary): void {
   const section = sectionOf(samples, window);
   const isMedian = window.name === 'median';
@@ -89,12 +95,15 @@ function insert(samples: number[], section: number, window: Window, summary: Sum
   if (length > LAST) samples[at + LAST] = Math.max(samples[at + LAST] as number, last);
 }
 
-/** Whether a summary of `rate` that begins before a time has a fall of the counter, which may lie after that time. */
+/** Whether the summary of a `rate` that covers `time` contains a counter reset. That reset may lie after `time`. */
 export function hasFallAround(samples: Samples, window: Window, time: number): boolean {
   return (summariesOf(samples, window).findLast(({ first }) => first <= time)?.weight ?? 0) !== 0;
 }
 
-/** Removes the summaries that lie before a point time. `next` is the time of the oldest point that is not summarized. */
+/**
+ * Removes the summaries that end before the point time `edge`. `next` is the time of the oldest point that is not
+ * summarized.
+ */
 export function dropSummariesBefore(
   samples: number[],
   window: Window,
@@ -110,7 +119,7 @@ export function dropSummariesBefore(
   }
 }
 
-/** Moves all times of the summaries of a window. */
+/** Shifts all times in the summaries of a window by `ms`. */
 export function shiftSummaries(samples: number[], window: Window, ms: number): void {
   const section = sectionOf(samples, window);
   const length = summaryLength(window);

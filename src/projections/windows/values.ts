@@ -1,8 +1,9 @@
 /**
- * The values of windows that hold points by their own time.
+ * Computes the values of windows that hold points by their own time.
  *
- * A window of the duration D is (T − D, T], where T is the time of the newest point. While a series is silent its window keeps
- * its value, until the window would be empty: a relay may have stalled, so a window that only shrinks proves nothing.
+ * A window of duration D covers (T − D, T], where T is the time of the newest point. While a series is silent, its
+ * window keeps its value until it would be empty. A relay may have stalled, so a window that merely shrinks proves
+ * nothing.
  */
 
 import { edgeBeforeHoles, endsHole } from './holes.ts';
@@ -28,8 +29,10 @@ import {
 import { AMOUNT, FIRST, LAST, summariesOf, summaryLength, WEIGHT } from './summaries.ts';
 
 /**
- * How long after the last arrival a window is empty. It begins to move when the next point is half a step overdue. The distance
- * between rare events is no step, so that wait is limited by `staleAfterMs` or the window, whichever is longer.
+ * Returns how long after the last arrival a window becomes empty: a grace period plus the window's duration.
+ *
+ * The grace period ends when the next point is half a step overdue. It is at most `staleAfterMs` or the window,
+ * whichever is longer, because the long interval between rare events is not a real step.
  */
 export function emptyAfterMs(samples: Samples, { ms }: Window, staleAfterMs: number): number {
   const step = samples[STEP] as number;
@@ -37,7 +40,7 @@ export function emptyAfterMs(samples: Samples, { ms }: Window, staleAfterMs: num
   return Math.ceil(Math.max(stepWaitMs, 1.5 * (samples[POLL_MS] as number))) + ms;
 }
 
-/** Whether the sender left out a point just before its newest point. That point may only have been overtaken. */
+/** Whether the point before the newest point is missing. It may only have been overtaken on its way. */
 export function hasSkippedPoint(samples: Samples): boolean {
   const { length } = samples;
   if (samples[CLOCK] !== CLOCKS.sender || length - pointsAt(samples) < 4) return false;
@@ -45,7 +48,7 @@ export function hasSkippedPoint(samples: Samples): boolean {
   return distance > 1.5 * (samples[STEP] as number);
 }
 
-/** The value of the window that ends with the point before the position `end`; NaN for no value. */
+/** Returns the value of the window that ends with the point before the position `end`, or NaN if it has no value. */
 export function valueOfPoints(samples: Samples, window: Window, end: number): number {
   const edge = edgeOf(samples, window, end);
   if (window.name === 'median') return medianOfPoints(samples, window, edge, end);
@@ -59,7 +62,7 @@ export function valueOfPoints(samples: Samples, window: Window, end: number): nu
     const [first, last] = [samples[at + FIRST] as number, samples[at + LAST] as number];
     if (last <= edge) continue;
     const [amount, all] = [samples[at + AMOUNT] as number, samples[at + WEIGHT] as number];
-    // Where the edge cuts a summary, its points are taken to be evenly spaced.
+    // If the window begins inside a summary, assume that the summary's points are evenly spaced.
     const inside = first > edge ? all : Math.ceil(((last - edge) * (all - 1)) / (last - first));
     const isWhole = inside === all || name === 'min' || name === 'max';
     total = combined(name, total, weight, isWhole ? amount : (amount * inside) / all);
@@ -72,11 +75,11 @@ export function valueOfPoints(samples: Samples, window: Window, end: number): nu
   return resultOf(name, total, weight);
 }
 
-/** Whether a window lacks points from before the first point that it got, so that its result is too near to 0. */
+/** Whether a window reaches back to before the first point that it has seen, so that its total is too close to 0. */
 export function isIncomplete(samples: Samples, window: Window, end: number): boolean {
   if (!needsFullWindow(window)) return false;
   const since = samples[sectionOf(samples, window) + SINCE] as number;
-  // A `delta` needs the point before its window too.
+  // A `delta` also needs the point before its window.
   const newestLacking = window.name === 'delta' ? since : since - (samples[STEP] as number);
   return newestLacking > edgeOf(samples, window, end);
 }
@@ -86,7 +89,7 @@ function edgeOf(samples: Samples, { ms, name }: Window, end: number): number {
   return name === 'sum' || name === 'count' ? edgeBeforeHoles(samples, newest, ms) : newest - ms;
 }
 
-/** Each point of the window counts with its difference from the point before it. */
+/** Computes `rate` or `delta`. Each point in the window contributes its difference from the previous point. */
 function valueOfDifferences(samples: Samples, window: Window, edge: number, end: number): number {
   const isRate = window.name === 'rate';
   const first = pointsAt(samples);
@@ -96,7 +99,7 @@ function valueOfDifferences(samples: Samples, window: Window, edge: number, end:
     const [before, after] = [samples[at - 1] as number, samples[at + 1] as number];
     const [from, to] = [samples[at - 2] as number, samples[at] as number];
     const own = isRate && after < before ? after : after - before;
-    // Of the difference across a hole, a `delta` counts only the share that lies in its window.
+    // If a difference spans a hole, `delta` counts only the share that lies inside its window.
     const isCut = !isRate && from < edge && endsHole(samples, to);
     rise += isCut ? (own * (to - edge)) / (to - from) : own;
   }
@@ -134,7 +137,10 @@ function medianOfPoints(samples: Samples, window: Window, edge: number, end: num
   });
 }
 
-/** The median of so many values; of an even number the mean of the middle two, as in Graphite. NaN without a value. */
+/**
+ * Returns the median of `count` sorted values, or NaN if there are none. For an even count it is the mean of the middle
+ * two, as in Graphite.
+ */
 export function medianOf(count: number, valueAt: (rank: number) => number | undefined): number {
   if (count === 0) return NaN;
   const low = valueAt(Math.floor((count - 1) / 2)) ?? NaN;
