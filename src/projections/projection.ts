@@ -13,7 +13,7 @@ import { admin } from './cluster/audit.ts';
 import { alertDue, postponeAlerts, pushAlerts, refreshAlerts } from './alerts/alerts.ts';
 import type { Checks, Watchers } from './match/checks.ts';
 import { expressionChecksOf } from './conditions/compiled-checks.ts';
-import { instanceDue, judgeInstances } from './conditions/named-instances.ts';
+import { instanceDue, evaluateMarkedInstances } from './conditions/named-instances.ts';
 import { trackDue } from './conditions/tracks.ts';
 import { withCheckEdits } from './config/check-edits.ts';
 import { applyConfig } from './config/config.ts';
@@ -177,7 +177,7 @@ export class Projection {
     if (leads) yield* postpone(tx, resumeListening(tx, first));
     yield* fireTimers(tx);
     const commands = yield* reduceFrom(leads ? 1 : 0, tx, batch.commands, this.#build);
-    if (tx.instancesToEvaluate.size > 0) yield* judgeInstances(tx);
+    if (tx.instancesToEvaluate.size > 0) yield* evaluateMarkedInstances(tx);
     yield* reviewGroups(tx);
     const state = yield* tx.finish();
     const took = commands === batch.commands ? batch : { at: batch.at, commands };

@@ -18,7 +18,8 @@ import type { Instance, NamedInstance, Track } from '../tables/conditions.ts';
 import { breachOf } from '../tables/series.ts';
 import type { Transaction } from '../transaction.ts';
 import type { CompiledExpressionCheck } from './compiled-checks.ts';
-import type { Evaluation, FormulaResult } from './evaluation.ts';
+import type { Evaluation } from './evaluation.ts';
+import type { FormulaResult } from './formula-result.ts';
 import { incompleteForMs, meaningOf } from './kept-history.ts';
 import {
   alertOfLevel,

@@ -39,7 +39,7 @@ export interface ExpressionChecks {
 
 export type Configured = Pick<State, 'config' | 'facts'>;
 
-const NONE: ExpressionChecks = { ...runToCompletion(indexed([], [], null)), feedsOf: () => [] };
+const NONE: ExpressionChecks = { ...runToCompletion(buildIndex([], [], null)), feedsOf: () => [] };
 const cache = new WeakMap<AppliedConfig, ExpressionChecks>();
 
 /**
@@ -72,7 +72,7 @@ export function* compileExpressionChecks(
 ): Steps<ExpressionChecks> {
   if (config === null) return NONE;
   const all =
-    cache.get(config) ?? (yield* compiledAll(config.command.config, facts.checkIds, before, by));
+    cache.get(config) ?? (yield* compileAll(config.command.config, facts.checkIds, before, by));
   cache.set(config, all);
   return all;
 }
@@ -87,10 +87,10 @@ export function* plannedChecks(
   by: ChangedBy,
 ): Steps<ExpressionChecks> {
   const before = yield* compileExpressionChecks(state);
-  return yield* compiledAll(config, state.facts.checkIds, before, by);
+  return yield* compileAll(config, state.facts.checkIds, before, by);
 }
 
-function* compiledAll(
+function* compileAll(
   { expressionChecks: checks }: Config,
   checkIds: Facts['checkIds'],
   before: ExpressionChecks,
@@ -110,13 +110,13 @@ function* compiledAll(
     const id = checkIds[expressionCheckKey(check)] ?? -1 - i;
     const known = before.byId.get(id);
     const isSame = known !== undefined && isSameData(known.check, check);
-    all.push(isSame ? known : compiledCheck(id, check));
+    all.push(isSame ? known : compileCheck(id, check));
     yield;
   }
-  return yield* indexed(checks, all, by === 'definition' ? before.index : null);
+  return yield* buildIndex(checks, all, by === 'definition' ? before.index : null);
 }
 
-function* indexed(
+function* buildIndex(
   checks: readonly ExpressionCheck[],
   all: readonly CompiledExpressionCheck[],
   similar: GlobList | null,
@@ -144,7 +144,7 @@ export function globsOf({ formula }: CompiledExpressionCheck): readonly Glob[] {
   return formula.inputs.map(({ glob }) => glob);
 }
 
-function compiledCheck(id: number, check: ExpressionCheck): CompiledExpressionCheck {
+function compileCheck(id: number, check: ExpressionCheck): CompiledExpressionCheck {
   const compiled = compileFormula(check);
   if (!compiled.ok) {
     throw new Error(`check ${check.name}: ${compiled.mistake.message}: the reader refuses this`);

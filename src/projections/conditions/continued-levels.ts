@@ -30,17 +30,21 @@ export function continueLevels(tx: Transaction, id: number, moved: MovedSeries['
     const compiled = checkWithId(expressionChecksOf(tx), checkId);
     if (typeof instance !== 'string') {
       const subject = subjectOfSeries(tx, compiled, id);
-      return { ...track, instance: continued(tx, subject, instance, isRead, moved) };
+      return { ...track, instance: continueMovedAlerts(tx, subject, instance, isRead, moved) };
     }
     const row = tx.get('instances', instance);
     if (row === undefined) return track;
-    tx.put('instances', instance, continued(tx, subjectOf(compiled, row), row, isRead, moved));
+    tx.put(
+      'instances',
+      instance,
+      continueMovedAlerts(tx, subjectOf(compiled, row), row, isRead, moved),
+    );
     return track;
   });
   if (tracks !== undefined) tx.setRow('tracks', id, tracks);
 }
 
-function continued<Row extends Instance>(
+function continueMovedAlerts<Row extends Instance>(
   tx: Transaction,
   subject: Subject,
   instance: Row,

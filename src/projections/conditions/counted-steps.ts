@@ -12,7 +12,7 @@ import type { Transaction } from '../transaction.ts';
 import { endOfPointsUntil, pointsAt } from '../windows/layout.ts';
 import type { CompiledExpressionCheck } from './compiled-checks.ts';
 import { subjectOf } from './instance-rows.ts';
-import { judged } from './levels.ts';
+import { evaluateInstance } from './levels.ts';
 import { evaluationOf, rowsIn, stepTimesOf, type SharedResults } from './named-evaluation.ts';
 import { lacksStep } from './steps.ts';
 
@@ -53,7 +53,7 @@ export function* withCountedSteps(
     }
     if (compiled.check.among === null || time < counted) evaluation.resultOf(compiled.formula);
     else
-      row = judged(
+      row = evaluateInstance(
         tx,
         subjectOf(compiled, row),
         row,

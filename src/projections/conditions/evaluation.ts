@@ -12,7 +12,7 @@ import { valueOfBuckets } from '../windows/buckets.ts';
 import { EMPTY_STEP_WINDOW, endOfPointsUntil, hasPointTimes, pointsAt } from '../windows/layout.ts';
 import { overtakenWaitMs, withPoint } from '../windows/points.ts';
 import {
-  combined,
+  accumulate,
   NEVER,
   READ_AT,
   READING,
@@ -30,9 +30,10 @@ import {
 } from '../windows/values.ts';
 import { TIME_FUNCTIONS_MAX } from './expression.ts';
 import type { Aggregate, Formula, Term } from './formula.ts';
+import { DOUBTS, type FormulaResult } from './formula-result.ts';
 import { addPairs } from './held-times.ts';
 import {
-  applied,
+  applyOperator,
   rangeBetween,
   rangeOfIncomplete,
   rangeOfOperator,
@@ -61,32 +62,9 @@ export interface Step {
 }
 
 /** The number of series to evaluate between two yields. They take about a millisecond. */
-const SERIES_PER_STEP = 2_048;
+const SERIES_PER_YIELD = 2_048;
 
 const NOTHING_HELD: readonly number[] = [];
-
-/**
- * Bit flags. Each is a reason to doubt a result after an edit: the instance may only lack the data from before the
- * edit.
- */
-export const DOUBTS = {
-  /** An input has no series yet, or a series has had no reading since the check began to watch it. */
-  unread: 1,
-  /** A `held` or a `missing` is false only because its duration has not elapsed yet. */
-  tooEarly: 2,
-} as const;
-
-export interface FormulaResult {
-  readonly value: number;
-  /** The result of the key `when`, or 1 if the check has no such key. */
-  readonly when: number;
-  /** The {@link DOUBTS} about `when` if `when` is false, and otherwise the doubts about `value`. */
-  readonly doubts: number;
-  /** Whether `value` is a total that still lacks points or series. */
-  readonly isIncomplete: boolean;
-  readonly rangeOfValue: Range;
-  readonly rangeOfWhen: Range;
-}
 
 export class Evaluation implements Horizon {
   changesAt = Infinity;
@@ -182,9 +160,9 @@ export class Evaluation implements Horizon {
     shared?: Map<Aggregate, AggregateResult>,
   ): Steps<void> {
     const { held } = this.#instance;
-    for (let from = 0; from < held.length; from += 2 * SERIES_PER_STEP) {
+    for (let from = 0; from < held.length; from += 2 * SERIES_PER_YIELD) {
       if (from > 0) yield;
-      addPairs((this.#heldBefore ??= new Map()), held.slice(from, from + 2 * SERIES_PER_STEP));
+      addPairs((this.#heldBefore ??= new Map()), held.slice(from, from + 2 * SERIES_PER_YIELD));
     }
     const results: AggregateResult[] = (this.#results = []);
     for (const aggregate of aggregates) {
@@ -206,7 +184,7 @@ export class Evaluation implements Horizon {
     this.#doubts = 0;
     for (const [id, samples] of seriesOf(input)) {
       this.#work += cost;
-      if (this.#work > SERIES_PER_STEP) {
+      if (this.#work > SERIES_PER_YIELD) {
         this.#work = 0;
         yield;
       }
@@ -216,9 +194,9 @@ export class Evaluation implements Horizon {
       if (Number.isNaN(value)) continue;
       if (name === 'median') values.push(value);
       if (this.#isIncomplete) incomplete++;
-      low = combined(name, low, weight, this.#range?.[0] ?? value);
-      high = combined(name, high, weight, this.#range?.[1] ?? value);
-      total = combined(name, total, weight++, value);
+      low = accumulate(name, low, weight, this.#range?.[0] ?? value);
+      high = accumulate(name, high, weight, this.#range?.[1] ?? value);
+      total = accumulate(name, total, weight++, value);
     }
     if (this.#series === -1) this.#doubts |= DOUBTS.unread;
     this.#series = -1;
@@ -264,9 +242,9 @@ export class Evaluation implements Horizon {
       case 'input':
         return this.#readingOf(this.samples[term.input]);
       case 'not':
-        return this.#applied('==', this.valueOf(term.of), 0);
+        return this.#withConstant('==', this.valueOf(term.of), 0);
       case 'negate':
-        return this.#applied('*', this.valueOf(term.of), -1);
+        return this.#withConstant('*', this.valueOf(term.of), -1);
       case 'abs':
         return this.#absolute(this.valueOf(term.of));
       case 'binary':
@@ -398,10 +376,10 @@ export class Evaluation implements Horizon {
   }
 
   /** Applies an operator to the term that was evaluated last and a constant. */
-  #applied(operator: '==' | '*', value: number, number: number): number {
+  #withConstant(operator: '==' | '*', value: number, number: number): number {
     this.#range = rangeOfOperator(operator, value, this.#range, number, null);
     this.#isIncomplete = false;
-    return applied(operator, value, number);
+    return applyOperator(operator, value, number);
   }
 
   #absolute(value: number): number {
@@ -462,7 +440,7 @@ export class Evaluation implements Horizon {
       ((ofFirst === 0 && decidesAlone(operator, first)) ||
         (this.#doubts === 0 && decidesAlone(operator, second)));
     this.#doubts = isCertain ? before : before | ofFirst | this.#doubts;
-    return applied(operator, first, second);
+    return applyOperator(operator, first, second);
   }
 
   /**

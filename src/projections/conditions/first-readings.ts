@@ -14,7 +14,7 @@ import { expressionChecksOf, type Configured, type Feed } from './compiled-check
 import { Evaluation } from './evaluation.ts';
 import type { Input } from './formula.ts';
 import { emptyPoints } from '../windows/layout.ts';
-import { pointAt, withPoint } from '../windows/points.ts';
+import { pointWithoutTime, withPoint } from '../windows/points.ts';
 import type { Samples } from '../windows/samples.ts';
 
 /**
@@ -52,7 +52,7 @@ export function namesInBreach(state: Configured, readings: Observe): ReadonlySet
 function breachesAlone([{ check, formula }, input]: Feed, reading: number): boolean {
   visitNodes(EVALUATION_NODES * formula.cost);
   const retention = formula.inputs[input] as Input;
-  const own = withPoint(emptyPoints(retention.windows), retention, pointAt(1, 0, reading));
+  const own = withPoint(emptyPoints(retention.windows), retention, pointWithoutTime(1, 0, reading));
   const samples: (Samples | undefined)[] = [];
   samples[input] = own;
   const evaluation = new Evaluation(check.staleAfterMs, NEW_INSTANCE, 0, samples);

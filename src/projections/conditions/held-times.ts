@@ -7,7 +7,7 @@ import type { Steps } from '../store/steps.ts';
 import { TIME_FUNCTIONS_MAX } from './expression.ts';
 
 /** The number of pairs to read between two yields. They take about a millisecond. */
-const PAIRS_PER_STEP = 2_048;
+const PAIRS_PER_YIELD = 2_048;
 
 /** Returns `held` without the pairs that belong to `series`, or the same list if it has no such pairs. */
 export function* heldWithout(
@@ -16,7 +16,7 @@ export function* heldWithout(
 ): Steps<readonly number[]> {
   const kept: number[] = [];
   for (let i = 0; i < held.length; i += 2) {
-    if (i > 0 && i % (2 * PAIRS_PER_STEP) === 0) yield;
+    if (i > 0 && i % (2 * PAIRS_PER_YIELD) === 0) yield;
     const key = held[i] as number;
     if (!series.has(Math.floor(key / TIME_FUNCTIONS_MAX) - 1))
       kept.push(key, held[i + 1] as number);

@@ -25,9 +25,10 @@ import type { Instance, LevelAlert } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';
 import { labelsOfLevel, type CompiledExpressionCheck } from './compiled-checks.ts';
 import { continuedAnnotations } from './composites.ts';
-import { DOUBTS, type Evaluation, type FormulaResult } from './evaluation.ts';
+import type { Evaluation } from './evaluation.ts';
+import { DOUBTS, type FormulaResult } from './formula-result.ts';
 import { EVALUATION_MARGIN_MS } from './instance-timers.ts';
-import { applied, rangeOfIncomplete, rangeOfOperator, type Range } from './operators.ts';
+import { applyOperator, rangeOfIncomplete, rangeOfOperator, type Range } from './operators.ts';
 
 /**
  * Why an instance is evaluated.
@@ -62,7 +63,7 @@ export const QUIET: Omit<LevelAlert, 'level'> = {
  * Evaluates an instance, fires or resolves its alerts, and returns its new row, or the same row if nothing changed. The
  * time of the next evaluation is recorded in `evaluation.changesAt`.
  */
-export function judged<Row extends Instance>(
+export function evaluateInstance<Row extends Instance>(
   tx: Transaction,
   subject: Subject,
   instance: Row,
@@ -99,7 +100,7 @@ export function judged<Row extends Instance>(
     if (!Number.isNaN(result)) {
       alert = withResult(check, alert, result === 1, hasValue ? occasion : 'no data', now);
     }
-    alert = advanced(tx, subject, alert, Number.isNaN(value) ? null : value, now);
+    alert = advancePhase(tx, subject, alert, Number.isNaN(value) ? null : value, now);
     if (alert.phase === 'deferred') evaluation.hasCome(now + DEFERRED_RETRY_MS);
     evaluation.hasCome(dueAt(check, alert));
     const isQuiet = alert.phase === 'clear' && alert.recent === 0 && alert.coolsUntil <= now;
@@ -120,7 +121,7 @@ export function judged<Row extends Instance>(
   const presumed = before.flatMap((alert) =>
     firing.includes(alert.level)
       ? []
-      : judgedPresumed(check, instance, alert, evaluation, found, occasion, now),
+      : evaluatePresumed(check, instance, alert, evaluation, found, occasion, now),
   );
   const row: Row & { presumed?: Instance['presumed'] } = { ...after, presumed };
   if (presumed.length === 0) delete row.presumed;
@@ -176,7 +177,7 @@ export function movedAlert(
 }
 
 /** Returns a list with the presumed alert after an evaluation, or an empty list if a real alert would have resolved. */
-function judgedPresumed(
+function evaluatePresumed(
   check: ExpressionCheck,
   instance: Instance,
   before: LevelAlert,
@@ -248,9 +249,9 @@ export function resultOfLevel(
   before: LevelAlert | undefined,
 ): number {
   const threshold = levels[level]?.threshold ?? null;
-  if (threshold === null) return applied('&&', 1, when);
-  if (Number.isNaN(value)) return applied('&&', NaN, when);
-  return applied('&&', Number(inBreach(threshold, value, wasInBreach(among, before))), when);
+  if (threshold === null) return applyOperator('&&', 1, when);
+  if (Number.isNaN(value)) return applyOperator('&&', NaN, when);
+  return applyOperator('&&', Number(inBreach(threshold, value, wasInBreach(among, before))), when);
 }
 
 function wasInBreach(among: ExpressionCheck['among'], alert: LevelAlert | undefined): boolean {
@@ -273,14 +274,14 @@ export function isOpenResult(
   if (threshold === null) return rangeOfOperator('&&', 1, null, when, rangeOfWhen) !== null;
   const was = wasInBreach(among, before);
   const side = (operator: '<' | '>', bound: number): readonly [number, Range] => [
-    applied(operator, value, bound),
+    applyOperator(operator, value, bound),
     rangeOfOperator(operator, value, rangeOfValue, bound, null) ??
       (isIncomplete ? rangeOfIncomplete(operator, value, bound, true) : null),
   ];
   const { high, kind, low, recoverHigh, recoverLow } = threshold;
   const below = kind === 'above' ? ([0, null] as const) : side('<', was ? recoverLow : low);
   const above = kind === 'below' ? ([0, null] as const) : side('>', was ? recoverHigh : high);
-  const breach = applied('||', below[0], above[0]);
+  const breach = applyOperator('||', below[0], above[0]);
   const rangeOfBreach = rangeOfOperator('||', ...below, ...above);
   return rangeOfOperator('&&', breach, rangeOfBreach, when, rangeOfWhen) !== null;
 }
@@ -334,7 +335,7 @@ export function firesAtOf(facts: Facts, check: ExpressionCheck, alert: LevelAler
 }
 
 /** Moves a level to its next phase if that is due, updates its alert, and returns its new row. */
-function advanced(
+function advancePhase(
   tx: Transaction,
   subject: Subject,
   before: LevelAlert,

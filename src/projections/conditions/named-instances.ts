@@ -26,7 +26,7 @@ import type { Evaluation } from './evaluation.ts';
 import { heldWithout } from './held-times.ts';
 import { instanceKey, subjectOf } from './instance-rows.ts';
 import { instanceTimer, logTimeOfDeadline, needsTimer, withTimer } from './instance-timers.ts';
-import { fireLevel, judged, type Occasion } from './levels.ts';
+import { fireLevel, evaluateInstance, type Occasion } from './levels.ts';
 import {
   evaluationOf,
   rowsIn,
@@ -113,7 +113,7 @@ export function instanceDue(tx: Transaction, key: string): void {
  * Evaluates the instances that this entry has marked. If an instance was evaluated too recently, sets its timer
  * instead.
  */
-export function* judgeInstances(tx: Transaction): Steps<void> {
+export function* evaluateMarkedInstances(tx: Transaction): Steps<void> {
   yield* dropHeldOfLeftSeries(tx);
   const checks = expressionChecksOf(tx);
   const shared: SharedResults = new Map();
@@ -143,14 +143,14 @@ export function* judgeInstances(tx: Transaction): Steps<void> {
         const evaluation = yield* evaluationOf(rows, compiled, row, now, shared);
         const uncounted = counts ? 'timer' : occasion;
         row = isComposite(tx, compiled)
-          ? yield* judgedComposite(tx, compiled, row, evaluation, uncounted)
-          : judged(tx, subjectOf(compiled, row), row, evaluation, uncounted);
+          ? yield* evaluateComposite(tx, compiled, row, evaluation, uncounted)
+          : evaluateInstance(tx, subjectOf(compiled, row), row, evaluation, uncounted);
         dueAt = Math.max(
           logTimeOfDeadline(tx, deadlineOf(tx, compiled, row, evaluation)),
           row.judgedAt + intervalMs,
         );
       } else if (occasion !== 'start') {
-        row = yield* passedOn(tx, row, occasion);
+        row = yield* markListedInstances(tx, row, occasion);
       }
     }
     if (needsTimer(row, dueAt)) row = withTimer(tx, instanceTimer(key), row, dueAt);
@@ -181,7 +181,7 @@ function isClear({ alerts, hadValue, presumed }: NamedInstance): boolean {
 }
 
 /** Marks for evaluation the instances that use a shared row, and returns the updated shared row. */
-function* passedOn(
+function* markListedInstances(
   tx: Transaction,
   { changedFrom, ...row }: NamedInstance,
   occasion: 'reading' | 'timer',
@@ -193,7 +193,7 @@ function* passedOn(
   return row;
 }
 
-function* judgedComposite(
+function* evaluateComposite(
   tx: Transaction,
   compiled: CompiledExpressionCheck,
   before: NamedInstance,
@@ -202,8 +202,8 @@ function* judgedComposite(
 ): Steps<NamedInstance> {
   const seriesOf = seriesOfInputs(rowsIn(tx), compiled, before);
   const subject = subjectOf(yield* withCause(tx, compiled, seriesOf, evaluation), before);
-  const row = judged(tx, subject, before, evaluation, occasion);
-  // `judged` updates an alert only if its value changed, and not at all right after an edit. The cause may have changed
+  const row = evaluateInstance(tx, subject, before, evaluation, occasion);
+  // `evaluateInstance` updates an alert only if its value changed, and not at all right after an edit. The cause may have changed
   // anyway.
   const value = evaluation.valueOf(subject.compiled.formula.value);
   const [alert] = row.alerts;

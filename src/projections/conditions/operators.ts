@@ -17,7 +17,7 @@ const TRUE_OR_FALSE: Range = [0, 1];
  * Applies an operator in three-valued logic. If one side has no value, the result has none, unless the other side of
  * `&&` or `||` decides alone.
  */
-export function applied(operator: Operator, left: number, right: number): number {
+export function applyOperator(operator: Operator, left: number, right: number): number {
   if (operator === '&&' && (left === 0 || right === 0)) return 0;
   if (operator === '||' && (Boolean(left) || Boolean(right))) return 1;
   if (Number.isNaN(left) || Number.isNaN(right)) return NaN;
@@ -80,7 +80,8 @@ export function rangeOfIncomplete(
   if (value !== number) return null;
   const comparison = isValueLeft ? operator : mirrored;
   const grown = number < 0 ? -Infinity : Infinity;
-  const flips = applied(comparison, value, number) !== applied(comparison, grown, number);
+  const flips =
+    applyOperator(comparison, value, number) !== applyOperator(comparison, grown, number);
   return flips ? TRUE_OR_FALSE : null;
 }
 
@@ -96,7 +97,7 @@ export function rangeOfOperator(
   const [lefts, rights] = [ofLeft ?? [left, left], ofRight ?? [right, right]] as const;
   const overlap = lefts[0] <= rights[1] && rights[0] <= lefts[1];
   if (overlap && (operator === '==' || operator === '!=')) return TRUE_OR_FALSE;
-  const corners = lefts.flatMap((a) => rights.map((b) => applied(operator, a, b)));
+  const corners = lefts.flatMap((a) => rights.map((b) => applyOperator(operator, a, b)));
   if (corners.every(Number.isNaN)) return null;
   if (corners.some(Number.isNaN)) return TRUE_OR_FALSE;
   return rangeBetween(Math.min(...corners), Math.max(...corners));

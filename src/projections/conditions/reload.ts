@@ -288,7 +288,7 @@ export class ConditionsReload {
     const stopped = before
       .filter(({ checkId }) => !this.#isUnchanged(checkId))
       .map((track) => ({ ...track, compiled: checkWithId(this.#before, track.checkId) }))
-      .sort((a, b) => kinship(b.compiled, compiled) - kinship(a.compiled, compiled));
+      .sort((a, b) => similarity(b.compiled, compiled) - similarity(a.compiled, compiled));
     const windows = compiled.formula.inputs[input]?.windows ?? [];
     const known = before
       .filter(({ samples }) => samples[READ_AT] !== NEVER)
@@ -301,7 +301,7 @@ export class ConditionsReload {
     const plain = known.length > 0 || windows.some(takesDifferences) ? null : this.#newest.get(id);
     const samples = samplesFor(windows, plain ? [{ samples: plain, windows: [] }] : known);
     const [{ compiled: old, instance } = { compiled, instance: '' }] = stopped;
-    if (typeof instance === 'string' || kinship(old, compiled) === 0) return { samples };
+    if (typeof instance === 'string' || similarity(old, compiled) === 0) return { samples };
     return { samples, earlier: keptInstance(compiled, fresh, { compiled: old, instance }) };
   }
 
@@ -437,7 +437,7 @@ function keptByText(
  * Rates how likely `compiled` is the edited version of `old`: 3 for the same id, 2 for the same computation, 1 for the
  * same name, and otherwise 0.
  */
-function kinship(old: CompiledExpressionCheck, compiled: CompiledExpressionCheck): number {
+function similarity(old: CompiledExpressionCheck, compiled: CompiledExpressionCheck): number {
   if (old.id === compiled.id) return 3;
   if (meaningOf(old).key === meaningOf(compiled).key) return 2;
   return old.check.name === compiled.check.name ? 1 : 0;

@@ -24,7 +24,7 @@ import { momentMs, stepWaitMs } from '../windows/points.ts';
 import { READ_AT, type Horizon, type Samples } from '../windows/samples.ts';
 
 /** The number of series to read between two yields. They take about a millisecond. */
-const SERIES_PER_PAUSE = 2_048;
+const SERIES_PER_YIELD = 2_048;
 
 /** A series is not awaited if its step is longer than the step of the waiting series by more than this factor. */
 const SAME_STEP_FACTOR = 1.5;
@@ -60,7 +60,7 @@ export class Positions {
   *addAll(all: Iterable<readonly [id: number, samples: Samples]>): Steps<void> {
     let count = 0;
     for (const [, samples] of all) {
-      if (++count % SERIES_PER_PAUSE === 0) yield;
+      if (++count % SERIES_PER_YIELD === 0) yield;
       if (hasSenderTimes(samples)) this.#add(samples);
     }
   }
@@ -208,7 +208,7 @@ export class StepTimes {
       this.newest = Math.max(this.newest, newestTime(samples));
       this.pollMs = Math.max(this.pollMs, samples[POLL_MS] as number);
       work += (end - first) / 2;
-      if (work < 8 * SERIES_PER_PAUSE) continue;
+      if (work < 8 * SERIES_PER_YIELD) continue;
       work = 0;
       yield;
     }

@@ -39,7 +39,7 @@ import {
 import {
   alertOfLevel,
   hasFired,
-  judged,
+  evaluateInstance,
   mayPresume,
   type Occasion,
   type Subject,
@@ -80,7 +80,7 @@ export function startTrack(
   visitRows(compiled.formula.cost);
   const own = compiled.check.isNamed
     ? joinInstance(tx, compiled, input, id, seriesName(tx, id))
-    : judgedSeries(tx, compiled, id, samples, instance, 'start');
+    : evaluateSeries(tx, compiled, id, samples, instance, 'start');
   return { checkId: compiled.id, input, samples, instance: own };
 }
 
@@ -108,7 +108,7 @@ export function trackReading(
     if (typeof instance === 'string') {
       if (samples !== before) markInstance(tx, compiled, instance, samples, time);
     } else if (isTimed)
-      instance = judgedPoint(
+      instance = evaluatePoint(
         tx,
         compiled,
         id,
@@ -118,14 +118,14 @@ export function trackReading(
         { ...point, time },
         isPast,
       );
-    else instance = judgedSeries(tx, compiled, id, samples, instance, 'reading');
+    else instance = evaluateSeries(tx, compiled, id, samples, instance, 'reading');
     return { checkId, input, samples, instance };
   });
   tx.setRow('tracks', id, after);
 }
 
 /** Evaluates the instance of a single pattern after a point has changed its samples from `before` to `samples`. */
-function judgedPoint(
+function evaluatePoint(
   tx: Transaction,
   compiled: CompiledExpressionCheck,
   id: number,
@@ -139,7 +139,7 @@ function judgedPoint(
   // The point is already known. A poll repeats its newest point after any older points, so evaluate these older points
   // now.
   if (samples === before)
-    return isPast ? earlier : judgedSeries(tx, compiled, id, samples, earlier, 'timer');
+    return isPast ? earlier : evaluateSeries(tx, compiled, id, samples, earlier, 'timer');
   const instance =
     formula.stepWindows === 0 ? earlier : withSteps(tx, compiled, id, samples, earlier, point);
   // An older point of a poll can restart `for`. But it must not resolve an alert that is in breach again by now, nor
@@ -148,16 +148,16 @@ function judgedPoint(
   if (isPast && check.among === null && !isPending) return instance;
   if (point.time >= newestTime(samples)) {
     const isRevision = point.replaces && point.time === newestTime(before);
-    return judgedSeries(tx, compiled, id, samples, instance, isRevision ? 'revision' : 'reading');
+    return evaluateSeries(tx, compiled, id, samples, instance, isRevision ? 'revision' : 'reading');
   }
   // This point is late. A window already includes it. A check without a window evaluates the point itself, but only
   // while no level is in breach, so that a late point can start a breach and never ends one.
   if (formula.windowMs > 0 || formula.holds > 0 || check.among !== null)
-    return judgedSeries(tx, compiled, id, samples, instance, 'timer');
+    return evaluateSeries(tx, compiled, id, samples, instance, 'timer');
   const end = endOfPointsUntil(samples, point.time);
   const isKept = end > pointsAt(samples) && samples[end - 2] === point.time;
   const step = isKept && !instance.alerts.some(({ isInBreach }) => isInBreach) ? point : null;
-  return judgedSeries(tx, compiled, id, samples, instance, 'timer', step);
+  return evaluateSeries(tx, compiled, id, samples, instance, 'timer', step);
 }
 
 /**
@@ -201,7 +201,7 @@ export function trackDue(tx: Transaction, checkId: number, id: number): void {
   if (track === undefined || typeof track.instance === 'string') return;
   const compiled = checkWithId(expressionChecksOf(tx), checkId);
   const { input, samples } = track;
-  const instance = judgedSeries(
+  const instance = evaluateSeries(
     tx,
     compiled,
     id,
@@ -230,7 +230,7 @@ export function evaluationOfSeries(
   return evaluation;
 }
 
-function judgedSeries(
+function evaluateSeries(
   tx: Transaction,
   compiled: CompiledExpressionCheck,
   id: number,
@@ -244,7 +244,7 @@ function judgedSeries(
   if (compiled.quiet !== null && isClear && occasion !== 'start' && step === null) {
     const until = quietUntil(compiled.quiet, samples, now);
     if (until > now) {
-      return wakingAt(
+      return withDeadline(
         tx,
         compiled,
         id,
@@ -254,12 +254,18 @@ function judgedSeries(
     }
   }
   const evaluation = evaluationOfSeries(compiled, id, samples, before, now, tx.facts, step);
-  const after = judged(tx, subjectOfSeries(tx, compiled, id), before, evaluation, occasion);
-  return wakingAt(tx, compiled, id, after, evaluation.changesAt);
+  const after = evaluateInstance(
+    tx,
+    subjectOfSeries(tx, compiled, id),
+    before,
+    evaluation,
+    occasion,
+  );
+  return withDeadline(tx, compiled, id, after, evaluation.changesAt);
 }
 
 /** Returns the instance with a timer that fires no later than the listening time `deadline`. */
-function wakingAt(
+function withDeadline(
   tx: Transaction,
   compiled: CompiledExpressionCheck,
   id: number,

@@ -41,7 +41,7 @@ import { breachOf, type SeriesBreaches } from '../tables/series.ts';
 import type { Transaction } from '../transaction.ts';
 import { rowsVisited } from '../store/visited.ts';
 import { monitorsOf } from '../monitors/placement.ts';
-import { pointAt } from '../windows/points.ts';
+import { pointWithoutTime } from '../windows/points.ts';
 
 /** The key prefix of the timers of `missing` checks. */
 export const MISSING_TIMER = 'missing:';
@@ -166,7 +166,7 @@ export function observeOwn(tx: Transaction, name: string, value: number): void {
     tx,
     expressionChecksOf(tx),
     id,
-    pointAt(tx.at, listeningTime(tx.facts, tx.at), value),
+    pointWithoutTime(tx.at, listeningTime(tx.facts, tx.at), value),
   );
 }
 

@@ -8,7 +8,7 @@
 
 import { TIME_FUNCTIONS_MAX } from '../conditions/expression.ts';
 import {
-  combined,
+  accumulate,
   NEVER,
   READ_AT,
   READ_AT_LOG_TIME,
@@ -82,7 +82,7 @@ function add(samples: number[], window: Window, value: number, now: number, logT
     // Measure the span in log time, because a counter also rises during a gap.
     if (name === 'rate') more = logTime - (samples[READ_AT_LOG_TIME] as number);
   }
-  samples[position] = storable(combined(name, samples[position] as number, weight, amount));
+  samples[position] = storable(accumulate(name, samples[position] as number, weight, amount));
   samples[position + 1] = weight + more;
 }
 
@@ -126,7 +126,7 @@ export function valueOfBuckets(
     const more = samples[position + 1] as number;
     if (amount === 0 && more === 0) continue;
     oldest = age;
-    total = combined(window.name, total, weight, amount);
+    total = accumulate(window.name, total, weight, amount);
     weight += more;
   }
   if (oldest >= 0)
@@ -151,7 +151,7 @@ export function withinUntil(samples: Samples, window: Window, now: number, bound
     if (amount === 0 && more === 0) continue;
     // At this point, `value` is what the window will have once this bucket has expired.
     if (value < low || value > high || (needsValue && Number.isNaN(value))) decisive = age;
-    total = combined(window.name, total, weight, amount);
+    total = accumulate(window.name, total, weight, amount);
     weight += more;
     value = resultOf(window.name, total, weight);
   }

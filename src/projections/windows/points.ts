@@ -57,7 +57,7 @@ export interface Point {
 }
 
 /** Returns a point that has no timestamp of its own. */
-export function pointAt(logTime: number, now: number, value: number): Point {
+export function pointWithoutTime(logTime: number, now: number, value: number): Point {
   return { time: logTime, value, hasOwnTime: false, replaces: false, pollMs: 0, now, logTime };
 }
 

@@ -39,7 +39,7 @@ export function takesDifferences({ name }: Window): boolean {
 /**
  * Returns the running total of a function after one more amount. `weight` is the number of amounts in the total so far.
  */
-export function combined(
+export function accumulate(
   name: WindowFunction,
   total: number,
   weight: number,

@@ -7,7 +7,7 @@
  */
 
 import { endOfSection, sectionOf, SLOT_MS, spliceSection, SUMMARIES } from './layout.ts';
-import { combined, storable, takesDifferences, type Samples, type Window } from './samples.ts';
+import { accumulate, storable, takesDifferences, type Samples, type Window } from './samples.ts';
 
 export interface Summary {
   /** The times of the summary's oldest and newest point. A median stores only the oldest time. */
@@ -87,7 +87,7 @@ function insert(samples: number[], section: number, window: Window, summary: Sum
   }
   if (window.name !== 'median' && !takesDifferences(window))
     samples[at + AMOUNT] = storable(
-      combined(window.name, samples[at + AMOUNT] as number, 1, amount),
+      accumulate(window.name, samples[at + AMOUNT] as number, 1, amount),
     );
   else if (first < (samples[at + FIRST] as number)) samples[at + AMOUNT] = amount;
   samples[at + WEIGHT] = storable((samples[at + WEIGHT] as number) + weight);

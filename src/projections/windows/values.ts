@@ -19,7 +19,7 @@ import {
   SUMMARIES,
 } from './layout.ts';
 import {
-  combined,
+  accumulate,
   needsFullWindow,
   resultOf,
   takesDifferences,
@@ -65,12 +65,12 @@ export function valueOfPoints(samples: Samples, window: Window, end: number): nu
     // If the window begins inside a summary, assume that the summary's points are evenly spaced.
     const inside = first > edge ? all : Math.ceil(((last - edge) * (all - 1)) / (last - first));
     const isWhole = inside === all || name === 'min' || name === 'max';
-    total = combined(name, total, weight, isWhole ? amount : (amount * inside) / all);
+    total = accumulate(name, total, weight, isWhole ? amount : (amount * inside) / all);
     weight += inside;
   }
   for (let at = pointsAt(samples); at < end; at += 2) {
     if ((samples[at] as number) > edge)
-      total = combined(name, total, weight++, samples[at + 1] as number);
+      total = accumulate(name, total, weight++, samples[at + 1] as number);
   }
   return resultOf(name, total, weight);
 }
