@@ -7,7 +7,7 @@
  */
 
 const BUFFER_BYTES = 64 * 1024;
-/** A larger buffer is not kept for the next value. */
+/** If the buffer has grown beyond this size, it is released instead of being reused for the next value. */
 const KEPT_BYTES_MAX = 4 * 1024 * 1024;
 /** Longer strings go through TextEncoder, whose call costs about as much as looping over this many characters. */
 const LOOP_CHARACTERS_MAX = 160;

@@ -32,7 +32,7 @@ export function onAppend(state: RaftState, append: Append): void {
   // Acknowledge only as far as this message proves the logs equal, even if more is committed here. A leader that lacks
   // committed entries must never be told that this node's log matches its own.
   const lastNew = prevIndex + entries.length;
-  // Beyond the last entry of this message our log may differ from the leader's.
+  // Commit no further than this message's last entry, because beyond it our log may differ from the leader's.
   commitTo(state, Math.min(append.commit, lastNew));
   accept(state, to, lastNew);
 }

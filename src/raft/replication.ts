@@ -109,7 +109,7 @@ export function sendAppend(state: RaftState, peer: Progress, evenIfEmpty: boolea
   return true;
 }
 
-/** Probes a peer again, without the entries that may already be on its disk. */
+/** Probes a peer again with an empty append, because the entries of the first probe may already be on its disk. */
 export function sendProbe(state: RaftState, peer: Progress): void {
   if (state.log.term(peer.next - 1) === undefined) startSnapshot(state, peer);
   else sendEntries(state, peer, []);

@@ -13,7 +13,7 @@ export class NodeAddresses {
   readonly #hostname = hostname();
   readonly #advertise: string | null;
 
-  /** `advertise` is the host of `--advertise`. */
+  /** `advertise` is the host given with `--advertise`, or null without that flag. */
   constructor(advertise: string | null) {
     this.#advertise = advertise;
   }

@@ -53,7 +53,7 @@ export interface DaemonOptions {
   readonly webConfig: string | null;
   /** Additional host names that the HTTP port accepts. `*` accepts all. */
   readonly allowedHosts: readonly string[];
-  /** Origins of web pages that may make changes. */
+  /** The origins of the web pages that may send requests that change state. */
   readonly corsOrigins: readonly string[];
   /** The addresses and networks of the proxies whose `X-Forwarded-For` is trusted. */
   readonly trustedProxies: NonNullable<HttpOptions['trustedProxies']>;
@@ -93,7 +93,7 @@ export interface DaemonOptions {
   /** The name of the cluster in etcd and in Graphite. */
   readonly cluster: string;
   readonly standalone: boolean;
-  /** Whether the node decides everything but sends no notifications. */
+  /** Whether the node is a shadow, which makes all decisions but sends no notifications. */
   readonly shadow: boolean;
   /** The host at which other nodes reach this node. If null, the host that it listens on is used. */
   readonly advertise: string | null;

@@ -181,7 +181,7 @@ const ANSWERS = {
       name,
       promised: bootstrapRound,
       accepted: bootstrapRound,
-      /** Empty when nothing was accepted. */
+      /** The id of the accepted creator, or empty if the node has accepted none. */
       creator: optionalId,
     }),
   ],
@@ -221,7 +221,7 @@ export function decodeAnswer(payload: Uint8Array): Answer {
 }
 
 // ---------------------------------------------------------------------------------------------
-// With a secret
+// The handshake with a secret
 
 function bytesOf(size: number): Schema<Uint8Array> {
   const check = (value: unknown, where: string): Uint8Array => {
@@ -292,7 +292,7 @@ export function decodeProof(payload: Uint8Array): Uint8Array {
   return proof.decode(body, 'proof').proof;
 }
 
-/** `prove` returns the host's proof over its argument. */
+/** Encodes an answer together with the host's proof, which `prove` computes over the encoded answer. */
 export function provenPayload(
   answer: Answer,
   prove: (answer: Uint8Array) => Uint8Array,

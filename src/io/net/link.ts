@@ -125,7 +125,7 @@ export class Link {
   send(frame: Uint8Array): void {
     const fits = this.#queuedBytes + frame.length <= QUEUE_BYTES_MAX[this.#options.channel];
     const waits = this.#phase === 'open' || this.#phase === 'dialling';
-    // An empty frame would look like a heartbeat.
+    // Also drop an empty frame, because the receiver would take it for a heartbeat.
     if (!waits || !fits || frame.length === 0) {
       this.#options.traffic.framesDropped++;
       return;

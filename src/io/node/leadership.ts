@@ -287,7 +287,7 @@ export class Leadership {
   }
 
   // -------------------------------------------------------------------------------------------
-  // The start and the end
+  // Starting and stopping to lead
 
   #stopServing(): void {
     this.#modules.decider.pause();

@@ -44,8 +44,8 @@ export interface NodeHandle extends Ingest {
   linearizableRead(): Promise<Extract<Proposed, { readonly ok: false }> | null>;
   status(): NodeStatus;
   /**
-   * True when a leader is known and this node has applied all entries that were committed when it
-   * started.
+   * Whether a leader is known, and this node has applied all entries that were committed when it learned of that
+   * leader.
    */
   ready(): boolean;
   /** Returns why `/-/ready` fails, or null if this node is ready and a rolling update may stop the next member. */

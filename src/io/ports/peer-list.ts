@@ -87,7 +87,7 @@ export interface PeerListView {
   readonly contenders: readonly string[];
 }
 
-/** The node must set its data aside and join `clusterId` as a new node. */
+/** The verdict that a node must set its data aside and join the cluster `clusterId` as a new node. */
 export interface MergeVerdict {
   readonly kind: 'merge';
   readonly clusterId: string;

@@ -111,7 +111,7 @@ export interface Fitness {
 }
 
 export interface FitnessReport extends Fitness {
-  /** Milliseconds since the member reported it. */
+  /** The milliseconds since the member sent this report. */
   readonly ageMs: number;
 }
 

@@ -10,7 +10,7 @@ export interface PageFacts {
   readonly status: NodeStatus;
   readonly isReady: boolean;
   readonly monitors: readonly MonitorReport[];
-  /** Epoch milliseconds. */
+  /** The current time in epoch milliseconds. */
   readonly now: number;
   /** False when the user has stopped the automatic refresh of the page. */
   readonly refreshes: boolean;

@@ -14,8 +14,8 @@ export interface TlsFiles {
 }
 
 /**
- * Rejects with a {@link StartupError} that names the flag. The content of the files is validated
- * later.
+ * Reads the files without validating them. Rejects with a {@link StartupError} that names the flag of an unreadable
+ * file.
  */
 export async function readTlsFiles(files: TlsFiles): Promise<TlsOptions> {
   const [certificate, key, ca] = await Promise.all([

@@ -89,7 +89,7 @@ export class ConfigFile implements NodeConfiguration {
     this.#modules = modules;
   }
 
-  /** Rejects with a StartupError if the file has a problem. */
+  /** Reads the file at startup. Rejects with a StartupError if it is invalid. */
   static async open(
     options: ConfigurationOptions,
     modules: ConfigFileModules,

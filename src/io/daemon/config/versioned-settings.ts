@@ -127,7 +127,7 @@ export function versionRefusal(
   return refused.length === 0 ? null : sentences(refused, state).join('\n');
 }
 
-/** Warnings for a configuration that is applied without some of its settings. */
+/** Returns a warning for each setting of `command` that is ignored until the upgrade is finalized. */
 export function ignoredWarnings(command: ApplyConfig, state: State): readonly string[] {
   return missingSettings(command, state).map(
     ({ setting, since }) =>

@@ -73,7 +73,7 @@ export async function recoverByList(
   return recovered;
 }
 
-/** `reason` is empty for `--standalone`. */
+/** Performs the recovery and returns the new cluster id. `reason` is empty for `--standalone`. */
 async function recover(
   storage: Storage,
   clusterId: string,

@@ -54,7 +54,7 @@ export interface StorageRefusal {
   readonly ok: false;
   readonly exit: ExitCode;
   readonly message: string;
-  /** Whether the remedy `rejoin` would help. */
+  /** Whether the node could recover by setting its data aside and rejoining its cluster as a new node. */
   readonly mustRejoin?: boolean;
 }
 

@@ -81,7 +81,7 @@ export class PastNode implements NodeHandle {
   }
 
   record(): void {
-    // No request changes an earlier state.
+    // A past state is read-only, so there is nothing to record.
   }
 
   changeMembership(): Promise<MembershipAnswer> {

@@ -23,7 +23,7 @@ export interface AdmissionContext {
   readonly onRefused: (limit: StateLimitName, count: number) => void;
 }
 
-/** The part of a command that may be proposed, and the refusal of the rest. */
+/** The result of admission: the part of a command that may be proposed, and the refusal for the rest. */
 export interface Admitted {
   readonly command: Command | null;
   readonly refusal: Refusal | null;

@@ -232,7 +232,7 @@ export class FitnessWatch {
   }
 
   // -------------------------------------------------------------------------------------------
-  // Checks of the leader
+  // The leader's decision to transfer
 
   #resetRounds(): void {
     this.#pauseMs = PAUSE_MS.min;

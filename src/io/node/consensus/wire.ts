@@ -232,8 +232,7 @@ const answerCode = oneOf(['ok', 'retry', 'refused', 'unknown']);
  * - `part` answers `want` or `wantPart` for a chunk that is too large for `chunks`. It needs no level, because a build
  *   that refuses it has no other way to get that chunk.
  * - `root` lets members compare their states.
- * - `time` carries the leader's log time. It is sent only from reducer version 2 on, because earlier builds do not know
- *   it.
+ * - `time` carries the leader's log time. It needs reducer version 2 or {@link FITNESS_LEVEL}.
  * - `held` says how far the sending node's durable log reaches. `recall` asks what the receiver knows about that
  *   position from before the asking node's current start, and `recalled` answers. They need {@link FITNESS_LEVEL} in
  *   the member's hello.

@@ -128,7 +128,10 @@ export class Decider {
     this.#sleep(this.#wasWoken ? 0 : Math.max(0, nextWakeAt(seen, seenAt, options) - now()));
   }
 
-  /** Wakes the decider if the log needs a sign of life. Called on every tick, when the process is awake anyway. */
+  /**
+   * Wakes the decider if the leader must append an entry just to record that it is still listening. Called on every
+   * tick, when the process is awake anyway.
+   */
   tick(): void {
     const { appliedAt, now, state } = this.#modules;
     if (owesSignOfLife(state(), now(), appliedAt())) this.wake();

@@ -163,8 +163,8 @@ export class ForwardStream {
       this.#refreshedAtMs = clock.monotonicMs();
       for (const [fingerprint, alert] of entries(now.alerts)) {
         yield;
-        // Skip resolved alerts except in the first refresh, because the previous leader may not have sent their
-        // resolution.
+        // Only the first refresh includes resolved alerts. It needs them because the previous leader may not have sent
+        // their resolution.
         if (isOver(alert) && seen !== null) continue;
         if (this.#isRouted(now, alert)) this.#stale.add(fingerprint);
       }

@@ -16,7 +16,7 @@ import type { ListedNode, Survey } from './survey.ts';
 /** The node that evaluates the survey. */
 export interface LocalNode {
   readonly self: SurveyAnswer;
-  /** The ids of the other members of its cluster. */
+  /** The ids of the other members of the node's cluster. */
   readonly members: readonly string[];
   /** How long the node has been without a known leader. */
   readonly leaderlessMs: number;
@@ -182,7 +182,7 @@ function listedClusterOf(clusterId: string, answers: readonly SurveyAnswer[]): L
   };
 }
 
-/** Negative if `a` outranks `b`. */
+/** Orders clusters by rank. Returns a negative number if `a` outranks `b`. */
 function compareClusters(a: ListedCluster, b: ListedCluster): number {
   return (
     Number(b.hasLeader) - Number(a.hasLeader) || b.count - a.count || compareStrings(a.key, b.key)

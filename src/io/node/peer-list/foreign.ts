@@ -17,7 +17,7 @@ export interface Installation {
    * The id of the cluster that the node's data belongs to, or that the node is merging into. Empty if there is neither.
    */
   readonly clusterId: string;
-  /** The ids of the other members of its cluster. */
+  /** The ids of the other members of the node's cluster. */
   readonly members: readonly string[];
   /** The node's peer list, or null if it finds its peers through `--join` or etcd. */
   readonly list: ListSummary | null;
@@ -42,7 +42,8 @@ export function whyForeign(answer: SurveyAnswer, own: Installation): string | nu
     // node's DNS name may point at the foreign peer, and then the list only seems to omit this node. A label on just
     // one side is a sign of that case.
     if (!own.list.namesSelf && own.label === answer.label) return null;
-    // A member that was recovered with --standalone may run without a list.
+    // Accept another epoch of this node's own cluster, because a member that was recovered with --standalone may run
+    // without a list.
     if (own.clusterId !== '' && idWithoutEpoch(own.clusterId) === idWithoutEpoch(answer.clusterId))
       return null;
   }

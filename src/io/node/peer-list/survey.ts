@@ -19,7 +19,7 @@ export interface ListedNode {
   readonly address: string;
   /** The node's answer, or null if it did not answer or is foreign. */
   readonly answer: SurveyAnswer | null;
-  /** Why there is no answer. */
+  /** Why `answer` is null. Empty if the node answered. */
   readonly problem: string;
   /** The answer of a foreign node at this address. */
   readonly foreign?: SurveyAnswer;
@@ -56,7 +56,7 @@ export class Surveyor {
   readonly #clock: Clock;
   readonly #self: () => JoinRequest;
   readonly #guard: JoinGuard;
-  /** The entries of the list at which this node last found itself. */
+  /** The entries of the list at which this node last answered its own survey. */
   readonly #own = new Set<string>();
   /** The addresses whose latest survey timed out, each with that result. */
   readonly #timedOut = new Map<string, ListedNode>();

@@ -80,7 +80,7 @@ export class Proposer {
   }
 
   // -------------------------------------------------------------------------------------------
-  // What is asked
+  // Proposals and forwarded requests
 
   propose(commands: readonly Command[]): Promise<Proposed> {
     return new Promise((resolve) => {

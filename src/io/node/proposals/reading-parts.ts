@@ -29,7 +29,7 @@ export const NAMES_PER_ENTRY_MAX = 1_024;
  * a notification would wait for new names.
  */
 const DEFERRED_MS_MAX = 50;
-/** The highest rate of new names per millisecond: about half of what a member can fold. */
+/** The most new series names per millisecond, which is about half of what a member can fold. */
 const NAMES_PER_MS = 100;
 
 /**

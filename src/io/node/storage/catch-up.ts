@@ -66,7 +66,7 @@ const ANSWER_BYTES = 1024 * 1024;
  * of reads takes one turn of the event loop, which is tens of milliseconds on a busy machine.
  */
 const READS_AT_ONCE = { first: 4, max: 32 } as const;
-/** The request is repeated after this time without an answer. */
+/** A request for chunks is repeated after this many ticks without an answer. */
 const ASK_AGAIN_TICKS = 5;
 /**
  * If less than this percentage of the heap is used, the received state is loaded beside the old state. Any state that

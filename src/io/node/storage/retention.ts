@@ -132,7 +132,7 @@ export class Retention {
   /** Frees some disk space. Returns false if nothing more may be dropped. */
   async #freeSpace(excess: number): Promise<boolean> {
     const { snapshots, takeSnapshot } = this.#modules;
-    // Try to reclaim space in the snapshot store first only if that can free enough, because the log grows meanwhile.
+    // Compacting the snapshot store takes time, during which the log grows. So try it first only if it can free enough.
     if (2 * this.#snapshotBytes > excess && (await snapshots.reclaim())) return true;
     if (await this.#dropOldest(excess)) return true;
     if (this.#canCutMore() && (await takeSnapshot())) return true;

@@ -86,7 +86,8 @@ export class LogTimeKeeper {
     const offsetMs = this.clock.offsetMs();
     const at = this.clock.now();
     for (const to of cluster.others()) {
-      // Ask the transport too. After a downgrade, a member's record in the log still names the newer build.
+      // Use the frames level from the member's hello. Its record in the log still names the newer build just after a
+      // downgrade.
       const reads = this.#isReadable() || (transport.framesLevel(to) ?? 0) >= FITNESS_LEVEL;
       if (reads) peers.send(to, { kind: 'time', at, offsetMs }, 'control');
     }
