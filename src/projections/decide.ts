@@ -124,6 +124,10 @@ interface SharedContext {
   readonly onCall: OnCallNow;
 }
 
+/**
+ * Makes the decision about one group. `timer` is the key of the timer that is due: the group's tick or its off-tick
+ * timer.
+ */
 function* flushOf(
   state: State,
   now: number,

@@ -15,7 +15,7 @@ export const ROW_BYTES = {
   /** An alert of a check, including its breach and its share of a decision and a notification. */
   checkAlert: 1_500,
 
-  // The rows of expression checks.
+  // The following figures are for the rows of expression checks.
   /** A track, excluding its samples and including its share of the track list of its series. */
   track: 170,
   instance: 100,

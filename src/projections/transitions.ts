@@ -232,7 +232,7 @@ interface AlertFired {
   readonly kind: 'firing';
   readonly fingerprint: string;
   readonly labels: Labels;
-  /** The name of its check; null for a pushed alert. */
+  /** The name of the check that raised the alert; null for a pushed alert. */
   readonly check: string | null;
   /** The reading that began the breach. Null for a pushed alert, and if the breach is that readings are missing. */
   readonly value: number | null;

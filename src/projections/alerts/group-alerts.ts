@@ -38,6 +38,7 @@ export interface GroupAlerts {
   readonly count: number;
 }
 
+/** Returns the current alerts of a group, classified as firing, resolved or muted. */
 export function* alertsNow(
   state: State,
   group: Group,

@@ -1,9 +1,9 @@
 /**
- * Holds the alerts of a forwarding cluster (a sender) that has gone silent. Otherwise they would expire, and look as if
- * they had recovered.
+ * Holds the alerts of a forwarding shard that has gone silent. Otherwise they would expire, and look as if they had
+ * recovered.
  *
- * A forwarded alert expires only if its sender announces itself on time and has had time to refresh the alert. So no
- * alert expires between the failure of a sender and the moment it is declared down. An alert is held for at most a week
+ * A forwarded alert expires only if its shard announces itself on time and has had time to refresh the alert. So no
+ * alert expires between the failure of a shard and the moment it is declared down. An alert is held for at most a week
  * after its last refresh.
  */
 
@@ -15,7 +15,7 @@ import type { ForwardingShard } from '../tables/senders.ts';
 import type { Transaction } from '../transaction.ts';
 import { isMoving } from '../senders/moves.ts';
 
-/** The shortest time between two checks of a held alert. It limits the work while a sender stays down. */
+/** The shortest time between two checks of a held alert. It limits the work while a forwarding shard stays down. */
 const RECHECK_MS_MIN = 5_000;
 
 /**
@@ -26,7 +26,7 @@ export function isHeld({ endsAt, origin, resolved }: Alert): boolean {
   return origin === null && !resolved && endsAt === 0;
 }
 
-/** Whether a sender's periodic announcement is overdue at `now`, which is a listening time. */
+/** Whether a forwarding shard's periodic announcement is overdue at `now`, which is a listening time. */
 export function isSilent({ since, state, terms }: ForwardingShard, now: number): boolean {
   return state === 'up' ? now - since > 1.5 * terms.periodMs : state !== 'left';
 }
@@ -56,7 +56,7 @@ export function holdAlert(tx: Transaction, fingerprint: string, alert: Alert): n
 
 /**
  * Returns how much longer the alert can be held at most. This bound applies even if the shards never agree on their
- * membership, or the sender keeps failing.
+ * membership, or the alert's shard keeps failing.
  */
 function longestHoldMs(tx: Transaction, { updatedAt }: Alert): number {
   if (!hasRule(tx, 'heldMoves')) return Infinity;

@@ -27,6 +27,7 @@ export function acceptsRefresh(row: Alert, endsAt: number): boolean {
   return endsAt === 0 || endsAt > Math.max(row.startsAt, clientTimeOf(row.updatedAt, row));
 }
 
+/** Returns the full push that a refresh of `row` with this `endsAt` stands for. */
 export function pushOf(row: Alert, endsAt: number): PushedAlert {
   const { annotations, generatorUrl, labels, startsAt } = row;
   if (endsAt === NO_TIMES) return { labels, annotations, startsAt: 0, endsAt: 0, generatorUrl };

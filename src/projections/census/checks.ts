@@ -118,6 +118,7 @@ const counted = new WeakMap<object, Counted>();
 /** The number of names and rows to visit before yielding to the event loop. That takes about a millisecond. */
 const WORK_PER_YIELD = 1_024;
 
+/** Counts the series that each check matches. */
 export function* seriesCounts(state: State): Steps<SeriesCounts> {
   const plain = yield* plainCounts(checksOf(state.config, state.facts), state.series);
   const others = yield* expressionCounts(expressionChecksOf(state), state.series);

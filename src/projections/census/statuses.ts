@@ -80,6 +80,7 @@ export function statusWithoutBreach(
   return statusOf('clear', isEvaluated, hasValue);
 }
 
+/** Returns the last edit of a check, or undefined if none is recorded. */
 export function editOf(state: State, checkId: number): CheckEdit | undefined {
   return rowAt(state.checkEdits, checkId);
 }

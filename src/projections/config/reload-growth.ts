@@ -58,6 +58,7 @@ const HASH_BITS = 26;
 
 type GroupGrowth = Pick<Growth, 'groups' | 'bytes' | 'foldBytes'>;
 
+/** Estimates the growth that applying `config` to the state would cause. */
 export function* growthBy(config: Config, state: State): Steps<Growth> {
   const applied = state.config?.command.config ?? config;
   const isRoutedAlike = yield* groupsAlike(applied.route, config.route);

@@ -52,6 +52,7 @@ export function wasDefined({ facts }: Pick<State, 'facts'>, { request }: Define)
   return facts.defineRequests?.includes(request) === true;
 }
 
+/** Folds a `define` command, or ignores it if it is no longer valid. */
 export function* define(tx: Transaction, command: Define): Steps<void> {
   const { changes, request } = command;
   const refusal = yield* refusalOfDefine(definitionsOf(tx), command);

@@ -34,6 +34,7 @@ export function heartbeatTimer(name: string): string {
   return `heartbeat:${name}`;
 }
 
+/** Folds a ping, with which a job reports a start, a success or a failure, or only logs a message. */
 export function ping(tx: Transaction, command: Ping): void {
   const { heartbeat: name, signal } = command;
   const [heartbeat, stored] = [heartbeatsOf(tx).get(name), tx.get('heartbeats', name)];
@@ -266,6 +267,7 @@ function newRow(tx: Transaction): HeartbeatRow {
   return { since: now(tx), started: null, lastRun: null, down: null, ...unset };
 }
 
+/** Returns the row marked as down, and fires the heartbeat's alert. */
 function markDown(
   tx: Transaction,
   heartbeat: Heartbeat,

@@ -49,6 +49,7 @@ export function toCaseless(value: string): string {
   );
 }
 
+/** Returns the branches of a regular expression, or null if it is too large or uses unsupported syntax. */
 export function branchesOf(regexp: string): readonly Branch[] | null {
   if (regexp.length > REGEXP_MAX) return null;
   const flags = FLAGS.exec(regexp)?.[0] ?? '';

@@ -23,6 +23,7 @@ export interface CompiledCheck {
   readonly glob: Glob;
 }
 
+/** The compiled plain checks of one configuration. */
 export class Checks {
   readonly all: readonly CompiledCheck[];
   /** Finds the checks that match a series name. It returns indexes into `all`. */
@@ -84,6 +85,7 @@ export function checkKey(check: Check): string {
 const NO_CHECKS = runToCompletion(checksWith([], null));
 const compiled = new WeakMap<AppliedConfig, Checks>();
 
+/** Returns the compiled plain checks of a configuration, compiling them on first use. */
 export function checksOf(config: AppliedConfig | null, facts: Facts): Checks {
   if (config === null) return NO_CHECKS;
   return compiled.get(config) ?? runToCompletion(compileAll(config, facts, NO_CHECKS));

@@ -39,6 +39,7 @@ const TEXT_MAX = 16;
 const DEMANDS_MAX = 6;
 const READ_MAX = 4;
 
+/** Splits a list of matchers into demands, which an index can look up, and guards, which must be tested. */
 export function needsOf(matchers: readonly Matcher[]): Needs {
   const demands: Demand[] = [];
   const guards: Matcher[] = [];

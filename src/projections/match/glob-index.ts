@@ -1,7 +1,7 @@
 /**
  * An index over many globs that finds which of them match a series name. The result is the same as calling
- * {@link globMatches} for each glob. The cost depends on the name and on the number of similar globs, not on the total number
- * of globs.
+ * {@link globMatches} for each glob. The cost depends on the name and on the number of similar globs, not on the total
+ * number of globs.
  *
  * The globs are merged into a trie by their dot-separated parts. Under each node, the parts that have wildcards are
  * merged into a second trie by their characters.

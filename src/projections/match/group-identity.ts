@@ -39,6 +39,7 @@ interface KnownGroups {
 /** Caches the groups of each route, because nearly all alerts join an existing group. */
 const knownGroups = new WeakMap<RouteNode, KnownGroups>();
 
+/** Returns the group that an alert with these labels belongs to on a route. */
 export function groupOf(node: RouteNode, labels: Labels): GroupIdentity {
   const { groupBy, groupByAll } = node.route;
   if (groupByAll) return identityOf(node, labels);

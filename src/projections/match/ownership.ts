@@ -16,6 +16,7 @@ export function ownerOf({ of }: Shard, name: string): string {
   return of[jumpPosition(name, of.length)] as string;
 }
 
+/** Whether `shard` owns a series name. A cluster that is not a shard owns every name. */
 export function owns(shard: Shard | undefined, name: string): boolean {
   return shard === undefined || ownerOf(shard, name) === shard.name;
 }

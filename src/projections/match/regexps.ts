@@ -46,6 +46,7 @@ export interface RegexpWork {
   readonly looksFar: boolean;
 }
 
+/** Returns the worst-case cost of searching a string for a regular expression. */
 export function workOf(regexp: string): RegexpWork {
   const found = cachedRegexp(regexp);
   return (found.work ??= {

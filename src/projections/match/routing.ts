@@ -208,8 +208,8 @@ function ownNodesFor(
 }
 
 /**
- * Returns the definition key of the check or heartbeat that raises an alert. The key is empty for a Prometheus rule or
- * a sender.
+ * Returns the definition key of the check or heartbeat that raises an alert. The key is empty for the alert of a
+ * Prometheus rule, and for the alert that a shard is down.
  */
 export function ownerOf({ check, kind }: NonNullable<Alert['origin']>): string {
   if (kind === 'rule' || kind === 'sender') return '';

@@ -21,6 +21,7 @@ import type { NotificationContent } from './notifications.ts';
 
 type Alerts = Pick<NotificationContent, 'alerts' | 'firing' | 'resolved'>;
 
+/** Builds the content of the notifications of one decision, sharing the work between its integrations. */
 export class Contents {
   readonly #tx: Transaction;
   readonly #group: Group;
@@ -98,6 +99,7 @@ function reasonSent(
   return isEnd && firing.length > selection.firing.length ? 'new alerts added' : decided;
 }
 
+/** Reads the selected alerts in the form in which a notification stores them. */
 export function* alertsOf(tx: Transaction, { firing, resolved }: Selection): Steps<Alerts> {
   // A set, because up to a hundred thousand alerts may resolve at once.
   const ended = new Set(resolved);

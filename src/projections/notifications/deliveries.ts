@@ -54,7 +54,6 @@ export function failingCount({ config, failures }: State): number {
 
 /** Like {@link deliveries}, but yields to the event loop while it works. */
 export function* deliveriesInSteps(state: State): Steps<readonly DeliveryView[]> {
-  // Without a configuration there is no receiver.
   const receivers = state.config?.command.config.receivers ?? [];
   const owed = yield* owedByIntegration(state.notifications);
   const views = receivers.flatMap(({ name, integrations }) =>

@@ -41,7 +41,6 @@ export function noteAttempt(
     return;
   }
   if (!isConfigured(tx, receiver, integration)) return;
-  // The first failure creates the row.
   const count = (before?.count ?? 0) + 1;
   const failure: Failure = {
     since: count === 1 ? tx.at : (before?.since ?? tx.at),

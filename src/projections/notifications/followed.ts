@@ -148,6 +148,7 @@ export function* settleGroups(tx: Transaction, id: string, row: Notification): S
   }
 }
 
+/** Records in a group that the accepted notification `id`, which listed the alerts in `listed`, was delivered. */
 function markConfirmed(
   tx: Transaction,
   { integration, key }: Awaiting,
@@ -205,6 +206,7 @@ function stillNeeded(
 
 const NEVER_NOTIFIED: LastNotified = { at: 0, firing: [], resolved: [], notification: '' };
 
+/** Records in a group that the accepted notification `id` reached nobody, and expires the delivery deadline. */
 function markUndelivered(
   tx: Transaction,
   { integration, key }: Awaiting,

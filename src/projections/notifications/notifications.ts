@@ -126,6 +126,9 @@ export function oweNotification(
   note(tx, id, row, content.reason);
 }
 
+/**
+ * Returns the idempotency key to reuse from an earlier notification whose outcome is unknown, or null to use a new key.
+ */
 function inheritedKey(
   tx: Transaction,
   content: NotificationContent,
@@ -208,6 +211,7 @@ function* dropUnlessOwed(tx: Transaction, id: string, row: Notification): Steps<
   yield* markFailed(tx, row.group, row.integration, id);
 }
 
+/** Applies the outcome of the running attempt to its notification and its group. */
 function* endAttempt(
   tx: Transaction,
   id: string,
@@ -374,6 +378,7 @@ function retryAfterUnreadable(
   tryAgain(tx, id, { ...counted, lastResult }, command, waitMs);
 }
 
+/** Schedules the next attempt after `waitMs`, unless the notification has been superseded in the meantime. */
 function tryAgain(
   tx: Transaction,
   id: string,
@@ -418,6 +423,7 @@ interface TransitionDetails {
   readonly givenUp?: GivenUp;
 }
 
+/** Stores a notification that needs no further attempt, and sets the timer that removes its row. */
 function finish(
   tx: Transaction,
   id: string,

@@ -113,6 +113,7 @@ function* reviewAcknowledgedPauses(tx: Transaction): Steps<void> {
     tx.escalationsToReview.add(key);
 }
 
+/** Folds an `unack` command, which withdraws the acknowledgements of its alerts. */
 export function* unacknowledge(tx: Transaction, command: Unacknowledge): Steps<void> {
   const { actor } = command;
   const freed: Alert[] = [];

@@ -21,8 +21,8 @@ export interface Selection {
 }
 
 /**
- * The alerts of a decision. `firing` and `resolved` are the unmuted alerts. `mutedResolved` are resolved alerts that are
- * muted, or that a reload has routed out of the group.
+ * The alerts of a decision. `firing` and `resolved` are the unmuted alerts. `mutedResolved` are resolved alerts that
+ * are muted, or that a reload has routed out of the group.
  */
 export interface DecidedAlerts extends Selection {
   readonly mutedResolved: readonly string[];

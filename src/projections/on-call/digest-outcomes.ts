@@ -18,6 +18,7 @@ export function withoutHeld(group: Group, integration: string): Group {
   return withPart(group, 'held', others);
 }
 
+/** Applies the result of an attempt to send digest `id` to each of its groups, and then to the digest window. */
 export function* digestOutcome(
   tx: Transaction,
   id: string,

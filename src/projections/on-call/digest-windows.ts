@@ -36,6 +36,7 @@ export function integrationOfTimer(timer: string): string | null {
   return timer.startsWith(PREFIX) ? timer.slice(PREFIX.length) : null;
 }
 
+/** Returns the length of an integration's digest window. */
 export function windowMs(tx: Transaction, integration: string): number {
   const recipient = recipientOf(configOf(tx).command.config, integration);
   return recipient?.receiver.digest?.perMs ?? LAST_WINDOW_MS;

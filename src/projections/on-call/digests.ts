@@ -22,6 +22,7 @@ import { withDeadline } from './fallbacks.ts';
 /** The group key that receivers see in a digest. */
 const GROUP_TEXT = 'digest:{}';
 
+/** Folds a `digest` command: closes the window, and creates the notification if any group has something to report. */
 export function* digest(tx: Transaction, command: Digest): Steps<void> {
   const { integration, tick } = command;
   const row = tx.get('digests', integration);

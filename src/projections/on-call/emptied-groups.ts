@@ -13,6 +13,7 @@ import { receiverOfKey } from './directory.ts';
 import { withAllDeadlinesPaused } from './fallbacks.ts';
 import { filterRecord, withPart } from './group-parts.ts';
 
+/** Whether a group has no alerts, and owes no resolution of an alert that was routed elsewhere. */
 export function isEmptied({ alerts, departed }: Group): boolean {
   return alerts.length === 0 && departed === undefined;
 }

@@ -93,6 +93,7 @@ function* causeOfEnd(before: Escalation | undefined, { muted }: Flush): Steps<Es
   return (yield* mutedAmong(before.alerts, muted)).silenced.size > 0 ? 'muted' : 'resolved';
 }
 
+/** Applies a decision to pause the group's escalation, or to keep it paused. Returns the updated group. */
 function* applyPause(tx: Transaction, group: Group, command: Flush): Steps<Group> {
   if (group.escalation === undefined) return group;
   const muted = yield* mutedAmong(group.escalation.alerts, command.muted);

@@ -62,6 +62,7 @@ const ALERTS_PER_YIELD = 1_024;
  */
 const BUSY_PAUSE_MS = 1_000;
 
+/** Returns how a group's escalation changes in this decision, and whom it notifies. */
 export function* planEscalation(each: EscalationInput): Steps<EscalationPlan> {
   const { group, isTick, route, state } = each;
   const before = group.escalation;
@@ -95,6 +96,7 @@ interface Fate {
   readonly open: readonly string[];
 }
 
+/** Decides whether the group's existing escalation continues, pauses or ends. */
 function* fateOf({ firing, group, muted, now, state }: EscalationInput): Steps<Fate> {
   const before = group.escalation;
   const notified = new Set(before?.alerts);
@@ -129,6 +131,7 @@ function* fateOf({ firing, group, muted, now, state }: EscalationInput): Steps<F
  */
 type StepTarget = readonly [receiver: Receiver, schedule: string | null];
 
+/** Advances one escalation to the current time, and collects in `reasons` the integrations to notify. */
 class Planner {
   readonly reasons = new Map<string, Reason>();
   readonly #input: EscalationInput;
@@ -182,6 +185,7 @@ class Planner {
     }
   }
 
+  /** Does everything that is due, and returns the new state of the escalation. */
   advance(): NonNullable<EscalationChange['next']> {
     const isPrompt = hasRule(this.#input.state, 'promptHandOvers');
     if (isPrompt) this.#markOffCall();
@@ -279,6 +283,7 @@ class Planner {
     );
   }
 
+  /** Notifies an integration in this decision. If it has an attempt running, the notification is retried shortly. */
   #notify(reach: Omit<Reach, 'dueAt' | 'status'>, reason: Reason): void {
     const { group, now, state } = this.#input;
     const { integration } = reach;
@@ -323,6 +328,7 @@ class Planner {
     }
   }
 
+  /** Notifies the integrations of a receiver or person, and schedules the integrations that have an `after` delay. */
   #reach([receiver, schedule]: StepTarget, step: number, reason: Reason): void {
     for (const each of receiver.integrations) {
       const integration = integrationKey(receiver.name, each);

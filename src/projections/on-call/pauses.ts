@@ -45,6 +45,7 @@ export interface MutedAlerts {
   readonly inhibited: ReadonlyMap<string, string>;
 }
 
+/** Returns which of `alerts` a decision lists as muted, split into silenced and inhibited alerts. */
 export function* mutedAmong(
   alerts: readonly string[],
   muted: readonly Muted[],

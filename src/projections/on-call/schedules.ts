@@ -74,6 +74,7 @@ export function activeRotation(
   );
 }
 
+/** Returns the number of the rotation's shift that contains the local time `shown`, counted from 0. */
 export function shiftNumber({ shiftMs, start }: Rotation, shown: number): number {
   return Math.floor((shown - start) / shiftMs);
 }

@@ -37,8 +37,8 @@ export interface GroupOutcome extends Pick<Evaluation, 'group' | 'at' | 'isAnswe
 }
 
 /**
- * The target size of one command, in characters. A command is encoded and decoded without yielding, which takes tens of
- * milliseconds at this size.
+ * The target size of one command, in characters. A command is encoded and decoded without yielding, which takes about
+ * ten milliseconds at this size.
  */
 const COMMAND_LENGTH = 262_144;
 /** The estimated size of a rule or a label set in a command, excluding its strings. */

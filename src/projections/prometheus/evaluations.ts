@@ -34,6 +34,9 @@ export function ruleTimer(id: string): string {
   return `rule:${id}`;
 }
 
+/**
+ * Folds an `evaluation` command, which has the results of one Prometheus rule group. An outdated command is ignored.
+ */
 export function* evaluate(tx: Transaction, command: Evaluation): Steps<void> {
   const { at, group: id, isAnswered, previousAt, results } = command;
   const { groups, rules } = ruleIndexOf(tx);

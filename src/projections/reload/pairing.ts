@@ -54,6 +54,7 @@ export function newKey({ integrations }: Pairing, key: string): string | null {
   return paired === undefined ? key : (paired?.key ?? null);
 }
 
+/** Returns what was renamed, moved or removed between two configurations. */
 export function* pairingOf(before: Config, after: Config): Steps<Pairing> {
   const uses = { before: yield* usesIn(before), after: yield* usesIn(after) };
   const paired = yield* pairReceivers(before.receivers, after.receivers, uses);

@@ -34,7 +34,7 @@ export function* moveDips(tx: Transaction, alerts: ReadonlyMap<string, Alert>): 
     ({ escalation }) => escalation?.alerts.some(isInDip) === true,
   );
   const touched: string[] = [];
-  // The order of a table differs between members.
+  // Sort the keys, because members iterate over a table in different orders.
   for (const key of yield* sortInSteps([...waiting.keys()], compareStrings))
     yield* moveFrom(tx, key, isInDip, touched);
   for (const key of touched) {

@@ -23,6 +23,7 @@ export interface Share {
   readonly stepsDue: readonly string[];
 }
 
+/** Returns the share for a group that is not split: the whole row, as the primary share. */
 export function wholeShare(group: Group): Share {
   return { group, isPrimary: true, stepsDue: [] };
 }
@@ -185,6 +186,7 @@ export function withIntegrations(group: Group, keeps: (key: string) => boolean):
   return withPart(after, 'held', filterRecord(group.held, keeps));
 }
 
+/** Returns the row without its escalation. Unlike `withoutEscalation`, it moves no timer and records no transition. */
 export function withoutEscalationPart(group: Group): Group {
   const { escalation: _escalation, ...rest } = group;
   return rest;

@@ -85,6 +85,7 @@ function* follow(tx: Transaction, key: string): Steps<void> {
   storeAndReview(tx, key, group, rest);
 }
 
+/** Stores a changed group, updates its off-tick timer, and has its escalation reviewed at the end of the entry. */
 export function storeAndReview(tx: Transaction, key: string, before: Group, after: Group): void {
   moveOffTick(tx, key, before, after);
   tx.put('groups', key, after);

@@ -11,12 +11,12 @@ import type { Alert } from '../state.ts';
 import { get, type Table } from '../store/table.ts';
 import type { ForwardingShard } from '../tables/senders.ts';
 
-/** Caches the result of `settledMs` for each table and sender, because one entry may ask for every alert of a shard. */
+/** Caches the result of `settledMs` for each table and shard, because one entry may ask for every alert of a shard. */
 const known = new WeakMap<Table<ForwardingShard>, Map<string, number>>();
 
 /**
- * Whether an alert of sender `name` must be held because it may be moving to another shard. Only the alerts of checks
- * and heartbeats can move; their URL says how long the new shard needs to raise them.
+ * Whether an alert that shard `name` has forwarded must be held, because it may be moving to another shard. Only the
+ * alerts of checks and heartbeats can move; their URL says how long the new shard needs to raise them.
  */
 export function isMoving(
   senders: Table<ForwardingShard>,
@@ -30,8 +30,8 @@ export function isMoving(
 }
 
 /**
- * Returns how long this sender and all its peer shards have been announcing the same list of shards. The result is
- * negative while they disagree, or while one of them is not up.
+ * Returns how long shard `name` and all its peers have been announcing the same list of shards. The result is negative
+ * while they disagree, or while one of them is not up.
  */
 export function settledMs(senders: Table<ForwardingShard>, name: string): number {
   const byName = known.get(senders) ?? new Map<string, number>();
@@ -42,7 +42,7 @@ export function settledMs(senders: Table<ForwardingShard>, name: string): number
 }
 
 /**
- * Returns the rows of the sender, of the shards that it lists, and so on transitively. Shards that an operator has
+ * Returns the rows of shard `name`, of the shards that it lists, and so on transitively. Shards that an operator has
  * removed with `forget-sender` have no row and are skipped.
  */
 function shardsBeside(

@@ -1,10 +1,10 @@
 /**
- * Folds the status of senders, which are the clusters that forward their alerts to this cluster: their periodic
- * announcements, their deadlines, and their retirement.
+ * Folds the status of forwarding shards, the clusters that forward their alerts to this cluster: their periodic
+ * announcements, their deadlines, and their retirement. The log and the API call them senders.
  *
- * Every row has a timer, and is removed eventually unless the sender keeps announcing itself. A sender that is down has
- * a firing alert, or a deferred alert that is retried. Deadlines are measured in listening time, so an outage of this
- * cluster does not make senders look down.
+ * Every row has a timer, and is removed eventually unless the shard keeps announcing itself. A shard that is down has a
+ * firing alert, or a deferred alert that is retried. Deadlines are measured in listening time, so an outage of this
+ * cluster does not make the shards look down.
  */
 
 import { annotationsFrom, labelsFrom, type Labels } from '../../commands/labels.ts';
@@ -31,9 +31,12 @@ import { isMoving } from './moves.ts';
 export const SHARD_DOWN = 'TocsinShardDown';
 export const SHARD_DOWN_SEVERITY = 'critical';
 
-/** A sender is down once it has missed this many announcements, plus `FAILOVER_MS`. */
+/** A forwarding shard is down once it has missed this many announcements, and `FAILOVER_MS` has passed too. */
 const MISSED_MAX = 3;
-/** Extra time before a sender counts as down. It allows for several rounds of an election in either cluster. */
+/**
+ * Extra time before a forwarding shard counts as down. It allows for several rounds of an election, in the shard or in
+ * this cluster.
+ */
 const FAILOVER_MS = 6_000;
 /** A shard that has never announced itself may still be starting, so its deadline is this many times longer. */
 const FIRST_WAITS = 4;
@@ -48,6 +51,7 @@ export function shardDownLabels(name: string): Labels {
   );
 }
 
+/** Folds a `sender` command: a shard's announcement, its goodbye, or an operator's request to forget it. */
 export function* senderSignal(tx: Transaction, command: SenderSignal): Steps<void> {
   const { actor, sender: name, signal } = command;
   const row = tx.get('senders', name);
@@ -107,7 +111,7 @@ function readySince(tx: Transaction, readyAt = 0): Pick<ForwardingShard, 'readyA
 }
 
 /**
- * Retires the senders that are down or expected and that their peers no longer list. Called whenever the lists of the
+ * Retires the shards that are down or expected and that their peers no longer list. Called whenever the lists of the
  * shards that are up may have changed.
  */
 function* retireUnlisted(tx: Transaction): Steps<void> {
@@ -123,7 +127,8 @@ function* retireUnlisted(tx: Transaction): Steps<void> {
 }
 
 /**
- * Returns how long a sender needs after this announcement to refresh all its alerts. They must not expire before then.
+ * Returns how long a shard needs after this announcement to refresh all its forwarded alerts. They must not expire
+ * before then.
  */
 function catchUpMs(before: ForwardingShard | undefined, terms: SenderTerms, now: number): number {
   if (before === undefined) return 0;
@@ -136,8 +141,8 @@ function settleMsOf({ refreshMs, settleMs }: SenderTerms): number {
 }
 
 /**
- * Starts expecting announcements from the shards that are new in a sender's list. Names that were already `listed` are
- * skipped, so that a shard which an operator has removed with `forget-sender` does not come back.
+ * Starts expecting announcements from the shards that are new in an announced list. Names that were already `listed`
+ * are skipped, so that a shard which an operator has removed with `forget-sender` does not come back.
  */
 function* expectShards(
   tx: Transaction,
@@ -183,8 +188,8 @@ function* retirementTest(tx: Transaction): Steps<(name: string, row: ForwardingS
 }
 
 /**
- * Handles the sender's timer that was set for `timerAt`. Depending on its state, the sender goes down, is retired or is
- * removed.
+ * Handles the timer of a forwarding shard, which was set for `timerAt`. Depending on its state, the shard is marked as
+ * down, is retired or is removed.
  */
 export function* senderDue(tx: Transaction, name: string, timerAt: number): Steps<void> {
   const stored = tx.get('senders', name);
@@ -204,7 +209,7 @@ export function* senderDue(tx: Transaction, name: string, timerAt: number): Step
   yield* retireUnlisted(tx);
 }
 
-/** Whether a sender that has left still has alerts that are waiting to be raised by their new shards. */
+/** Whether a shard that has left still has alerts that are waiting to be raised by their new shards. */
 function* hasMovingAlerts(tx: Transaction, name: string, row: ForwardingShard): Steps<boolean> {
   const isKept = listeningTime(tx.facts, tx.at) - row.since < SENDER_KEEP_MS;
   if (row.readyAt === undefined || !isKept) return false;
@@ -216,17 +221,18 @@ function* hasMovingAlerts(tx: Transaction, name: string, row: ForwardingShard): 
   return false;
 }
 
-/** Returns the time left until the sender's current state times out. */
+/** Returns the time left until the current state of a forwarding shard times out. */
 function remainingMs({ at, facts }: Transaction, row: ForwardingShard): number {
   const now = listeningTime(facts, at);
   if (row.state === 'left') return row.holdsUntil - now;
   if (row.state === 'down') return row.since + SENDER_KEEP_MS - now;
   const waits = row.state === 'expected' ? FIRST_WAITS : 1;
-  // After a long gap in this cluster's listening, the sender gets its full timeout again.
+  // After a long gap in this cluster's listening, the shard gets its full timeout again.
   const silentMs = Math.min(now - row.since, at - facts.listeningSince);
   return waits * (MISSED_MAX * row.terms.periodMs + FAILOVER_MS) - silentMs;
 }
 
+/** Fires the alert that a shard is down. Returns the row with `isDeferred` updated. */
 function raiseDownAlert(tx: Transaction, name: string, row: ForwardingShard): ForwardingShard {
   const what = row.heardAt === 0 ? 'has never announced itself' : 'has stopped announcing itself';
   const texts = {
@@ -243,7 +249,7 @@ function downAlert(name: string): SourceAlert {
   return { kind: 'sender', check: SHARD_DOWN, labels: shardDownLabels(name) };
 }
 
-/** Marks a sender as having left. Its row stays until other shards have had time to raise its alerts. */
+/** Marks a forwarding shard as having left. Its row stays until other shards have had time to raise its alerts. */
 function leave(
   tx: Transaction,
   name: string,

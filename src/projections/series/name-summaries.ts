@@ -43,6 +43,7 @@ export function summaryOf(page: Page<string>): Summary | undefined {
   return summaries.get(page);
 }
 
+/** Whether a page may have a matching name. If false, it certainly has none. */
 export function mayHave({ ofPage }: Summary, needed: NeededBits): boolean {
   for (const bit of needed.ofPage) {
     if (((ofPage[bit >>> 5] as number) & (1 << bit)) === 0) return false;

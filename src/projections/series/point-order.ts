@@ -74,6 +74,7 @@ export function isOlderPoint(tx: Transaction, newest: NewestPoint, time: number)
   return listeningTime(tx.facts, tx.at) - older.since < disorderMs(newest);
 }
 
+/** Counts an out-of-order point, in order to detect that the sender's clock was set back. */
 export function noteOlderPoint(tx: Transaction, id: number, newest: NewestPoint): void {
   const { count = 0, since = listeningTime(tx.facts, tx.at) } = newest.older ?? {};
   if (count >= OLDER_POINTS_MIN) return;

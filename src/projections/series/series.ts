@@ -46,7 +46,7 @@ import { pointWithoutTime } from '../windows/points.ts';
 /** The key prefix of the timers of `missing` checks. */
 export const MISSING_TIMER = 'missing:';
 
-/** The number of new names to register before yielding to the event loop. That takes tens of milliseconds. */
+/** The number of new names to register before yielding to the event loop. That takes about ten milliseconds. */
 const NAMES_PER_YIELD = 2_048;
 /**
  * The number of rows to visit before yielding. It also bounds the search for a name's checks, which is slow if many

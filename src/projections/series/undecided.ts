@@ -12,6 +12,7 @@ import { hasRule } from '../rules.ts';
 import { shardOf } from '../match/ownership.ts';
 import type { Transaction } from '../transaction.ts';
 
+/** Whether a condition has a `recover` level that differs from its threshold. */
 export function hasRecover({ high, low, recoverHigh, recoverLow }: Condition): boolean {
   return recoverHigh !== high || recoverLow !== low;
 }

@@ -1,6 +1,6 @@
 /**
- * Implements `AlertSource` for heartbeats and for forwarding clusters (senders). Each has one alert while it is down,
- * and that alert is never pending.
+ * Implements `AlertSource` for heartbeats and for forwarding shards. Each has one alert while it is down, and that
+ * alert is never pending.
  */
 
 import { labelValue, sameLabels, type Labels } from '../../commands/labels.ts';

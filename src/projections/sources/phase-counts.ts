@@ -86,6 +86,7 @@ export function isSpent(budget: RowBudget): boolean {
   return --budget.rows < 0;
 }
 
+/** Whether two versions of a row differ in their pending or deferred alerts. */
 export function differInWaiting<Row>(
   before: Row | undefined,
   after: Row | undefined,

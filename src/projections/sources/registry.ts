@@ -39,6 +39,7 @@ export function* waitingAlerts(state: State): Generator<WaitingAlert> {
   for (const alert of waitingAlertsInSteps(state)) if (alert !== undefined) yield alert;
 }
 
+/** Returns the pending or deferred alert with these labels from any source, or undefined if there is none. */
 export function waitingAlertOf(view: StateView, labels: Labels): WaitingAlert | undefined {
   for (const source of ALL) {
     const alert = source.waitingWith(view, labels);

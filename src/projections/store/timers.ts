@@ -38,9 +38,9 @@ export interface TimerChange extends Timer {
 const CHANGES_PER_YIELD = 4_096;
 
 /**
- * Like {@link changedTimers}, but yields while it works. Many changes are applied one directory at a time, so that each
- * page is copied only once or twice. Otherwise each batch would copy the pages again, the copies would reach V8's old
- * generation, and a million timers would leave a gigabyte of garbage.
+ * Like {@link changedTimers}, but yields while it works. Many changes are applied one directory at a time.
+ * Otherwise every batch would copy the same pages again, these copies would reach V8's old generation, and a million
+ * timers would leave a gigabyte of garbage.
  */
 export function* changedTimersInSteps(
   timers: Timers,

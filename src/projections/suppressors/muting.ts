@@ -46,6 +46,7 @@ export function mutingIntervalsOf(
   return [...muted, ...route.activeIntervals.map((name) => `outside ${name}`)];
 }
 
+/** Whether the instant `now` lies within a time interval. */
 export function intervalHolds(
   interval: TimeInterval,
   now: number,

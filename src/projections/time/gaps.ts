@@ -14,8 +14,8 @@ import type { LeaderBegan } from '../transitions.ts';
 import { hasRule } from '../rules.ts';
 
 /**
- * After a gap longer than this, senders get extra time to reconnect. The inputs of a shorter gap are probably still
- * queued at a member, or will be sent again.
+ * After a gap longer than this, senders get extra time to reconnect. The inputs of a shorter gap may still be
+ * queued at a member, or be sent again.
  */
 const LONG_GAP_MS = 10_000;
 /**
