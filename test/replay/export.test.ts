@@ -149,24 +149,28 @@ describe('tocsin export --redact', () => {
     expect(text).not.toMatch(/web-07|rack12|ops-chat|\bben\b|fra\b/);
   });
 
-  it('leaves no trace of a secret, wherever it stood', async () => {
-    const node = await temporaryFolder();
-    await record(node, { batches: hostile().log, snapshotsAt: [8] });
-    const { code, out, talk } = await exported(
-      node,
-      { from: { kind: 'index', index: 9 }, to: null },
-      [],
-    );
-    expect(talk).not.toContain('error');
-    expect(code).toBe(0);
-    const texts = await everythingIn(out);
-    expect(texts.length).toBeGreaterThan(10);
-    for (const text of texts) expect(text.toLowerCase()).not.toContain(SECRET);
-    // The same in the directory of the node, or the search proves nothing.
-    expect(
-      (await everythingIn(node)).filter((text) => text.includes(SECRET)).length,
-    ).toBeGreaterThan(10);
-  });
+  // Late in the log, the state also has failed attempts, and alerts that a silence has withheld.
+  it.each([8, hostile().log.length - 3])(
+    'leaves no trace of a secret, in the state at entry %i or after it',
+    async (index) => {
+      const node = await temporaryFolder();
+      await record(node, { batches: hostile().log, snapshotsAt: [index] });
+      const { code, out, talk } = await exported(
+        node,
+        { from: { kind: 'index', index: index + 1 }, to: null },
+        [],
+      );
+      expect(talk).not.toContain('error');
+      expect(code).toBe(0);
+      const texts = await everythingIn(out);
+      expect(texts.length).toBeGreaterThan(5);
+      for (const text of texts) expect(text.toLowerCase()).not.toContain(SECRET);
+      // The same in the directory of the node, or the search proves nothing.
+      expect(
+        (await everythingIn(node)).filter((text) => text.includes(SECRET)).length,
+      ).toBeGreaterThan(10);
+    },
+  );
 
   it('has a configuration that is valid and routes as before', async () => {
     const node = await temporaryFolder();

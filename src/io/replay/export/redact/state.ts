@@ -166,7 +166,7 @@ const NOTIFICATION: Redactors<Notification, RowContext> = {
       list.map(([key, author]) => [fingerprint(key, context), field.person(author, context)]),
   },
   lastResult: emptyString,
-  attempts: { node: keep, result: keep },
+  attempts: { node: field.node, result: emptyString },
 };
 
 type Tables = Omit<State, 'config' | 'definitions'>;
@@ -201,7 +201,7 @@ const TABLES: Redactors<Tables, StateContext> = {
   digests: tableOf(integration, { groups: each(groupKey), owed: keep }),
   groups: tableOf(groupKey, GROUP),
   silences: tableOf(keep, field.SILENCE),
-  withheld: tableOf(keep, { latest: mapOf(keep, { labels: keep }) }),
+  withheld: tableOf(keep, { latest: mapOf(fingerprint, { labels: emptyString }) }),
   notifications: tableOf(keep, NOTIFICATION),
   failures: tableOf(integration, { lastResult: emptyString }),
   heartbeats: tableOf(field.alertName, {
