@@ -53,6 +53,11 @@ function* variantsOf(value: unknown, path: string): Generator<readonly [string, 
 }
 
 describe('the changes between two configurations', () => {
+  test('include `stale_after` of a plain check', () => {
+    const changed = withConfig({ checks: [{ ...WARNING, staleAfterMs: 60_000 }, CRITICAL] });
+    expect(JSON.stringify(changesBetween(PLAIN, changed))).toContain('stale_after');
+  });
+
   test('leave out no value but the path and the text of the file', () => {
     // A new field does not compile until it is here.
     const whole: Required<Applied> = {

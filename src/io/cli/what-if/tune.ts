@@ -95,9 +95,7 @@ const KNOBS: readonly Knob[] = [
     'keepFiringMs',
   ),
   ofCheck('cooldown', (check) => durationText(isPlain(check) ? 0 : check.cooldownMs)),
-  ofCheck('stale-after', (check) =>
-    durationText(isPlain(check) ? STALE_AFTER_MS : check.staleAfterMs),
-  ),
+  ofCheck('stale-after', (check) => durationText(check.staleAfterMs ?? STALE_AFTER_MS)),
   ...(['grace', 'interval'] as const).map((flag): Knob => ({
     flag,
     isOfCheck: true,

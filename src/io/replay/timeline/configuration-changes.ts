@@ -249,7 +249,7 @@ function keysOf(check: AnyCheck): object {
     for: among === null ? durationText(forMs) : `${among.count} of ${among.readings}`,
     keepFiringForMs: own?.keepFiringMs ?? 0,
     cooldownMs: own?.cooldownMs ?? 0,
-    staleAfterMs: own?.staleAfterMs ?? STALE_AFTER_MS,
+    staleAfterMs: check.staleAfterMs ?? STALE_AFTER_MS,
     noData: own?.noData ?? 'keep',
     labels,
     annotations,
