@@ -1,6 +1,6 @@
 /**
  * The JSON Schemas for editors: keys and types from the schemas of the readers, descriptions from
- * the tables of docs/configuration.md, the pages on on-call and docs/web-configuration.md.
+ * the tables of docs/configuration.md, docs/monitors.md, the pages on on-call and docs/web-configuration.md.
  */
 
 import { duration, fields, flag, goDuration, maybe } from '../../src/io/schema/fields.ts';
@@ -37,7 +37,9 @@ const DEFINITIONS = {
 export const CONFIGURATION = documented(
   'Tocsin configuration',
   jsonSchemaOf(fields(SECTIONS)),
-  ['configuration.md', 'on-call.md', 'schedules.md', 'fallbacks.md'].map(readPage).join(''),
+  ['configuration.md', 'monitors.md', 'on-call.md', 'schedules.md', 'fallbacks.md']
+    .map(readPage)
+    .join(''),
 );
 export const WEB_CONFIGURATION = documented(
   'Tocsin web configuration',
