@@ -92,7 +92,7 @@ export class Decisions {
     for (const fingerprint of [...firing, ...resolved]) {
       for (const decision of this.#naming.get(nameOf(integration, fingerprint)) ?? []) {
         const distanceMs = Math.max(decision.decidedAt - at, at - decision.until, 0);
-        // On a tie, prefer the decision of the notification's own group to those of other groups with the same alert.
+        // On a tie, prefer the decision of the notification's own group to that alert's other groups.
         const isNearer =
           distanceMs < leastMs || (distanceMs === leastMs && decision.group === group);
         if (!isNearer) continue;

@@ -29,7 +29,7 @@ export interface Without {
   readonly target: string;
   readonly at: number;
   /**
-   * `was` counts the notifications that were delivered, and `would` counts those that would have been delivered without
+   * `was` is the number of notifications that were delivered. `would` is the number that would have been delivered without
    * the change.
    */
   readonly was: number;

@@ -102,7 +102,7 @@ type MessagePair = Pair<WhatIfMessage>;
  */
 const ALERTS_PAIRED = 64;
 
-/** Pairs messages with the same content first, and then those that have an alert in common. */
+/** Pairs messages with the same content first, and then messages that have an alert in common. */
 function pairingRules(toleranceMs: number): PairingRules<WhatIfMessage> {
   return {
     passes: [
