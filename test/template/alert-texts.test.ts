@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { labelsFrom } from '../../src/commands/labels.ts';
-import { alertTexts, faultOfText } from '../../src/io/template/alert-texts.ts';
+import { alertTexts, annotationErrorOf } from '../../src/io/template/alert-texts.ts';
 import { BASE, configOf, warningsOf } from '../config/reading.ts';
 import { hasTool } from '../support/tools.ts';
 
@@ -117,7 +117,7 @@ describe('a text that is not a template', () => {
       'function "query" not defined: a check has its reading and no other series',
     ],
   ])('%s', (text, fault) => {
-    expect(faultOfText(text)).toBe(fault);
+    expect(annotationErrorOf(text)).toBe(fault);
   });
 });
 

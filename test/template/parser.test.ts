@@ -1,7 +1,7 @@
 /** The parser: which templates are none, and what the message says of each. */
 
 import { describe, expect, it } from 'vitest';
-import { placeOf } from '../../src/io/template/parse/ast.ts';
+import { positionOf } from '../../src/io/template/parse/ast.ts';
 import { parseSource } from '../../src/io/template/parse/parser.ts';
 
 const options = {
@@ -71,7 +71,7 @@ describe('template parser: the tree', () => {
 
   it('knows where each node begins', () => {
     const [, action] = parse('a\nbc{{ len .A }}').main;
-    expect(action && placeOf(action)).toEqual({ file: 'a.tmpl', line: 2, column: 3 });
+    expect(action && positionOf(action)).toEqual({ file: 'a.tmpl', line: 2, column: 3 });
   });
 
   it('keeps what a block defines, and calls it in its place', () => {

@@ -83,7 +83,7 @@ describe('templates: one name space of several files', () => {
 
   it('names the file, the line and the column of a fault inside a template', () => {
     const fault = faultOf('{{ template "a" . }}', '{{ define "a" }}\n  {{ .Nope }}{{ end }}');
-    expect(fault.place).toEqual({ file: '0.tmpl', line: 2, column: 6 });
+    expect(fault.position).toEqual({ file: '0.tmpl', line: 2, column: 6 });
     expect(fault.reason).toBe("can't evaluate field Nope in type template.Data");
   });
 });

@@ -14,7 +14,7 @@ import type { Spend } from '../template/alert-texts.ts';
 import { allowanceOf, Budget } from '../template/budget.ts';
 import { TemplateError } from '../template/errors.ts';
 import { TEMPLATE_LIMITS } from '../template/limits.ts';
-import { htmlEscaped } from '../template/quoting.ts';
+import { escapeHtml } from '../template/quoting.ts';
 import { routeLabelRenderer } from '../template/route-labels.ts';
 import type { Allowance, GoValue, RenderContext, Zones } from '../template/values.ts';
 import { byPriority } from './alert-priority.ts';
@@ -157,7 +157,7 @@ export function notificationTexts(
     const link = Tocsin?.ackURL === undefined ? '' : ` Acknowledge: ${Tocsin.ackURL}`;
     title ??= cutText(DEFAULTS.text(SUMMARY, dot(), context), SUMMARY_PART_MAX);
     const text = `${title} (${cutText(message, SUMMARY_PART_MAX)})${link}`;
-    return type === 'html' ? htmlEscaped(text) : text;
+    return type === 'html' ? escapeHtml(text) : text;
   };
   return {
     data,

@@ -12,7 +12,7 @@ import { labelPairs, labelValue, type Labels } from '../../commands/labels.ts';
 import type { AlertTexts } from '../../projections/views.ts';
 import { allowanceOf, Budget } from './budget.ts';
 import { OutputLimitError, TemplateError } from './errors.ts';
-import { programOf, rendered } from './executor.ts';
+import { programOf, renderProgram } from './executor.ts';
 import { mapOf } from './functions/functions.ts';
 import { TEMPLATE_LIMITS } from './limits.ts';
 import type { FunctionSet } from './operands.ts';
@@ -44,13 +44,13 @@ export interface Excess {
 
 /** Returns the rendered annotations of an alert, in an object without a prototype. */
 export function alertTexts(alert: AlertTexts, spend?: Spend): Readonly<Record<string, string>> {
-  return renderedTexts(alert, spend);
+  return renderAnnotations(alert, spend);
 }
 
 /** Returns the first annotation that exceeds the budget of its alert, or null if all annotations fit. */
 export function firstExcess(alert: AlertTexts): Excess | null {
   const found: Excess[] = [];
-  renderedTexts(alert, undefined, found);
+  renderAnnotations(alert, undefined, found);
   return found[0] ?? null;
 }
 
@@ -58,7 +58,7 @@ export function firstExcess(alert: AlertTexts): Excess | null {
  * Renders the annotations. If `excesses` is given, rendering stops at the first annotation that exceeds the budget, and
  * that annotation is added to `excesses`.
  */
-function renderedTexts(
+function renderAnnotations(
   { annotations, labels, value }: AlertTexts,
   spend?: Spend,
   excesses?: Excess[],
@@ -78,7 +78,7 @@ function renderedTexts(
     const input = { labels, value: shown, data: () => (data ??= dataOf(labels, shown)) };
     texts[name] = budget.spendOn(text, TEMPLATE_LIMITS.annotationSteps, (allowance) => {
       try {
-        return ready.of(text)(input, allowance);
+        return compiledAnnotations.of(text)(input, allowance);
       } catch (error) {
         if (!(error instanceof TemplateError)) throw error;
         if (error.overLimit) excesses?.push({ name, reason: excessText(error) });
@@ -103,9 +103,9 @@ function excessText(error: TemplateError): string {
 }
 
 /** Returns why `text` is not a valid annotation template, or null if it is valid. */
-export function faultOfText(text: string): string | null {
+export function annotationErrorOf(text: string): string | null {
   try {
-    return text.includes('{{') ? unknownField(parsed(text)) : null;
+    return text.includes('{{') ? unknownField(parseAnnotation(text)) : null;
   } catch (error) {
     if (error instanceof TemplateError) return error.reason;
     throw error;
@@ -129,11 +129,11 @@ const TRIAL_FUNCTIONS: FunctionSet = new Map([
  * Renders a template with empty data, and returns the error message if it reads a field that does not exist; otherwise
  * null. For example, `{{ .Host }}` parses but can never be rendered. It is probably a placeholder of another program.
  */
-function unknownField({ main, source }: ReturnType<typeof parsed>): string | null {
+function unknownField({ main, source }: ReturnType<typeof parseAnnotation>): string | null {
   const program = programOf(main, TRIAL_FUNCTIONS);
   const context = { ...CONTEXT, allowance: allowanceOf(TRIAL) };
   try {
-    rendered(program, { source, offset: 0 }, dataOf([], 0), context, () => undefined);
+    renderProgram(program, { source, offset: 0 }, dataOf([], 0), context, () => undefined);
     return null;
   } catch (error) {
     if (!(error instanceof TemplateError)) throw error;
@@ -159,9 +159,11 @@ interface Input {
 }
 
 /** An annotation template that is ready to be rendered. Throws {@link TemplateError}. */
-type Ready = (input: Input, allowance: Allowance) => string;
+type CompiledAnnotation = (input: Input, allowance: Allowance) => string;
 
-const ready = new ParsedTexts((text) => (isPlain(text) ? plainText(text) : templateText(text)));
+const compiledAnnotations = new ParsedTexts((text) =>
+  isPlain(text) ? compilePlain(text) : compileTemplate(text),
+);
 
 /**
  * Matches an action that has only a label or the value. Most annotations use nothing else, and earlier builds supported
@@ -173,7 +175,7 @@ function isPlain(text: string): boolean {
   return !text.replace(PLAIN, '').includes('{{');
 }
 
-function plainText(text: string): Ready {
+function compilePlain(text: string): CompiledAnnotation {
   const at = { source: { name: 'text', text }, offset: 0 };
   // Even indexes hold literal text. Odd indexes hold the name of a label, or undefined for the value.
   const pieces: readonly (string | undefined)[] = text.split(PLAIN);
@@ -215,18 +217,24 @@ const ACTION =
 /** Matches the start of an action that has only the value, with or without trim markers. */
 const SHOWN_VALUE = /^(\{\{-?\s+|\{\{)(?:\$value|\.Value)(?=\s*\}\}|\s+-\}\})/;
 
-function templateText(text: string): Ready {
-  const { main, source } = parsedOrNull(text) ?? {};
+function compileTemplate(text: string): CompiledAnnotation {
+  const { main, source } = tryParseAnnotation(text) ?? {};
   // If the annotation is not a valid template, substitute only plain labels and the value, and keep the rest as it is.
-  if (main === undefined || source === undefined) return plainText(text);
+  if (main === undefined || source === undefined) return compilePlain(text);
   const program = programOf(main, RULE_FUNCTIONS);
   return ({ data }, allowance) =>
-    rendered(program, { source, offset: 0 }, data(), { ...CONTEXT, allowance }, () => undefined);
+    renderProgram(
+      program,
+      { source, offset: 0 },
+      data(),
+      { ...CONTEXT, allowance },
+      () => undefined,
+    );
 }
 
-function parsedOrNull(text: string): ReturnType<typeof parsed> | null {
+function tryParseAnnotation(text: string): ReturnType<typeof parseAnnotation> | null {
   try {
-    const template = parsed(text);
+    const template = parseAnnotation(text);
     return unknownField(template) === null ? template : null;
   } catch (error) {
     if (error instanceof TemplateError) return null;
@@ -234,7 +242,7 @@ function parsedOrNull(text: string): ReturnType<typeof parsed> | null {
   }
 }
 
-function parsed(text: string) {
+function parseAnnotation(text: string) {
   const shown = text.replace(ACTION, (action) => action.replace(SHOWN_VALUE, '$1$$plainValue'));
   const source = { name: 'text', text: VARIABLES + shown };
   const { main } = parseSource(source, {

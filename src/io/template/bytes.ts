@@ -59,7 +59,7 @@ export function bytesOf(text: string): Uint8Array {
 const LONE_BYTES = /[\udc80-\udcff]+/gu;
 
 /** Replaces adjacent lone bytes that form valid UTF-8 by the characters that they encode. */
-export function joinedBytes(text: string): string {
+export function joinLoneBytes(text: string): string {
   if (text.isWellFormed()) return text;
   return text.replace(LONE_BYTES, (run) =>
     run.length === 1

@@ -4,7 +4,7 @@
  */
 
 import { sortedKeys } from './format.ts';
-import { joined, mapOf } from './functions/functions.ts';
+import { joinList, mapOf } from './functions/functions.ts';
 import { onCallValue, type OnCallData } from './on-call-data.ts';
 import { ZERO_TIME } from './time.ts';
 import { STRINGS } from './types.ts';
@@ -131,7 +131,7 @@ const TEXTS: GoListType = {
       'Join',
       {
         parameters: ['string'],
-        call: ([separator], run, self) => joined(self as GoList, textArgument(separator), run),
+        call: ([separator], run, self) => joinList(self as GoList, textArgument(separator), run),
       } satisfies GoFunction,
     ],
   ]),
@@ -144,9 +144,9 @@ const PAIRS: GoListType = {
   element: 'struct',
   text: pairsText,
   methods: new Map([
-    ['Names', ofItems((pairs) => fieldsOf(pairs, 'Name'))],
-    ['Values', ofItems((pairs) => fieldsOf(pairs, 'Value'))],
-    ['String', ofItems(pairsText)],
+    ['Names', listMethod((pairs) => fieldsOf(pairs, 'Name'))],
+    ['Values', listMethod((pairs) => fieldsOf(pairs, 'Value'))],
+    ['String', listMethod(pairsText)],
   ]),
 };
 
@@ -155,14 +155,14 @@ const KV: GoMapType = {
   missing: '',
   text: (labels) => pairsText(sortedPairs(labels as GoMap)),
   methods: new Map([
-    ['SortedPairs', counted(sortedPairs)],
-    ['Names', counted((labels) => fieldsOf(sortedPairs(labels), 'Name'))],
-    ['Values', counted((labels) => fieldsOf(sortedPairs(labels), 'Value'))],
+    ['SortedPairs', labelsMethod(sortedPairs)],
+    ['Names', labelsMethod((labels) => fieldsOf(sortedPairs(labels), 'Name'))],
+    ['Values', labelsMethod((labels) => fieldsOf(sortedPairs(labels), 'Value'))],
     [
       'Remove',
       { parameters: ['[]string'], call: ([names], run, self) => without(self, names, run) },
     ],
-    ['String', counted((labels) => pairsText(sortedPairs(labels)))],
+    ['String', labelsMethod((labels) => pairsText(sortedPairs(labels)))],
   ]),
 };
 
@@ -187,8 +187,8 @@ const ALERTS: GoListType = {
   name: 'template.Alerts',
   element: 'struct',
   methods: new Map([
-    ['Firing', ofItems((alerts) => withStatus(alerts, 'firing'))],
-    ['Resolved', ofItems((alerts) => withStatus(alerts, 'resolved'))],
+    ['Firing', listMethod((alerts) => withStatus(alerts, 'firing'))],
+    ['Resolved', listMethod((alerts) => withStatus(alerts, 'resolved'))],
   ]),
 };
 
@@ -222,7 +222,7 @@ const NOT_ON_CALL = onCallValue({});
 const ITEMS_PER_STEP = 16;
 
 /** Returns a method that scans a list, and is charged by the length of the list. */
-function ofItems(get: (list: GoValue) => GoValue): GoFunction {
+function listMethod(get: (list: GoValue) => GoValue): GoFunction {
   return {
     parameters: [],
     call: (_args, run, self) => {
@@ -235,7 +235,7 @@ function ofItems(get: (list: GoValue) => GoValue): GoFunction {
 /**
  * Returns a method of `KV`. It is charged by the number of labels if it returns a list, and a fixed amount otherwise.
  */
-function counted(get: (labels: GoMap) => GoValue): GoFunction {
+function labelsMethod(get: (labels: GoMap) => GoValue): GoFunction {
   return {
     parameters: [],
     call: (_args, run, self) => {

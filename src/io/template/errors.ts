@@ -1,10 +1,10 @@
 /** The errors of parsing or executing a template. Each has the position in the source where it occurred. */
 
-import { placeOf, type At, type TextPosition } from './parse/ast.ts';
+import { positionOf, type At, type TextPosition } from './parse/ast.ts';
 
 export class TemplateError extends Error {
   override readonly name = 'TemplateError';
-  readonly place: TextPosition;
+  readonly position: TextPosition;
   /** UTF-16 code units from the start of the source. */
   readonly offset: number;
   /** The message without the position. */
@@ -13,9 +13,9 @@ export class TemplateError extends Error {
   readonly overLimit: boolean;
 
   constructor(at: At, reason: string, overLimit = false) {
-    const place = placeOf(at);
-    super(`${place.file}:${place.line}:${place.column}: ${reason}`);
-    this.place = place;
+    const position = positionOf(at);
+    super(`${position.file}:${position.line}:${position.column}: ${reason}`);
+    this.position = position;
     this.offset = at.offset;
     this.reason = reason;
     this.overLimit = overLimit;

@@ -7,12 +7,12 @@
  */
 
 import type { At, BranchNode, CallNode, Node, Pipeline, RangeNode } from './parse/ast.ts';
-import { joinedBytes } from './bytes.ts';
+import { joinLoneBytes } from './bytes.ts';
 import { TemplateError } from './errors.ts';
 import { sortedKeys, textOf } from './format.ts';
 import { TEMPLATE_LIMITS } from './limits.ts';
 import { Operands, Scope, type FunctionSet } from './operands.ts';
-import { faultOf, Run, tooLarge, type Frame, type Lookup, type Program } from './run.ts';
+import { toTemplateError, Run, tooLarge, type Frame, type Lookup, type Program } from './run.ts';
 import { isTrue, scalarOf, typeName } from './types.ts';
 import { GoList, GoMap, GoNamed, type GoValue, type RenderContext } from './values.ts';
 
@@ -20,15 +20,15 @@ import { GoList, GoMap, GoNamed, type GoValue, type RenderContext } from './valu
 type Outcome = 'done' | 'break' | 'continue';
 
 /** The compiled form of one node, or of a list of nodes. Calling it renders them. */
-type Step = (frame: Frame) => Outcome;
+type Renderer = (frame: Frame) => Outcome;
 
 /** Returns a program for the body of a template. The body is compiled when it is first rendered. */
 export function programOf(body: readonly Node[], functions: FunctionSet): Program {
-  let step: Step | null = null;
+  let renderer: Renderer | null = null;
   return {
     render: (frame) => {
-      step ??= new Compiler(functions).list(body);
-      step(frame);
+      renderer ??= new Compiler(functions).list(body);
+      renderer(frame);
     },
   };
 }
@@ -37,7 +37,7 @@ export function programOf(body: readonly Node[], functions: FunctionSet): Progra
  * Renders a program with `data` as its dot. `at` is the start of the template; errors that have no better position are
  * reported there.
  */
-export function rendered(
+export function renderProgram(
   program: Program,
   at: At,
   data: GoValue,
@@ -51,7 +51,7 @@ export function rendered(
     throw error instanceof RangeError ? tooLarge(at) : error;
   }
   const { output } = run;
-  return output.isWellFormed() ? output : joinedBytes(output).toWellFormed();
+  return output.isWellFormed() ? output : joinLoneBytes(output).toWellFormed();
 }
 
 class Compiler {
@@ -62,20 +62,20 @@ class Compiler {
     this.#operands = new Operands(functions, this.#scope);
   }
 
-  list(nodes: readonly Node[]): Step {
-    const steps = nodes.map((node) => this.#node(node));
-    const [first] = steps;
-    if (first !== undefined && steps.length === 1) return first;
+  list(nodes: readonly Node[]): Renderer {
+    const renderers = nodes.map((node) => this.#node(node));
+    const [first] = renderers;
+    if (first !== undefined && renderers.length === 1) return first;
     return (frame) => {
-      for (const step of steps) {
-        const outcome = step(frame);
+      for (const renderer of renderers) {
+        const outcome = renderer(frame);
         if (outcome !== 'done') return outcome;
       }
       return 'done';
     };
   }
 
-  #node(node: Node): Step {
+  #node(node: Node): Renderer {
     switch (node.kind) {
       case 'text':
         return ({ run }) => {
@@ -97,7 +97,7 @@ class Compiler {
     }
   }
 
-  #action(pipeline: Pipeline): Step {
+  #action(pipeline: Pipeline): Renderer {
     const value = this.#operands.pipeline(pipeline);
     const isSilent = pipeline.variables.length > 0;
     return (frame) => {
@@ -105,12 +105,12 @@ class Compiler {
       run.step(pipeline);
       const result = value(frame);
       if (isSilent) return 'done';
-      run.write(typeof result === 'string' ? result : printed(result, run, pipeline), pipeline);
+      run.write(typeof result === 'string' ? result : printValue(result, run, pipeline), pipeline);
       return 'done';
     };
   }
 
-  #branches({ kind, branches, otherwise }: BranchNode): Step {
+  #branches({ kind, branches, otherwise }: BranchNode): Renderer {
     const all = branches.map(({ pipeline, body }) => ({
       pipeline,
       value: this.#operands.pipeline(pipeline),
@@ -127,7 +127,7 @@ class Compiler {
     };
   }
 
-  #range(node: RangeNode): Step {
+  #range(node: RangeNode): Renderer {
     const { pipeline } = node;
     const value = this.#operands.pipeline(pipeline);
     const slots = pipeline.variables.map((name) => this.#scope.slotOf(name) ?? 0);
@@ -154,7 +154,7 @@ class Compiler {
     };
   }
 
-  #call(node: CallNode): Step {
+  #call(node: CallNode): Renderer {
     const value = node.pipeline === null ? () => null : this.#operands.pipeline(node.pipeline);
     return (frame) => {
       const { run } = frame;
@@ -176,7 +176,7 @@ class Compiler {
   }
 }
 
-function withDot(frame: Frame, dot: GoValue, body: Step): Outcome {
+function withDot(frame: Frame, dot: GoValue, body: Renderer): Outcome {
   const before = frame.dot;
   frame.dot = dot;
   const outcome = body(frame);
@@ -184,12 +184,12 @@ function withDot(frame: Frame, dot: GoValue, body: Step): Outcome {
   return outcome;
 }
 
-function printed(value: GoValue, run: Run, at: At): string {
+function printValue(value: GoValue, run: Run, at: At): string {
   if (value === null) return '<no value>';
   try {
     return textOf(value, run);
   } catch (error) {
-    throw faultOf(error, at, 'error printing a value');
+    throw toTemplateError(error, at, 'error printing a value');
   }
 }
 

@@ -55,7 +55,7 @@ function fixed(size: number, precision: number): string {
     return positional(decimal, Math.max(0, decimal.digits.length - 1 - decimal.exponent));
   }
   const decimals = Math.min(precision, DIGITS_MAX);
-  const digits = String(scaled(size, decimals)).padStart(decimals + 1, '0');
+  const digits = String(timesPowerOfTen(size, decimals)).padStart(decimals + 1, '0');
   const point = digits.length - decimals;
   const part = digits.slice(point).padEnd(precision, '0');
   return digits.slice(0, point) + (part === '' ? '' : `.${part}`);
@@ -80,14 +80,14 @@ function significant(size: number, count: number): Decimal {
   // Try the neighbouring exponents too: the exponent of the shortest form can be off by one, and rounding can add a
   // digit.
   for (const exponent of [shortest.exponent, shortest.exponent - 1, shortest.exponent + 1]) {
-    const digits = String(scaled(size, wanted - 1 - exponent));
+    const digits = String(timesPowerOfTen(size, wanted - 1 - exponent));
     if (digits.length === wanted) return { digits, exponent };
   }
   return { digits: '1'.padEnd(wanted, '0'), exponent: shortest.exponent + 1 };
 }
 
 /** Returns `size` × 10^`power`, rounded half to even to an integer. */
-function scaled(size: number, power: number): bigint {
+function timesPowerOfTen(size: number, power: number): bigint {
   const [mantissa, exponent] = binaryParts(size);
   let above = mantissa;
   let below = 1n;

@@ -5,7 +5,7 @@
 
 import { byBytes, bytesOf, upperAscii } from './bytes.ts';
 import { binaryParts, floatText } from './floats.ts';
-import { canBackQuote, isPrinted, quoted } from './quoting.ts';
+import { canBackQuote, isPrinted, quoteString } from './quoting.ts';
 import { timeText } from './time-layout.ts';
 import { typeName, UINT8 } from './types.ts';
 import {
@@ -61,12 +61,12 @@ export function textOf(value: GoValue, run: GoRun): string {
       run.spend(FLOAT_STEPS);
       return floatText(value, 'g');
     default:
-      return formatted(value, 'v', NO_FLAGS, run);
+      return formatValue(value, 'v', NO_FLAGS, run);
   }
 }
 
 /** Formats a value as `printf` does for one verb. `verb` is a single character. */
-export function formatted(value: GoValue, verb: string, flags: Flags, run: GoRun): string {
+export function formatValue(value: GoValue, verb: string, flags: Flags, run: GoRun): string {
   return new Formatter(flags, verb, run).top(value, verb);
 }
 
@@ -80,7 +80,7 @@ class Formatter {
   readonly #isGoSyntax: boolean;
   readonly #namesFields: boolean;
   /** True while printing the message for an unsuitable verb. Go does not call a value's `String` method there. */
-  #isFault = false;
+  #isInBadVerb = false;
 
   constructor(flags: Flags, verb: string, run: GoRun) {
     this.#run = run;
@@ -91,8 +91,8 @@ class Formatter {
   }
 
   top(value: GoValue, verb: string): string {
-    if (value === null) return /[Tv]/.test(verb) ? this.#padded('<nil>') : `%!${verb}(<nil>)`;
-    if (verb === 'T') return this.#padded(this.#cut(typeName(value)));
+    if (value === null) return /[Tv]/.test(verb) ? this.#pad('<nil>') : `%!${verb}(<nil>)`;
+    if (verb === 'T') return this.#pad(this.#cut(typeName(value)));
     return this.#any(value, verb);
   }
 
@@ -106,7 +106,7 @@ class Formatter {
       case 'number':
         return this.#float(value, verb);
       case 'boolean':
-        return /[tv]/.test(verb) ? this.#padded(String(value)) : this.#fault(value, verb);
+        return /[tv]/.test(verb) ? this.#pad(String(value)) : this.#badVerb(value, verb);
       default:
         return value === null ? '<nil>' : this.#object(value, verb);
     }
@@ -117,8 +117,8 @@ class Formatter {
     verb: string,
   ): string {
     // Go supports `%w` only for errors, and only in functions that create an error.
-    if (verb === 'w') return this.#fault(value, verb);
-    if (!this.#isFault && !this.#isGoSyntax && /[vsxXq]/.test(verb)) {
+    if (verb === 'w') return this.#badVerb(value, verb);
+    if (!this.#isInBadVerb && !this.#isGoSyntax && /[vsxXq]/.test(verb)) {
       const text = value instanceof GoTime ? this.#time(value) : value.type.text?.(value);
       if (text !== undefined) return this.#string(text, verb, text);
     }
@@ -128,7 +128,7 @@ class Formatter {
         : this.#integer(value.value, verb, value);
     }
     if (value instanceof GoTime)
-      return this.#isGoSyntax ? this.#time(value) : this.#fault(value, verb);
+      return this.#isGoSyntax ? this.#time(value) : this.#badVerb(value, verb);
     if (this.#isGoSyntax) return this.#goSyntax(value);
     if (value instanceof GoList) {
       return `[${value.items.map((item) => this.#any(item, verb)).join(' ')}]`;
@@ -171,25 +171,23 @@ class Formatter {
     this.#run.spend(text.length / COPIED_PER_STEP);
     switch (verb) {
       case 'v':
-        return this.#isGoSyntax
-          ? this.#quotedString(this.#cut(text))
-          : this.#padded(this.#cut(text));
+        return this.#isGoSyntax ? this.#quotedString(this.#cut(text)) : this.#pad(this.#cut(text));
       case 's':
-        return this.#padded(this.#cut(text));
+        return this.#pad(this.#cut(text));
       case 'q':
         return this.#quotedString(this.#cut(text));
       case 'x':
       case 'X':
         return this.#hexBytes(text, verb === 'X');
       default:
-        return this.#fault(value, verb);
+        return this.#badVerb(value, verb);
     }
   }
 
   #quotedString(text: string): string {
     this.#run.spend(text.length / 2);
-    if (this.#flags.sharp && canBackQuote(text)) return this.#padded(`\`${text}\``);
-    return this.#padded(quoted(text, '"', this.#flags.plus));
+    if (this.#flags.sharp && canBackQuote(text)) return this.#pad(`\`${text}\``);
+    return this.#pad(quoteString(text, '"', this.#flags.plus));
   }
 
   #hexBytes(text: string, isUpper: boolean): string {
@@ -203,7 +201,7 @@ class Formatter {
       : pairs.length > 0
         ? prefix + pairs.join('')
         : '';
-    return this.#padded(isUpper ? upperAscii(hex) : hex);
+    return this.#pad(isUpper ? upperAscii(hex) : hex);
   }
 
   #integer(value: bigint, verb: string, shown: GoValue): string {
@@ -224,26 +222,26 @@ class Formatter {
       case 'X':
         return upperAscii(this.#digits(value, 16, this.#flags.sharp ? '0x' : ''));
       case 'c':
-        return this.#padded(characterOf(value));
+        return this.#pad(characterOf(value));
       case 'q':
-        return this.#padded(quoted(characterOf(value), "'", this.#flags.plus));
+        return this.#pad(quoteString(characterOf(value), "'", this.#flags.plus));
       case 'U':
         return this.#codePoint(value);
       default:
-        return this.#fault(shown, verb);
+        return this.#badVerb(shown, verb);
     }
   }
 
   #digits(value: bigint, base: number, prefix: string): string {
     const { precision, width, zero, minus } = this.#flags;
     const size = value < 0n ? -value : value;
-    if (precision === 0 && size === 0n) return this.#padded('', false);
+    if (precision === 0 && size === 0n) return this.#pad('', false);
     const sign = this.#sign(value < 0n);
     const wanted = precision ?? (zero && !minus ? (width ?? 0) - sign.length : 0);
     this.#run.spend(wanted);
     const digits = size.toString(base).padStart(wanted, '0');
     const hasPrefix = prefix === '0' && digits.startsWith('0');
-    return this.#padded(sign + (hasPrefix ? '' : prefix) + digits, false);
+    return this.#pad(sign + (hasPrefix ? '' : prefix) + digits, false);
   }
 
   #codePoint(value: bigint): string {
@@ -256,7 +254,7 @@ class Formatter {
     const character = characterOf(value);
     const shows =
       this.#flags.sharp && isPrinted(character) && BigInt(character.codePointAt(0) ?? 0) === value;
-    return this.#padded(`U+${digits}${shows ? ` '${character}'` : ''}`, false);
+    return this.#pad(`U+${digits}${shows ? ` '${character}'` : ''}`, false);
   }
 
   #float(value: number, verb: string): string {
@@ -266,26 +264,26 @@ class Formatter {
       case 'v':
       case 'g':
       case 'G':
-        return this.#signed(
-          this.#pointed(floatText(value, 'g', precision ?? -1), precision ?? 6),
+        return this.#addSign(
+          this.#applySharp(floatText(value, 'g', precision ?? -1), precision ?? 6),
           verb === 'G',
         );
       case 'e':
       case 'E':
-        return this.#signed(this.#pointed(floatText(value, 'e', precision ?? 6)), verb === 'E');
+        return this.#addSign(this.#applySharp(floatText(value, 'e', precision ?? 6)), verb === 'E');
       case 'f':
       case 'F':
-        return this.#signed(this.#pointed(floatText(value, 'f', precision ?? 6)), false);
+        return this.#addSign(this.#applySharp(floatText(value, 'f', precision ?? 6)), false);
       case 'b':
-        return this.#signed(binaryText(value), false);
+        return this.#addSign(binaryText(value), false);
       case 'x':
       case 'X':
-        return this.#signed(
-          this.#pointed(hexText(value, precision), verb === 'x' ? (precision ?? 6) : 0),
+        return this.#addSign(
+          this.#applySharp(hexText(value, precision), verb === 'x' ? (precision ?? 6) : 0),
           verb === 'X',
         );
       default:
-        return this.#fault(value, verb);
+        return this.#badVerb(value, verb);
     }
   }
 
@@ -293,7 +291,7 @@ class Formatter {
    * Applies the `#` flag to a float: keeps the decimal point, and pads with zeros to `digits` significant digits. The x
    * of a hexadecimal number counts as a digit.
    */
-  #pointed(text: string, digits = 0): string {
+  #applySharp(text: string, digits = 0): string {
     if (!this.#flags.sharp || /[IN]/.test(text)) return text;
     const end = text.search(text.includes('x') ? /p/ : /e|$/);
     const mantissa = text.slice(0, end);
@@ -305,7 +303,7 @@ class Formatter {
   }
 
   /** Adds the sign and the padding to a number. Padding zeros go after the sign. */
-  #signed(text: string, isUpper: boolean): string {
+  #addSign(text: string, isUpper: boolean): string {
     const { plus, space, zero, minus, width } = this.#flags;
     const isNumber = !/[IN]/.test(text);
     const digits = text.replace(/^[+-]/, '');
@@ -313,7 +311,7 @@ class Formatter {
     const isInfinite = digits === 'Inf';
     const sign = isNegative ? '-' : plus ? '+' : space ? ' ' : isInfinite ? '+' : '';
     const shown = isUpper && isNumber ? upperAscii(digits) : digits;
-    if (!zero || minus || !isNumber) return this.#padded(sign + shown, false);
+    if (!zero || minus || !isNumber) return this.#pad(sign + shown, false);
     this.#run.spend(width ?? 0);
     return sign + shown.padStart((width ?? 0) - sign.length, '0');
   }
@@ -324,12 +322,12 @@ class Formatter {
   }
 
   /** Returns Go's message for a verb that does not suit the value, such as `%!d(string=x)`. */
-  #fault(value: GoValue, verb: string): string {
-    const before = this.#isFault;
+  #badVerb(value: GoValue, verb: string): string {
+    const before = this.#isInBadVerb;
     if (before) return '';
-    this.#isFault = true;
+    this.#isInBadVerb = true;
     const text = `%!${verb}(${typeName(value)}=${this.#any(value, 'v')})`;
-    this.#isFault = before;
+    this.#isInBadVerb = before;
     return text;
   }
 
@@ -340,7 +338,7 @@ class Formatter {
     return Array.from(text).slice(0, precision).join('');
   }
 
-  #padded(text: string, canZero = true): string {
+  #pad(text: string, canZero = true): string {
     const { width, minus, zero } = this.#flags;
     if (width === null || width <= text.length - text.length / 2) return text;
     this.#run.spend(text.length + width);

@@ -16,12 +16,12 @@ export type Part = string | number | Markup | readonly Part[];
 
 export function html(strings: TemplateStringsArray, ...parts: readonly Part[]): Markup {
   return new Markup(
-    strings.map((text, i) => text + (i < parts.length ? shown(parts[i] ?? '') : '')).join(''),
+    strings.map((text, i) => text + (i < parts.length ? renderPart(parts[i] ?? '') : '')).join(''),
   );
 }
 
-function shown(part: Part): string {
+function renderPart(part: Part): string {
   if (part instanceof Markup) return part.text;
-  if (typeof part === 'object') return part.map(shown).join('');
+  if (typeof part === 'object') return part.map(renderPart).join('');
   return String(part).replace(/[&<>"']/g, (char) => `&#${char.charCodeAt(0)};`);
 }

@@ -5,7 +5,7 @@
 
 import type { At, Command, Operand, Pipeline } from './parse/ast.ts';
 import { TemplateError } from './errors.ts';
-import { faultOf, type Frame } from './run.ts';
+import { toTemplateError, type Frame } from './run.ts';
 import { DURATION, LOCATION, duration, TIME_METHODS } from './time.ts';
 import { ANY_LIST, isTrue, STRINGS, typeName } from './types.ts';
 import {
@@ -282,7 +282,7 @@ export class Operands {
       const before = last === null ? null : last(frame);
       const given: GoValue[] = [];
       for (const value of values) given.push(value(frame));
-      if (last !== null) given.push(checked(before, lastParameter, at));
+      if (last !== null) given.push(checkArgument(before, lastParameter, at));
       try {
         const result = called.call(given, run, self);
         // Charge for the length of the result now. JavaScript concatenates strings lazily, and pays for their whole
@@ -290,7 +290,7 @@ export class Operands {
         if (typeof result === 'string') run.spend(result.length / 16);
         return result;
       } catch (error) {
-        throw faultOf(error, at, what);
+        throw toTemplateError(error, at, what);
       }
     };
   }
@@ -315,7 +315,7 @@ export class Operands {
       }
       default: {
         const value = this.#value(operand);
-        return isAny ? value : (frame) => checked(value(frame), parameter, operand);
+        return isAny ? value : (frame) => checkArgument(value(frame), parameter, operand);
       }
     }
   }
@@ -359,7 +359,7 @@ function emptyOf(parameter: GoParameter): GoValue | undefined {
   return parameter === '[]interface {}' ? new GoList(ANY_LIST, []) : undefined;
 }
 
-function checked(value: GoValue, parameter: GoParameter, at: At): GoValue {
+function checkArgument(value: GoValue, parameter: GoParameter, at: At): GoValue {
   if (parameter === 'any' || parameter === 'value' || suits(value, parameter)) return value;
   if (value !== null) {
     const reason = `wrong type for value; expected ${parameter}; got ${typeName(value)}`;

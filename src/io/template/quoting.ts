@@ -18,13 +18,13 @@ const QUOTE_ESCAPES: Readonly<Record<string, string>> = {
 };
 
 /** Quotes a string like Go's `strconv.Quote`, or like `QuoteToASCII` if `asciiOnly` is set. */
-export function quoted(text: string, quote: '"' | "'", asciiOnly = false): string {
+export function quoteString(text: string, quote: '"' | "'", asciiOnly = false): string {
   let inner = '';
-  for (const character of text) inner += escaped(character, quote, asciiOnly);
+  for (const character of text) inner += escapeCharacter(character, quote, asciiOnly);
   return quote + inner + quote;
 }
 
-function escaped(character: string, quote: string, asciiOnly: boolean): string {
+function escapeCharacter(character: string, quote: string, asciiOnly: boolean): string {
   if (character === quote) return `\\${quote}`;
   const simple = QUOTE_ESCAPES[character];
   if (simple !== undefined) return simple;
@@ -60,7 +60,7 @@ const HTML_ESCAPES: Readonly<Record<string, string>> = {
 };
 
 /** Implements the template function `html`. */
-export function htmlEscaped(text: string): string {
+export function escapeHtml(text: string): string {
   // oxlint-disable-next-line no-control-regex -- HTML does not allow NUL.
   return text.replace(/[\0"&'<>]/g, (character) => HTML_ESCAPES[character] ?? '');
 }
@@ -76,7 +76,7 @@ const JS_ESCAPES: Readonly<Record<string, string>> = {
 };
 
 /** Implements the template function `js`. A byte that is not part of a character is left unchanged. */
-export function jsEscaped(text: string): string {
+export function escapeJs(text: string): string {
   return text.replace(
     /[^\p{L}\p{M}\p{N}\p{P}\p{S} \x7f\udc80-\udcff]|[\\'"<>&=]/gu,
     (character) => {
@@ -87,7 +87,7 @@ export function jsEscaped(text: string): string {
 }
 
 /** Implements the template function `urlquery`, which is Go's `url.QueryEscape`. */
-export function queryEscaped(text: string): string {
+export function escapeQuery(text: string): string {
   if (/^[\w.~-]*$/.test(text)) return text;
   let query = '';
   for (const byte of bytesOf(text)) {

@@ -53,7 +53,7 @@ export class Run implements GoRun {
   }
 
   /**
-   * Charges for the work of a template function, and throws if the limit is exceeded. {@link faultOf} later adds a
+   * Charges for the work of a template function, and throws if the limit is exceeded. {@link toTemplateError} later adds a
    * position to that error.
    */
   readonly spend = (steps: number): void => {
@@ -105,7 +105,7 @@ class LimitError extends Error {
  * Converts an error that a template function threw to a `TemplateError` at `at`. A `TypeError` is returned unchanged,
  * so that a bug in Tocsin is not mistaken for a mistake in the template.
  */
-export function faultOf(error: unknown, at: At, what: string): unknown {
+export function toTemplateError(error: unknown, at: At, what: string): unknown {
   if (error instanceof LimitError) return new TemplateError(at, error.message, true);
   if (error instanceof RangeError) return tooLarge(at);
   if (!(error instanceof Error) || error instanceof TypeError || error instanceof TemplateError) {

@@ -4,7 +4,7 @@
  */
 
 import type { CallNode, Definition, Node, Source } from './parse/ast.ts';
-import { parsedSource, templatesOfFile } from './templates.ts';
+import { parseTemplates, templatesOfFile } from './templates.ts';
 
 export interface Survey {
   readonly definitions: ReadonlyMap<string, Definition>;
@@ -16,7 +16,7 @@ export interface Survey {
  * also counts as a template. Throws `TemplateError` if the source is invalid.
  */
 export function surveyOf(source: Source): Survey {
-  const parsed = parsedSource(source);
+  const parsed = parseTemplates(source);
   const bodies = [parsed.main, ...[...parsed.definitions.values()].map(({ body }) => body)];
   const definitions = source.name === '' ? parsed.definitions : templatesOfFile(source, parsed);
   return { definitions, calls: bodies.flatMap(callsIn) };

@@ -9,7 +9,7 @@
 import { isBlank, type Definition, type Node, type Source } from './parse/ast.ts';
 import { BUILTINS } from './functions/builtins.ts';
 import { TemplateError } from './errors.ts';
-import { programOf, rendered } from './executor.ts';
+import { programOf, renderProgram } from './executor.ts';
 import { ALERTMANAGER_FUNCTIONS } from './functions/functions.ts';
 import { hintForFunction } from './functions/foreign-functions.ts';
 import { HtmlPrograms } from './html/programs.ts';
@@ -69,7 +69,7 @@ export class Templates {
   text(source: string, data: GoValue, context: RenderContext): string {
     if (!source.includes('{{')) return source;
     const { program, own, source: at } = this.#texts.of(source);
-    return rendered(program, { source: at, offset: 0 }, data, context, (name) => {
+    return renderProgram(program, { source: at, offset: 0 }, data, context, (name) => {
       return own.get(name) ?? this.#programs.get(name);
     });
   }
@@ -80,7 +80,7 @@ export class Templates {
    */
   html(source: string, data: GoValue, context: RenderContext): string {
     const { at, lookup, program } = this.prepareHtml(source);
-    return rendered(program, { source: at, offset: 0 }, data, context, lookup);
+    return renderProgram(program, { source: at, offset: 0 }, data, context, lookup);
   }
 
   /**
@@ -109,7 +109,7 @@ export class Templates {
 
   #parsed(text: string): Text {
     const source = { name: 'template', text };
-    const parts = parsedSource(source);
+    const parts = parseTemplates(source);
     const own = new Map<string, Definition>();
     for (const [name, definition] of parts.definitions) {
       if (!this.#definitions.has(name) || !isBlank(definition.body)) own.set(name, definition);
@@ -142,7 +142,7 @@ function addTo(all: Map<string, Definition>, more: ReadonlyMap<string, Definitio
  */
 export function templatesOfFile(
   source: Source,
-  { definitions, main } = parsedSource(source),
+  { definitions, main } = parseTemplates(source),
 ): ReadonlyMap<string, Definition> {
   const name = source.name.slice(source.name.lastIndexOf('/') + 1);
   const all = new Map<string, Definition>([[name, { name, body: main, source, offset: 0 }]]);
@@ -151,7 +151,7 @@ export function templatesOfFile(
 }
 
 /** Parses one source, and returns its definitions by name and the nodes outside them. Throws {@link TemplateError}. */
-export function parsedSource(source: Source): {
+export function parseTemplates(source: Source): {
   readonly main: readonly Node[];
   readonly definitions: ReadonlyMap<string, Definition>;
 } {

@@ -209,7 +209,7 @@ function shortOffset(offsetSeconds: number): string {
 }
 
 /** The parts of a time that were read so far. */
-interface Read {
+interface ParsedParts {
   year: number;
   month: number;
   day: number;
@@ -228,7 +228,7 @@ interface Read {
  */
 export function parseTime(layout: string, text: string): GoTime | string {
   const fault = (why = '') => `parsing time "${text}" as "${layout}": it does not fit${why}`;
-  const read: Read = {
+  const read: ParsedParts = {
     year: 0,
     month: -1,
     day: -1,
@@ -282,7 +282,7 @@ function afterLiteral(text: string, literal: string): string | null {
  * Parses one element of a layout from the start of `text` into `read`. Returns the rest of the text, or null if it does
  * not match.
  */
-function readPart(part: string, text: string, read: Read): string | null {
+function readPart(part: string, text: string, read: ParsedParts): string | null {
   const take = (pattern: RegExp, use: (found: string) => void): string | null => {
     const found = pattern.exec(text)?.[0];
     if (found === undefined) return null;
@@ -350,7 +350,7 @@ function readPart(part: string, text: string, read: Read): string | null {
   }
 }
 
-function readFraction(part: string, text: string, read: Read): string | null {
+function readFraction(part: string, text: string, read: ParsedParts): string | null {
   const isFixed = part[1] === '0';
   const pattern = isFixed ? new RegExp(`^[.,](\\d{${part.length - 1}})`) : /^[.,](\d+)/;
   const found = pattern.exec(text);
@@ -359,7 +359,7 @@ function readFraction(part: string, text: string, read: Read): string | null {
   return text.slice(found[0].length);
 }
 
-function readOffset(part: string, text: string, read: Read): string | null {
+function readOffset(part: string, text: string, read: ParsedParts): string | null {
   if (part.startsWith('Z') && text.startsWith('Z')) return text.slice(1);
   const colon = part.includes(':') ? ':' : '';
   const minutes = part.length > 3 ? `${colon}(\\d{2})` : '()';
@@ -376,7 +376,7 @@ function nanosecondsOf(digits: string): number {
   return Number(digits.slice(0, 9).padEnd(9, '0'));
 }
 
-function timeOf(read: Read): GoTime | null {
+function timeOf(read: ParsedParts): GoTime | null {
   const { year, yearDay, minute, second, isPm } = read;
   const hour = isPm === null ? read.hour : (read.hour % 12) + (isPm ? 12 : 0);
   if (read.hour > 23 || minute > 59 || second > 59) return null;

@@ -44,7 +44,7 @@ export const DURATION: GoType = {
     ['Minutes', getter((self) => inUnits(self, 60n * SECOND))],
     ['Hours', getter((self) => inUnits(self, 3_600n * SECOND))],
     ['Abs', getter((self) => duration(absolute(nanosecondsOf(self))))],
-    ['Round', onDuration((value, unit) => rounded(value, unit))],
+    ['Round', onDuration((value, unit) => roundDuration(value, unit))],
     ['Truncate', onDuration((value, unit) => value - (unit > 0n ? value % unit : 0n))],
   ]),
 };
@@ -71,15 +71,15 @@ export const LOCATION: GoStructType = {
 
 /** The methods of `time.Time`. */
 export const TIME_METHODS: ReadonlyMap<string, GoFunction> = new Map<string, GoFunction>([
-  ['Format', method(['string'], (self, run, [layout]) => formatted(self, run, layout))],
+  ['Format', method(['string'], (self, run, [layout]) => formatWithLayout(self, run, layout))],
   ['String', method([], (self, run) => timeText(self, run.context.zones))],
   ['UTC', method([], (self) => inZone(self, 'UTC'))],
   ['Local', method([], (self) => inZone(self, 'Local'))],
   ['Location', method([], locationOf)],
   ['In', method(['*time.Location'], (self, _run, [to]) => inZone(self, locationField(to, 'zone')))],
   ['IsDST', method([], isSummerTime)],
-  ['Add', method(['time.Duration'], (self, _run, [by]) => added(self, nanosecondsOf(by)))],
-  ['AddDate', method(['int', 'int', 'int'], addedDate)],
+  ['Add', method(['time.Duration'], (self, _run, [by]) => addDuration(self, nanosecondsOf(by)))],
+  ['AddDate', method(['int', 'int', 'int'], addDate)],
   ['Sub', method(['time.Time'], (self, _run, [other]) => duration(between(other, self)))],
   ['Before', method(['time.Time'], (self, _run, [other]) => between(other, self) < 0n)],
   ['After', method(['time.Time'], (self, _run, [other]) => between(other, self) > 0n)],
@@ -99,8 +99,8 @@ export const TIME_METHODS: ReadonlyMap<string, GoFunction> = new Map<string, GoF
   ['Nanosecond', method([], (self) => BigInt(self.nanoseconds))],
   ['Weekday', method([], (self, run) => new GoNamed(WEEKDAY, BigInt(civil(self, run).weekday)))],
   ['YearDay', part('yearDay')],
-  ['Round', method(['time.Duration'], (self, _run, [unit]) => roundedTime(self, unit, true))],
-  ['Truncate', method(['time.Duration'], (self, _run, [unit]) => roundedTime(self, unit, false))],
+  ['Round', method(['time.Duration'], (self, _run, [unit]) => roundTime(self, unit, true))],
+  ['Truncate', method(['time.Duration'], (self, _run, [unit]) => roundTime(self, unit, false))],
 ]);
 
 export function duration(nanoseconds: bigint): GoNamed {
@@ -150,7 +150,7 @@ function civil(self: GoTime, run: GoRun): ReturnType<typeof civilOf> {
   return civilOf(self, run.context.zones);
 }
 
-function formatted(self: GoTime, run: GoRun, layout: GoValue | undefined): string {
+function formatWithLayout(self: GoTime, run: GoRun, layout: GoValue | undefined): string {
   const text = textArgument(layout);
   run.spend(8 + text.length);
   return formatTime(self, text, run.context.zones);
@@ -166,12 +166,12 @@ function ofUnixNano(value: bigint, zone: string): GoTime {
   return new GoTime(Number(seconds), Number(value - seconds * SECOND), zone);
 }
 
-function added(self: GoTime, by: bigint): GoTime {
+function addDuration(self: GoTime, by: bigint): GoTime {
   return ofUnixNano(unixNano(self) + by, self.zone);
 }
 
 /** Implements `AddDate`. A day beyond the end of the month carries over into the next month. */
-function addedDate(self: GoTime, run: GoRun, args: readonly GoValue[]): GoTime {
+function addDate(self: GoTime, run: GoRun, args: readonly GoValue[]): GoTime {
   run.spend(16);
   const [years = 0, months = 0, days = 0] = args.map(Number);
   const { year, month, day } = civil(self, run);
@@ -184,12 +184,12 @@ function addedDate(self: GoTime, run: GoRun, args: readonly GoValue[]): GoTime {
 }
 
 /** Implements `Round` and `Truncate` for times. As in Go, multiples of `unit` are counted from the zero time. */
-function roundedTime(self: GoTime, unit: GoValue | undefined, isRound: boolean): GoTime {
+function roundTime(self: GoTime, unit: GoValue | undefined, isRound: boolean): GoTime {
   const size = nanosecondsOf(unit);
   if (size <= 0n) return self;
   const rest = between(ZERO_TIME, self) % size;
   const goesUp = isRound && rest + rest >= size;
-  return added(self, goesUp ? size - rest : -rest);
+  return addDuration(self, goesUp ? size - rest : -rest);
 }
 
 function nanosecondsOf(value: GoValue | undefined): bigint {
@@ -209,7 +209,7 @@ function onDuration(change: (value: bigint, unit: bigint) => bigint): GoFunction
 }
 
 /** Rounds to the nearest multiple of `unit`. A tie is rounded away from zero. */
-function rounded(value: bigint, unit: bigint): bigint {
+function roundDuration(value: bigint, unit: bigint): bigint {
   if (unit <= 0n) return value;
   const rest = value % unit;
   const down = value - rest;
@@ -254,7 +254,7 @@ function decimal(value: bigint, unit: bigint): string {
  * Formats seconds like Prometheus's `humanizeDuration`, such as `-2d 3h 4m 5s`, `12.35s` or `123.5ms`. Source:
  * prometheus/common, helpers/templates.
  */
-export function humanizedSeconds(value: number): string {
+export function humanizeSeconds(value: number): string {
   if (!Number.isFinite(value)) return floatText(value, 'g', 4);
   const size = Math.abs(value);
   if (size === 0) return `${floatText(value, 'g', 4)}s`;

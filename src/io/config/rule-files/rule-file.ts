@@ -17,7 +17,7 @@ import { alertsSeriesIn } from '../../../projections/prometheus/alerts-series.ts
 import { counted } from '../../lib/text/counted.ts';
 import { duration, fields, integer, maybe, name, text, textTree } from '../../schema/fields.ts';
 import { isFields, type Path, type Value } from '../../schema/tree.ts';
-import { faultOfRuleText } from '../../template/prometheus/rule-texts.ts';
+import { ruleTextErrorOf } from '../../template/prometheus/rule-texts.ts';
 import type { LabelFields, Pairs } from '../label-fields.ts';
 import type { Problem } from '../problems.ts';
 import { Reader } from '../reader.ts';
@@ -109,7 +109,7 @@ function readGroup(reading: Reading, value: Value, path: Path): readonly Written
   refuseMetricName(reader, shared, [...path, 'labels']);
   for (const [label, template] of shared) {
     // This is only a warning, because Prometheus parses the labels of a group only when it expands them.
-    const fault = faultOfRuleText(template);
+    const fault = ruleTextErrorOf(template);
     if (fault !== null)
       reader.warning([...path, 'labels', label], `is not a template: ${fault.reason}`);
   }
@@ -190,7 +190,7 @@ function refuseMetricName(reader: Reader, labels: Pairs, path: Path): void {
 
 function checkTemplates(reader: Reader, texts: Pairs, path: Path): void {
   for (const [key, template] of texts) {
-    const fault = faultOfRuleText(template);
+    const fault = ruleTextErrorOf(template);
     if (fault === null) continue;
     reader.problemWithin([...path, key], fault.before, `is not a template: ${fault.reason}`);
   }

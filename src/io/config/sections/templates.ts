@@ -11,8 +11,8 @@ import type { TemplateFile } from '../../../commands/config.ts';
 import { labelPairs, type Labels } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { DEFAULTS } from '../../template/defaults.ts';
-import { faultOfText, firstExcess } from '../../template/alert-texts.ts';
-import { placeOf } from '../../template/parse/ast.ts';
+import { annotationErrorOf, firstExcess } from '../../template/alert-texts.ts';
+import { positionOf } from '../../template/parse/ast.ts';
 import { DEFAULT_TEMPLATES } from '../../template/default-texts.ts';
 import { TemplateError } from '../../template/errors.ts';
 import { surveyOf, type Survey } from '../../template/survey.ts';
@@ -79,7 +79,7 @@ function surveyTemplate(reader: Reader, text: string, path: Path): Survey {
     return surveyOf({ name: '', text });
   } catch (error) {
     if (!(error instanceof TemplateError)) throw error;
-    const { line, column } = error.place;
+    const { line, column } = error.position;
     reader.problem(path, `is not a template: ${error.reason}, at ${line}:${column} of the text`);
     return NOTHING;
   }
@@ -121,7 +121,7 @@ export function checkAnnotations(
     return;
   }
   for (const [name, text] of labelPairs(annotations)) {
-    const fault = faultOfText(text);
+    const fault = annotationErrorOf(text);
     if (fault === null) continue;
     const message = `is not a template, and is sent as text: ${fault}`;
     reader.warning([...path, 'annotations', name], message);
@@ -165,7 +165,7 @@ export async function checkTemplateFiles(
       surveys.push(survey);
     } catch (error) {
       if (!(error instanceof TemplateError)) throw error;
-      problems.push({ ...error.place, path: '', message: error.reason, hint: '' });
+      problems.push({ ...error.position, path: '', message: error.reason, hint: '' });
     }
   }
   // Do not look for undefined templates, because a broken file may be the one that defines them.
@@ -191,7 +191,7 @@ function undefinedTemplates(
     undefinedIn(calls).map(({ name }) => ({ file, line, column, path, ...missing(name) })),
   );
   const ofFiles = undefinedIn(surveys.flatMap(({ calls }) => calls)).map((call) => ({
-    ...placeOf(call),
+    ...positionOf(call),
     path: '',
     ...missing(call.name),
   }));

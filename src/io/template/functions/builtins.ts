@@ -5,7 +5,7 @@
 
 import { byBytes, bytesOf, isAscii, textOfBytes } from '../bytes.ts';
 import { sprint, sprintf, sprintln } from './printf.ts';
-import { htmlEscaped, jsEscaped, queryEscaped } from '../quoting.ts';
+import { escapeHtml, escapeJs, escapeQuery } from '../quoting.ts';
 import { comparedKind, isStruct, isTrue, lengthOf, scalarOf, typeName, UINT8 } from '../types.ts';
 import {
   GoList,
@@ -32,9 +32,9 @@ export const BUILTINS: Readonly<Record<string, GoFunction>> = {
     rest: 'any',
     call: ([format, ...values], run) => sprintf(textArgument(format), values, run),
   },
-  html: escaper(htmlEscaped),
-  js: escaper(jsEscaped),
-  urlquery: escaper(queryEscaped),
+  html: escaper(escapeHtml),
+  js: escaper(escapeJs),
+  urlquery: escaper(escapeQuery),
   eq: {
     parameters: ['value'],
     rest: 'value',

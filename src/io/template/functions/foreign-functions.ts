@@ -5,7 +5,7 @@
  * Alertmanager rejects them with `function "x" not defined`. Tocsin gives the same error and adds the hint.
  */
 
-const INSTEAD: Readonly<Record<string, string>> = {
+const REPLACEMENTS: Readonly<Record<string, string>> = {
   abbrev: 'printf "%.30s"',
   b64dec: 'base64decode',
   b64enc: 'base64encode',
@@ -32,7 +32,7 @@ const INSTEAD: Readonly<Record<string, string>> = {
   urlquote: 'urlquery',
 };
 
-const OF_OTHERS: Readonly<Record<string, string>> = {
+const OWNERS: Readonly<Record<string, string>> = {
   ...ownedBy('Grafana Mimir', 'tenantID grafanaExploreURL queryFromGeneratorURL'),
   ...ownedBy(
     'the rules of Prometheus, where annotations are made',
@@ -56,6 +56,6 @@ function ownedBy(owner: string, names: string): Readonly<Record<string, string>>
  * no hint.
  */
 export function hintForFunction(name: string): string {
-  if (Object.hasOwn(INSTEAD, name)) return `use ${INSTEAD[name]}`;
-  return Object.hasOwn(OF_OTHERS, name) ? `it belongs to ${OF_OTHERS[name]}` : '';
+  if (Object.hasOwn(REPLACEMENTS, name)) return `use ${REPLACEMENTS[name]}`;
+  return Object.hasOwn(OWNERS, name) ? `it belongs to ${OWNERS[name]}` : '';
 }

@@ -5,10 +5,10 @@
 
 import { bytesOf, textOfBytes } from '../bytes.ts';
 import { jsonText } from './json.ts';
-import { matches, replacedAll } from './regular-expressions.ts';
+import { matches, replaceMatches } from './regular-expressions.ts';
 import { lower, title, upper } from './text-case.ts';
 import { formatTime, parseTime } from '../time-layout.ts';
-import { between, duration, DURATION, humanizedSeconds, inZone, ZERO_TIME } from '../time.ts';
+import { between, duration, DURATION, humanizeSeconds, inZone, ZERO_TIME } from '../time.ts';
 import { ANY_LIST, ANY_MAP, HTML, STRINGS, typeName, URL } from '../types.ts';
 import {
   GoList,
@@ -23,13 +23,13 @@ import {
 } from '../values.ts';
 
 export const ALERTMANAGER_FUNCTIONS: Readonly<Record<string, GoFunction>> = {
-  toUpper: ofText(upper),
-  toLower: ofText(lower),
-  title: ofText(title),
-  trimSpace: ofText(trimmed),
+  toUpper: stringFunction(upper),
+  toLower: stringFunction(lower),
+  title: stringFunction(title),
+  trimSpace: stringFunction(trimSpace),
   join: {
     parameters: ['string', '[]string'],
-    call: ([separator, list], run) => joined(list as GoList, textArgument(separator), run),
+    call: ([separator, list], run) => joinList(list as GoList, textArgument(separator), run),
   },
   match: {
     parameters: ['string', 'string'],
@@ -38,14 +38,14 @@ export const ALERTMANAGER_FUNCTIONS: Readonly<Record<string, GoFunction>> = {
   reReplaceAll: {
     parameters: ['string', 'string', 'string'],
     call: ([expression, replacement, text], run) =>
-      replacedAll(textArgument(expression), textArgument(replacement), textArgument(text), run),
+      replaceMatches(textArgument(expression), textArgument(replacement), textArgument(text), run),
   },
-  safeHtml: ofText((text) => new GoNamed(HTML, text)),
-  safeUrl: ofText((text) => new GoNamed(URL, text)),
-  urlUnescape: ofText(queryUnescaped),
+  safeHtml: stringFunction((text) => new GoNamed(HTML, text)),
+  safeUrl: stringFunction((text) => new GoNamed(URL, text)),
+  urlUnescape: stringFunction(unescapeQuery),
   stringSlice: { parameters: [], rest: 'string', call: (items) => new GoList(STRINGS, items) },
   list: { parameters: [], rest: 'any', call: (items) => new GoList(ANY_LIST, items) },
-  append: { parameters: ['[]interface {}'], rest: 'any', call: appended },
+  append: { parameters: ['[]interface {}'], rest: 'any', call: appendItems },
   dict: { parameters: [], rest: 'any', call: dictionary },
   date: {
     parameters: ['string', 'time.Time'],
@@ -59,7 +59,7 @@ export const ALERTMANAGER_FUNCTIONS: Readonly<Record<string, GoFunction>> = {
     parameters: ['string'],
     call: ([name], run) => run.context.routeLabel?.(textArgument(name)) ?? '',
   },
-  tz: { parameters: ['string', 'time.Time'], call: zoned },
+  tz: { parameters: ['string', 'time.Time'], call: convertToZone },
   now: { parameters: [], call: (_args, run) => GoTime.ofMs(run.context.nowMs, 'Local') },
   since: {
     parameters: ['time.Time'],
@@ -67,26 +67,26 @@ export const ALERTMANAGER_FUNCTIONS: Readonly<Record<string, GoFunction>> = {
   },
   toDate: {
     parameters: ['string', 'string'],
-    call: (args, run) => parsed(args, run) ?? ZERO_TIME,
+    call: (args, run) => parseDate(args, run) ?? ZERO_TIME,
   },
-  mustToDate: { parameters: ['string', 'string'], call: (args, run) => parsed(args, run, true) },
+  mustToDate: { parameters: ['string', 'string'], call: (args, run) => parseDate(args, run, true) },
   humanizeDuration: {
     parameters: ['any'],
     call: ([value = null], run) => {
       run.spend(24);
-      return humanizedSeconds(numberArgument(value, run));
+      return humanizeSeconds(numberArgument(value, run));
     },
   },
   toJson: { parameters: ['any'], call: ([value = null], run) => jsonText(value, run) },
-  base64encode: ofText((text) => base64Of(bytesOf(text))),
-  base64decode: ofText((text) => textOfBytes(bytesOfBase64(text))),
+  base64encode: stringFunction((text) => base64Of(bytesOf(text))),
+  base64decode: stringFunction((text) => textOfBytes(bytesOfBase64(text))),
 };
 
 /** The cost in steps for each character of a string argument, in the worst case. */
 const TEXT_STEPS = 1;
 
 /** Returns a template function that takes one string, and is charged by the length of that string. */
-export function ofText(make: (text: string) => GoValue): GoFunction {
+export function stringFunction(make: (text: string) => GoValue): GoFunction {
   return {
     parameters: ['string'],
     call: ([value], run) => {
@@ -101,7 +101,7 @@ export function ofText(make: (text: string) => GoValue): GoFunction {
  * Trims white space with loops. A regular expression for trailing space would take quadratic time on a string with many
  * inner spaces.
  */
-function trimmed(text: string): string {
+function trimSpace(text: string): string {
   let start = 0;
   let end = text.length;
   while (start < end && SPACE.test(text.charAt(start))) start++;
@@ -112,7 +112,7 @@ function trimmed(text: string): string {
 const SPACE = /[\s\x85]/;
 
 /** Joins the strings of a list. The length is charged before the result is allocated. */
-export function joined(list: GoList, separator: string, run: GoRun): string {
+export function joinList(list: GoList, separator: string, run: GoRun): string {
   const texts = list.items.map(textArgument);
   const length = texts.reduce((sum, text) => sum + text.length + separator.length, 0);
   run.spend((length + texts.length) / 16);
@@ -141,7 +141,7 @@ export function numberOf(value: GoValue): number {
   throw new Error(`parsing "${value}": it is no number`);
 }
 
-function appended([list, ...items]: readonly GoValue[], run: GoRun): GoValue {
+function appendItems([list, ...items]: readonly GoValue[], run: GoRun): GoValue {
   const before = (list as GoList | null)?.items ?? [];
   run.spend(before.length);
   return new GoList(ANY_LIST, [...before, ...items]);
@@ -167,7 +167,7 @@ export function mapOf(type: GoMapType, entries: readonly (readonly [string, GoVa
   return new GoMap(type, map);
 }
 
-function zoned([name, time]: readonly GoValue[], run: GoRun): GoValue {
+function convertToZone([name, time]: readonly GoValue[], run: GoRun): GoValue {
   const { seconds } = time as GoTime;
   const zone = name === '' ? 'UTC' : textArgument(name);
   const isKnown = zone === 'UTC' || run.context.zones.at(zone, seconds) !== undefined;
@@ -176,7 +176,7 @@ function zoned([name, time]: readonly GoValue[], run: GoRun): GoValue {
 }
 
 /** Parses a time by a Go layout. If the text does not match, returns null, or throws if `mustBe` is set. */
-function parsed([layout, text]: readonly GoValue[], run: GoRun, mustBe = false): GoTime | null {
+function parseDate([layout, text]: readonly GoValue[], run: GoRun, mustBe = false): GoTime | null {
   run.spend(80 + textArgument(layout).length + textArgument(text).length);
   const time = parseTime(textArgument(layout), textArgument(text));
   if (typeof time !== 'string') return time;
@@ -184,7 +184,7 @@ function parsed([layout, text]: readonly GoValue[], run: GoRun, mustBe = false):
   return null;
 }
 
-function queryUnescaped(text: string): string {
+function unescapeQuery(text: string): string {
   const bad = /%(?![\da-fA-F]{2}).{0,2}/.exec(text);
   if (bad !== null) throw new Error(`invalid URL escape "${bad[0]}"`);
   if (!/[%+]/.test(text)) return text;

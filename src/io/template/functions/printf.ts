@@ -3,7 +3,7 @@
  * index prints a message in the result and does not throw. Pure.
  */
 
-import { formatted, NO_FLAGS, textOf, type Flags } from '../format.ts';
+import { formatValue, NO_FLAGS, textOf, type Flags } from '../format.ts';
 import { comparedKind, scalarOf, typeName } from '../types.ts';
 import type { GoRun, GoValue } from '../values.ts';
 
@@ -81,7 +81,7 @@ class Sprintf {
     if (!this.#isIndexGood) return `${this.#faults}%!${verb}(BADINDEX)`;
     if (this.#next >= this.#values.length) return `${this.#faults}%!${verb}(MISSING)`;
     const value = this.#values[this.#next++] ?? null;
-    return this.#faults + formatted(value, verb, flags, this.#run);
+    return this.#faults + formatValue(value, verb, flags, this.#run);
   }
 
   #flags(): Flags {

@@ -21,7 +21,7 @@ const COMPILE_STEPS = { expression: 1_000, instruction: 4 } as const;
  * A discount for ordinary use. The first 16 regular expressions of a budget are charged for compiling only once, and
  * only for their instructions beyond the first 64.
  */
-const USUAL = { expressions: 16, instructions: 64 } as const;
+const DISCOUNT = { expressions: 16, instructions: 64 } as const;
 
 /** Returns whether the regular expression matches anywhere in `text`. Throws if the regular expression is invalid. */
 export function matches(expression: string, text: string, run: GoRun): boolean {
@@ -31,7 +31,7 @@ export function matches(expression: string, text: string, run: GoRun): boolean {
 /**
  * Replaces each match in `text` by `replacement`, in which `$1`, `${1}` and `${name}` refer to the groups of the match.
  */
-export function replacedAll(
+export function replaceMatches(
   expression: string,
   replacement: string,
   text: string,
@@ -101,11 +101,11 @@ function spendOnCompiling(expression: string, { allowance: { expressions }, spen
   // Nothing is charged, because an oversized regular expression is rejected before it is compiled.
   const size = writtenOutSize(expression);
   if (size > LIMITS.regexSize) return;
-  if (expressions.size >= USUAL.expressions) {
+  if (expressions.size >= DISCOUNT.expressions) {
     spend(COMPILE_STEPS.expression + size * COMPILE_STEPS.instruction);
     return;
   }
-  spend(Math.max(0, size - USUAL.instructions) * COMPILE_STEPS.instruction);
+  spend(Math.max(0, size - DISCOUNT.instructions) * COMPILE_STEPS.instruction);
   expressions.add(expression);
 }
 

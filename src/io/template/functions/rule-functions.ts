@@ -7,9 +7,9 @@
 
 import { BUILTINS } from './builtins.ts';
 import { floatText } from '../floats.ts';
-import { ALERTMANAGER_FUNCTIONS, numberArgument, ofText } from './functions.ts';
+import { ALERTMANAGER_FUNCTIONS, numberArgument, stringFunction } from './functions.ts';
 import type { FunctionSet } from '../operands.ts';
-import { queryEscaped } from '../quoting.ts';
+import { escapeQuery } from '../quoting.ts';
 import { title } from './text-case.ts';
 import { GoTime, type GoFunction, type GoValue } from '../values.ts';
 
@@ -25,11 +25,11 @@ export const QUERY_FUNCTIONS: readonly string[] = [
   'tableLink',
 ];
 
-function ofNumber(make: (value: number) => GoValue): GoFunction {
+function numberFunction(make: (value: number) => GoValue): GoFunction {
   return { parameters: ['any'], call: ([value = null], run) => make(numberArgument(value, run)) };
 }
 
-function needed(name: string): GoFunction {
+function alertmanagerFunction(name: string): GoFunction {
   const found = ALERTMANAGER_FUNCTIONS[name];
   if (found === undefined) throw new Error(`there is no function ${name}`);
   return found;
@@ -38,25 +38,28 @@ function needed(name: string): GoFunction {
 export const RULE_FUNCTIONS: FunctionSet = new Map<string, GoFunction>([
   ...Object.entries(BUILTINS),
   ...['toUpper', 'toLower', 'match', 'reReplaceAll', 'humanizeDuration', 'safeHtml'].map(
-    (name) => [name, needed(name)] as const,
+    (name) => [name, alertmanagerFunction(name)] as const,
   ),
-  ['title', ofText((text) => title(text, true))],
-  ['humanize', ofNumber((value) => scaled(value, 1_000, PREFIXES, FRACTION_PREFIXES))],
-  ['humanize1024', ofNumber((value) => scaled(value, 1_024, BINARY_PREFIXES, []))],
-  ['humanizePercentage', ofNumber((value) => `${short(value * 100)}%`)],
+  ['title', stringFunction((text) => title(text, true))],
+  [
+    'humanize',
+    numberFunction((value) => withUnitPrefix(value, 1_000, PREFIXES, FRACTION_PREFIXES)),
+  ],
+  ['humanize1024', numberFunction((value) => withUnitPrefix(value, 1_024, BINARY_PREFIXES, []))],
+  ['humanizePercentage', numberFunction((value) => `${fourDigits(value * 100)}%`)],
   [
     'humanizeTimestamp',
-    ofNumber((value) => (Number.isFinite(value) ? timeOf(value) : short(value))),
+    numberFunction((value) => (Number.isFinite(value) ? timeOf(value) : fourDigits(value))),
   ],
-  ['toTime', ofNumber(timeOf)],
-  ['parseDuration', ofText(secondsOf)],
-  ['stripPort', ofText((text) => splitHost(text)[0])],
-  ['stripDomain', ofText(withoutDomain)],
-  ['urlQueryEscape', ofText(queryEscaped)],
+  ['toTime', numberFunction(timeOf)],
+  ['parseDuration', stringFunction(secondsOf)],
+  ['stripPort', stringFunction((text) => splitHost(text)[0])],
+  ['stripDomain', stringFunction(withoutDomain)],
+  ['urlQueryEscape', stringFunction(escapeQuery)],
 ]);
 
 /** Formats a number with four significant digits, like `%.4g`. */
-function short(value: number): string {
+function fourDigits(value: number): string {
   return floatText(value, 'g', 4);
 }
 
@@ -68,14 +71,14 @@ const BINARY_PREFIXES = ['', 'ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei', 'Zi', 'Yi'];
  * Formats a number with a unit prefix, such as `1.235M` or `12.3m`. `larger` has the prefixes for `base` to the powers
  * 0, 1, 2 and so on; `smaller` has those for the powers -1, -2 and so on.
  */
-function scaled(
+function withUnitPrefix(
   value: number,
   base: number,
   larger: readonly string[],
   smaller: readonly string[],
 ): string {
   const size = Math.abs(value);
-  if (size === 0 || !Number.isFinite(value)) return short(value);
+  if (size === 0 || !Number.isFinite(value)) return fourDigits(value);
   let rest = value;
   let steps = 0;
   const isSmall = size < 1;
@@ -85,7 +88,7 @@ function scaled(
     steps++;
   }
   const prefix = isSmall ? (smaller[steps - 1] ?? '') : (larger[steps] ?? '');
-  return short(rest) + prefix;
+  return fourDigits(rest) + prefix;
 }
 
 /** The largest Unix time in seconds whose nanoseconds fit into Go's `int64`. */

@@ -13,7 +13,7 @@ const URLS = new Set(
  * Attributes that change how a browser interprets other content. A template must not take such an attribute's name from
  * data.
  */
-const DECISIVE = new Set(
+const SENSITIVE = new Set(
   (
     'accept-charset async challenge charset content crossorigin defer enctype form formenctype ' +
     'formmethod formnovalidate http-equiv keytype language method novalidate pattern rel ' +
@@ -31,7 +31,7 @@ export function attributeKind(name: string): AttributeKind {
   if (short === 'style') return 'style';
   if (short === 'srcset') return 'srcset';
   if (URLS.has(short)) return 'URL';
-  if (DECISIVE.has(short) || PLAIN.has(short)) return 'plain';
+  if (SENSITIVE.has(short) || PLAIN.has(short)) return 'plain';
   if (short.startsWith('on')) return 'script';
   // Authors store URLs in custom attributes, such as `data-image-url`.
   return /src|uri|url/.test(short) ? 'URL' : 'plain';
@@ -39,7 +39,7 @@ export function attributeKind(name: string): AttributeKind {
 
 /** Returns whether it is safe to take this attribute name from data. */
 export function isHarmlessName(name: string): boolean {
-  return /^[0-9a-z]+$/.test(name) && attributeKind(name) === 'plain' && !DECISIVE.has(name);
+  return /^[0-9a-z]+$/.test(name) && attributeKind(name) === 'plain' && !SENSITIVE.has(name);
 }
 
 /** Plain attributes that the heuristics in {@link attributeKind} must not mistake for URLs or scripts. */

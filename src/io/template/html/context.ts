@@ -3,7 +3,7 @@
  */
 
 /** The state of the tokenizer. */
-export type Reading =
+export type TokenizerState =
   /** Between tags. */
   | 'text'
   /** Inside `title` or `textarea`, whose content may have entities but no tags. */
@@ -56,7 +56,7 @@ export type AttributeKind =
 export type SpecialElement = 'script' | 'style' | 'textarea' | 'title' | 'meta';
 
 export interface Context {
-  readonly reading: Reading;
+  readonly state: TokenizerState;
   readonly delimiter: Delimiter;
   /** How much of the current URL has been read. `unclear` means that it depends on which branch was taken. */
   readonly urlPart: 'nothing' | 'path' | 'query' | 'unclear';
@@ -68,7 +68,7 @@ export interface Context {
 }
 
 export const TEXT: Context = {
-  reading: 'text',
+  state: 'text',
   delimiter: 'none',
   urlPart: 'nothing',
   slash: 'expression',
@@ -77,7 +77,7 @@ export const TEXT: Context = {
 };
 
 /** The tokenizer state inside the value of each kind of attribute. */
-export const VALUE_OF: Readonly<Record<AttributeKind, Reading>> = {
+export const VALUE_OF: Readonly<Record<AttributeKind, TokenizerState>> = {
   plain: 'attribute value',
   script: 'script',
   'script type': 'attribute value',
@@ -88,7 +88,7 @@ export const VALUE_OF: Readonly<Record<AttributeKind, Reading>> = {
 };
 
 /** The tokenizer state inside each special element. */
-export const CONTENT_OF: Readonly<Record<SpecialElement, Reading>> = {
+export const CONTENT_OF: Readonly<Record<SpecialElement, TokenizerState>> = {
   script: 'script',
   style: 'style',
   textarea: 'raw text',
@@ -98,8 +98,8 @@ export const CONTENT_OF: Readonly<Record<SpecialElement, Reading>> = {
 
 /** Returns a string that is equal for two contexts exactly if the contexts are equal. */
 export function contextKey(context: Context): string {
-  const { attribute, delimiter, element, reading, slash, urlPart } = context;
-  return [reading, delimiter, urlPart, slash, attribute, element ?? ''].join('|');
+  const { attribute, delimiter, element, state, slash, urlPart } = context;
+  return [state, delimiter, urlPart, slash, attribute, element ?? ''].join('|');
 }
 
 export function isSame(a: Context, b: Context): boolean {
@@ -111,14 +111,14 @@ export function isSame(a: Context, b: Context): boolean {
  * name. After `<a b=`, it starts an unquoted attribute value.
  */
 export function contextOfValue(context: Context): Context {
-  switch (context.reading) {
+  switch (context.state) {
     case 'tag':
-      return { ...context, reading: 'attribute name' };
+      return { ...context, state: 'attribute name' };
     case 'after attribute name':
-      return { ...context, reading: 'attribute name', attribute: 'plain' };
+      return { ...context, state: 'attribute name', attribute: 'plain' };
     case 'before attribute value': {
-      const reading = VALUE_OF[context.attribute];
-      return { ...context, reading, delimiter: 'space', attribute: 'plain' };
+      const state = VALUE_OF[context.attribute];
+      return { ...context, state, delimiter: 'space', attribute: 'plain' };
     }
     default:
       return context;
@@ -129,24 +129,24 @@ export function contextOfValue(context: Context): Context {
  * Returns the context after two branches that end in `a` and `b`. Returns null if the text that follows would mean
  * different things depending on the branch.
  */
-export function joined(a: Context, b: Context): Context | null {
+export function joinContexts(a: Context, b: Context): Context | null {
   if (isSame(a, b)) return a;
   if (isSame({ ...a, urlPart: b.urlPart }, b)) return { ...a, urlPart: 'unclear' };
   if (isSame({ ...a, slash: b.slash }, b)) return { ...a, slash: 'unclear' };
   // `<p title={{ if .X }}{{ . }}{{ end }}` ends either inside the value or just before it. Treat both as inside.
   const [c, d] = [contextOfValue(a), contextOfValue(b)];
-  return isSame(a, c) && isSame(b, d) ? null : joined(c, d);
+  return isSame(a, c) && isSame(b, d) ? null : joinContexts(c, d);
 }
 
 /** Describes a context for an error message, such as `in a URL in an attribute in double quotes`. */
-export function contextText({ delimiter, reading }: Context): string {
-  const place = PLACES[reading] ?? `in a ${reading}`;
-  return delimiter === 'none' || reading === 'attribute value'
-    ? place
-    : `${place} in an attribute${QUOTES[delimiter]}`;
+export function contextText({ delimiter, state }: Context): string {
+  const description = DESCRIPTIONS[state] ?? `in a ${state}`;
+  return delimiter === 'none' || state === 'attribute value'
+    ? description
+    : `${description} in an attribute${QUOTES[delimiter]}`;
 }
 
-const PLACES: { readonly [R in Reading]?: string } = {
+const DESCRIPTIONS: { readonly [R in TokenizerState]?: string } = {
   text: 'in text',
   'raw text': 'in a title or textarea',
   'attribute name': 'in the name of an attribute',

@@ -26,12 +26,12 @@ import {
   contextOfValue,
   contextText,
   isSame,
-  joined,
+  joinContexts,
   TEXT,
   type Context,
 } from './context.ts';
 import { escapersFor } from './placement.ts';
-import { AmbiguousHtml, isLiteral, step, type Step } from './transitions.ts';
+import { AmbiguousHtml, isLiteral, scan, type Scan } from './transitions.ts';
 
 /** The rewritten nodes, and the context after them. `end` is null if control never gets past them, as after `break`. */
 interface Escaped {
@@ -103,9 +103,9 @@ export class HtmlEscaper {
   #node(node: Node, context: Context): Escaped {
     switch (node.kind) {
       case 'text':
-        return escapedText(node, context);
+        return escapeText(node, context);
       case 'action':
-        return escapedAction(node, context);
+        return escapeAction(node, context);
       case 'if':
       case 'with':
         return this.#branches(node, context);
@@ -129,23 +129,23 @@ export class HtmlEscaper {
     }));
     const ends = [...bodies, otherwise].map(({ end }) => end);
     const rest = node.otherwise === null ? null : otherwise.nodes;
-    return { nodes: [{ ...node, branches, otherwise: rest }], end: joinedAll(node, ends) };
+    return { nodes: [{ ...node, branches, otherwise: rest }], end: joinBranchEnds(node, ends) };
   }
 
   #range(node: RangeNode, context: Context): Escaped {
     const outer = this.#jumps;
     this.#jumps = [];
     const once = this.#list(node.body, context);
-    const after = joinedAll(node, [once.end, ...this.#jumps]);
+    const after = joinBranchEnds(node, [once.end, ...this.#jumps]);
     // Check the body again from its own end context, because each iteration continues where the previous one ended.
     const twice = after === null ? null : this.#list(node.body, after).end;
-    const looped = joinedAll(node, [after, twice, ...this.#jumps]);
+    const looped = joinBranchEnds(node, [after, twice, ...this.#jumps]);
     this.#jumps = outer;
     const otherwise = this.#list(node.otherwise ?? [], context);
     const rest = node.otherwise === null ? null : otherwise.nodes;
     return {
       nodes: [{ ...node, body: once.nodes, otherwise: rest }],
-      end: joinedAll(node, [looped, otherwise.end]),
+      end: joinBranchEnds(node, [looped, otherwise.end]),
     };
   }
 
@@ -188,16 +188,19 @@ function isSameEnd(a: Context | null, b: Context | null): boolean {
 }
 
 /** Returns the context after a node, given the end context of each branch. Throws if the branches disagree. */
-function joinedAll(
+function joinBranchEnds(
   node: BranchNode | RangeNode,
   ends: readonly (Context | null)[],
 ): Context | null {
   return ends.reduce((all, end) => {
     if (all === null || end === null) return all ?? end;
-    const both = joined(all, end);
+    const both = joinContexts(all, end);
     if (both !== null) return both;
-    const places = `one ends ${contextText(all)}, one ${contextText(end)}`;
-    throw new TemplateError(node, `{{${node.kind}}} branches end in different contexts: ${places}`);
+    const descriptions = `one ends ${contextText(all)}, one ${contextText(end)}`;
+    throw new TemplateError(
+      node,
+      `{{${node.kind}}} branches end in different contexts: ${descriptions}`,
+    );
   }, null);
 }
 
@@ -210,7 +213,7 @@ const OWN_ESCAPERS: Readonly<Record<string, readonly string[]>> = {
   urlquery: ['_html_url_part', '_html_url'],
 };
 
-function escapedAction(node: ActionNode, before: Context): Escaped {
+function escapeAction(node: ActionNode, before: Context): Escaped {
   const { pipeline } = node;
   if (pipeline.variables.length > 0) return { nodes: [node], end: before };
   const context = contextOfValue(before);
@@ -220,7 +223,7 @@ function escapedAction(node: ActionNode, before: Context): Escaped {
   }
   const commands = withEscapers(pipeline, escapers, context);
   // In a script, a slash after an inserted value is a division.
-  const end = context.reading === 'script' ? ({ ...context, slash: 'division' } as const) : context;
+  const end = context.state === 'script' ? ({ ...context, slash: 'division' } as const) : context;
   return { nodes: [{ ...node, pipeline: { ...pipeline, commands } }], end };
 }
 
@@ -267,11 +270,11 @@ function functionOf({ operands: [first] }: Command): string {
 // -----------------------------------------------------------------------------------------------
 // Text
 
-function escapedText(node: TextNode, start: Context): Escaped {
+function escapeText(node: TextNode, start: Context): Escaped {
   let context = start;
   let written = '';
   for (let rest = node.text; rest !== '';) {
-    const next = stepAt(node, context, rest);
+    const next = scanAt(node, context, rest);
     written += visible(context, next, rest);
     context = next.context;
     rest = rest.slice(next.length);
@@ -279,9 +282,9 @@ function escapedText(node: TextNode, start: Context): Escaped {
   return { nodes: written === '' ? [] : [{ ...node, text: written }], end: context };
 }
 
-function stepAt(node: TextNode, context: Context, rest: string): Step {
+function scanAt(node: TextNode, context: Context, rest: string): Scan {
   try {
-    return step(context, rest);
+    return scan(context, rest);
   } catch (error) {
     if (!(error instanceof AmbiguousHtml)) throw error;
     throw new TemplateError(node, `this HTML is ambiguous: ${error.message}`);
@@ -289,33 +292,33 @@ function stepAt(node: TextNode, context: Context, rest: string): Step {
 }
 
 /**
- * Returns the output for one step through literal text. Comments are removed, and a `<` that does not begin a tag is
+ * Returns the output for one scan of literal text. Comments are removed, and a `<` that does not begin a tag is
  * escaped.
  */
-function visible(before: Context, { context: after, length }: Step, rest: string): string {
+function visible(before: Context, { context: after, length }: Scan, rest: string): string {
   const text = rest.slice(0, length);
   if (isComment(before)) return spaceFor(before, text);
   const kept = isComment(after) ? text.replace(/(<!--|\/\*|\/\/|<!|--|#!)$/, '') : text;
-  if (before.delimiter === 'none' && isLiteral(before.reading)) {
-    // Look ahead in `rest`, because this step may end between `</` and `script`.
+  if (before.delimiter === 'none' && isLiteral(before.state)) {
+    // Look ahead in `rest`, because this scan may end between `</` and `script`.
     const isTag = (at: number): boolean => /^<(?:\/?script|!--)/i.test(rest.slice(at, at + 8));
     return kept.replaceAll('<', (mark, at: number) => (isTag(at) ? String.raw`\x3C` : mark));
   }
-  if (before.reading !== 'text' && before.reading !== 'raw text') return kept;
-  const tag = after.reading === 'tag' ? kept.lastIndexOf('<') : kept.length;
+  if (before.state !== 'text' && before.state !== 'raw text') return kept;
+  const tag = after.state === 'tag' ? kept.lastIndexOf('<') : kept.length;
   return kept.slice(0, tag).replace(/<(?!!doctype)/gi, '&lt;') + kept.slice(tag);
 }
 
-function isComment({ delimiter, reading }: Context): boolean {
-  return delimiter === 'none' && reading.endsWith('comment');
+function isComment({ delimiter, state }: Context): boolean {
+  return delimiter === 'none' && state.endsWith('comment');
 }
 
 /**
  * Returns the white space that replaces a removed comment. A comment separates the tokens around it, and in a script a
  * comment with a line break can end a statement.
  */
-function spaceFor({ reading }: Context, text: string): string {
-  if (reading === 'style comment') return ' ';
-  if (reading !== 'script comment') return '';
+function spaceFor({ state }: Context, text: string): string {
+  if (state === 'style comment') return ' ';
+  if (state !== 'script comment') return '';
   return /[\n\r\u2028\u2029]/.test(text) ? '\n' : ' ';
 }

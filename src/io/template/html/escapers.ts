@@ -33,12 +33,12 @@ export type EscaperName =
   | '_html_style_string';
 
 /** A value as a string. `safe` says whether `safeHtml` or `safeUrl` marked it as trusted. */
-interface Shown {
+interface Printable {
   readonly text: string;
   readonly safe: 'HTML' | 'URL' | null;
 }
 
-function shown(values: readonly GoValue[], run: GoRun): Shown {
+function toPrintable(values: readonly GoValue[], run: GoRun): Printable {
   const [value] = values;
   if (values.length === 1 && value instanceof GoNamed && typeof value.value === 'string') {
     if (value.type === HTML) return { text: value.value, safe: 'HTML' };
@@ -54,12 +54,12 @@ function shown(values: readonly GoValue[], run: GoRun): Shown {
   };
 }
 
-function escaper(escape: (value: Shown) => string): GoFunction {
+function escaper(escape: (value: Printable) => string): GoFunction {
   return {
     parameters: [],
     rest: 'any',
     call: (values, run) => {
-      const value = shown(values, run);
+      const value = toPrintable(values, run);
       run.spend(value.text.length);
       return escape(value);
     },
@@ -77,16 +77,18 @@ export const HTML_ESCAPERS: Readonly<Record<EscaperName, GoFunction>> = {
     },
   },
   _html_nothing: escaper(() => ''),
-  _html_text: escaper(({ safe, text }) => (safe === 'HTML' ? text : replaced(text, TEXT))),
-  _html_raw_text: escaper(({ safe, text }) => replaced(text, safe === 'HTML' ? MARKUP : TEXT)),
+  _html_text: escaper(({ safe, text }) => (safe === 'HTML' ? text : replaceCharacters(text, TEXT))),
+  _html_raw_text: escaper(({ safe, text }) =>
+    replaceCharacters(text, safe === 'HTML' ? MARKUP : TEXT),
+  ),
   _html_attribute: escaper(({ safe, text }) =>
-    safe === 'HTML' ? replaced(withoutTags(text), MARKUP) : replaced(text, TEXT),
+    safe === 'HTML' ? replaceCharacters(withoutTags(text), MARKUP) : replaceCharacters(text, TEXT),
   ),
   _html_unquoted: escaper(({ safe, text }) => {
     if (text === '') return REFUSED;
     return safe === 'HTML'
-      ? replaced(withoutTags(text), UNQUOTED_MARKUP)
-      : replaced(text, UNQUOTED);
+      ? replaceCharacters(withoutTags(text), UNQUOTED_MARKUP)
+      : replaceCharacters(text, UNQUOTED);
   }),
   _html_name: escaper(({ text }) => {
     const name = lowerAscii(text);
@@ -96,7 +98,7 @@ export const HTML_ESCAPERS: Readonly<Record<EscaperName, GoFunction>> = {
     parameters: [],
     rest: 'any',
     call: (values, run) => {
-      const { safe, text } = shown(values, run);
+      const { safe, text } = toPrintable(values, run);
       if (safe === 'URL') return values[0] ?? null;
       return isSafeUrl(text) ? text : `#${REFUSED}`;
     },
@@ -113,7 +115,7 @@ export const HTML_ESCAPERS: Readonly<Record<EscaperName, GoFunction>> = {
     rest: 'any',
     call: (values, run) => scriptValue(values, run),
   },
-  _html_script_string: escaper(({ text }) => replaced(text, SCRIPT_STRING)),
+  _html_script_string: escaper(({ text }) => replaceCharacters(text, SCRIPT_STRING)),
   _html_style_value: escaper(({ text }) => styleValue(text)),
   _html_style_string: escaper(({ text }) => styleString(text)),
 };
@@ -135,12 +137,12 @@ function table(replacements: Replacements): Table {
   return { replacements, characters: new RegExp(`[${codes.join('')}]`, 'gu') };
 }
 
-function replaced(text: string, { characters, replacements }: Table): string {
+function replaceCharacters(text: string, { characters, replacements }: Table): string {
   return text.replace(characters, (character) => replacements[character] as string);
 }
 
 /** The replacements for text that is already HTML. `&` is left alone, because it begins the entities in that text. */
-const OF_MARKUP: Replacements = {
+const MARKUP_REPLACEMENTS: Replacements = {
   '\0': '\ufffd',
   '"': '&#34;',
   "'": '&#39;',
@@ -148,8 +150,8 @@ const OF_MARKUP: Replacements = {
   '<': '&lt;',
   '>': '&gt;',
 };
-const OF_UNQUOTED_MARKUP: Replacements = {
-  ...OF_MARKUP,
+const UNQUOTED_REPLACEMENTS: Replacements = {
+  ...MARKUP_REPLACEMENTS,
   '\0': '&#xfffd;',
   '\t': '&#9;',
   '\n': '&#10;',
@@ -160,10 +162,10 @@ const OF_UNQUOTED_MARKUP: Replacements = {
   '=': '&#61;',
   '`': '&#96;',
 };
-const MARKUP = table(OF_MARKUP);
-const TEXT = table({ ...OF_MARKUP, '&': '&amp;' });
-const UNQUOTED_MARKUP = table(OF_UNQUOTED_MARKUP);
-const UNQUOTED = table({ ...OF_UNQUOTED_MARKUP, '&': '&amp;' });
+const MARKUP = table(MARKUP_REPLACEMENTS);
+const TEXT = table({ ...MARKUP_REPLACEMENTS, '&': '&amp;' });
+const UNQUOTED_MARKUP = table(UNQUOTED_REPLACEMENTS);
+const UNQUOTED = table({ ...UNQUOTED_REPLACEMENTS, '&': '&amp;' });
 
 const SCRIPT_STRING = table({
   '\0': String.raw`\u0000`,

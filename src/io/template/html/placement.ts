@@ -19,7 +19,7 @@ const AROUND: Readonly<Record<Delimiter, readonly EscaperName[]>> = {
   space: ['_html_unquoted'],
 };
 
-function innerEscapers({ reading, urlPart }: Context): readonly EscaperName[] | null {
+function innerEscapers({ state, urlPart }: Context): readonly EscaperName[] | null {
   const url = (inPath: EscaperName): readonly EscaperName[] | null => {
     switch (urlPart) {
       case 'nothing':
@@ -32,7 +32,7 @@ function innerEscapers({ reading, urlPart }: Context): readonly EscaperName[] | 
         return null;
     }
   };
-  switch (reading) {
+  switch (state) {
     case 'text':
       return ['_html_text'];
     case 'raw text':

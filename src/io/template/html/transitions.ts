@@ -2,7 +2,7 @@
  * Tracks how the literal text of a template changes the HTML context. This is a reduced tokenizer for HTML, and for the
  * quotes, comments and slashes of scripts and styles. Pure.
  *
- * Each step consumes text or changes the context, so tokenizing always terminates.
+ * Each scan consumes text or changes the context, so tokenizing always terminates.
  */
 
 import { lowerAscii } from '../bytes.ts';
@@ -20,18 +20,18 @@ import {
 /** Thrown for text that a browser may interpret differently from what its author probably meant. */
 export class AmbiguousHtml extends Error {}
 
-/** The result of one step: the number of characters consumed, and the context after them. */
-export interface Step {
+/** The result of one scan: the number of characters consumed, and the context after them. */
+export interface Scan {
   readonly context: Context;
   readonly length: number;
 }
 
 /** Reads up to the next change of the context. Throws {@link AmbiguousHtml}. */
-export function step(context: Context, text: string): Step {
-  return context.delimiter === 'none' ? stepOutside(context, text) : stepInValue(context, text);
+export function scan(context: Context, text: string): Scan {
+  return context.delimiter === 'none' ? scanOutside(context, text) : scanInValue(context, text);
 }
 
-function stepOutside(context: Context, text: string): Step {
+function scanOutside(context: Context, text: string): Scan {
   const end = endOfElement(context, text);
   if (end === 0) return { context: TEXT, length: 0 };
   return read(context, end < 0 ? text : text.slice(0, end));
@@ -40,20 +40,20 @@ function stepOutside(context: Context, text: string): Step {
 /**
  * Returns the offset of the end tag of the current script, style, textarea or title, or -1 if `text` does not have it.
  */
-function endOfElement({ element, reading }: Context, text: string): number {
-  if (element === null || isInTag(reading)) return -1;
+function endOfElement({ element, state }: Context, text: string): number {
+  if (element === null || isInTag(state)) return -1;
   // Inside a literal, `</script` is rewritten to `\x3C/script`, which browsers do not treat as an end tag.
-  if (element === 'script' && isLiteral(reading)) return -1;
+  if (element === 'script' && isLiteral(state)) return -1;
   return text.search(new RegExp(`</${element}[\\t\\n\\f\\r />]`, 'i'));
 }
 
 /** Returns whether the state is inside a string, a regular expression or a comment of a script. */
-export function isLiteral(reading: Context['reading']): boolean {
-  return /^(script .|regular)/.test(reading);
+export function isLiteral(state: Context['state']): boolean {
+  return /^(script .|regular)/.test(state);
 }
 
-function isInTag(reading: Context['reading']): boolean {
-  return /tag|attribute/.test(reading);
+function isInTag(state: Context['state']): boolean {
+  return /tag|attribute/.test(state);
 }
 
 const VALUE_END: Readonly<Record<Exclude<Delimiter, 'none'>, RegExp>> = {
@@ -62,16 +62,16 @@ const VALUE_END: Readonly<Record<Exclude<Delimiter, 'none'>, RegExp>> = {
   space: /[\t\n\f\r >]/,
 };
 
-function stepInValue(context: Context, text: string): Step {
+function scanInValue(context: Context, text: string): Scan {
   const { attribute, delimiter, element } = context;
   const end = text.search(VALUE_END[delimiter as Exclude<Delimiter, 'none'>]);
   const value = end < 0 ? text : text.slice(0, end);
   const odd = delimiter === 'space' ? /["'<=`]/.exec(value) : null;
   if (odd !== null) throw new AmbiguousHtml(`${odd[0]} in an attribute without quotes`);
-  if (end < 0) return { context: readAll(context, unescapedHtml(value)), length: text.length };
+  if (end < 0) return { context: readAll(context, decodeEntities(value)), length: text.length };
   const isOtherScript = element === 'script' && attribute === 'script type' && !isScript(value);
   return {
-    context: { ...TEXT, reading: 'tag', element: isOtherScript ? null : element },
+    context: { ...TEXT, state: 'tag', element: isOtherScript ? null : element },
     length: delimiter === 'space' ? end : end + 1,
   };
 }
@@ -100,7 +100,7 @@ const ENTITIES: Readonly<Record<string, string>> = {
 };
 
 /** Decodes those entities in an attribute value that can change the context. */
-function unescapedHtml(text: string): string {
+function decodeEntities(text: string): string {
   return text.replace(
     /&(?:#x([0-9a-f]{1,6})|#(\d{1,7})|([a-z]+));?/gi,
     (entity, hex, decimal, name) => {
@@ -122,9 +122,9 @@ function isScript(type: string): boolean {
   );
 }
 
-function read(context: Context, text: string): Step {
+function read(context: Context, text: string): Scan {
   const all = { context, length: text.length };
-  switch (context.reading) {
+  switch (context.state) {
     case 'text':
       return readText(text);
     case 'raw text':
@@ -139,21 +139,21 @@ function read(context: Context, text: string): Step {
       const length = nameLength(text);
       return length === text.length
         ? all
-        : { context: { ...context, reading: 'after attribute name' }, length };
+        : { context: { ...context, state: 'after attribute name' }, length };
     }
     case 'after attribute name': {
       const length = spaceLength(text);
       if (length === text.length) return all;
       return text[length] === '='
-        ? { context: { ...context, reading: 'before attribute value' }, length: length + 1 }
-        : { context: { ...context, reading: 'tag', attribute: 'plain' }, length };
+        ? { context: { ...context, state: 'before attribute value' }, length: length + 1 }
+        : { context: { ...context, state: 'tag', attribute: 'plain' }, length };
     }
     case 'before attribute value':
       return readValueStart(context, text);
     case 'meta content':
-      return until(text, /\burl[\t\n\f\r ]*=/i, { ...context, reading: 'meta URL' }) ?? all;
+      return until(text, /\burl[\t\n\f\r ]*=/i, { ...context, state: 'meta URL' }) ?? all;
     case 'meta URL':
-      return until(text, /;/, { ...context, reading: 'meta content' }) ?? all;
+      return until(text, /;/, { ...context, state: 'meta content' }) ?? all;
     case 'URL':
       return { context: afterUrl(context, text), length: text.length };
     case 'script':
@@ -167,9 +167,9 @@ function read(context: Context, text: string): Step {
     case 'regular expression':
       return readLiteral(context, text, /[/\\[\]]/g);
     case 'script comment':
-      return until(text, /\*\//, { ...context, reading: 'script' }) ?? all;
+      return until(text, /\*\//, { ...context, state: 'script' }) ?? all;
     case 'script line comment':
-      return until(text, /(?=[\n\r\u2028\u2029])/, { ...context, reading: 'script' }) ?? all;
+      return until(text, /(?=[\n\r\u2028\u2029])/, { ...context, state: 'script' }) ?? all;
     case 'style':
       return readStyle(context, text);
     case 'style string "':
@@ -181,13 +181,13 @@ function read(context: Context, text: string): Step {
     case 'style url(':
       return readStyleString(context, text, /[\t\n\f\r )\\]/g);
     case 'style comment':
-      return until(text, /\*\//, { ...context, reading: 'style' }) ?? all;
+      return until(text, /\*\//, { ...context, state: 'style' }) ?? all;
     case 'style line comment':
-      return until(text, /(?=[\n\f\r])/, { ...context, reading: 'style' }) ?? all;
+      return until(text, /(?=[\n\f\r])/, { ...context, state: 'style' }) ?? all;
   }
 }
 
-function until(text: string, end: RegExp, context: Context): Step | null {
+function until(text: string, end: RegExp, context: Context): Scan | null {
   const found = end.exec(text);
   return found === null ? null : { context, length: found.index + found[0].length };
 }
@@ -197,15 +197,15 @@ function until(text: string, end: RegExp, context: Context): Step | null {
 
 const MARKUP = /<(!--|(\/?)([A-Za-z][A-Za-z0-9]*(?:[:-][A-Za-z0-9]+)*))/;
 
-function readText(text: string): Step {
+function readText(text: string): Scan {
   const found = MARKUP.exec(text);
   if (found === null) return { context: TEXT, length: text.length };
   const length = found.index + found[0].length;
-  if (found[1] === '!--') return { context: { ...TEXT, reading: 'comment' }, length };
+  if (found[1] === '!--') return { context: { ...TEXT, state: 'comment' }, length };
   const name = lowerAscii(found[3] ?? '');
   const element =
     found[2] === '' && Object.hasOwn(CONTENT_OF, name) ? (name as SpecialElement) : null;
-  return { context: { ...TEXT, reading: 'tag', element }, length };
+  return { context: { ...TEXT, state: 'tag', element }, length };
 }
 
 const SPECIAL_ATTRIBUTES: Readonly<Record<string, AttributeKind>> = {
@@ -213,32 +213,32 @@ const SPECIAL_ATTRIBUTES: Readonly<Record<string, AttributeKind>> = {
   'meta content': 'meta content',
 };
 
-function readTag(context: Context, text: string): Step {
+function readTag(context: Context, text: string): Scan {
   const start = spaceLength(text);
   if (start === text.length) return { context, length: start };
   const { element } = context;
   if (text[start] === '>') {
-    const reading = element === null ? 'text' : CONTENT_OF[element];
-    const content = reading === 'text' ? TEXT : { ...TEXT, reading, element };
+    const state = element === null ? 'text' : CONTENT_OF[element];
+    const content = state === 'text' ? TEXT : { ...TEXT, state, element };
     return { context: content, length: start + 1 };
   }
   const length = start + nameLength(text.slice(start));
   const name = lowerAscii(text.slice(start, length));
   if (name === '') throw new AmbiguousHtml(`${text[start]} where an attribute or > should be`);
   const attribute = SPECIAL_ATTRIBUTES[`${element} ${name}`] ?? attributeKind(name);
-  const reading = length === text.length ? 'attribute name' : 'after attribute name';
-  return { context: { ...TEXT, reading, element, attribute }, length };
+  const state = length === text.length ? 'attribute name' : 'after attribute name';
+  return { context: { ...TEXT, state, element, attribute }, length };
 }
 
-function readValueStart(context: Context, text: string): Step {
+function readValueStart(context: Context, text: string): Scan {
   const start = spaceLength(text);
   const quote = text[start];
   if (quote === undefined) return { context, length: start };
-  const reading = VALUE_OF[context.attribute];
+  const state = VALUE_OF[context.attribute];
   if (quote === '"' || quote === "'") {
-    return { context: { ...context, reading, delimiter: quote }, length: start + 1 };
+    return { context: { ...context, state, delimiter: quote }, length: start + 1 };
   }
-  return { context: { ...context, reading, delimiter: 'space' }, length: start };
+  return { context: { ...context, state, delimiter: 'space' }, length: start };
 }
 
 function spaceLength(text: string): number {
@@ -261,32 +261,32 @@ function afterUrl(context: Context, text: string): Context {
 // -----------------------------------------------------------------------------------------------
 // Scripts
 
-function readScript(context: Context, text: string): Step {
+function readScript(context: Context, text: string): Scan {
   const at = text.search(/["'`/]|<!--|-->|#!/);
   const slash = slashAfter(at < 0 ? text : text.slice(0, at), context.slash);
   if (at < 0) return { context: { ...context, slash }, length: text.length };
-  const to = (change: Partial<Context>, length = 1): Step => ({
+  const to = (change: Partial<Context>, length = 1): Scan => ({
     context: { ...context, slash: 'expression', ...change },
     length: at + length,
   });
   switch (text[at]) {
     case '"':
-      return to({ reading: 'script string "' });
+      return to({ state: 'script string "' });
     case "'":
-      return to({ reading: "script string '" });
+      return to({ state: "script string '" });
     case '`':
-      return to({ reading: 'script template' });
+      return to({ state: 'script template' });
     case '<':
     case '-':
     case '#':
       // `<!--` and `-->`, which hid scripts from old browsers, are comments up to the end of the
       // line.
-      return to({ reading: 'script line comment', slash }, 2);
+      return to({ state: 'script line comment', slash }, 2);
     default:
-      if (text[at + 1] === '/') return to({ reading: 'script line comment', slash }, 2);
-      if (text[at + 1] === '*') return to({ reading: 'script comment', slash }, 2);
+      if (text[at + 1] === '/') return to({ state: 'script line comment', slash }, 2);
+      if (text[at + 1] === '*') return to({ state: 'script comment', slash }, 2);
       if (slash === 'unclear') throw new AmbiguousHtml('/ could be a division or an expression');
-      return to(slash === 'division' ? {} : { reading: 'regular expression' });
+      return to(slash === 'division' ? {} : { state: 'regular expression' });
   }
 }
 
@@ -313,7 +313,7 @@ function slashAfter(text: string, before: Context['slash']): Context['slash'] {
  * Reads a string or a regular expression up to its end. `marks` matches the closing character, and the characters that
  * can escape it.
  */
-function readLiteral(context: Context, text: string, marks: RegExp): Step {
+function readLiteral(context: Context, text: string, marks: RegExp): Scan {
   let isInClass = false;
   marks.lastIndex = 0;
   for (let found = marks.exec(text); found !== null; found = marks.exec(text)) {
@@ -325,7 +325,7 @@ function readLiteral(context: Context, text: string, marks: RegExp): Step {
     } else if (mark === '[' || mark === ']') isInClass = mark === '[';
     // The slash in `</script` does not end a regular expression, because the tag is rewritten to `\x3C/script`.
     else if (!isInClass && !/^<\/script/i.test(text.slice(found.index - 1, found.index + 7))) {
-      const after = { ...context, reading: 'script', slash: 'division' } as const;
+      const after = { ...context, state: 'script', slash: 'division' } as const;
       return { context: after, length: marks.lastIndex };
     }
   }
@@ -336,11 +336,11 @@ function readLiteral(context: Context, text: string, marks: RegExp): Step {
 // -----------------------------------------------------------------------------------------------
 // Styles
 
-function readStyle(context: Context, text: string): Step {
+function readStyle(context: Context, text: string): Scan {
   const found = /\/\/|\/\*|"|'|\burl[\t\n\f\r ]*\([\t\n\f\r ]*(["']?)/i.exec(text);
   if (found === null) return { context, length: text.length };
   const length = found.index + found[0].length;
-  const to = (reading: Context['reading']): Step => ({ context: { ...context, reading }, length });
+  const to = (state: Context['state']): Scan => ({ context: { ...context, state }, length });
   switch (found[0]) {
     case '//':
       return to('style line comment');
@@ -354,12 +354,12 @@ function readStyle(context: Context, text: string): Step {
   }
 }
 
-function readStyleString(context: Context, text: string, marks: RegExp): Step {
+function readStyleString(context: Context, text: string, marks: RegExp): Scan {
   marks.lastIndex = 0;
   for (let found = marks.exec(text); found !== null; found = marks.exec(text)) {
     if (found[0] !== '\\') {
       return {
-        context: { ...context, reading: 'style', urlPart: 'nothing' },
+        context: { ...context, state: 'style', urlPart: 'nothing' },
         length: marks.lastIndex,
       };
     }

@@ -11,7 +11,7 @@ export interface Source {
   readonly text: string;
 }
 
-/** The position where a node begins. {@link placeOf} converts it to a line and a column. */
+/** The position where a node begins. {@link positionOf} converts it to a line and a column. */
 export interface At {
   readonly source: Source;
   /** UTF-16 code units from the start of the source. */
@@ -172,7 +172,7 @@ export interface Definition extends At {
   readonly body: readonly Node[];
 }
 
-export function placeOf({ source, offset }: At): TextPosition {
+export function positionOf({ source, offset }: At): TextPosition {
   const before = source.text.slice(0, offset);
   const lineStart = before.lastIndexOf('\n') + 1;
   let line = 1;

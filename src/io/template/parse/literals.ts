@@ -3,7 +3,7 @@
  * elements"). Pure.
  */
 
-import { characterOfByte, joinedBytes, loneByte } from '../bytes.ts';
+import { characterOfByte, joinLoneBytes, loneByte } from '../bytes.ts';
 
 const INT_MIN = -0x8000_0000_0000_0000n;
 const INT_MAX = 0x7fff_ffff_ffff_ffffn;
@@ -36,12 +36,12 @@ export interface GoNumber {
 export function stringValue(literal: string): string | null {
   const inner = literal.slice(1, -1);
   if (literal.startsWith('`')) return inner.replaceAll('\r', '');
-  return inner.includes('\\') ? unescaped(inner, '"') : inner;
+  return inner.includes('\\') ? unescapeLiteral(inner, '"') : inner;
 }
 
 /** Returns the code point of a character literal such as `'a'`, or null if it is not exactly one character. */
 export function characterValue(literal: string): bigint | null {
-  const value = unescaped(literal.slice(1, -1), "'");
+  const value = unescapeLiteral(literal.slice(1, -1), "'");
   const code = value?.codePointAt(0);
   if (value === null || code === undefined || value.length !== (code > 0xffff ? 2 : 1)) return null;
   // A byte escape such as `'\xff'` has the value of that byte.
@@ -86,13 +86,13 @@ function floatValue(text: string): number | null {
   const digits = (whole + part).replaceAll('_', '');
   if (matched === undefined || digits === '') return null;
   const power = Number(exponent) - 4 * part.replaceAll('_', '').length;
-  const value = scaled(Number.parseInt(digits, 16), power);
+  const value = timesPowerOfTwo(Number.parseInt(digits, 16), power);
   if (!Number.isFinite(value)) return null;
   return sign === '-' ? -value : value;
 }
 
 /** Returns `value` × 2^`power`. The result is exact if a float64 can represent it. */
-function scaled(value: number, power: number): number {
+function timesPowerOfTwo(value: number, power: number): number {
   let result = value;
   for (let left = Math.min(Math.abs(power), 4_096); left > 0; left--) {
     result = power > 0 ? result * 2 : result / 2;
@@ -101,7 +101,7 @@ function scaled(value: number, power: number): number {
 }
 
 /** Decodes the escapes in the content of a literal that `quote` delimits. Returns null if an escape is invalid. */
-function unescaped(text: string, quote: '"' | "'"): string | null {
+function unescapeLiteral(text: string, quote: '"' | "'"): string | null {
   let value = '';
   let at = 0;
   for (let next = text.indexOf('\\'); next >= 0; next = text.indexOf('\\', at)) {
@@ -114,7 +114,7 @@ function unescaped(text: string, quote: '"' | "'"): string | null {
     value += part;
     at = next + escape.length;
   }
-  return joinedBytes(value + text.slice(at));
+  return joinLoneBytes(value + text.slice(at));
 }
 
 function codeText(hex?: string, unicode?: string, octal?: string): string | undefined {

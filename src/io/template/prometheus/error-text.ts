@@ -5,8 +5,8 @@
 
 import { byteLength } from '../bytes.ts';
 import type { TemplateError } from '../errors.ts';
-import { placeOf, type Command, type Node, type Operand, type Source } from '../parse/ast.ts';
-import { quoted } from '../quoting.ts';
+import { positionOf, type Command, type Node, type Operand, type Source } from '../parse/ast.ts';
+import { quoteString } from '../quoting.ts';
 
 /** Returns a message such as `template: NAME:1:120: executing "NAME" at <first>: error calling first: …`. */
 export function executionErrorText(
@@ -21,11 +21,11 @@ export function executionErrorText(
   const operand = parts.flatMap(({ operands }) => operands).find((each) => each.offset === offset);
   const text = command?.operands.map(operandText).join(' ') ?? (operand && operandText(operand));
   const at = offset + (command === undefined && operand !== undefined ? headLength(operand) : 0);
-  const { column, line } = placeOf({ source, offset: at });
+  const { column, line } = positionOf({ source, offset: at });
   const bytes = byteLength(source.text.slice(at - column + 1, at));
   const inGo = reason.replace(/parsing (".*"): it is no number$/s, FLOAT_ERROR);
   const part = text === undefined ? '' : ` at <${text}>`;
-  return `template: ${source.name}:${line}:${bytes}: executing ${quoted(source.name, '"')}${part}: ${inGo}`;
+  return `template: ${source.name}:${line}:${bytes}: executing ${quoteString(source.name, '"')}${part}: ${inGo}`;
 }
 
 const FLOAT_ERROR = 'strconv.ParseFloat: parsing $1: invalid syntax';
@@ -71,7 +71,7 @@ function operandText(operand: Operand): string {
     case 'number':
       return operand.text;
     case 'string':
-      return quoted(operand.value, '"');
+      return quoteString(operand.value, '"');
     case 'field':
       return fields;
     case 'variable':

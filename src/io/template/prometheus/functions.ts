@@ -6,10 +6,10 @@
 
 import { byCodePoint, labelPairs, type Labels } from '../../../commands/labels.ts';
 import { floatText } from '../floats.ts';
-import { mapOf, numberOf, ofText } from '../functions/functions.ts';
+import { mapOf, numberOf, stringFunction } from '../functions/functions.ts';
 import { RULE_FUNCTIONS } from '../functions/rule-functions.ts';
 import type { FunctionSet } from '../operands.ts';
-import { queryEscaped } from '../quoting.ts';
+import { escapeQuery } from '../quoting.ts';
 import { duration } from '../time.ts';
 import { ANY_MAP, STRING_MAP, typeName } from '../types.ts';
 import {
@@ -83,13 +83,13 @@ export function valueOf({ histogram, value }: Sample): GoValue {
 
 /** Returns the path of the Prometheus page that shows a query as a graph or as a table. */
 export function queryLink(expression: string, tab: 'graph' | 'table'): string {
-  return `/graph?g0.expr=${queryEscaped(expression)}&g0.tab=${tab === 'graph' ? 0 : 1}`;
+  return `/graph?g0.expr=${escapeQuery(expression)}&g0.tab=${tab === 'graph' ? 0 : 1}`;
 }
 
 export const PROMETHEUS_FUNCTIONS: FunctionSet = new Map<string, GoFunction>([
   ...RULE_FUNCTIONS,
   ...VMALERT_FUNCTIONS,
-  ['query', { parameters: ['string'], call: queried }],
+  ['query', { parameters: ['string'], call: runQuery }],
   ['first', { parameters: ['any'], call: ([samples]) => firstOf(samplesIn(samples)) }],
   [
     'label',
@@ -98,8 +98,8 @@ export const PROMETHEUS_FUNCTIONS: FunctionSet = new Map<string, GoFunction>([
   ['value', { parameters: ['any'], call: ([of]) => sampleIn(of).fields['Value'] ?? null }],
   ['strvalue', { parameters: ['any'], call: ([of]) => labelOf(of, '__value__') }],
   ['sortByLabel', { parameters: ['string', 'any'], call: sortedByLabel }],
-  ['graphLink', ofText((text) => queryLink(text, 'graph'))],
-  ['tableLink', ofText((text) => queryLink(text, 'table'))],
+  ['graphLink', stringFunction((text) => queryLink(text, 'graph'))],
+  ['tableLink', stringFunction((text) => queryLink(text, 'table'))],
   [
     'args',
     {
@@ -129,7 +129,7 @@ function contextOf({ context }: GoRun): EvaluationContext {
   return context as EvaluationContext;
 }
 
-function queried([text]: readonly GoValue[], run: GoRun): GoValue {
+function runQuery([text]: readonly GoValue[], run: GoRun): GoValue {
   const answer = contextOf(run).query(textArgument(text));
   if (typeof answer === 'string') throw new Error(answer);
   return answer;

@@ -8,7 +8,7 @@
 import type { Labels } from '../../../commands/labels.ts';
 import type { Budget } from '../budget.ts';
 import { TemplateError } from '../errors.ts';
-import { programOf, rendered } from '../executor.ts';
+import { programOf, renderProgram } from '../executor.ts';
 import { TEMPLATE_LIMITS } from '../limits.ts';
 import type { Source } from '../parse/ast.ts';
 import { parseSource, type ParsedSource } from '../parse/parser.ts';
@@ -83,11 +83,11 @@ function variablesFor(text: string): string {
 /**
  * Returns null if `text` is a valid template. Otherwise returns the reason, and the part of `text` before the error.
  */
-export function faultOfRuleText(
+export function ruleTextErrorOf(
   text: string,
 ): { readonly reason: string; readonly before: string } | null {
   if (!text.includes('{{')) return null;
-  const parsed = parsedText({ name: 'the text', text: variablesFor(text) + text });
+  const parsed = parseRuleText({ name: 'the text', text: variablesFor(text) + text });
   if (!(parsed instanceof TemplateError)) return null;
   const before = text.slice(0, Math.max(0, parsed.offset - variablesFor(text).length));
   return { reason: parsed.reason, before };
@@ -98,9 +98,9 @@ export function ruleText(alert: string, text: string): RuleText {
   if (!text.includes('{{')) return () => text;
   const source = { name: `__alert_${alert}`, text: variablesFor(text) + text };
   const { name } = source;
-  const parsed = parsedText(source);
+  const parsed = parseRuleText(source);
   if (parsed instanceof TemplateError) {
-    const why = `template: ${name}:${parsed.place.line}: ${parsed.reason}`;
+    const why = `template: ${name}:${parsed.position.line}: ${parsed.reason}`;
     return () => `<error expanding template: error parsing template ${name}: ${why}>`;
   }
   const program = programOf(parsed.main, PROMETHEUS_FUNCTIONS);
@@ -121,7 +121,9 @@ export function ruleText(alert: string, text: string): RuleText {
     try {
       return budget.spendOn(text, TEMPLATE_LIMITS.ruleSteps, (allowance) => {
         const context: EvaluationContext = { allowance, externalUrl, nowMs, query, zones };
-        return rendered(program, { source, offset: 0 }, data, context, (called) => own.get(called));
+        return renderProgram(program, { source, offset: 0 }, data, context, (called) =>
+          own.get(called),
+        );
       });
     } catch (error) {
       if (!(error instanceof TemplateError)) throw error;
@@ -134,7 +136,7 @@ export function ruleText(alert: string, text: string): RuleText {
 
 const TOO_MANY_QUERIES = `the templates of one rule can make ${TEMPLATE_LIMITS.ruleQueries} different queries in an evaluation`;
 
-function parsedText(source: Source): ParsedSource | TemplateError {
+function parseRuleText(source: Source): ParsedSource | TemplateError {
   try {
     const parsed = parseSource(source, {
       hasFunction: (name) => PROMETHEUS_FUNCTIONS.has(name) || name === 'and' || name === 'or',

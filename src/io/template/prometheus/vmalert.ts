@@ -4,21 +4,21 @@
  */
 
 import type { AlertingRule } from '../../../commands/rule-groups.ts';
-import { numberOf, ofText } from '../functions/functions.ts';
+import { numberOf, stringFunction } from '../functions/functions.ts';
 import { secondsOf, timeOf } from '../functions/rule-functions.ts';
 import type { FunctionSet } from '../operands.ts';
-import { htmlEscaped, queryEscaped } from '../quoting.ts';
+import { escapeHtml, escapeQuery } from '../quoting.ts';
 import { duration, TIME_METHODS } from '../time.ts';
 import { GoTime, type GoFunction, type GoValue } from '../values.ts';
 
 export const VMALERT_FUNCTIONS: FunctionSet = new Map<string, GoFunction>([
-  ['crlfEscape', ofText((text) => text.replaceAll('\n', '\\n').replaceAll('\r', '\\r'))],
-  ['htmlEscape', ofText(htmlEscaped)],
-  ['jsonEscape', ofText((text) => JSON.stringify(text))],
-  ['quotesEscape', ofText((text) => JSON.stringify(text).slice(1, -1))],
-  ['pathEscape', ofText(pathEscaped)],
-  ['queryEscape', ofText(queryEscaped)],
-  ['parseDurationTime', ofText((text) => durationOfMs(secondsOf(text) * 1_000))],
+  ['crlfEscape', stringFunction((text) => text.replaceAll('\n', '\\n').replaceAll('\r', '\\r'))],
+  ['htmlEscape', stringFunction(escapeHtml)],
+  ['jsonEscape', stringFunction((text) => JSON.stringify(text))],
+  ['quotesEscape', stringFunction((text) => JSON.stringify(text).slice(1, -1))],
+  ['pathEscape', stringFunction(escapePath)],
+  ['queryEscape', stringFunction(escapeQuery)],
+  ['parseDurationTime', stringFunction((text) => durationOfMs(secondsOf(text) * 1_000))],
   [
     'formatTime',
     {
@@ -30,8 +30,8 @@ export const VMALERT_FUNCTIONS: FunctionSet = new Map<string, GoFunction>([
 ]);
 
 /** Go's `url.PathEscape`, which leaves `$ & + : = @` as they are. */
-function pathEscaped(text: string): string {
-  return queryEscaped(text)
+function escapePath(text: string): string {
+  return escapeQuery(text)
     .replaceAll('+', '%20')
     .replace(/%(?:24|26|2B|3A|3D|40)/g, (escaped) => decodeURIComponent(escaped));
 }

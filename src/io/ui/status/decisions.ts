@@ -55,16 +55,16 @@ export function* notificationsSection(
   now: number,
 ): Steps<Counted & { readonly owedCount: number }> {
   let owedCount = 0;
-  function* counted(): Generator<readonly [string, Notification]> {
+  function* countingPending(): Generator<readonly [string, Notification]> {
     for (const entry of entries(state.notifications)) {
       if (entry[1].status === 'owed' || entry[1].status === 'trying') owedCount++;
       yield entry;
     }
   }
   const latest = yield* firstOf(
-    counted(),
+    countingPending(),
     ROWS_MAX,
-    ([a, left], [b, right]) => right.decidedAt - left.decidedAt || placeOf(b) - placeOf(a),
+    ([a, left], [b, right]) => right.decidedAt - left.decidedAt || positionOf(b) - positionOf(a),
   );
   const markup = section({
     id: 'notifications',
@@ -78,7 +78,7 @@ export function* notificationsSection(
 }
 
 /** Returns the position of a notification within its log entry. A notification id is `<log index>.<position>`. */
-function placeOf(id: string): number {
+function positionOf(id: string): number {
   return Number(id.split('.')[1]);
 }
 

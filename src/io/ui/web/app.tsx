@@ -13,15 +13,15 @@ import { isSheetOpen, KeysSheet } from './components/keys-sheet.tsx';
 import { SignInAgain, SignInPage } from './components/sign-in.tsx';
 import { Messages } from './components/messages.tsx';
 import { Loading, Problem } from './components/notices.tsx';
-import { isTravelOpen, PastBand, TravelDialog } from './components/time-travel.tsx';
+import { isTravelOpen, PastBanner, TravelDialog } from './components/time-travel.tsx';
 import { TroubleCount } from './components/trouble-count.tsx';
-import { together, troubles, useAttention } from './core/attention.ts';
+import { combineTroubles, troubles, useAttention } from './core/attention.ts';
 import { counted } from './core/counted.ts';
 import { credentials } from './core/credentials.ts';
 import { useKeys } from './core/keys.ts';
 import { applied, connection, lastHeard } from './core/live.ts';
-import { asked } from './core/past.ts';
-import { askEarly, hasAnswered } from './core/request.ts';
+import { pastPoint } from './core/past.ts';
+import { prefetch, hasAnswered } from './core/request.ts';
 import { go, linkTo, route, type Route } from './core/router.ts';
 import { theme, zone } from './core/settings.ts';
 import { now, spanText, zoneName } from './core/time.ts';
@@ -51,9 +51,9 @@ export function App() {
   return (
     <>
       <Header current={view.name} />
-      <PastBand />
-      <Stale />
-      <ShardBand />
+      <PastBanner />
+      <StaleBanner />
+      <ShardBanner />
       <ViewOf key={view.name} view={view} path={path.slice(1)} query={query} />
       <Messages />
       <AuthorDialog />
@@ -75,13 +75,13 @@ function Header({ current }: { readonly current: string }) {
           <a key={name} href={linkTo([name])} aria-current={name === current ? 'page' : undefined}>
             <Icon name={name} />
             {title}
-            {name === 'checks' && <Unwatched />}
-            {name === 'notifications' && <Failing />}
+            {name === 'checks' && <ProblemsBadge />}
+            {name === 'notifications' && <FailingBadge />}
           </a>
         ))}
       </nav>
       <div class="tools">
-        {asked === null && <Reading />}
+        {pastPoint === null && <ConnectionStatus />}
         <Button
           kind="quiet"
           icon="history"
@@ -118,19 +118,19 @@ const THEME_ICONS = { auto: 'auto', light: 'sun', dark: 'moon' } as const;
 const NEXT_THEME = { auto: 'dark', dark: 'light', light: 'auto' } as const;
 
 /** The badge on the Notifications tab. It counts failing receivers, which the user must notice from any view. */
-function Failing() {
+function FailingBadge() {
   const count = applied.value?.failing ?? 0;
   return <TroubleCount count={count} words={counted(count, 'receiver fails', 'receivers fail')} />;
 }
 
 /** The badge on the Checks tab. It counts problems that raise no alert, such as a check that matches no series. */
-function Unwatched() {
+function ProblemsBadge() {
   useAttention();
-  return <TroubleCount {...together(troubles.value)} />;
+  return <TroubleCount {...combineTroubles(troubles.value)} />;
 }
 
 /** Shows which member this page is connected to, and whether that member still answers. */
-function Reading() {
+function ConnectionStatus() {
   const isBroken = connection.value === 'broken';
   const member = applied.value?.member ?? location.host;
   return (
@@ -145,9 +145,9 @@ function Reading() {
  * The banner that warns when the data may be outdated. It spans the whole page, because outdated data leads to wrong
  * decisions.
  */
-function Stale() {
+function StaleBanner() {
   if (credentials.value !== 'good') return <SignInAgain />;
-  if (connection.value !== 'broken') return <ClusterTrouble />;
+  if (connection.value !== 'broken') return <ClusterBanner />;
   const heard = lastHeard.value;
   const age = heard === 0 ? '' : ` What you see is ${spanText(now.value - heard)} old.`;
   return (
@@ -161,7 +161,7 @@ function Stale() {
  * The banner for a cluster without a leader or with members that are down. Without it, all views would look normal even
  * if nothing is being sent.
  */
-function ClusterTrouble() {
+function ClusterBanner() {
   if (applied.value === null) return null;
   // A member of an earlier build may answer at the same address, and it does not send `down`.
   const { down = [], leader, member } = applied.value as Partial<AppliedEvent>;
@@ -189,7 +189,7 @@ function ClusterTrouble() {
  * The banner that says that this cluster is a shard. A shard looks like any other cluster, but silences and
  * acknowledgements belong on the notifying cluster.
  */
-function ShardBand() {
+function ShardBanner() {
   const shard = applied.value?.shard;
   if (shard === undefined) return null;
   return (
@@ -206,7 +206,7 @@ function ViewOf({ view, ...props }: Route & { readonly view: View }) {
   const [hasFailed, setFailed] = useState(false);
   useEffect(() => {
     document.title = `${view.title} · Tocsin`;
-    if (view.reads !== undefined && !props.query.has('filter')) askEarly(view.reads);
+    if (view.reads !== undefined && !props.query.has('filter')) prefetch(view.reads);
     view.load().then(
       (component) => setLoaded(() => component),
       () => setFailed(true),

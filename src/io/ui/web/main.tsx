@@ -2,14 +2,14 @@
 
 import { render } from 'preact';
 import { App } from './app.tsx';
-import { learnAccess } from './core/access.ts';
-import { follow } from './core/live.ts';
-import { asked } from './core/past.ts';
+import { loadAccess } from './core/access.ts';
+import { followChanges } from './core/live.ts';
+import { pastPoint } from './core/past.ts';
 
 const root = document.getElementById('app');
 if (root !== null) {
   // The past does not change, so a page that shows it opens no event stream.
-  if (asked === null) follow();
-  else void learnAccess();
+  if (pastPoint === null) followChanges();
+  else void loadAccess();
   render(<App />, root);
 }

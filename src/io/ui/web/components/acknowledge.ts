@@ -1,13 +1,13 @@
 /** Adds and removes acknowledgements through the API, and shows the user the result. */
 
 import type { AckAnswer, AckRequest } from '../../../api/acks.ts';
-import { refusalOf } from '../core/access.ts';
+import { missingScopeMessage } from '../core/access.ts';
 import { counted } from '../core/counted.ts';
 import { messageOf } from '../core/data.ts';
-import { asked } from '../core/past.ts';
+import { pastPoint } from '../core/past.ts';
 import { RequestError, send } from '../core/request.ts';
 import { withAuthor } from './author.tsx';
-import { say } from './messages.tsx';
+import { showMessage } from './messages.tsx';
 
 /** The maximum number of fingerprints that the server accepts in one request. */
 const NAMED_MAX = 10_000;
@@ -21,15 +21,18 @@ type Terms = Omit<AckRequest, 'alerts' | 'filter'>;
  * check; buttons have their own.
  */
 export function mayAcknowledge(): boolean {
-  const why = asked === null ? refusalOf('silence') : 'Nothing can be changed in the past.';
-  if (why !== null) say(why, { isProblem: true });
+  const why =
+    pastPoint === null ? missingScopeMessage('silence') : 'Nothing can be changed in the past.';
+  if (why !== null) showMessage(why, { isProblem: true });
   return why === null;
 }
 
 /** Acknowledges alerts in the user's name, with the server's default duration. */
 export function acknowledge(alerts: readonly string[]): void {
   withAuthor((author) =>
-    postAcks(alerts, { author }).catch((error) => say(messageOf(error), { isProblem: true })),
+    postAcks(alerts, { author }).catch((error) =>
+      showMessage(messageOf(error), { isProblem: true }),
+    ),
   );
 }
 
@@ -45,36 +48,42 @@ export async function postAcks(
   const acks: AckAnswer[] = [];
   for (let at = 0; at < alerts.length; at += NAMED_MAX) {
     const body = { ...terms, alerts: alerts.slice(at, at + NAMED_MAX) };
-    const answer = await send<AckAnswer[]>('POST', 'tocsin/v1/acks', body).catch(unlessGone);
+    const answer = await send<AckAnswer[]>('POST', 'tocsin/v1/acks', body).catch(ignoreIfGone);
     acks.push(...(answer ?? []));
   }
   const own = acks.filter(({ author }) => author === terms.author);
   const others = acks.filter(({ author }) => author !== terms.author);
   if (acks.length === 0) {
-    say(`Nothing to acknowledge: ${alerts.length === 1 ? 'it has' : 'they have'} resolved.`);
+    showMessage(
+      `Nothing to acknowledge: ${alerts.length === 1 ? 'it has' : 'they have'} resolved.`,
+    );
   }
   if (others.length > 0) {
     const names = [...new Set(others.map(({ author }) => author))];
     const who = names.length > 3 ? `${names.length} others` : names.join(' and ');
     const has = names.length === 1 ? 'has' : 'have';
-    say(`Somebody else was first: ${who} ${has} ${named(others)}.`, { isProblem: true });
+    showMessage(`Somebody else was first: ${who} ${has} ${named(others)}.`, { isProblem: true });
   }
   if (own.length === 0) return;
-  if (isChange) say('The acknowledgement is changed.');
-  else say(`Acknowledged ${named(own)} as ${terms.author}.`, { undo: () => unacknowledge(own) });
+  if (isChange) showMessage('The acknowledgement is changed.');
+  else
+    showMessage(`Acknowledged ${named(own)} as ${terms.author}.`, {
+      undo: () => unacknowledge(own),
+    });
 }
 
 export async function unacknowledge(acks: readonly AckAnswer[]): Promise<void> {
   const left = acks.map(({ fingerprint }) => fingerprint);
   const work = async (): Promise<void> => {
-    while (left.length > 0) await send('DELETE', `tocsin/v1/acks/${left.pop()}`).catch(unlessGone);
+    while (left.length > 0)
+      await send('DELETE', `tocsin/v1/acks/${left.pop()}`).catch(ignoreIfGone);
   };
   try {
     await Promise.all(Array.from({ length: PARALLEL }, work));
-    say(`No longer acknowledged: ${named(acks)}.`);
+    showMessage(`No longer acknowledged: ${named(acks)}.`);
   } catch (error) {
     left.length = 0;
-    say(messageOf(error), { isProblem: true });
+    showMessage(messageOf(error), { isProblem: true });
   }
 }
 
@@ -82,7 +91,7 @@ export async function unacknowledge(acks: readonly AckAnswer[]): Promise<void> {
  * Ignores the 404 for an alert that has resolved, or an acknowledgement that has ended, while the user was looking at
  * it.
  */
-function unlessGone(error: unknown): null {
+function ignoreIfGone(error: unknown): null {
   const isGone = error instanceof RequestError && error.status === 404;
   // Check the message too, because a member of an earlier release answers 404 for the whole route.
   if (isGone && /is firing|^acknowledgement not found/i.test(error.message)) return null;

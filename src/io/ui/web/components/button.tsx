@@ -5,9 +5,9 @@
 
 import type { ComponentChildren } from 'preact';
 import type { AccessAnswer } from '../../../api/administration.ts';
-import { refusalOf } from '../core/access.ts';
+import { missingScopeMessage } from '../core/access.ts';
 import { Icon, type IconName } from './icon.tsx';
-import { say } from './messages.tsx';
+import { showMessage } from './messages.tsx';
 
 interface Looks {
   /** Use `primary` at most once in a view, and `danger` for actions that cannot be undone. */
@@ -29,7 +29,7 @@ interface ButtonProps extends Looks {
 }
 
 export function Button({ type = 'button', disabled, pressed, onClick, ...looks }: ButtonProps) {
-  const refusal = refusalOf(looks.needs);
+  const refusal = missingScopeMessage(looks.needs);
   if (refusal !== null) return <Refused {...looks} why={refusal} />;
   return (
     <button
@@ -47,7 +47,7 @@ export function Button({ type = 'button', disabled, pressed, onClick, ...looks }
 }
 
 export function ButtonLink({ href, ...looks }: Looks & { readonly href: string }) {
-  const refusal = refusalOf(looks.needs);
+  const refusal = missingScopeMessage(looks.needs);
   if (refusal !== null) return <Refused {...looks} why={refusal} />;
   return (
     <a class={classOf(looks)} href={href} aria-label={looks.name} title={looks.name}>
@@ -68,7 +68,7 @@ function Refused({ why, ...looks }: Looks & { readonly why: string }) {
       aria-disabled="true"
       aria-label={looks.name}
       title={why}
-      onClick={() => say(why, { isProblem: true })}
+      onClick={() => showMessage(why, { isProblem: true })}
     >
       {contentOf(looks)}
     </button>

@@ -8,8 +8,8 @@ const SIGNS = { same: ' ', added: '+', removed: '−', gap: '⋯' } as const;
 export function Diff({ lines }: { readonly lines: readonly DiffLine[] }) {
   return (
     <pre tabIndex={0} class="diff">
-      {lines.map((line, place) => (
-        <Line key={place} {...line} />
+      {lines.map((line, position) => (
+        <Line key={position} {...line} />
       ))}
     </pre>
   );

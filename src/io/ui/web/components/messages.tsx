@@ -18,7 +18,7 @@ const messages = signal<readonly Message[]>([]);
 let lastId = 0;
 
 /** Shows a message for a few seconds. Screen readers read it aloud. */
-export function say(text: string, options: Pick<Message, 'isProblem' | 'undo'> = {}): void {
+export function showMessage(text: string, options: Pick<Message, 'isProblem' | 'undo'> = {}): void {
   const message = { id: ++lastId, text, ...options };
   // Drop earlier messages that have an Undo button. They stay longer, and on a phone they would pile up over the list.
   const kept = messages.peek().filter((each) => each.undo === undefined);

@@ -43,7 +43,7 @@ export function Loading() {
   );
 }
 
-interface UnreadProps {
+interface NotLoadedProps {
   readonly title: string;
   readonly problem: string | null;
 }
@@ -51,7 +51,7 @@ interface UnreadProps {
 /**
  * The placeholder for a view that has no data yet. If loading has failed, it shows the view's heading and the error.
  */
-export function Unread({ title, problem }: UnreadProps) {
+export function NotLoaded({ title, problem }: NotLoadedProps) {
   if (problem === null) return <Loading />;
   return (
     <div class="page">

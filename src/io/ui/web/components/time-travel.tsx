@@ -2,7 +2,7 @@
 
 import { signal } from '@preact/signals';
 import { useState } from 'preact/hooks';
-import { asked, earliest, pastUrl, shownAt, travel } from '../core/past.ts';
+import { pastPoint, earliest, pastUrl, shownAt, travel } from '../core/past.ts';
 import { inputText } from '../core/time-input.ts';
 import { dateTimeText, spanText, zoneName } from '../core/time.ts';
 import { Button } from './button.tsx';
@@ -16,8 +16,8 @@ const STEPS = [-60, -10, -1, 1, 10, 60];
 export const isTravelOpen = signal(false);
 
 /** The banner that says that the page shows the past. It has links to nearby times. */
-export function PastBand() {
-  if (asked === null) return null;
+export function PastBanner() {
+  if (pastPoint === null) return null;
   const at = shownAt.value;
   return (
     <section class="past" aria-label="Time travel">
@@ -96,7 +96,7 @@ function Travel({ onClose }: { readonly onClose: () => void }) {
           <TimeField step={1} max={inputText(now)} at={at} onChange={setAt} />
         </label>
         <div class="actions">
-          {asked !== null && <Button onClick={() => travel(null)}>Back to now</Button>}
+          {pastPoint !== null && <Button onClick={() => travel(null)}>Back to now</Button>}
           <Button type="submit" kind="primary" icon="history">
             Go there
           </Button>

@@ -15,7 +15,7 @@ const known = signal<AccessAnswer | null>(null);
 export const access = known;
 
 /** Fetches the user's permissions. If the request fails, the previous value is kept. */
-export async function learnAccess(): Promise<void> {
+export async function loadAccess(): Promise<void> {
   known.value = await read<AccessAnswer>('tocsin/v1/access').catch(() => known.peek());
 }
 
@@ -23,7 +23,7 @@ export async function learnAccess(): Promise<void> {
  * Returns a message if the user lacks `scope`. Returns null if the user has it, or if the permissions are not known
  * yet.
  */
-export function refusalOf(scope: Scope | undefined): string | null {
+export function missingScopeMessage(scope: Scope | undefined): string | null {
   const { value } = known;
   if (scope === undefined || value === null || value.scopes.includes(scope)) return null;
   const { kind, name } = value.actor;

@@ -8,7 +8,7 @@ import { useEffect } from 'preact/hooks';
 import type { NodeStatusAnswer } from '../../../api/status.ts';
 import { counted } from './counted.ts';
 import { useData, usePolling } from './data.ts';
-import { asked } from './past.ts';
+import { pastPoint } from './past.ts';
 import { linkTo } from './router.ts';
 
 /**
@@ -49,14 +49,14 @@ export const troubles = computed((): readonly Trouble[] =>
 );
 
 /** Combines several problems into one count and one summary. */
-export function together(some: readonly Trouble[]): Pick<Trouble, 'count' | 'words'> {
+export function combineTroubles(some: readonly Trouble[]): Pick<Trouble, 'count' | 'words'> {
   const count = some.reduce((sum, each) => sum + each.count, 0);
   return { count, words: some.map(({ words }) => words).join(', ') };
 }
 
 /** Keeps {@link troubles} up to date. It polls, because new series and the polls of monitors cause no change event. */
 export function useAttention(): void {
-  const { value, refresh } = useData<Answer>(asked === null ? 'tocsin/v1/attention' : null, [
+  const { value, refresh } = useData<Answer>(pastPoint === null ? 'tocsin/v1/attention' : null, [
     'config',
   ]);
   usePolling(refresh);

@@ -51,12 +51,12 @@ function wasRefused(): boolean {
   return page?.responseStatus === 401;
 }
 
-interface Shown {
+interface AuthHeaders {
   readonly Authorization?: string;
 }
 
 /** Returns the headers that carry the credentials of a request. */
-export function authorization(): Shown {
+export function authorization(): AuthHeaders {
   return token === null ? {} : { Authorization: `Bearer ${token}` };
 }
 
@@ -79,8 +79,8 @@ export function signIn(next: string, isKept: boolean): void {
  * A page sends several requests at once. A rejection is therefore ignored unless it concerns the current token; it may
  * concern a token that was already forgotten or replaced.
  */
-export function refuse(shown: Shown, why: string | null = null): void {
-  if (shown.Authorization !== authorization().Authorization) return;
+export function refuse(sent: AuthHeaders, why: string | null = null): void {
+  if (sent.Authorization !== authorization().Authorization) return;
   const next = token === null ? 'missing' : 'refused';
   forget();
   reason.value = why;

@@ -24,7 +24,7 @@ export interface Data<T> {
   readonly refresh: () => void;
 }
 
-const CALM_MS = 1_000;
+const REQUEST_GAP_MS = 1_000;
 /**
  * This long after a patch, all data is loaded again. Patches can miss a brief muting, because the server does not
  * report it.
@@ -126,7 +126,7 @@ function isAbout(changed: Changed | null, topics: readonly string[]): boolean {
 }
 
 /** Merges two sets of changes. Null means that everything may have changed. */
-function joined(a: Changed | null, b: Changed | null): Changed | null {
+function mergeChanges(a: Changed | null, b: Changed | null): Changed | null {
   if (a === null || b === null) return null;
   const keys = (x: readonly string[] | null, y: readonly string[] | null) =>
     x === null || y === null ? null : [...new Set([...x, ...y])];
@@ -143,7 +143,7 @@ function joined(a: Changed | null, b: Changed | null): Changed | null {
   };
 }
 
-/** Runs one request at a time, and waits {@link CALM_MS} between two requests unless a refresh is forced. */
+/** Runs one request at a time, and waits {@link REQUEST_GAP_MS} between two requests unless a refresh is forced. */
 class Reader {
   readonly #request: (changed: Changed | null, signal: AbortSignal) => Promise<boolean>;
   readonly #abort = new AbortController();
@@ -159,8 +159,8 @@ class Reader {
   }
 
   ask(changed: Changed | null, now = false): void {
-    this.#changed = this.#changed === undefined ? changed : joined(this.#changed, changed);
-    if (!this.#isReading) this.#begin(now ? 0 : this.#readAt + CALM_MS - Date.now());
+    this.#changed = this.#changed === undefined ? changed : mergeChanges(this.#changed, changed);
+    if (!this.#isReading) this.#begin(now ? 0 : this.#readAt + REQUEST_GAP_MS - Date.now());
   }
 
   close(): void {
@@ -184,8 +184,8 @@ class Reader {
     if (signal.aborted) return;
     if (!isGood) {
       // The request failed, so its changes are still outstanding.
-      this.#changed = this.#changed === undefined ? changed : joined(changed, this.#changed);
+      this.#changed = this.#changed === undefined ? changed : mergeChanges(changed, this.#changed);
       this.#begin(RETRY_MS);
-    } else if (this.#changed !== undefined) this.#begin(CALM_MS);
+    } else if (this.#changed !== undefined) this.#begin(REQUEST_GAP_MS);
   }
 }

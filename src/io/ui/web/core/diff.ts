@@ -22,15 +22,15 @@ export function diffLines(before: string, after: string): readonly DiffLine[] {
   while (end < most && a[a.length - 1 - end] === b[b.length - 1 - end]) end++;
   const same = (lines: readonly string[]): readonly DiffLine[] =>
     lines.map((text) => ({ kind: 'same', text }));
-  return shortened([
+  return keepContext([
     ...same(a.slice(0, start)),
-    ...between(a.slice(start, a.length - end), b.slice(start, b.length - end)),
+    ...diffMiddle(a.slice(start, a.length - end), b.slice(start, b.length - end)),
     ...same(a.slice(a.length - end)),
   ]);
 }
 
 /** Diffs two lists of lines by their longest common subsequence. */
-function between(a: readonly string[], b: readonly string[]): readonly DiffLine[] {
+function diffMiddle(a: readonly string[], b: readonly string[]): readonly DiffLine[] {
   const removed = (text: string): DiffLine => ({ kind: 'removed', text });
   const added = (text: string): DiffLine => ({ kind: 'added', text });
   if (a.length * b.length > PAIRS_MAX) return [...a.map(removed), ...b.map(added)];
@@ -60,15 +60,15 @@ function between(a: readonly string[], b: readonly string[]): readonly DiffLine[
 }
 
 /** Replaces the unchanged lines that are far from every change by a gap. */
-function shortened(lines: readonly DiffLine[]): readonly DiffLine[] {
+function keepContext(lines: readonly DiffLine[]): readonly DiffLine[] {
   const near = new Set<number>();
-  for (const [place, { kind }] of lines.entries()) {
+  for (const [index, { kind }] of lines.entries()) {
     if (kind === 'same') continue;
-    for (let each = place - AROUND; each <= place + AROUND; each++) near.add(each);
+    for (let each = index - AROUND; each <= index + AROUND; each++) near.add(each);
   }
   const shown: DiffLine[] = [];
-  for (const [place, line] of lines.entries()) {
-    if (near.has(place)) shown.push(line);
+  for (const [index, line] of lines.entries()) {
+    if (near.has(index)) shown.push(line);
     else if (shown.length > 0 && shown.at(-1)?.kind !== 'gap')
       shown.push({ kind: 'gap', text: '' });
   }

@@ -8,10 +8,10 @@ export interface ServerEvent {
   readonly data: string;
 }
 
-/** Calls `hear` with each event of the response. Resolves when the stream ends, and rejects if the connection fails. */
+/** Calls `onEvent` with each event of the response. Resolves when the stream ends, and rejects if the connection fails. */
 export async function readEvents(
   { body }: Response,
-  hear: (event: ServerEvent) => void,
+  onEvent: (event: ServerEvent) => void,
 ): Promise<void> {
   if (body === null) return;
   const reader = body.pipeThrough(new TextDecoderStream()).getReader();
@@ -23,7 +23,7 @@ export async function readEvents(
     text = blocks.pop() ?? '';
     for (const block of blocks) {
       const data = field(block, 'data');
-      if (data !== null) hear({ name: field(block, 'event') ?? 'message', data });
+      if (data !== null) onEvent({ name: field(block, 'event') ?? 'message', data });
     }
   }
 }

@@ -8,10 +8,10 @@
 import { computed, effect, signal } from '@preact/signals';
 import type { AppliedEvent, Changed } from '../../../api/events.ts';
 import { withQuery } from './address.ts';
-import { learnAccess } from './access.ts';
+import { loadAccess } from './access.ts';
 import { credentials } from './credentials.ts';
 import { readEvents, type ServerEvent } from './event-stream.ts';
-import { answered } from './request.ts';
+import { fetchResponse } from './request.ts';
 
 export type Topic = keyof Changed;
 
@@ -61,7 +61,7 @@ let silence: ReturnType<typeof setTimeout> | undefined;
 let hiding: ReturnType<typeof setTimeout> | undefined;
 
 /** Opens the event stream, and keeps it open for the lifetime of the page. */
-export function follow(): void {
+export function followChanges(): void {
   // A new sign-in starts a new connection.
   effect(() => {
     if (credentials.value !== 'good') return;
@@ -86,10 +86,10 @@ async function connect(): Promise<void> {
   const path = withQuery('tocsin/v1/events', { after: last.peek()?.index });
   try {
     const headers = { Accept: 'text/event-stream' };
-    const stream = await answered(path, { headers }, own.signal);
-    void learnAccess();
+    const stream = await fetchResponse(path, { headers }, own.signal);
+    void loadAccess();
     await readEvents(stream, (event) => {
-      if (!own.signal.aborted) take(event);
+      if (!own.signal.aborted) onEvent(event);
     });
   } catch {
     // The connection is lost; the code below sets that status.
@@ -100,8 +100,8 @@ async function connect(): Promise<void> {
   if (credentials.peek() === 'good') silence = setTimeout(reconnect, RETRY_MS);
 }
 
-function take({ data, name }: ServerEvent): void {
-  if (name === 'applied') hear(JSON.parse(data) as AppliedEvent);
+function onEvent({ data, name }: ServerEvent): void {
+  if (name === 'applied') onApplied(JSON.parse(data) as AppliedEvent);
   if (name === 'reload') announce(null);
 }
 
@@ -115,7 +115,7 @@ function reconnect(): void {
   if (!document.hidden && credentials.peek() === 'good') void connect();
 }
 
-function hear(next: AppliedEvent): void {
+function onApplied(next: AppliedEvent): void {
   const before = last.peek();
   const isFirst = !hasHeard;
   hasHeard = true;

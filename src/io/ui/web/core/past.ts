@@ -10,16 +10,16 @@ import { signal } from '@preact/signals';
 import { hash } from './router.ts';
 
 /** The point that the URL asks for, which is a time or a log index. Null if the page shows the present. */
-export const asked = new URLSearchParams(location.search).get('at') || null;
+export const pastPoint = new URLSearchParams(location.search).get('at') || null;
 
 /**
  * The past time that the page shows, in epoch milliseconds. If the URL has a log index, this is null until the server's
  * first answer supplies the time. It is always null for the present.
  */
 export const shownAt = signal<number | null>(
-  asked === null || !Number.isFinite(Date.parse(asked)) || /^\d+$/.test(asked)
+  pastPoint === null || !Number.isFinite(Date.parse(pastPoint)) || /^\d+$/.test(pastPoint)
     ? null
-    : Date.parse(asked),
+    : Date.parse(pastPoint),
 );
 
 /**
@@ -46,9 +46,9 @@ const PRESENT = /^tocsin\/v1\/(?:access|status|members|openapi\.json|readings)\b
 
 /** Adds the page's past moment to an API path. Returns the path unchanged if the page shows the present. */
 export function atInstant(path: string): string {
-  if (asked === null || PRESENT.test(path) || /[?&]at=/.test(path)) return path;
+  if (pastPoint === null || PRESENT.test(path) || /[?&]at=/.test(path)) return path;
   // A history query covers a range, so the moment becomes the end of that range.
   const name = path.startsWith('tocsin/v1/history/') ? 'to' : 'at';
   if (name === 'to' && /[?&]to=/.test(path)) return path;
-  return `${path}${path.includes('?') ? '&' : '?'}${name}=${encodeURIComponent(asked)}`;
+  return `${path}${path.includes('?') ? '&' : '?'}${name}=${encodeURIComponent(pastPoint)}`;
 }

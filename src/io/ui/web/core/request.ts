@@ -6,7 +6,7 @@
 import { signal } from '@preact/signals';
 import { serverUrl } from './address.ts';
 import { authorization, credentials, refuse } from './credentials.ts';
-import { asked, atInstant, earliest, shownAt } from './past.ts';
+import { pastPoint, atInstant, earliest, shownAt } from './past.ts';
 
 /** A request fails if it is not answered within this time. The member may be unreachable. */
 const TIMEOUT_MS = 15_000;
@@ -35,11 +35,11 @@ export class RequestError extends Error {
  * RequestError}, also if `signal` is aborted.
  */
 export async function read<T>(path: string, signal?: AbortSignal): Promise<T> {
-  const answer = early.get(path) ?? ask(path, signal);
-  early.delete(path);
+  const answer = prefetched.get(path) ?? ask(path, signal);
+  prefetched.delete(path);
   const response = await answer;
   const at = Date.parse(response.headers.get('Tocsin-At') ?? '');
-  if (asked !== null && shownAt.peek() === null && Number.isFinite(at)) shownAt.value = at;
+  if (pastPoint !== null && shownAt.peek() === null && Number.isFinite(at)) shownAt.value = at;
   const isLines = response.headers.get('Content-Type')?.includes('ndjson') === true;
   try {
     const text = await response.text();
@@ -50,21 +50,25 @@ export async function read<T>(path: string, signal?: AbortSignal): Promise<T> {
 }
 
 /** The prefetched responses that no view has read yet, by path. */
-const early = new Map<string, Promise<Response>>();
+const prefetched = new Map<string, Promise<Response>>();
 
 /**
  * Starts the first request of a view while the view's code is still loading. {@link read} later picks up the response.
  */
-export function askEarly(path: string): void {
+export function prefetch(path: string): void {
   const answer = ask(path);
   // Ignore a failure here. The later call of `read` reports it.
   answer.catch(() => undefined);
-  early.set(path, answer);
+  prefetched.set(path, answer);
 }
 
 function ask(path: string, signal?: AbortSignal): Promise<Response> {
   const headers = { Accept: 'application/json' };
-  return answered(atInstant(path), { headers }, patient(signal, path.includes('/history/')));
+  return fetchResponse(
+    atInstant(path),
+    { headers },
+    withTimeout(signal, path.includes('/history/')),
+  );
 }
 
 /**
@@ -76,7 +80,7 @@ export async function send<T = unknown>(
   path: string,
   body?: unknown,
 ): Promise<T | null> {
-  if (asked !== null) {
+  if (pastPoint !== null) {
     throw new RequestError(
       0,
       'This page shows the past, where nothing can be changed: go back to now.',
@@ -84,12 +88,14 @@ export async function send<T = unknown>(
   }
   const headers = { Accept: 'application/json', 'Content-Type': 'application/json' };
   const init = { method, headers, ...(body === undefined ? {} : { body: JSON.stringify(body) }) };
-  const text = await (await answered(path, init, patient())).text();
+  const text = await (await fetchResponse(path, init, withTimeout())).text();
   return text === '' ? null : (JSON.parse(text) as T);
 }
 
-function patient(signal?: AbortSignal, readsLog = false): AbortSignal {
-  const timeout = AbortSignal.timeout(asked === null && !readsLog ? TIMEOUT_MS : PAST_TIMEOUT_MS);
+function withTimeout(signal?: AbortSignal, readsLog = false): AbortSignal {
+  const timeout = AbortSignal.timeout(
+    pastPoint === null && !readsLog ? TIMEOUT_MS : PAST_TIMEOUT_MS,
+  );
   return signal === undefined ? timeout : AbortSignal.any([signal, timeout]);
 }
 
@@ -99,14 +105,14 @@ type Init = Omit<RequestInit, 'headers'> & { readonly headers: Readonly<Record<s
  * Sends a request with the user's credentials, and returns the successful response with its body unread. Rejects with a
  * {@link RequestError}.
  */
-export async function answered(
+export async function fetchResponse(
   path: string,
   { headers, ...init }: Init,
   signal: AbortSignal,
 ): Promise<Response> {
   if (credentials.peek() !== 'good') throw new RequestError(401, NO_CREDENTIALS);
-  const shown = authorization();
-  const all = { ...headers, ...shown };
+  const authHeaders = authorization();
+  const all = { ...headers, ...authHeaders };
   const response = await fetch(serverUrl(path), { ...init, headers: all, signal }).catch(() => {
     throw new RequestError(0, 'The server does not answer.');
   });
@@ -117,9 +123,9 @@ export async function answered(
   const since = Date.parse(response.headers.get('Tocsin-Earliest') ?? '');
   if (Number.isFinite(since)) earliest.value = since;
   const message = problemOf(response, await response.text());
-  if (response.status === 401) refuse(shown);
+  if (response.status === 401) refuse(authHeaders);
   // If the user may not even read, ask for another token. A page that shows only errors would be useless.
-  if (response.status === 403 && !answers.peek()) refuse(shown, message);
+  if (response.status === 403 && !answers.peek()) refuse(authHeaders, message);
   throw new RequestError(response.status, message);
 }
 

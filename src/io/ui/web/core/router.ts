@@ -16,17 +16,17 @@ export interface Route {
 export const hash = signal(location.hash);
 
 /**
- * A form with unsaved changes sets `holds`. Navigation then calls it with the link instead of following the link, so
+ * A form with unsaved changes sets `intercept`. Navigation then calls it with the link instead of following the link, so
  * that the form can ask the user first.
  */
-export const leaving: { holds: ((link: string) => void) | null } = { holds: null };
+export const leaving: { intercept: ((link: string) => void) | null } = { intercept: null };
 
 addEventListener('hashchange', () => {
   const link = location.hash;
-  if (leaving.holds === null || link === hash.peek()) hash.value = link;
+  if (leaving.intercept === null || link === hash.peek()) hash.value = link;
   else {
     history.pushState(null, '', hash.peek());
-    leaving.holds(link || '#/');
+    leaving.intercept(link || '#/');
   }
 });
 
@@ -54,7 +54,7 @@ export function linkTo(
  */
 export function go(link: string, { replace = false } = {}): void {
   if (link === hash.peek()) return;
-  if (leaving.holds !== null) return leaving.holds(link);
+  if (leaving.intercept !== null) return leaving.intercept(link);
   if (replace) history.replaceState(null, '', link);
   else history.pushState(null, '', link);
   hash.value = link;

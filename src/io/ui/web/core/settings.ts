@@ -11,7 +11,7 @@ const KEY = 'tocsin.';
  * Returns a signal whose value is persisted in the browser. A stored value that is not in `allowed` is replaced by
  * `initial`.
  */
-export function remembered<T extends string>(
+export function persistedSignal<T extends string>(
   name: string,
   initial: T,
   allowed?: readonly T[],
@@ -24,12 +24,12 @@ export function remembered<T extends string>(
 }
 
 /** The colour scheme. `auto` follows the operating system. */
-export const theme = remembered('theme', 'auto', ['auto', 'light', 'dark'] as const);
+export const theme = persistedSignal('theme', 'auto', ['auto', 'light', 'dark'] as const);
 
-export const zone = remembered('zone', 'local', ['local', 'utc'] as const);
+export const zone = persistedSignal('zone', 'local', ['local', 'utc'] as const);
 
 /** The name under which this user creates silences and other changes. */
-export const author = remembered<string>('author', '');
+export const author = persistedSignal<string>('author', '');
 
 effect(() => {
   if (theme.value === 'auto') delete document.documentElement.dataset['theme'];

@@ -48,7 +48,7 @@ export function keepsUnit(expression: string): boolean {
  * Returns whether the thresholds have the same unit as the readings, so that one plot can show both. The thresholds of
  * a rate or a ratio do not.
  */
-export function judgesReadings({ inputs, terms }: EvaluationAnswer): boolean {
+export function hasUnitOfReadings({ inputs, terms }: EvaluationAnswer): boolean {
   // A term with a comparison outside all parentheses is the `when` condition. No threshold applies to it.
   const isWhen = (text: string): boolean => /[<>=!&|]/.test(text.replace(/\([^()]*\)/g, ''));
   return inputs.length === 1 && terms.every(({ text }) => keepsUnit(text) || isWhen(text));

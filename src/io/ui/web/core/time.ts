@@ -3,7 +3,7 @@
  */
 
 import { effect, signal } from '@preact/signals';
-import { asked, shownAt } from './past.ts';
+import { pastPoint, shownAt } from './past.ts';
 import { zone } from './settings.ts';
 
 /**
@@ -13,9 +13,9 @@ import { zone } from './settings.ts';
 export const now = signal(Date.now());
 
 const tick = (): void => {
-  now.value = asked === null ? Date.now() : (shownAt.value ?? Date.now());
+  now.value = pastPoint === null ? Date.now() : (shownAt.value ?? Date.now());
 };
-if (asked === null) {
+if (pastPoint === null) {
   setInterval(() => {
     if (!document.hidden) tick();
   }, 1_000);

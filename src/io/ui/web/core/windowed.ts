@@ -6,7 +6,7 @@
 import type { RefObject } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 
-export interface Sight {
+export interface RowRange {
   /** The rows to render: `from` up to, but not including, `to`. */
   readonly from: number;
   readonly to: number;
@@ -27,14 +27,16 @@ interface List {
 const SPARE = 10;
 
 /** Returns the range of rows to render for the list in `container`, and updates it when the page scrolls. */
-export function useSight(container: RefObject<HTMLElement | null>, list: List): Sight {
+export function useVisibleRows(container: RefObject<HTMLElement | null>, list: List): RowRange {
   const { count, rowHeight, open, openHeight } = list;
-  const [sight, setSight] = useState<Sight>(() => sightOf(list, 0, innerHeight));
+  const [visibleRows, setVisibleRows] = useState<RowRange>(() =>
+    visibleRowsOf(list, 0, innerHeight),
+  );
   useLayoutEffect(() => {
     const look = (): void => {
       const top = container.current?.getBoundingClientRect().top ?? 0;
-      const next = sightOf({ count, rowHeight, open, openHeight }, -top, innerHeight);
-      setSight((now) => (now.from === next.from && now.to === next.to ? now : next));
+      const next = visibleRowsOf({ count, rowHeight, open, openHeight }, -top, innerHeight);
+      setVisibleRows((now) => (now.from === next.from && now.to === next.to ? now : next));
     };
     look();
     addEventListener('scroll', look, { passive: true });
@@ -44,7 +46,7 @@ export function useSight(container: RefObject<HTMLElement | null>, list: List): 
       removeEventListener('resize', look);
     };
   }, [container, count, rowHeight, open, openHeight]);
-  return { from: Math.min(sight.from, count), to: Math.min(sight.to, count) };
+  return { from: Math.min(visibleRows.from, count), to: Math.min(visibleRows.to, count) };
 }
 
 /** Returns the index of the row at `y` pixels from the top of the list. */
@@ -58,7 +60,7 @@ export function rowAt({ rowHeight, open, openHeight }: List, y: number): number 
  * Returns the range of rows to render for a viewport that starts `top` pixels below the top of the list and is `height`
  * pixels high.
  */
-export function sightOf(list: List, top: number, height: number): Sight {
+export function visibleRowsOf(list: List, top: number, height: number): RowRange {
   const { count } = list;
   const step = SPARE / 2;
   const from = Math.floor((rowAt(list, top) - step) / step) * step;

@@ -9,14 +9,14 @@ import { Dialog } from '../../components/dialog.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { counted } from '../../core/counted.ts';
 import { messageOf } from '../../core/data.ts';
-import { asked } from '../../core/past.ts';
+import { pastPoint } from '../../core/past.ts';
 import { author } from '../../core/settings.ts';
 import { acksOf, unacked } from './acks.tsx';
 import type { Row } from './rows.ts';
 
 export function AckButtons({ rows }: { readonly rows: readonly Row[] }) {
   const [isAsking, setAsking] = useState(false);
-  if (asked !== null) return null;
+  if (pastPoint !== null) return null;
   const [open, acks] = [unacked(rows), acksOf(rows)];
   const own = rows.length === 1 && acks[0]?.author === knownAuthor() ? acks[0] : undefined;
   return (

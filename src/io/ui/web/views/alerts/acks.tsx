@@ -8,7 +8,7 @@ import { acknowledge } from '../../components/acknowledge.ts';
 import { Button } from '../../components/button.tsx';
 import { Time } from '../../components/time.tsx';
 import { counted } from '../../core/counted.ts';
-import { asked } from '../../core/past.ts';
+import { pastPoint } from '../../core/past.ts';
 import './acks.css';
 import type { Row } from './rows.ts';
 
@@ -27,7 +27,7 @@ export function AckCell({ rows, children }: RenderableProps<{ readonly rows: rea
   return (
     <td class="take">
       {children}
-      {asked === null && open.length > 0 && (
+      {pastPoint === null && open.length > 0 && (
         <Button
           name={`Ack: acknowledge ${rows.length === 1 ? 'this alert' : counted(open.length, 'alert')}`}
           needs="silence"

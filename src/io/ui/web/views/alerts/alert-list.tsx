@@ -6,14 +6,14 @@
 import type { RefObject } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { acknowledge, mayAcknowledge, unacknowledge } from '../../components/acknowledge.ts';
-import { say } from '../../components/messages.tsx';
+import { showMessage } from '../../components/messages.tsx';
 import { useKeys } from '../../core/keys.ts';
 import { go } from '../../core/router.ts';
-import { rowAt, useSight, type Sight } from '../../core/windowed.ts';
+import { rowAt, useVisibleRows, type RowRange } from '../../core/windowed.ts';
 import { acksOf, unacked } from './acks.tsx';
 import { LazyDetail } from './lazy.tsx';
 import { AlertRow, GroupRow } from './list-rows.tsx';
-import { grouped, type Row } from './rows.ts';
+import { groupRows, type Row } from './rows.ts';
 import { silenceLink } from './silence-link.ts';
 
 interface AlertListProps {
@@ -78,7 +78,7 @@ export function AlertList(props: AlertListProps) {
   const items = useMemo(() => itemsOf(rows, by, toggled), [rows, by, toggled]);
   const openIndex = useMemo(() => (open === null ? -1 : items.indexOf(open)), [items, open]);
   const cursor = useMemo(
-    () => (cursorKey === null ? -1 : items.placeOf(cursorKey)),
+    () => (cursorKey === null ? -1 : items.indexOfKey(cursorKey)),
     [items, cursorKey],
   );
   const list = {
@@ -87,14 +87,14 @@ export function AlertList(props: AlertListProps) {
     open: openIndex,
     openHeight: openIndex < 0 ? 0 : openHeight,
   };
-  const sight = useSight(body, list);
+  const visibleRows = useVisibleRows(body, list);
 
   const toggle = (key: string, isOpen: boolean): void =>
     setToggled(new Map(toggled).set(key, isOpen));
   // A link may open an alert that is inside a closed group, so open that group.
   useEffect(() => {
     if (open === null || by === '' || openIndex >= 0) return;
-    const [group] = grouped(
+    const [group] = groupRows(
       rows.filter(({ alert }) => alert.fingerprint === open),
       by,
     );
@@ -157,7 +157,8 @@ export function AlertList(props: AlertListProps) {
         const alerts = unacked(targets());
         if (!mayAcknowledge()) return;
         if (alerts.length > 0) acknowledge(alerts);
-        else say('Choose a firing alert that nobody has acknowledged.', { isProblem: true });
+        else
+          showMessage('Choose a firing alert that nobody has acknowledged.', { isProblem: true });
       },
     },
     {
@@ -180,12 +181,12 @@ export function AlertList(props: AlertListProps) {
     const y = (body.current?.getBoundingClientRect().top ?? 0) + openIndex * rowHeight;
     if (y < 0 || y + rowHeight > innerHeight) scrollBy({ top: y - MARGIN });
   }, [open, openIndex >= 0, props.isWhole]);
-  useKeptInPlace(body, open, openIndex, rowHeight);
+  useScrollAnchor(body, open, openIndex, rowHeight);
 
-  const above = spaceAbove(sight.from, rowHeight, openIndex, openHeight);
+  const above = spaceAbove(visibleRows.from, rowHeight, openIndex, openHeight);
   const below =
     spaceAbove(items.count, rowHeight, openIndex, openHeight) -
-    spaceAbove(sight.to, rowHeight, openIndex, openHeight);
+    spaceAbove(visibleRows.to, rowHeight, openIndex, openHeight);
   const heads = [
     { order: 'urgency', title: 'Severity' },
     { order: 'name', title: 'Alert' },
@@ -216,7 +217,7 @@ export function AlertList(props: AlertListProps) {
       </thead>
       <tbody ref={body}>
         <Space height={above} />
-        {placesIn(sight).flatMap((index) => {
+        {indexesIn(visibleRows).flatMap((index) => {
           const item = items.at(index);
           if (item === undefined) return [];
           const shared = { index, isCurrent: index === cursor, onToggle: () => act(item) };
@@ -270,7 +271,7 @@ interface Items {
   /** Returns the index of the alert with this fingerprint, or -1. */
   readonly indexOf: (fingerprint: string) => number;
   /** Returns the index of the item with this key, or -1. */
-  readonly placeOf: (key: string) => number;
+  readonly indexOfKey: (key: string) => number;
 }
 
 function itemsOf(rows: readonly Row[], by: string, toggled: Toggled): Items {
@@ -281,14 +282,14 @@ function itemsOf(rows: readonly Row[], by: string, toggled: Toggled): Items {
       count: rows.length,
       at: (index) => rows[index] && alertItem(rows[index]),
       indexOf,
-      placeOf: indexOf,
+      indexOfKey: indexOf,
     };
   }
   const items = groupItems(rows, by, toggled);
   return {
     count: items.length,
     at: (index) => items[index],
-    placeOf: (key) => items.findIndex((item) => item.key === key),
+    indexOfKey: (key) => items.findIndex((item) => item.key === key),
     indexOf: (fingerprint) =>
       items.findIndex(
         (item) => item.kind === 'alert' && item.row.alert.fingerprint === fingerprint,
@@ -296,7 +297,7 @@ function itemsOf(rows: readonly Row[], by: string, toggled: Toggled): Items {
   };
 }
 
-function placesIn({ from, to }: Sight): readonly number[] {
+function indexesIn({ from, to }: RowRange): readonly number[] {
   return Array.from({ length: Math.max(0, to - from) }, (_, offset) => from + offset);
 }
 
@@ -306,7 +307,7 @@ function alertItem(row: Row): Item {
 
 /** Returns the items of a grouped list. A group with only one alert is shown as that alert, without a header. */
 function groupItems(rows: readonly Row[], by: string, toggled: Toggled): Item[] {
-  return grouped(rows, by).flatMap(({ value, rows: members }): Item[] => {
+  return groupRows(rows, by).flatMap(({ value, rows: members }): Item[] => {
     const [only] = members;
     if (members.length === 1 && only !== undefined) {
       return [{ ...alertItem(only), key: `${value}\0${only.alert.fingerprint}` }];
@@ -371,7 +372,7 @@ function reveal(list: HTMLElement | null, y: number): void {
  * Keeps the open alert at the same position on the screen while rows above it are added or removed. The browser's
  * scroll anchoring does this only as long as the row stays rendered.
  */
-function useKeptInPlace(
+function useScrollAnchor(
   body: RefObject<HTMLElement | null>,
   open: string | null,
   index: number,

@@ -6,7 +6,7 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { Button, ButtonLink } from '../../components/button.tsx';
 import { FilterBar } from '../../components/filter-bar.tsx';
-import { Empty, Loading, Problem, Unread } from '../../components/notices.tsx';
+import { Empty, Loading, Problem, NotLoaded } from '../../components/notices.tsx';
 import { troubles } from '../../core/attention.ts';
 import { counted as countedText } from '../../core/counted.ts';
 import {
@@ -17,11 +17,11 @@ import {
   needsServer,
   type Filter,
 } from '../../core/filters.ts';
-import { useLater } from '../../core/later.ts';
+import { useDeferredResult } from '../../core/use-deferred-result.ts';
 import { applied } from '../../core/live.ts';
-import { asked as past } from '../../core/past.ts';
+import { pastPoint } from '../../core/past.ts';
 import { go, linkTo, type Route } from '../../core/router.ts';
-import { remembered } from '../../core/settings.ts';
+import { persistedSignal } from '../../core/settings.ts';
 import { acksOf } from './acks.tsx';
 import { AlertList } from './alert-list.tsx';
 import './alerts.css';
@@ -31,13 +31,13 @@ import { useAlerts } from './data.ts';
 import { Deferred } from './deferred.tsx';
 import { Facets, type Facet } from './facets.ts';
 import { LazyAckButtons, LazyNotFiring, QuickSilence } from './lazy.tsx';
-import { isWithheld, ordered, prepareSearch, wanted, type Row, type Sorted } from './rows.ts';
+import { isWithheld, sortRows, prepareSearch, filterRows, type Row, type Sorted } from './rows.ts';
 import { silenceLink } from './silence-link.ts';
 import { Unwatched } from './unwatched.tsx';
 
 /** The names of the labels that get a separate column, separated by commas. */
-const columns = remembered('columns', '');
-const breakdown = remembered('breakdown', innerWidth > 1_000 ? 'open' : 'closed', [
+const columns = persistedSignal('columns', '');
+const breakdown = persistedSignal('breakdown', innerWidth > 1_000 ? 'open' : 'closed', [
   'open',
   'closed',
 ] as const);
@@ -60,15 +60,15 @@ export function Alerts({ path, query }: Route) {
   // Sort before filtering. Filtering keeps the order, so each typed key then costs only one pass over the rows.
   const before = useRef<Sorted>({ given: NO_ROWS, rows: NO_ROWS, sort });
   const { rows: sorted } = useMemo(
-    () => (before.current = ordered(before.current, rows ?? NO_ROWS, sort)),
+    () => (before.current = sortRows(before.current, rows ?? NO_ROWS, sort)),
     [rows, sort],
   );
-  const shown = useMemo(() => wanted(sorted, filters, text), [sorted, filters, text]);
+  const shown = useMemo(() => filterRows(sorted, filters, text), [sorted, filters, text]);
   useEffect(() => prepareSearch(sorted), [sorted]);
   const ofAll = useMemo(() => new Facets(), []);
   const ofShown = useMemo(() => new Facets(), []);
-  const counted = useLater(rows ?? NO_ROWS, COUNTED_AT_ONCE_MAX, (each) => ofAll.of(each));
-  const some = useLater(shown === sorted ? NO_ROWS : shown, COUNTED_AT_ONCE_MAX, (each) =>
+  const counted = useDeferredResult(rows ?? NO_ROWS, COUNTED_AT_ONCE_MAX, (each) => ofAll.of(each));
+  const some = useDeferredResult(shown === sorted ? NO_ROWS : shown, COUNTED_AT_ONCE_MAX, (each) =>
     ofShown.of(each),
   );
   const counts = (isWhole && (shown === sorted ? counted : some)) || NO_FACETS;
@@ -80,7 +80,7 @@ export function Alerts({ path, query }: Route) {
   );
   const known = useMemo(() => new Map(all.map(({ name, values }) => [name, values])), [all]);
   // Going through a string keeps the identity of `labelOrder` stable as long as its content is the same.
-  const order = telling(all).join('\n');
+  const order = labelNamesByVariety(all).join('\n');
   const labelOrder = useMemo(() => order.split('\n'), [order]);
   const chosenColumns = useMemo(
     () => columns.value.split(',').filter((name) => name !== ''),
@@ -108,7 +108,7 @@ export function Alerts({ path, query }: Route) {
       </>
     );
   }
-  if (rows === null) return <Unread title="Alerts" problem={problem} />;
+  if (rows === null) return <NotLoaded title="Alerts" problem={problem} />;
   const chosen =
     selected.size === 0 ? NO_ROWS : shown.filter(({ alert }) => selected.has(alert.fingerprint));
   const linked = path[0];
@@ -290,7 +290,7 @@ function Nothing({
     // Say "All quiet" only if it is certain. Without a leader nothing can fire, a deferred alert should be firing, and
     // a check without data might be in breach.
     const isWell = applied.value?.leader !== null && !applied.value?.deferred;
-    const isQuiet = past !== null || (isWell && troubles.value.length === 0);
+    const isQuiet = pastPoint !== null || (isWell && troubles.value.length === 0);
     return (
       <Empty title={isQuiet ? 'All quiet' : 'No alert to show'}>
         <p>No alert is firing.</p>
@@ -306,7 +306,7 @@ function Nothing({
 }
 
 /** Returns the label names, ordered so that labels with more distinct values come first. */
-function telling(all: readonly Facet[]): readonly string[] {
+function labelNamesByVariety(all: readonly Facet[]): readonly string[] {
   const labels = all.filter(({ name }) => !name.startsWith('@'));
   return labels.toSorted((a, b) => b.values.size - a.values.size).map(({ name }) => name);
 }

@@ -16,7 +16,7 @@ export function Breakdown({ facets, filters, total, onPick }: BreakdownProps) {
   const isChosen = (name: string, value: string): boolean =>
     filters.some((each) => isSame(each, { name, operator: '=', value }));
   // Omit labels whose counts say nothing, because every alert has a different value or all have the same.
-  const telling = facets.filter(
+  const informative = facets.filter(
     ({ first, name, values }) =>
       (name.startsWith('@') && (name !== '@acked' || values.has('true'))) ||
       name === 'severity' ||
@@ -24,7 +24,7 @@ export function Breakdown({ facets, filters, total, onPick }: BreakdownProps) {
   );
   return (
     <aside class="breakdown" aria-label="Counts by label">
-      {telling.slice(0, FACETS_MAX).map(({ first, name, values }) => (
+      {informative.slice(0, FACETS_MAX).map(({ first, name, values }) => (
         <section key={name}>
           <h2>{name.replace('@', '')}</h2>
           <ul>

@@ -3,11 +3,11 @@
 import { Icon } from '../../components/icon.tsx';
 import { counted } from '../../core/counted.ts';
 import { applied } from '../../core/live.ts';
-import { asked } from '../../core/past.ts';
+import { pastPoint } from '../../core/past.ts';
 import { linkTo } from '../../core/router.ts';
 
 export function Deferred() {
-  const count = asked === null ? (applied.value?.deferred ?? 0) : 0;
+  const count = pastPoint === null ? (applied.value?.deferred ?? 0) : 0;
   if (count === 0) return null;
   return (
     <div class="problem" role="alert">

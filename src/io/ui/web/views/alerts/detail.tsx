@@ -4,11 +4,11 @@ import type { ExplanationAnswer } from '../../../../api/notifications.ts';
 import { Button } from '../../components/button.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Labels } from '../../components/labels.tsx';
-import { say } from '../../components/messages.tsx';
+import { showMessage } from '../../components/messages.tsx';
 import { Time } from '../../components/time.tsx';
 import { safeUrl, withQuery } from '../../core/address.ts';
 import { useData, usePolling } from '../../core/data.ts';
-import { asked } from '../../core/past.ts';
+import { pastPoint } from '../../core/past.ts';
 import { linkTo } from '../../core/router.ts';
 import { AckButtons } from './ack-buttons.tsx';
 import { AckTerms } from './acks.tsx';
@@ -29,7 +29,7 @@ export function AlertDetail({ row }: { readonly row: Row }) {
     ['alerts', 'pending', 'notifications', 'silences', 'config', 'acks', 'escalations'],
   );
   // Poll as well, because a decision that notifies nobody changes none of these topics.
-  usePolling(explanation.refresh, asked === null);
+  usePolling(explanation.refresh, pastPoint === null);
   const pending = row.pending && (explanation.value?.pending[0] ?? row.pending);
   const origin = pending ?? explanation.value?.alerts[0]?.origin ?? null;
   const stale = explanation.value?.alerts[0]?.stale;
@@ -136,9 +136,9 @@ async function copyLink(fingerprint: string): Promise<void> {
   const link = new URL(linkTo(['alerts', fingerprint]), location.href).href;
   try {
     await navigator.clipboard.writeText(link);
-    say('The link is copied.');
+    showMessage('The link is copied.');
   } catch {
     // Browsers allow clipboard access only over HTTPS. Show the link instead, so that the user can copy it.
-    say(link);
+    showMessage(link);
   }
 }

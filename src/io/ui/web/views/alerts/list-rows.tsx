@@ -46,7 +46,7 @@ export function AlertRow(props: AlertRowProps) {
   newest.current = props;
   return useMemo(
     () => (
-      <Drawn
+      <AlertRowContent
         {...props}
         onToggle={() => newest.current.onToggle()}
         onSelect={() => newest.current.onSelect()}
@@ -57,7 +57,7 @@ export function AlertRow(props: AlertRowProps) {
   );
 }
 
-function Drawn(props: AlertRowProps) {
+function AlertRowContent(props: AlertRowProps) {
   const { row, columns, labelOrder, index, isCurrent, isMember, isOpen, isSelected } = props;
   const { onToggle, onSelect, onPick } = props;
   const { ack, alert, name, severity, tone, state, since, pending } = row;

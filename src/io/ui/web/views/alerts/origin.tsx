@@ -8,9 +8,9 @@ import { Evaluation, Fires, Value } from '../../components/evaluation.tsx';
 import { Time } from '../../components/time.tsx';
 import { watchedLink } from '../../core/attention.ts';
 import { useData } from '../../core/data.ts';
-import { asked } from '../../core/past.ts';
+import { pastPoint } from '../../core/past.ts';
 import { linkTo } from '../../core/router.ts';
-import { judgesReadings, linesOf } from '../../core/thresholds.ts';
+import { hasUnitOfReadings, linesOf } from '../../core/thresholds.ts';
 import { Readings } from './readings.tsx';
 
 export type Origin = NonNullable<ExplainedAlert['origin']> | PendingAlert;
@@ -45,7 +45,7 @@ export function OriginFacts({ origin }: { readonly origin: Origin }) {
           </a>
         </dd>
       </div>
-      {kind === 'heartbeat' && asked === null && <LastPing name={check} />}
+      {kind === 'heartbeat' && pastPoint === null && <LastPing name={check} />}
       {kind === 'rule' && !('state' in origin) && origin.text !== undefined && (
         <div>
           <dt>result</dt>
@@ -95,7 +95,7 @@ export function OriginValues({ fingerprint, origin, since }: OriginValuesProps) 
   const { evaluation, series } = origin;
   const own = [{ severity: null, limits: origin.limits ?? null }];
   const levels =
-    evaluation === undefined ? own : judgesReadings(evaluation) ? evaluation.levels : [];
+    evaluation === undefined ? own : hasUnitOfReadings(evaluation) ? evaluation.levels : [];
   return (
     <>
       {evaluation !== undefined && (

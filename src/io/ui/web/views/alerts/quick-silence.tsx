@@ -14,7 +14,7 @@ import { knownAuthor } from '../../components/author.tsx';
 import { Button } from '../../components/button.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { Labels } from '../../components/labels.tsx';
-import { say } from '../../components/messages.tsx';
+import { showMessage } from '../../components/messages.tsx';
 import { Problem } from '../../components/notices.tsx';
 import './quick-silence.css';
 
@@ -52,7 +52,7 @@ export function Durations({ labels, onClose }: DurationsProps) {
       });
       if (known === '') author.value = typed.trim();
       onClose();
-      say(`${labels['alertname'] ?? 'The alert'} is silenced for ${spanText(ms)}.`, {
+      showMessage(`${labels['alertname'] ?? 'The alert'} is silenced for ${spanText(ms)}.`, {
         undo: () => void undo(answer?.silenceID ?? ''),
       });
     } catch (error) {
@@ -115,8 +115,8 @@ async function onlyFor(labels: LabelSet): Promise<readonly Filter[]> {
 async function undo(id: string): Promise<void> {
   try {
     await send('DELETE', `api/v2/silence/${encodeURIComponent(id)}`);
-    say('The silence is expired.');
+    showMessage('The silence is expired.');
   } catch (error) {
-    say(messageOf(error), { isProblem: true });
+    showMessage(messageOf(error), { isProblem: true });
   }
 }

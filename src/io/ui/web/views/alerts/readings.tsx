@@ -6,7 +6,7 @@ import { LazyPlot } from '../../components/lazy-plot.tsx';
 import { Time } from '../../components/time.tsx';
 import { withQuery } from '../../core/address.ts';
 import { useData } from '../../core/data.ts';
-import { asked } from '../../core/past.ts';
+import { pastPoint } from '../../core/past.ts';
 import type { Line } from '../../core/thresholds.ts';
 import { now } from '../../core/time.ts';
 
@@ -30,7 +30,7 @@ export function Readings({ lines, series, since }: ReadingsProps) {
       series,
       from: new Date(from).toISOString(),
       // On a page that shows the past, the range ends at that time. Otherwise it extends to the present.
-      to: asked === null ? null : new Date(to).toISOString(),
+      to: pastPoint === null ? null : new Date(to).toISOString(),
       step: `${step}s`,
     });
   }, [series, since]);
@@ -45,7 +45,7 @@ export function Readings({ lines, series, since }: ReadingsProps) {
         {value !== null && value.at.length > 0 && (
           <span class="soft">
             {wordsOf(value)}
-            {asked === null && (
+            {pastPoint === null && (
               <>
                 , read <Time at={readAt} />
               </>
@@ -69,5 +69,5 @@ function wordsOf({ last, max, min }: ReadingsAnswer): string {
   const [least, greatest] = [min, max].map((all, index) =>
     all.reduce((a, b) => (index === 0 ? Math.min(a, b) : Math.max(a, b))),
   );
-  return `${asked === null ? 'latest' : 'then'} ${number(last.at(-1) ?? 0)}, from ${number(least ?? 0)} to ${number(greatest ?? 0)}`;
+  return `${pastPoint === null ? 'latest' : 'then'} ${number(last.at(-1) ?? 0)}, from ${number(least ?? 0)} to ${number(greatest ?? 0)}`;
 }

@@ -90,7 +90,7 @@ export function isWithheld({ state }: Row): boolean {
  * Returns the rows that match the filters and contain every word of `text`. Regular expressions on labels are skipped,
  * because the server has applied them.
  */
-export function wanted(
+export function filterRows(
   rows: readonly Row[],
   filters: readonly Filter[],
   text: string,
@@ -176,14 +176,14 @@ export interface Sorted {
 const CHANGED_SHARE = 20;
 
 /** Sorts `rows`. If only a few rows are new since `before`, they are inserted into the previous result instead. */
-export function ordered(before: Sorted, rows: readonly Row[], sort: string): Sorted {
+export function sortRows(before: Sorted, rows: readonly Row[], sort: string): Sorted {
   const compare = comparisonBy(sort);
   const { added, removed } = difference(before.given, rows);
   if (before.sort !== sort || added.length > rows.length / CHANGED_SHARE) {
     return { given: rows, rows: rows.toSorted(compare), sort };
   }
   const merged = before.rows.filter((row) => !removed.has(row));
-  for (const row of added) merged.splice(placeFor(row, merged, compare), 0, row);
+  for (const row of added) merged.splice(insertionIndex(row, merged, compare), 0, row);
   return { given: rows, rows: merged, sort };
 }
 
@@ -204,7 +204,7 @@ function rankOf({ severity }: Row): number {
 type Comparison = (a: Row, b: Row) => number;
 
 /** Returns the index at which `row` belongs in `sorted`. */
-function placeFor(row: Row, sorted: readonly Row[], compare: Comparison): number {
+function insertionIndex(row: Row, sorted: readonly Row[], compare: Comparison): number {
   let [low, high] = [0, sorted.length];
   while (low < high) {
     const middle = (low + high) >> 1;
@@ -251,7 +251,7 @@ export interface Group {
  * Groups rows by their value for `name`. Rows keep their order within a group, and groups are ordered by their first
  * row.
  */
-export function grouped(rows: readonly Row[], name: string): readonly Group[] {
+export function groupRows(rows: readonly Row[], name: string): readonly Group[] {
   const groups = new Map<string, Row[]>();
   for (const row of rows) {
     for (const value of valuesOf(row, name).slice(0, name === '@receiver' ? undefined : 1)) {

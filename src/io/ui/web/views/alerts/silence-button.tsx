@@ -3,7 +3,7 @@
 import { signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import { Button } from '../../components/button.tsx';
-import { asked } from '../../core/past.ts';
+import { pastPoint } from '../../core/past.ts';
 
 interface SilenceButtonProps {
   readonly labels: Readonly<Record<string, string>>;
@@ -18,7 +18,7 @@ const onClose = (): void => {
 };
 
 export function SilenceButton({ labels, isSmall = false }: SilenceButtonProps) {
-  if (asked !== null) return null;
+  if (pastPoint !== null) return null;
   return (
     <Button
       icon="silences"

@@ -37,14 +37,14 @@ export function runsOf(notifications: readonly NotificationAnswer[]): readonly R
   const open = new Map<string, number>();
   for (const each of notifications) {
     const { integration, lastResult, tries, uncertain } = each;
-    const place = open.get(integration) ?? runs.length;
-    const run = runs[place];
+    const position = open.get(integration) ?? runs.length;
+    const run = runs[position];
     if (run === undefined || kindOf(run.last) !== kindOf(each)) {
       open.set(integration, runs.length);
       runs.push({ first: each, last: each, count: 1, tries, isUncertain: uncertain, lastResult });
       continue;
     }
-    runs[place] = {
+    runs[position] = {
       first: run.first,
       last: each,
       count: run.count + 1,

@@ -5,11 +5,18 @@ import type { DefinitionItem } from '../../../../api/definitions.ts';
 import { Icon } from '../../components/icon.tsx';
 import { counted } from '../../core/counted.ts';
 import { linkTo } from '../../core/router.ts';
-import { CheckMark, Counts, hasNoValue, isBlind, Unknown, Unmatched } from './check-state.tsx';
-import { useWatched } from './data.ts';
+import {
+  CheckMark,
+  Counts,
+  hasNoValue,
+  matchesNothing,
+  Unknown,
+  Unmatched,
+} from './check-state.tsx';
+import { usePolledData } from './data.ts';
 import { Owner } from './definition.tsx';
 import { editLink } from './kinds.ts';
-import { Listing, some, type TabProps } from './listing.tsx';
+import { Listing, countPhrase, type TabProps } from './listing.tsx';
 import { conditionText, patternsOf } from './words.ts';
 
 interface Check extends DefinitionItem<'checks'> {
@@ -18,8 +25,8 @@ interface Check extends DefinitionItem<'checks'> {
 }
 
 export function CheckList({ query }: TabProps) {
-  const data = useWatched<readonly DefinitionItem<'checks'>[]>('tocsin/v1/checks');
-  const checks = useMemo(() => data.value && positioned(data.value), [data.value]);
+  const data = usePolledData<readonly DefinitionItem<'checks'>[]>('tocsin/v1/checks');
+  const checks = useMemo(() => data.value && withPositions(data.value), [data.value]);
   return (
     <Listing
       noun="checks"
@@ -32,10 +39,10 @@ export function CheckList({ query }: TabProps) {
       }
       summary={(all) => [
         counted(all.length, 'check'),
-        some(all, 'matching nothing', ({ status }) => isBlind(status)),
-        some(all, 'without a value', ({ status }) => hasNoValue(status)),
-        some(all, 'firing', ({ status }) => status.firing > 0),
-        some(all, 'pending', ({ status }) => status.pending > 0),
+        countPhrase(all, 'matching nothing', ({ status }) => matchesNothing(status)),
+        countPhrase(all, 'without a value', ({ status }) => hasNoValue(status)),
+        countPhrase(all, 'firing', ({ status }) => status.firing > 0),
+        countPhrase(all, 'pending', ({ status }) => status.pending > 0),
       ]}
       none={
         <>
@@ -56,12 +63,12 @@ export function CheckList({ query }: TabProps) {
 }
 
 function rankOf({ status }: Check): number {
-  if (isBlind(status) || hasNoValue(status)) return 0;
+  if (matchesNothing(status) || hasNoValue(status)) return 0;
   if (status.firing + status.pending > 0) return status.firing > 0 ? 1 : 2;
   return status.unknown === undefined ? 4 : 3;
 }
 
-function positioned(items: readonly DefinitionItem<'checks'>[]): readonly Check[] {
+function withPositions(items: readonly DefinitionItem<'checks'>[]): readonly Check[] {
   const seen = new Map<string, number>();
   return items.map((item) => {
     const position = seen.get(item.name) ?? 0;
@@ -72,7 +79,7 @@ function positioned(items: readonly DefinitionItem<'checks'>[]): readonly Check[
 
 function CheckRow({ definition, name, owner, position, status }: Check) {
   return (
-    <li class={isBlind(status) || hasNoValue(status) ? 'troubled' : undefined}>
+    <li class={matchesNothing(status) || hasNoValue(status) ? 'troubled' : undefined}>
       <a
         class="opener"
         href={linkTo(['checks', name], position === 0 ? {} : { position: `${position}` })}

@@ -10,9 +10,9 @@ import { withQuery } from '../../core/address.ts';
 import { useData } from '../../core/data.ts';
 import { useKeys } from '../../core/keys.ts';
 import { go, linkTo, setQuery } from '../../core/router.ts';
-import { useCalm } from '../../core/use-calm.ts';
+import { useDebounced } from '../../core/use-debounced.ts';
 import { CheckMark, Counts, Unknown, Unmatched } from './check-state.tsx';
-import { useWatched } from './data.ts';
+import { usePolledData } from './data.ts';
 import { alertsLink, DefinitionText } from './definition.tsx';
 import { Instance } from './instance.tsx';
 import { editLink } from './kinds.ts';
@@ -34,16 +34,16 @@ const OFFSET_MAX = 10_000;
 
 export function CheckPage({ name, position, query }: CheckPageProps) {
   const typed = query.get('q') ?? '';
-  const search = useCalm(typed);
+  const search = useDebounced(typed);
   const offset = Math.min(OFFSET_MAX, offsetOf(query, PAGE_ROWS));
   const wanted = { check: name, position, search, offset, limit: PAGE_ROWS };
   // Load states and readings separately. States come from memory at once, but readings come from the log, which can
   // take long.
-  const states = useWatched<InstancesAnswer>(
+  const states = usePolledData<InstancesAnswer>(
     withQuery('tocsin/v1/instances', { ...wanted, readings: 'false' }),
   );
   const hasAny = (states.value?.instances.length ?? 0) > 0;
-  const readings = useWatched<InstancesAnswer>(
+  const readings = usePolledData<InstancesAnswer>(
     hasAny ? withQuery('tocsin/v1/instances', wanted) : null,
   );
   const checks = useData<readonly Item[]>('tocsin/v1/checks', ['config']).value;

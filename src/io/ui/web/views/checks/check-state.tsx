@@ -10,19 +10,21 @@ import { Mark } from '../../components/mark.tsx';
 import { counted } from '../../core/counted.ts';
 import { linkTo } from '../../core/router.ts';
 
-export function isBlind({ unmatched = [] }: CheckStatus): boolean {
+export function matchesNothing({ unmatched = [] }: CheckStatus): boolean {
   return unmatched.length > 0;
 }
 
 /** Returns whether the check's patterns match series, but every instance is unknown. */
 export function hasNoValue(status: CheckStatus): boolean {
   return (
-    !isBlind(status) && status.unknown !== undefined && status.unknown.count === status.unknown.of
+    !matchesNothing(status) &&
+    status.unknown !== undefined &&
+    status.unknown.count === status.unknown.of
   );
 }
 
 export function CheckMark(status: CheckStatus) {
-  if (isBlind(status)) {
+  if (matchesNothing(status)) {
     return (
       <Mark tone="bad" icon="warning">
         matches nothing

@@ -7,9 +7,9 @@ import { useEffect, useState } from 'preact/hooks';
 import { ButtonLink } from '../../components/button.tsx';
 import { Empty, Loading, Problem } from '../../components/notices.tsx';
 import { TroubleCount } from '../../components/trouble-count.tsx';
-import { together, troubles, watchedLink } from '../../core/attention.ts';
+import { combineTroubles, troubles, watchedLink } from '../../core/attention.ts';
 import { useKeys } from '../../core/keys.ts';
-import { asked, pastUrl } from '../../core/past.ts';
+import { pastPoint, pastUrl } from '../../core/past.ts';
 import { go, linkTo, type Route } from '../../core/router.ts';
 import { CheckList } from './check-list.tsx';
 import { CheckPage } from './check-page.tsx';
@@ -76,7 +76,7 @@ function Watched({ path: [check], query }: Route) {
     document.title = `${check ?? tab.title} · Tocsin`;
     scrollTo({ top: 0 });
   }, [check, tab]);
-  if (check !== undefined && asked === null) {
+  if (check !== undefined && pastPoint === null) {
     return (
       <CheckPage key={`${position} ${check}`} name={check} position={position} query={query} />
     );
@@ -100,13 +100,13 @@ function Watched({ path: [check], query }: Route) {
                 aria-current={name === tab.name ? 'page' : undefined}
               >
                 {title}
-                <TroubleCount {...together(own)} />
+                <TroubleCount {...combineTroubles(own)} />
               </a>
             );
           })}
         </nav>
       </div>
-      {asked !== null && !('hasPast' in tab) ? <OnlyNow /> : <tab.Content query={query} />}
+      {pastPoint !== null && !('hasPast' in tab) ? <OnlyNow /> : <tab.Content query={query} />}
     </div>
   );
 }

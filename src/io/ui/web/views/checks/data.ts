@@ -5,7 +5,7 @@
 
 import { useEffect } from 'preact/hooks';
 import { useData, type Data } from '../../core/data.ts';
-import { asked } from '../../core/past.ts';
+import { pastPoint } from '../../core/past.ts';
 
 const PAUSE_MIN_MS = 2_000;
 const PAUSE_MAX_MS = 30_000;
@@ -15,11 +15,11 @@ const PAUSE_MAX_MS = 30_000;
  */
 const PAUSE_FACTOR = 15;
 
-export function useWatched<T>(path: string | null): Data<T> {
+export function usePolledData<T>(path: string | null): Data<T> {
   const data = useData<T>(path, ['config']);
   const { refresh, tookMs, value } = data;
   useEffect(() => {
-    if (value === null || asked !== null) return undefined;
+    if (value === null || pastPoint !== null) return undefined;
     const dueAt =
       Date.now() + Math.min(PAUSE_MAX_MS, Math.max(PAUSE_MIN_MS, PAUSE_FACTOR * tookMs));
     const timer = setInterval(() => {

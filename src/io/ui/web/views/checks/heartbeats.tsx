@@ -8,9 +8,9 @@ import { Time } from '../../components/time.tsx';
 import { serverUrl } from '../../core/address.ts';
 import { counted } from '../../core/counted.ts';
 import { now } from '../../core/time.ts';
-import { useWatched } from './data.ts';
+import { usePolledData } from './data.ts';
 import { alertsLink, DefinitionText, Owner } from './definition.tsx';
-import { Entry, Fact, Listing, some, type TabProps } from './listing.tsx';
+import { Entry, Fact, Listing, countPhrase, type TabProps } from './listing.tsx';
 import { RecentPings } from './recent-pings.tsx';
 import { scheduleText } from './words.ts';
 
@@ -33,7 +33,7 @@ function rankOf(heartbeat: Heartbeat): number {
 }
 
 export function Heartbeats({ query }: TabProps) {
-  const data = useWatched<readonly Heartbeat[]>('tocsin/v1/heartbeats');
+  const data = usePolledData<readonly Heartbeat[]>('tocsin/v1/heartbeats');
   return (
     <Listing
       noun="heartbeats"
@@ -44,8 +44,8 @@ export function Heartbeats({ query }: TabProps) {
       textOf={({ definition, name }) => `${name}\n${scheduleText(definition)}`}
       summary={(all) => [
         counted(all.length, 'heartbeat'),
-        some(all, 'down', ({ status }) => status.state === 'down'),
-        some(all, 'never pinged', ({ status }) => status.lastPingAt === null),
+        countPhrase(all, 'down', ({ status }) => status.state === 'down'),
+        countPhrase(all, 'never pinged', ({ status }) => status.lastPingAt === null),
       ]}
       none={
         <>

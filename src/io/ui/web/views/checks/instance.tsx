@@ -11,7 +11,7 @@ import { LazyPlot } from '../../components/lazy-plot.tsx';
 import { Gauge, Sparkline } from '../../components/sparkline.tsx';
 import { Time } from '../../components/time.tsx';
 import { numberText } from '../../core/numbers.ts';
-import { judgesReadings, linesOf, type Line } from '../../core/thresholds.ts';
+import { hasUnitOfReadings, linesOf, type Line } from '../../core/thresholds.ts';
 import { now } from '../../core/time.ts';
 import { Entry } from './listing.tsx';
 
@@ -31,7 +31,7 @@ export function Instance({ evaluation, isOnly, isRead, points }: InstanceProps) 
   const single = inputs.length === 1 && input?.series === 1;
   const own = single ? points.get(input.readings[0]?.series ?? '') : undefined;
   const limits = linesOf(levels);
-  const isDrawn = judgesReadings(evaluation);
+  const isDrawn = hasUnitOfReadings(evaluation);
   const lines = isDrawn ? limits : [];
   const line = (
     <>

@@ -84,7 +84,7 @@ export function Listing<Item>(props: ListingProps<Item>) {
 }
 
 /** Counts the items that satisfy `is`, and returns a phrase such as `3 firing`. Returns '' if there are none. */
-export function some<Item>(
+export function countPhrase<Item>(
   items: readonly Item[],
   words: string,
   is: (item: Item) => boolean,

@@ -6,15 +6,15 @@ import { Time } from '../../components/time.tsx';
 import { counted } from '../../core/counted.ts';
 import { linkTo } from '../../core/router.ts';
 import { seriesLink } from './check-state.tsx';
-import { useWatched } from './data.ts';
+import { usePolledData } from './data.ts';
 import { DefinitionText, Owner } from './definition.tsx';
-import { Entry, Fact, Listing, some, type TabProps } from './listing.tsx';
+import { Entry, Fact, Listing, countPhrase, type TabProps } from './listing.tsx';
 import { targetOf } from './words.ts';
 
 type Monitor = DefinitionItem<'monitors'>;
 
 export function Monitors({ query }: TabProps) {
-  const data = useWatched<readonly Monitor[]>('tocsin/v1/monitors');
+  const data = usePolledData<readonly Monitor[]>('tocsin/v1/monitors');
   return (
     <Listing
       noun="monitors"
@@ -29,7 +29,7 @@ export function Monitors({ query }: TabProps) {
       }
       summary={(all) => [
         counted(all.length, 'monitor'),
-        some(all, 'failing', ({ status }) => status.problem !== null),
+        countPhrase(all, 'failing', ({ status }) => status.problem !== null),
       ]}
       none={
         <>

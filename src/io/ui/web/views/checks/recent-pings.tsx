@@ -5,7 +5,7 @@ import { Mark } from '../../components/mark.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { Time } from '../../components/time.tsx';
 import { spanText } from '../../core/time.ts';
-import { useWatched } from './data.ts';
+import { usePolledData } from './data.ts';
 
 const MARKS = {
   success: { tone: 'good', icon: 'check', children: 'success' },
@@ -18,7 +18,7 @@ const MARKS = {
 const RUN_ID_SHOWN = 8;
 
 export function RecentPings({ name }: { readonly name: string }) {
-  const { problem, value } = useWatched<DefinitionItem<'heartbeats'>>(
+  const { problem, value } = usePolledData<DefinitionItem<'heartbeats'>>(
     `tocsin/v1/heartbeats/${encodeURIComponent(name)}`,
   );
   const pings = value?.status.pings ?? [];

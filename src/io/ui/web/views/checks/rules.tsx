@@ -15,9 +15,9 @@ import { Time } from '../../components/time.tsx';
 import { watchedLink } from '../../core/attention.ts';
 import { counted } from '../../core/counted.ts';
 import { spanText } from '../../core/time.ts';
-import { useWatched } from './data.ts';
+import { usePolledData } from './data.ts';
 import { alertsLink } from './definition.tsx';
-import { Entry, Fact, Listing, some, type TabProps } from './listing.tsx';
+import { Entry, Fact, Listing, countPhrase, type TabProps } from './listing.tsx';
 
 interface Row {
   /** A unique id: the name of the rule, followed by a number if an earlier rule has the same name. */
@@ -52,7 +52,7 @@ function rowsOf(groups: readonly Group[]): readonly Row[] {
 }
 
 export function Rules({ query }: TabProps) {
-  const data = useWatched<RulesAnswer>('tocsin/v1/rules');
+  const data = usePolledData<RulesAnswer>('tocsin/v1/rules');
   const rows = useMemo(() => data.value && rowsOf(data.value.data.groups), [data.value]);
   return (
     <Listing
@@ -66,9 +66,9 @@ export function Rules({ query }: TabProps) {
       }
       summary={(all) => [
         counted(all.length, 'rule'),
-        some(all, 'failing', ({ rule }) => rule.health === 'err'),
-        some(all, 'firing', ({ rule }) => rule.state === 'firing'),
-        some(all, 'pending', ({ rule }) => rule.state === 'pending'),
+        countPhrase(all, 'failing', ({ rule }) => rule.health === 'err'),
+        countPhrase(all, 'firing', ({ rule }) => rule.state === 'firing'),
+        countPhrase(all, 'pending', ({ rule }) => rule.state === 'pending'),
       ]}
       none={
         <>
@@ -146,9 +146,11 @@ function Line({ alerts, duration, health, lastError, name, query, stale, state }
         {lastError && <bdi class="bad">{lastError}</bdi>}
       </span>
       <span class="counts">
-        <strong class="bad">{some(alerts, 'firing', (alert) => alert.state === 'firing')}</strong>
+        <strong class="bad">
+          {countPhrase(alerts, 'firing', (alert) => alert.state === 'firing')}
+        </strong>
         <strong class="warn">
-          {some(alerts, 'pending', (alert) => alert.state === 'pending')}
+          {countPhrase(alerts, 'pending', (alert) => alert.state === 'pending')}
         </strong>
       </span>
     </>

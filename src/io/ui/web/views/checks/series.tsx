@@ -4,11 +4,11 @@ import type { SeriesSearchAnswer } from '../../../../api/watched.ts';
 import { Empty, Loading, Problem } from '../../components/notices.tsx';
 import { withQuery } from '../../core/address.ts';
 import { counted } from '../../core/counted.ts';
-import { asked } from '../../core/past.ts';
+import { pastPoint } from '../../core/past.ts';
 import { linkTo } from '../../core/router.ts';
-import { useCalm } from '../../core/use-calm.ts';
+import { useDebounced } from '../../core/use-debounced.ts';
 import { Nearest } from './check-state.tsx';
-import { useWatched } from './data.ts';
+import { usePolledData } from './data.ts';
 import { editLink } from './kinds.ts';
 import { Search, type TabProps } from './listing.tsx';
 
@@ -16,9 +16,9 @@ export const LIKE_PATTERN = /[*?[{<]/;
 
 export function SeriesSearch({ query }: TabProps) {
   const typed = query.get('q') ?? '';
-  const text = useCalm(typed.trim());
+  const text = useDebounced(typed.trim());
   const isPattern = LIKE_PATTERN.test(text);
-  const { isOld, problem, value } = useWatched<SeriesSearchAnswer>(
+  const { isOld, problem, value } = usePolledData<SeriesSearchAnswer>(
     withQuery('tocsin/v1/series', isPattern ? { match: text } : { search: text }),
   );
   const isShown = value !== null && !(isOld && problem !== null);
@@ -84,7 +84,7 @@ function Watchers({
   return (
     <span class="watchers">
       {checks.map((name) =>
-        asked === null ? (
+        pastPoint === null ? (
           <a key={name} href={linkTo(['checks', name], { open: series })}>
             <bdi>{name}</bdi>
           </a>

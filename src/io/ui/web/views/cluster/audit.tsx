@@ -33,7 +33,13 @@ const WORDS: Readonly<Record<string, string>> = {
 };
 
 /** Renders the subject `checks/HighLoad` as "the check HighLoad", with a link unless the definition was deleted. */
-function Defined({ isGone, subject }: { readonly subject: string; readonly isGone: boolean }) {
+function DefinitionSubject({
+  isGone,
+  subject,
+}: {
+  readonly subject: string;
+  readonly isGone: boolean;
+}) {
   const [kind = ''] = subject.split('/');
   const name = subject.slice(kind.length + 1);
   const text = <bdi>{name}</bdi>;
@@ -72,7 +78,7 @@ export function Audit() {
                 {action.endsWith('Silence') ? (
                   <a href={linkTo(['silences', subject])}>{subject.slice(0, 8)}</a>
                 ) : action.endsWith('Definition') ? (
-                  <Defined subject={subject} isGone={action === 'deleteDefinition'} />
+                  <DefinitionSubject subject={subject} isGone={action === 'deleteDefinition'} />
                 ) : (
                   detail || subject
                 )}

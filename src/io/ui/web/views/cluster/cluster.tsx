@@ -13,7 +13,7 @@ import { access } from '../../core/access.ts';
 import { counted } from '../../core/counted.ts';
 import { signOut } from '../../core/credentials.ts';
 import { useData, usePolling } from '../../core/data.ts';
-import { asked } from '../../core/past.ts';
+import { pastPoint } from '../../core/past.ts';
 import type { Route } from '../../core/router.ts';
 import { bytesText } from '../../core/sizes.ts';
 import { Audit } from './audit.tsx';
@@ -35,7 +35,7 @@ export function Cluster({ path, query }: Route) {
     <div class="page">
       <h1>Cluster</h1>
       <Problem message={problem} onRetry={refresh} />
-      {asked !== null && (
+      {pastPoint !== null && (
         <p class="soft">
           Members are shown as they are now; configurations and actions, as of then.
         </p>
@@ -59,13 +59,19 @@ function Health({ leader, members, ready, role, shadow }: NodeStatusAnswer) {
   const needed = Math.floor(voters.length / 2) + 1;
   const isBad = leader === null || !ready;
   const isWeak = members.some(({ health }) => health === 'down');
-  const isBlind = unknown.length > 0;
-  const tone = isBad ? 'bad' : isWeak ? 'warn' : isBlind || voters.length === 1 ? 'info' : 'good';
+  const hasUnknownHealth = unknown.length > 0;
+  const tone = isBad
+    ? 'bad'
+    : isWeak
+      ? 'warn'
+      : hasUnknownHealth || voters.length === 1
+        ? 'info'
+        : 'good';
   return (
     <p class={`health tone-${tone}`}>
       <Icon name={HEALTH_ICONS[tone]} />
       <span>
-        {!isBad && isBlind ? (
+        {!isBad && hasUnknownHealth ? (
           <>
             <strong>{leader} leads.</strong> The health of{' '}
             {unknown.map(({ name }) => name).join(', ')} is unknown.{' '}

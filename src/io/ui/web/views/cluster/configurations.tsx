@@ -18,11 +18,11 @@ interface ConfigurationsProps {
 export function Configurations({ chosen, query }: ConfigurationsProps) {
   const { value, problem } = useData<ConfigurationsAnswer>('tocsin/v1/configurations', ['config']);
   if (value === null) return problem === null ? <Loading /> : <Problem message={problem} />;
-  const place = Math.max(
+  const position = Math.max(
     0,
     value.findIndex(({ index }) => String(index) === chosen),
   );
-  const [shown, before] = [value[place], value[place + 1]];
+  const [shown, before] = [value[position], value[position + 1]];
   if (shown === undefined) return <p class="soft">No configuration has been applied yet.</p>;
   const isWhole = before === undefined || query.get('show') === 'file';
   return (
@@ -33,7 +33,7 @@ export function Configurations({ chosen, query }: ConfigurationsProps) {
           <li key={index}>
             <a
               href={linkTo(['cluster', 'config', String(index)], query)}
-              aria-current={each === place ? 'true' : undefined}
+              aria-current={each === position ? 'true' : undefined}
             >
               <strong>
                 {each === 0 ? 'in force' : `until ${String(value[each - 1]?.index ?? '')}`}
@@ -64,9 +64,9 @@ export function Configurations({ chosen, query }: ConfigurationsProps) {
           </div>
         </div>
         {isWhole || before === undefined ? (
-          <File index={place === 0 ? null : shown.index} />
+          <File index={position === 0 ? null : shown.index} />
         ) : (
-          <Change before={before.index} after={place === 0 ? null : shown.index} />
+          <Change before={before.index} after={position === 0 ? null : shown.index} />
         )}
       </div>
     </section>

@@ -7,7 +7,7 @@ import { Button } from '../../components/button.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { Time } from '../../components/time.tsx';
 import { messageOf } from '../../core/data.ts';
-import { readHappened, type HappenedAnswer } from '../../core/happened.ts';
+import { readTimeline, type TimelineAnswer } from '../../core/timeline.ts';
 import { now, spanText } from '../../core/time.ts';
 
 const RANGES = [
@@ -17,7 +17,7 @@ const RANGES = [
 ] as const;
 const ELECTIONS_MAX = 200;
 
-interface Reign {
+interface Leadership {
   readonly node: string;
   readonly term: number;
   readonly from: number;
@@ -27,12 +27,12 @@ interface Reign {
 
 export function Elections() {
   const [range, setRange] = useState<string | null>(null);
-  const [found, setFound] = useState<HappenedAnswer | string | null>(null);
+  const [found, setFound] = useState<TimelineAnswer | string | null>(null);
   const ask = async (from: string): Promise<void> => {
     setRange(from);
     setFound(null);
     try {
-      setFound(await readHappened({ what: 'leader', from, limit: ELECTIONS_MAX }));
+      setFound(await readTimeline({ what: 'leader', from, limit: ELECTIONS_MAX }));
     } catch (error) {
       setFound(messageOf(error));
     }
@@ -51,15 +51,15 @@ export function Elections() {
       <div aria-live="polite">
         {range !== null && found === null && <p class="soft">Reading the log…</p>}
         {typeof found === 'string' && <Problem message={found} />}
-        {found !== null && typeof found === 'object' && <Reigns {...found} />}
+        {found !== null && typeof found === 'object' && <Leaderships {...found} />}
       </div>
     </section>
   );
 }
 
-function Reigns({ events, more }: HappenedAnswer) {
-  const reigns = events.map((event, place): Reign => {
-    const next = events[place + 1]?.at;
+function Leaderships({ events, more }: TimelineAnswer) {
+  const leaderships = events.map((event, position): Leadership => {
+    const next = events[position + 1]?.at;
     return {
       node: String(event['node']),
       term: Number(event['term']),
@@ -68,12 +68,12 @@ function Reigns({ events, more }: HappenedAnswer) {
       leaderlessMs: Number(event['leaderlessMs']),
     };
   });
-  if (reigns.length === 0) return <p>None: the same member led all the time.</p>;
-  const nodes = [...new Set(reigns.map(({ node }) => node))].sort();
+  if (leaderships.length === 0) return <p>None: the same member led all the time.</p>;
+  const nodes = [...new Set(leaderships.map(({ node }) => node))].sort();
   return (
     <>
       <div class="reigns" aria-hidden="true">
-        {reigns.map(({ from, node, term, to }) => (
+        {leaderships.map(({ from, node, term, to }) => (
           <span
             key={term}
             class={`reign-${nodes.indexOf(node) % 4}`}
@@ -84,7 +84,7 @@ function Reigns({ events, more }: HappenedAnswer) {
         ))}
       </div>
       <ol class="audit">
-        {reigns.toReversed().map(({ from, leaderlessMs, node, term, to }) => (
+        {leaderships.toReversed().map(({ from, leaderlessMs, node, term, to }) => (
           <li key={term}>
             <Time at={from} as="exact" />
             <span>

@@ -5,7 +5,7 @@ import type { NodeStatusAnswer } from '../../../../api/status.ts';
 import { Button } from '../../components/button.tsx';
 import { Confirm } from '../../components/dialog.tsx';
 import { Mark } from '../../components/mark.tsx';
-import { say } from '../../components/messages.tsx';
+import { showMessage } from '../../components/messages.tsx';
 import { Table, type Column } from '../../components/table.tsx';
 import { messageOf } from '../../core/data.ts';
 import { send } from '../../core/request.ts';
@@ -33,9 +33,9 @@ export function Members({ onChanged, status }: MembersProps) {
     try {
       if (kind === 'lead') await send('POST', 'tocsin/v1/leader', { to: nodeId });
       else await send('DELETE', `tocsin/v1/members/${encodeURIComponent(nodeId)}`);
-      say(kind === 'lead' ? `${name} leads now.` : `${name} is removed.`);
+      showMessage(kind === 'lead' ? `${name} leads now.` : `${name} is removed.`);
     } catch (error) {
-      say(messageOf(error), { isProblem: true });
+      showMessage(messageOf(error), { isProblem: true });
     }
     onChanged();
   };

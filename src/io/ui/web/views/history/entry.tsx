@@ -8,7 +8,7 @@ import { Mark, type Tone } from '../../components/mark.tsx';
 import { Time } from '../../components/time.tsx';
 import { watchedLink } from '../../core/attention.ts';
 import { linkTo } from '../../core/router.ts';
-import { alertsOf, textOf, timesText, wordOf, type Repeats, type Told } from './repeats.ts';
+import { alertsOf, textOf, timesText, wordOf, type Repeats, type HistoryEvent } from './repeats.ts';
 
 const LOOKS: Readonly<Record<string, readonly [Tone, IconName]>> = {
   fired: ['bad', 'firing'],
@@ -52,8 +52,8 @@ export function Entry({ repeats }: { readonly repeats: Repeats }) {
           >
             <summary>{timesText(repeats)}</summary>
             <ol>
-              {repeats.slice(0, shown).map((each, place) => (
-                <li key={place}>
+              {repeats.slice(0, shown).map((each, position) => (
+                <li key={position}>
                   <Instant event={each} /> <Word event={each} />{' '}
                   <bdi class="soft">{textOf(each)}</bdi>
                 </li>
@@ -69,7 +69,7 @@ export function Entry({ repeats }: { readonly repeats: Repeats }) {
   );
 }
 
-function Word({ event }: { readonly event: Told }) {
+function Word({ event }: { readonly event: HistoryEvent }) {
   const word = wordOf(event);
   const [tone, icon] = LOOKS[word] ?? ['calm', 'dot'];
   return (
@@ -80,7 +80,7 @@ function Word({ event }: { readonly event: Told }) {
 }
 
 /** Renders the time of an event as a link that shows the state at that time. */
-function Instant({ event }: { readonly event: Told }) {
+function Instant({ event }: { readonly event: HistoryEvent }) {
   if (event.at === null) return <Time at={null} />;
   return (
     <a class="instant" href={`?at=${event.at}${linkOf(event) ?? linkTo(['alerts'])}`}>
@@ -89,7 +89,7 @@ function Instant({ event }: { readonly event: Told }) {
   );
 }
 
-function linkOf(event: Told): string | null {
+function linkOf(event: HistoryEvent): string | null {
   const { id = '', what } = event;
   if (what === 'silence' || what === 'expired') return linkTo(['silences', id]);
   if (what === 'config') return linkTo(['cluster']);

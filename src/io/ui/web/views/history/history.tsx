@@ -7,14 +7,14 @@ import { Empty, Loading, Problem } from '../../components/notices.tsx';
 import { TimeField } from '../../components/time-field.tsx';
 import { counted } from '../../core/counted.ts';
 import { messageOf } from '../../core/data.ts';
-import { readHappened, type HappenedAnswer } from '../../core/happened.ts';
+import { readTimeline, type TimelineAnswer } from '../../core/timeline.ts';
 import { useKeys } from '../../core/keys.ts';
-import { asked } from '../../core/past.ts';
+import { pastPoint } from '../../core/past.ts';
 import { setQuery, type Route } from '../../core/router.ts';
 import { dateTimeText, now } from '../../core/time.ts';
 import { Entry } from './entry.tsx';
 import './history.css';
-import { folded, type Told } from './repeats.ts';
+import { groupRepeats, type HistoryEvent } from './repeats.ts';
 
 const EVENTS_MAX = 5_000;
 const ENTRIES_STEP = 100;
@@ -49,7 +49,7 @@ const KINDS = [
 export function History({ query }: Route) {
   const kind = KINDS.find(({ name }) => name === query.get('show')) ?? KINDS[0];
   const filter = query.get('filter') ?? '';
-  const [answer, setAnswer] = useState<HappenedAnswer | null>(null);
+  const [answer, setAnswer] = useState<TimelineAnswer | null>(null);
   const [problem, setProblem] = useState<string | null>(null);
   const [reads, setReads] = useState(0);
   const search = useRef<HTMLInputElement>(null);
@@ -65,7 +65,7 @@ export function History({ query }: Route) {
     setAnswer(null);
     setProblem(null);
     const asks = { ...kind.asks, ...rangeOf(query), alert: filter, limit: EVENTS_MAX };
-    readHappened({ ...asks, newest: 'true', texts: 'true' }, abort.signal).then(
+    readTimeline({ ...asks, newest: 'true', texts: 'true' }, abort.signal).then(
       (read) => abort.signal.aborted || setAnswer(read),
       (error: unknown) => abort.signal.aborted || setProblem(messageOf(error)),
     );
@@ -156,7 +156,7 @@ function presetStart(query: URLSearchParams): number {
  * the past.
  */
 function rangeOf(query: URLSearchParams): { readonly from: string; readonly to: string } {
-  const start = asked === null ? `-${presetOf(query)}` : iso(presetStart(query));
+  const start = pastPoint === null ? `-${presetOf(query)}` : iso(presetStart(query));
   return { from: query.get('from') ?? start, to: query.get('to') ?? '' };
 }
 
@@ -210,14 +210,14 @@ function OwnTimes({ query }: Query) {
   );
 }
 
-function Entries({ events, more, unknown }: HappenedAnswer) {
+function Entries({ events, more, unknown }: TimelineAnswer) {
   const [shown, setShown] = useState(ENTRIES_STEP);
-  const folds = useMemo(() => {
+  const groups = useMemo(() => {
     // Omit the events for unknown parts of the log, which are shown as notes above the list.
-    const told = (events as readonly unknown[] as readonly Told[]).filter(
+    const listed = (events as readonly unknown[] as readonly HistoryEvent[]).filter(
       ({ text }) => !unknown.includes(text),
     );
-    return [...folded(told)];
+    return [...groupRepeats(listed)];
   }, [events]);
   const oldest = Date.parse(events.at(-1)?.at ?? '');
   return (
@@ -240,18 +240,18 @@ function Entries({ events, more, unknown }: HappenedAnswer) {
           </Button>
         </p>
       )}
-      {folds.length === 0 ? (
+      {groups.length === 0 ? (
         <Empty title="No events">The log has none for this range and filter.</Empty>
       ) : (
         <ol class="card entries" aria-label="Events">
-          {folds.slice(0, shown).map(([key, repeats]) => (
+          {groups.slice(0, shown).map(([key, repeats]) => (
             <Entry key={key} repeats={repeats} />
           ))}
         </ol>
       )}
-      {shown < folds.length && (
+      {shown < groups.length && (
         <Button onClick={() => setShown(shown + ENTRIES_STEP)}>
-          Show more ({folds.length - shown} left)
+          Show more ({groups.length - shown} left)
         </Button>
       )}
     </>

@@ -3,7 +3,7 @@
 import { counted } from '../../core/counted.ts';
 
 /** An event from `GET /history/timeline?texts=true`. Only some kinds of events have the optional fields. */
-export interface Told {
+export interface HistoryEvent {
   readonly what: string;
   readonly index: number;
   readonly at: string | null;
@@ -25,23 +25,30 @@ export interface Told {
 }
 
 /** The occurrences of one repeated event, newest first. */
-export type Repeats = readonly [Told, ...Told[]];
+export type Repeats = readonly [HistoryEvent, ...HistoryEvent[]];
 
 /**
  * Groups repeated events. `events` must be ordered newest first, and each group takes the position of its newest event.
  */
-export function folded(events: readonly Told[]): ReadonlyMap<string, Repeats> {
-  const folds = new Map<string, [Told, ...Told[]]>();
+export function groupRepeats(events: readonly HistoryEvent[]): ReadonlyMap<string, Repeats> {
+  const groups = new Map<string, [HistoryEvent, ...HistoryEvent[]]>();
   for (const event of events) {
     const key = JSON.stringify(keyOf(event));
-    const fold = folds.get(key);
-    if (fold === undefined) folds.set(key, [event]);
-    else fold.push(event);
+    const repeats = groups.get(key);
+    if (repeats === undefined) groups.set(key, [event]);
+    else repeats.push(event);
   }
-  return folds;
+  return groups;
 }
 
-function keyOf({ fingerprint, group, result, subject, text, what }: Told): readonly unknown[] {
+function keyOf({
+  fingerprint,
+  group,
+  result,
+  subject,
+  text,
+  what,
+}: HistoryEvent): readonly unknown[] {
   if (what === 'firing' || what === 'resolved') return [fingerprint];
   return [what, subject, result, group ?? text];
 }
@@ -66,7 +73,7 @@ const WORDS: Readonly<Record<string, string>> = {
 };
 
 /** Returns the word that labels an event, such as `fired`. A kind that `WORDS` lacks is labelled with its own name. */
-export function wordOf({ cause, change, result, what }: Told): string {
+export function wordOf({ cause, change, result, what }: HistoryEvent): string {
   if (what === 'resolved' && cause === 'replaced') return 'replaced';
   if (what === 'definition') return change ?? what;
   return WORDS[what === 'outcome' ? (result ?? what) : what] ?? what;
@@ -87,7 +94,7 @@ export function alertsOf({
   fingerprint,
   firing = [],
   resolved = [],
-}: Told): readonly string[] {
+}: HistoryEvent): readonly string[] {
   return fingerprint === undefined ? [...firing, ...resolved, ...alerts] : [fingerprint];
 }
 
@@ -102,7 +109,7 @@ export function textOf({
   resolved = [],
   text,
   what,
-}: Told): string {
+}: HistoryEvent): string {
   // Drop the first word of the text, because the entry's label already says it.
   if (what === 'definition') return text.slice(change.length).replace(/^[:,]? /, '');
   if (what !== 'outcome' || group === '') return text.replace(/ \[[0-9a-f]{16}\]$/, '');

@@ -157,9 +157,9 @@ function Details(notification: NotificationAnswer) {
           <p class="soft">{tries === 0 ? 'None yet.' : `${tries} so far. Last: ${lastResult}`}</p>
         )}
         <ol class="attempts">
-          {attempts.map(({ node, result, startedAt, tookMs }, place) => (
+          {attempts.map(({ node, result, startedAt, tookMs }, position) => (
             <li key={startedAt}>
-              <span class="soft">{tries - attempts.length + place + 1}</span>
+              <span class="soft">{tries - attempts.length + position + 1}</span>
               <span title={startedAt ?? ''}>
                 {startedAt === null ? '' : clockText(Date.parse(startedAt))}
               </span>
@@ -207,8 +207,8 @@ function Message({ id, index, status }: NotificationAnswer) {
       <h2>Message</h2>
       {value === null && (problem === null ? <Loading /> : <Problem message={problem} />)}
       {value?.problem && <p class="soft">It cannot be shown: {value.problem}.</p>}
-      {value?.messages.map(({ readable, text, to }, place) => (
-        <figure key={place}>
+      {value?.messages.map(({ readable, text, to }, position) => (
+        <figure key={position}>
           <figcaption class="soft small">
             to <bdi>{to}</bdi>
             {!value.isExact && ', made of the alerts as they are now'}

@@ -5,15 +5,15 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import type { ListedShift, ScheduleDetails } from '../../../../api/schedules.ts';
 import { Button } from '../../components/button.tsx';
 import { Icon } from '../../components/icon.tsx';
-import { say } from '../../components/messages.tsx';
+import { showMessage } from '../../components/messages.tsx';
 import { Problem } from '../../components/notices.tsx';
-import { refusalOf } from '../../core/access.ts';
+import { missingScopeMessage } from '../../core/access.ts';
 import { serverUrl, withQuery } from '../../core/address.ts';
 import { authorization } from '../../core/credentials.ts';
 import { messageOf, useData } from '../../core/data.ts';
 import { useKeys } from '../../core/keys.ts';
-import { asked } from '../../core/past.ts';
-import { answered } from '../../core/request.ts';
+import { pastPoint } from '../../core/past.ts';
+import { fetchResponse } from '../../core/request.ts';
 import { now, zoneName } from '../../core/time.ts';
 import { dayOf, daysAfter, dayText, hourText, momentText, mondayOf, startOf } from './days.ts';
 import { OverrideDialog, Overrides, pathOf, type Draft } from './overrides.tsx';
@@ -58,9 +58,10 @@ export function Calendar({ schedule, people, isAsked }: CalendarProps) {
     if (isAsked && top > innerHeight * 0.7) heading.current?.scrollIntoView();
   }, [isAsked, value === null]);
   const edit = (next: Draft): void => {
-    const why = asked === null ? refusalOf('silence') : 'Nothing can be changed in the past.';
+    const why =
+      pastPoint === null ? missingScopeMessage('silence') : 'Nothing can be changed in the past.';
     if (why === null) setDraft(next);
-    else say(why, { isProblem: true });
+    else showMessage(why, { isProblem: true });
   };
   const editFreely = (): void => edit({ span: [present, startOf(daysAfter(today, 1))] });
   useKeys('Calendar', [
@@ -73,17 +74,18 @@ export function Calendar({ schedule, people, isAsked }: CalendarProps) {
     .filter(({ end }) => end > present);
   const names = [...new Set([...schedule.people, ...shifts.map(({ shift }) => shift.person)])];
   const dayItem = (day: string) => {
-    const [dawn, dusk] = [startOf(day), startOf(daysAfter(day, 1))];
-    const own = day < today ? [] : shifts.filter(({ start, end }) => start < dusk && end > dawn);
+    const [dayStart, dayEnd] = [startOf(day), startOf(daysAfter(day, 1))];
+    const own =
+      day < today ? [] : shifts.filter(({ start, end }) => start < dayEnd && end > dayStart);
     return (
       <li key={day} aria-current={day === today ? 'date' : undefined}>
         <h3>{dayText(day)}</h3>
         {own.slice(0, SHIFTS_PER_DAY_MAX).map(({ shift, start, end }) => {
           const { override, person } = shift;
-          const begins = start >= dawn && start > from;
-          const isListed = start >= dawn || day === first;
+          const begins = start >= dayStart && start > from;
+          const isListed = start >= dayStart || day === first;
           const tone = person === null ? 'bad gap' : TONES[names.indexOf(person) % TONES.length];
-          const part = [Math.max(start, dawn, present), Math.min(end, dusk)] as const;
+          const part = [Math.max(start, dayStart, present), Math.min(end, dayEnd)] as const;
           // Offer the whole shift only if both of its ends are known. Otherwise one click could override an open-ended
           // period, so offer only this day.
           const isWhole = end < to && (start > from || from <= present);
@@ -184,11 +186,11 @@ async function downloadWithToken(event: Event, path: string, download: string): 
   if (Object.keys(authorization()).length === 0) return;
   event.preventDefault();
   try {
-    const answer = await answered(path, { headers: {} }, AbortSignal.timeout(MINUTE_MS));
+    const answer = await fetchResponse(path, { headers: {} }, AbortSignal.timeout(MINUTE_MS));
     const href = URL.createObjectURL(await answer.blob());
     Object.assign(document.createElement('a'), { href, download }).click();
     setTimeout(() => URL.revokeObjectURL(href), MINUTE_MS);
   } catch (error) {
-    say(messageOf(error), { isProblem: true });
+    showMessage(messageOf(error), { isProblem: true });
   }
 }

@@ -4,7 +4,7 @@ import type { EscalationAnswer } from '../../../../api/acks.ts';
 import { acknowledge } from '../../components/acknowledge.ts';
 import { Button } from '../../components/button.tsx';
 import { Labels } from '../../components/labels.tsx';
-import { say } from '../../components/messages.tsx';
+import { showMessage } from '../../components/messages.tsx';
 import { Time } from '../../components/time.tsx';
 import { withQuery } from '../../core/address.ts';
 import { counted } from '../../core/counted.ts';
@@ -12,7 +12,7 @@ import { messageOf } from '../../core/data.ts';
 import { filtersText } from '../../core/filters.ts';
 import { read } from '../../core/request.ts';
 import { linkTo } from '../../core/router.ts';
-import { useSome } from './some.tsx';
+import { useShowMore } from './show-more.tsx';
 
 interface EscalationsProps {
   /** The escalations that match the search. */
@@ -21,7 +21,7 @@ interface EscalationsProps {
 }
 
 export function Escalations({ rows, total }: EscalationsProps) {
-  const [shown, more] = useSome(rows, 5, 'escalation');
+  const [shown, more] = useShowMore(rows, 5, 'escalation');
   if (total === 0) return <p class="soft">No escalation is running.</p>;
   return (
     <section class="card escalations">
@@ -65,7 +65,7 @@ function Running(row: EscalationAnswer) {
         next step <Time at={nextAt} />
       </p>
       <span class="changes">
-        <Button icon="check" needs="silence" onClick={() => void take(row)}>
+        <Button icon="check" needs="silence" onClick={() => void acknowledgeEscalation(row)}>
           Acknowledge
         </Button>
       </span>
@@ -77,13 +77,13 @@ function Running(row: EscalationAnswer) {
  * Acknowledges the alerts of an escalation. The server is asked which alerts those are, because the group's labels
  * could also match alerts of other routes.
  */
-async function take({ escalation, group }: EscalationAnswer): Promise<void> {
+async function acknowledgeEscalation({ escalation, group }: EscalationAnswer): Promise<void> {
   try {
     const rows = await read<EscalationAnswer[]>(withQuery('tocsin/v1/escalations', { group }));
     const alerts = rows.flatMap((row) => (row.escalation === escalation && row.alerts) || []);
     if (alerts.length > 0) acknowledge(alerts);
-    else say('It has ended: somebody else was first, or its alerts are resolved or muted.');
+    else showMessage('It has ended: somebody else was first, or its alerts are resolved or muted.');
   } catch (error) {
-    say(messageOf(error), { isProblem: true });
+    showMessage(messageOf(error), { isProblem: true });
   }
 }

@@ -11,13 +11,13 @@ import { Empty, Loading, Problem } from '../../components/notices.tsx';
 import { counted } from '../../core/counted.ts';
 import { useData, usePolling } from '../../core/data.ts';
 import { useKeys } from '../../core/keys.ts';
-import { asked } from '../../core/past.ts';
+import { pastPoint } from '../../core/past.ts';
 import { linkTo, setQuery, type Route } from '../../core/router.ts';
 import { Calendar } from './calendar.tsx';
 import { momentText } from './days.ts';
 import { Escalations } from './escalations.tsx';
 import './on-call.css';
-import { useSome } from './some.tsx';
+import { useShowMore } from './show-more.tsx';
 
 const EXAMPLE = `people:
   - name: ana
@@ -52,7 +52,7 @@ export function OnCall({ path, query }: Route) {
     'config',
   ]);
   // Poll as well, because an inhibition or a time interval can end an escalation without an event on these topics.
-  usePolling(running.refresh, asked === null);
+  usePolling(running.refresh, pastPoint === null);
   useHandOver(value, refresh);
   const [field, setField] = useState<HTMLInputElement | null>(null);
   useKeys('On call', [{ keys: '/', does: 'Search', run: () => field?.focus() }]);
@@ -63,7 +63,7 @@ export function OnCall({ path, query }: Route) {
   const found = all
     .filter(({ name, people, person }) => has(name, person ?? '', ...people))
     .toSorted((a, b) => Number(a.person !== null) - Number(b.person !== null));
-  const [cards, more] = useSome(found, 8, 'schedule');
+  const [cards, more] = useShowMore(found, 8, 'schedule');
   if (value === null && problem === null) return <Loading />;
   const chosen =
     all.find(({ name }) => name === path[0]) ?? all.find((each) => found.includes(each));
@@ -99,7 +99,12 @@ export function OnCall({ path, query }: Route) {
       {found.length > 0 && (
         <ul class="duties" aria-label="Schedules">
           {cards.map((each) => (
-            <Duty key={each.name} schedule={each} isChosen={each === chosen} query={query} />
+            <ScheduleCard
+              key={each.name}
+              schedule={each}
+              isChosen={each === chosen}
+              query={query}
+            />
           ))}
         </ul>
       )}
@@ -140,7 +145,7 @@ export function OnCall({ path, query }: Route) {
 /** Reloads the schedules when the next shift ends. The end of a shift has no log entry, so it causes no event. */
 function useHandOver(answer: OnCallAnswer | null, refresh: () => void): void {
   useEffect(() => {
-    if (answer === null || asked !== null) return undefined;
+    if (answer === null || pastPoint !== null) return undefined;
     const delays = answer.schedules.flatMap(({ until }) =>
       until === null ? [] : Date.parse(until) - Date.parse(answer.now),
     );
@@ -149,13 +154,17 @@ function useHandOver(answer: OnCallAnswer | null, refresh: () => void): void {
   }, [answer]);
 }
 
-interface DutyProps {
+interface ScheduleCardProps {
   readonly schedule: ScheduleDetails;
   readonly isChosen: boolean;
   readonly query: URLSearchParams;
 }
 
-function Duty({ schedule: { name, next, override, person, until }, isChosen, query }: DutyProps) {
+function ScheduleCard({
+  schedule: { name, next, override, person, until },
+  isChosen,
+  query,
+}: ScheduleCardProps) {
   const isGapNext = person !== null && until !== null && next?.startsAt !== until;
   return (
     <li>

@@ -10,14 +10,14 @@ import type {
 import { withAuthor } from '../../components/author.tsx';
 import { Button } from '../../components/button.tsx';
 import { Dialog } from '../../components/dialog.tsx';
-import { say } from '../../components/messages.tsx';
+import { showMessage } from '../../components/messages.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { TimeField } from '../../components/time-field.tsx';
 import { messageOf } from '../../core/data.ts';
 import { send } from '../../core/request.ts';
 import { zoneName } from '../../core/time.ts';
 import { momentText } from './days.ts';
-import { useSome } from './some.tsx';
+import { useShowMore } from './show-more.tsx';
 
 type Span = readonly [startsAt: number, endsAt: number];
 
@@ -35,14 +35,14 @@ export function pathOf({ name }: ScheduleDetails): string {
   return `tocsin/v1/schedules/${encodeURIComponent(name)}`;
 }
 
-function complain(error: unknown): void {
-  say(messageOf(error), { isProblem: true });
+function showError(error: unknown): void {
+  showMessage(messageOf(error), { isProblem: true });
 }
 
 async function post(schedule: ScheduleDetails, override: PostedOverride): Promise<void> {
   const answer = await send<{ id: string }>('POST', `${pathOf(schedule)}/overrides`, override);
   const { endsAt, person, startsAt } = override;
-  say(
+  showMessage(
     `${person} is on call from ${momentText(startsAt ?? Date.now())} until ${momentText(endsAt)}.`,
     {
       undo: () => cancel(schedule, answer?.id ?? ''),
@@ -52,8 +52,8 @@ async function post(schedule: ScheduleDetails, override: PostedOverride): Promis
 
 function cancel(schedule: ScheduleDetails, id: string, undo?: () => unknown): void {
   send('DELETE', `${pathOf(schedule)}/overrides/${id}`).then(
-    () => say('The override is cancelled.', { undo }),
-    complain,
+    () => showMessage('The override is cancelled.', { undo }),
+    showError,
   );
 }
 
@@ -66,7 +66,7 @@ interface ItemProps {
 function Item({ schedule, override, onCancel }: ItemProps) {
   const { author, comment, endsAt, id, ignored, person, startsAt } = override;
   const restore = () =>
-    post(schedule, { author, comment, endsAt, person, startsAt }).catch(complain);
+    post(schedule, { author, comment, endsAt, person, startsAt }).catch(showError);
   return (
     <li>
       <p>
@@ -105,7 +105,7 @@ export function Overrides({ schedule, present }: OverridesProps) {
   const coming = schedule.overrides
     .filter(({ endsAt }) => Date.parse(endsAt) > present)
     .toSorted((a, b) => a.startsAt.localeCompare(b.startsAt));
-  const [shown, more] = useSome(coming, 10, 'override');
+  const [shown, more] = useShowMore(coming, 10, 'override');
   if (coming.length === 0) return null;
   return (
     <div class="overrides">

@@ -15,7 +15,7 @@ import { withQuery } from '../../core/address.ts';
 import { messageOf, useData } from '../../core/data.ts';
 import { send } from '../../core/request.ts';
 import { momentText } from './days.ts';
-import { useSome } from './some.tsx';
+import { useShowMore } from './show-more.tsx';
 
 const PATH = 'tocsin/v1/calendar-links';
 
@@ -35,7 +35,7 @@ export function SubscribeDialog({ schedule, people, onClose }: SubscribeProps) {
   const [toRevoke, setToRevoke] = useState<ListedCalendarLink | null>(null);
   const [isBusy, setBusy] = useState(false);
   const [problem, setProblem] = useState<string | null>(null);
-  const [shown, more] = useSome((links.value ?? []).toReversed(), 10, 'link');
+  const [shown, more] = useShowMore((links.value ?? []).toReversed(), 10, 'link');
   const change = (request: Promise<unknown>): void => {
     setBusy(true);
     setProblem(null);

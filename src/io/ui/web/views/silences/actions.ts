@@ -1,7 +1,7 @@
 /** Creates, extends and expires silences through API v2, and shows the user the result. */
 
 import type { SilenceAnswer, SilenceIdAnswer } from '../../../../api/alertmanager.ts';
-import { say } from '../../components/messages.tsx';
+import { showMessage } from '../../components/messages.tsx';
 import { messageOf } from '../../core/data.ts';
 import { filterText, filtersText, type Filter } from '../../core/filters.ts';
 import { send } from '../../core/request.ts';
@@ -37,16 +37,16 @@ export function extend(silences: readonly SilenceAnswer[], ms: number): Promise<
       ...(annotations === undefined ? {} : { annotations }),
     });
   };
-  return each(silences, later, `${spanText(ms)} longer`);
+  return applyToEach(silences, later, `${spanText(ms)} longer`);
 }
 
 export function expire(silences: readonly SilenceAnswer[]): Promise<boolean> {
   const end = ({ id }: SilenceAnswer): Promise<unknown> =>
     send('DELETE', `api/v2/silence/${encodeURIComponent(id)}`);
-  return each(silences, end, 'expired');
+  return applyToEach(silences, end, 'expired');
 }
 
-async function each(
+async function applyToEach(
   silences: readonly SilenceAnswer[],
   change: (silence: SilenceAnswer) => Promise<unknown>,
   done: string,
@@ -57,10 +57,11 @@ async function each(
       await change(silence);
       count++;
     } catch (error) {
-      say(`${silence.comment || silence.id}: ${messageOf(error)}`, { isProblem: true });
+      showMessage(`${silence.comment || silence.id}: ${messageOf(error)}`, { isProblem: true });
     }
   }
-  if (count > 0) say(`${count === 1 ? 'The silence is' : `${count} silences are`} ${done}.`);
+  if (count > 0)
+    showMessage(`${count === 1 ? 'The silence is' : `${count} silences are`} ${done}.`);
   return count === silences.length;
 }
 

@@ -8,14 +8,14 @@ import type { SilenceAnswer } from '../../../../api/alertmanager.ts';
 import type { SilencePreview } from '../../../../api/silences.ts';
 import { knownAuthor } from '../../components/author.tsx';
 import { Button, ButtonLink } from '../../components/button.tsx';
-import { say } from '../../components/messages.tsx';
+import { showMessage } from '../../components/messages.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
 import { withQuery } from '../../core/address.ts';
 import { messageOf, useData } from '../../core/data.ts';
 import { filterText, filtersOf, type Filter } from '../../core/filters.ts';
 import { go, linkTo } from '../../core/router.ts';
 import { author } from '../../core/settings.ts';
-import { useCalm } from '../../core/use-calm.ts';
+import { useDebounced } from '../../core/use-debounced.ts';
 import { filterOf, matcherOf, store } from './actions.ts';
 import { MatcherFields } from './matcher-fields.tsx';
 import { alertsText } from './parts.tsx';
@@ -85,7 +85,7 @@ function Form({ title, draft }: FormProps) {
   };
   const named = filters.filter(({ name }) => name !== '');
   const texts = named.map(filterText);
-  const asked = useCalm(
+  const asked = useDebounced(
     texts.length === 0 ? null : withQuery('tocsin/v1/silences/preview', { filter: texts }),
   );
   const preview = useData<SilencePreview>(asked, ['alerts', 'silences']);
@@ -109,7 +109,7 @@ function Form({ title, draft }: FormProps) {
       });
       if (draft.id === undefined) author.value = createdBy;
       const state = (span.startsAt ?? now) > now ? 'planned' : 'in force';
-      say(`The silence is ${draft.id === undefined ? state : 'changed'}.`);
+      showMessage(`The silence is ${draft.id === undefined ? state : 'changed'}.`);
       go(linkTo(['silences', id]), { replace: true });
     } catch (error) {
       setProblem(messageOf(error));

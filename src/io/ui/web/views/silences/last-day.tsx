@@ -9,7 +9,7 @@ import { Problem } from '../../components/notices.tsx';
 import { counted } from '../../core/counted.ts';
 import { messageOf } from '../../core/data.ts';
 import { filtersText, type Filter } from '../../core/filters.ts';
-import { readHappened, type HappenedAnswer } from '../../core/happened.ts';
+import { readTimeline, type TimelineAnswer } from '../../core/timeline.ts';
 import { alertsText } from './parts.tsx';
 
 const EVENTS_MAX = 10_000;
@@ -18,13 +18,13 @@ const NAMED_MAX = 6;
 export function LastDay({ filters }: { readonly filters: readonly Filter[] }) {
   const alert = filtersText(filters);
   const [asked, setAsked] = useState<string | null>(null);
-  const [found, setFound] = useState<HappenedAnswer | string | null>(null);
+  const [found, setFound] = useState<TimelineAnswer | string | null>(null);
   useEffect(() => {
     setFound(null);
     if (asked === null) return undefined;
     const abort = new AbortController();
-    const question = { what: 'firing,notify', from: '-24h', alert: asked, limit: EVENTS_MAX };
-    readHappened(question, abort.signal).then(setFound, (error: unknown) => {
+    const query = { what: 'firing,notify', from: '-24h', alert: asked, limit: EVENTS_MAX };
+    readTimeline(query, abort.signal).then(setFound, (error: unknown) => {
       if (!abort.signal.aborted) setFound(messageOf(error));
     });
     return () => abort.abort();
@@ -43,7 +43,7 @@ export function LastDay({ filters }: { readonly filters: readonly Filter[] }) {
   return <Sums {...found} />;
 }
 
-function Sums({ events, more, unknown }: HappenedAnswer) {
+function Sums({ events, more, unknown }: TimelineAnswer) {
   const names = new Map<string, Set<string>>();
   const alerts = new Set<string>();
   let notifications = 0;

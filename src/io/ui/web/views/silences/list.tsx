@@ -4,7 +4,7 @@ import { useRef, useState } from 'preact/hooks';
 import type { ListedSilence } from '../../../../api/silences.ts';
 import { Button, ButtonLink } from '../../components/button.tsx';
 import { Icon } from '../../components/icon.tsx';
-import { Empty, Problem, Unread } from '../../components/notices.tsx';
+import { Empty, Problem, NotLoaded } from '../../components/notices.tsx';
 import { Time } from '../../components/time.tsx';
 import { useData } from '../../core/data.ts';
 import { useKeys } from '../../core/keys.ts';
@@ -44,7 +44,7 @@ export function SilenceList({ query }: { readonly query: URLSearchParams }) {
   ]);
   const tab = TABS.find(({ name }) => name === query.get('state'))?.name ?? 'active';
   const words = (query.get('q') ?? '').toLowerCase().split(/\s+/).filter(Boolean);
-  if (value === null) return <Unread title="Silences" problem={problem} />;
+  if (value === null) return <NotLoaded title="Silences" problem={problem} />;
 
   const found = value.filter((silence) => {
     const text = searchText(silence);

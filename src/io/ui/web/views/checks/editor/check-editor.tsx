@@ -18,10 +18,10 @@ import {
   type Extent,
 } from './draft.ts';
 import { useEditing, type Subject } from './editing.ts';
-import { Faults, KeyField, NumberField, PairsField, type Form } from './fields.tsx';
+import { FieldErrors, KeyField, NumberField, PairsField, type Form } from './fields.tsx';
 import { Frame, TextPanel } from './frame.tsx';
 import { NotifyField } from './notify-field.tsx';
-import { judgesReadings, Preview } from './preview.tsx';
+import { hasUnitOfReadings, Preview } from './preview.tsx';
 import { problemsOf } from './problems.ts';
 import { extentOf, useRecorded } from './recorded.ts';
 import { hasStatus } from './requests.ts';
@@ -44,7 +44,7 @@ export function CheckEditor(subject: Subject) {
   const [round, setRound] = useState(0);
   const recorded = useRecorded(check, hours, round);
   const { matched, preview, readings } = recorded;
-  const extent = judgesReadings(check) ? extentOf(readings.value ?? []) : null;
+  const extent = hasUnitOfReadings(check) ? extentOf(readings.value ?? []) : null;
   useSuggestedThreshold(isNew ? extent : null, subject.first, editing.change);
 
   const previewed = hasStatus(preview.error, 400) ? problemsOf(messageOf(preview.error)) : [];
@@ -55,7 +55,7 @@ export function CheckEditor(subject: Subject) {
   const form: Form = {
     check,
     change: (edit) =>
-      editing.change((before) => (isNew ? renamed(before, edit(before)) : edit(before))),
+      editing.change((before) => (isNew ? withSuggestedName(before, edit(before)) : edit(before))),
     faultsOf: (key) => named.filter((each) => each.key === key).map(({ text }) => text),
   };
   const isLocked = editing.unreadable !== null;
@@ -116,7 +116,7 @@ function withPattern(check: Definition, input: string | null, pattern: string): 
  * Returns `after` with a newly suggested name. The name follows the series and the condition until the user types a
  * different name.
  */
-function renamed(before: Definition, after: Definition): Definition {
+function withSuggestedName(before: Definition, after: Definition): Definition {
   const isSuggested = before['name'] === suggestedName(before) && after['name'] === before['name'];
   return isSuggested ? withKey(after, 'name', suggestedName(after)) : after;
 }
@@ -206,7 +206,7 @@ function ConditionFields({
           </Button>
         )}
       </div>
-      <Faults id={id} texts={faults} />
+      <FieldErrors id={id} texts={faults} />
     </div>
   );
 }

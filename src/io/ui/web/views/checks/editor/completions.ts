@@ -31,7 +31,7 @@ export function completionsOf(typed: string, names: readonly string[]): readonly
   const isWild = WILD.test(typed);
   const counts = new Map<string, number>();
   for (const name of literals) {
-    for (const pattern of isWild ? continued(typed, name) : widened(name)) {
+    for (const pattern of isWild ? completePattern(typed, name) : wildcardVariants(name)) {
       counts.set(pattern, (counts.get(pattern) ?? 0) + 1);
     }
   }
@@ -49,7 +49,7 @@ export function completionsOf(typed: string, names: readonly string[]): readonly
  * Returns the patterns that result from replacing one part of the name with `*`. That is any part but the last, or for
  * a tagged series the value of one tag.
  */
-function widened(name: string): readonly string[] {
+function wildcardVariants(name: string): readonly string[] {
   const [path = '', ...tags] = name.split(';');
   if (tags.length > 0) {
     return tags.map((tag, i) => [path, ...tags.with(i, `${tag.split('=')[0]}=*`)].join(';'));
@@ -62,7 +62,7 @@ function widened(name: string): readonly string[] {
  * Completes a typed pattern from a series name. For example, `servers.*.lo` and `servers.web1.load` give
  * `servers.*.load`.
  */
-function continued(typed: string, name: string): readonly string[] {
+function completePattern(typed: string, name: string): readonly string[] {
   const [given, parts] = [typed.split('.'), name.split('.')];
   if (/[;\s]/.test(typed + name) || given.length > parts.length) return [];
   const fits = given.every((part, i) => WILD.test(part) || parts[i]?.startsWith(part));

@@ -6,7 +6,7 @@
 import type { DefinitionItem } from '../../../../../api/definitions.ts';
 import { Button } from '../../../components/button.tsx';
 import { Diff } from '../../../components/diff.tsx';
-import { refusalOf } from '../../../core/access.ts';
+import { missingScopeMessage } from '../../../core/access.ts';
 import { diffLines } from '../../../core/diff.ts';
 import { KINDS } from '../kinds.ts';
 import { keysText } from '../words.ts';
@@ -32,7 +32,7 @@ export function Conflict({ editing, theirs }: ConflictProps) {
   const text = theirs === null ? '' : keysText(theirs.definition);
   const changed = base === null ? null : diffLines(keysText(base.definition), text);
   const replaced = diffLines(text, keysText(definition));
-  const maySave = theirs?.owner !== 'file' && refusalOf(scope) === null;
+  const maySave = theirs?.owner !== 'file' && missingScopeMessage(scope) === null;
   return (
     <section class="card conflict" tabIndex={-1} aria-label="Conflict">
       <div role="alert">

@@ -18,7 +18,7 @@ export interface Bound {
   /** The level that the threshold belongs to, or null if the check has no levels. */
   readonly level: string | null;
   /** For `outside`, the index in its pair of numbers. Otherwise null. */
-  readonly place: number | null;
+  readonly position: number | null;
   readonly side: 'above' | 'below';
   readonly value: unknown;
 }
@@ -51,11 +51,11 @@ export function boundsOf(check: Definition): readonly Bound[] {
   const given = check[side];
   const levels = isMap(given) ? Object.entries(given) : [[null, given] as const];
   return levels.flatMap(([level, value]): Bound[] => {
-    if (side !== 'outside') return [{ level, place: null, side, value }];
+    if (side !== 'outside') return [{ level, position: null, side, value }];
     const pair: readonly unknown[] = Array.isArray(value) ? value : [];
     return [
-      { level, place: 0, side: 'below', value: pair[0] },
-      { level, place: 1, side: 'above', value: pair[1] },
+      { level, position: 0, side: 'below', value: pair[0] },
+      { level, position: 1, side: 'above', value: pair[1] },
     ];
   });
 }
@@ -65,12 +65,18 @@ export function boundName({ level, side }: Bound): string {
   return level === null ? `Threshold ${side}` : `${level} ${side}`;
 }
 
-export function withBound(check: Definition, { level, place }: Bound, value: unknown): Definition {
+export function withBound(
+  check: Definition,
+  { level, position }: Bound,
+  value: unknown,
+): Definition {
   const key = conditionOf(check) ?? 'above';
   const given = check[key];
   const changed = (old: unknown): unknown => {
     const pair: readonly unknown[] = Array.isArray(old) ? old : [];
-    return place === null ? value : [0, 1].map((i) => (i === place ? value : (pair[i] ?? '')));
+    return position === null
+      ? value
+      : [0, 1].map((i) => (i === position ? value : (pair[i] ?? '')));
   };
   const isLevel = level !== null && isMap(given);
   return withKey(
@@ -96,9 +102,9 @@ export function withCondition(check: Definition, to: Condition, extent: Extent |
 function beyond([least, greatest]: Extent): Extent {
   const margin = Math.max(greatest - least, Math.abs(greatest) / 2) / 5 || 1;
   const step = roundStep(margin / 2);
-  const low = snapped(least - margin, step);
+  const low = snapToStep(least - margin, step);
   // A positive series would never fall below a threshold of zero or less, so use half of its minimum instead.
-  return [least > 0 && low <= 0 ? tidy(least / 2) : low, snapped(greatest + margin, step)];
+  return [least > 0 && low <= 0 ? tidy(least / 2) : low, snapToStep(greatest + margin, step)];
 }
 
 /**
@@ -117,7 +123,7 @@ export function withLevelsToggled(check: Definition): Definition {
   const farther = boundsOf(check).map(({ side, value }) => {
     const distance = Math.abs(Number(value)) / 5 || 1;
     const far = (Number(value) || 0) + (side === 'above' ? distance : -distance);
-    return snapped(far, roundStep(distance / 2));
+    return snapToStep(far, roundStep(distance / 2));
   });
   const levels = { warning: given, critical: key === 'outside' ? farther : farther[0] };
   const levelled = withKey(withKey(check, key, levels), 'severity', undefined);
@@ -130,7 +136,7 @@ export function roundStep(size: number): number {
   return tidy(power * ([5, 2].find((factor) => factor * power <= size) ?? 1));
 }
 
-export function snapped(value: number, step: number): number {
+export function snapToStep(value: number, step: number): number {
   return tidy(Math.round(value / step) * step);
 }
 
@@ -166,13 +172,13 @@ export function withReceiver(check: Definition, receiver: string): Definition {
   return withKey(check, 'routes', [route, ...routes]);
 }
 
-export function withoutRoute(check: Definition, place: number): Definition {
+export function withoutRoute(check: Definition, position: number): Definition {
   const all = routesOf(check);
-  const [removed, rest] = [all[place], all.toSpliced(place, 1)];
+  const [removed, rest] = [all[position], all.toSpliced(position, 1)];
   const last = rest.at(-1);
   // If the removed route was the last and kept alerts from reaching the routing tree, the new last route must do the
   // same.
-  const isEnd = place === rest.length && isMap(removed) && removed['continue'] !== true;
+  const isEnd = position === rest.length && isMap(removed) && removed['continue'] !== true;
   const routes = isEnd && isMap(last) ? rest.with(-1, withKey(last, 'continue', undefined)) : rest;
   return withKey(check, 'routes', routes.length === 0 ? undefined : routes);
 }

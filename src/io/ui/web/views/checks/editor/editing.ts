@@ -7,7 +7,7 @@
 
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { DefinitionItem, DefinitionKind } from '../../../../../api/definitions.ts';
-import { say } from '../../../components/messages.tsx';
+import { showMessage } from '../../../components/messages.tsx';
 import { watchedLink } from '../../../core/attention.ts';
 import { messageOf } from '../../../core/data.ts';
 import { onChange } from '../../../core/live.ts';
@@ -99,9 +99,9 @@ export function useEditing({ first, item, kind }: Subject) {
     const from = location.hash;
     try {
       await writeItem(kind, name, next, over);
-      say(`The ${KINDS[kind].noun} ${name} is ${next === null ? 'deleted' : 'saved'}.`);
+      showMessage(`The ${KINDS[kind].noun} ${name} is ${next === null ? 'deleted' : 'saved'}.`);
       if (location.hash !== from) return;
-      leaving.holds = null;
+      leaving.intercept = null;
       go(watchedLink(kind, next === null ? undefined : name), { replace: true });
     } catch (error) {
       const isConflict = hasStatus(error, 412) || (over !== null && hasStatus(error, 404));
@@ -185,7 +185,7 @@ export function useEditing({ first, item, kind }: Subject) {
         setDraft(draft);
         setConflict(conflict);
       };
-      say('The editor shows their version.', { undo });
+      showMessage('The editor shows their version.', { undo });
     },
   };
   useEffect(() => {

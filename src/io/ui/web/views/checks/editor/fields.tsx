@@ -15,7 +15,13 @@ export interface Form {
   readonly faultsOf: (key: string) => readonly string[];
 }
 
-export function Faults({ id, texts }: { readonly id: string; readonly texts: readonly string[] }) {
+export function FieldErrors({
+  id,
+  texts,
+}: {
+  readonly id: string;
+  readonly texts: readonly string[];
+}) {
   return (
     <div id={id} class="faults" aria-live="polite">
       {texts.map((text) => (
@@ -56,7 +62,7 @@ export function KeyField({ form, isCode, isRequired, name, placeholder, title }:
           form.change((check) => withKey(check, name, value || (isRequired ? '' : undefined)))
         }
       />
-      <Faults id={`${id}-faults`} texts={faults} />
+      <FieldErrors id={`${id}-faults`} texts={faults} />
     </div>
   );
 }
@@ -166,7 +172,7 @@ export function PairsField({ example, form, name, title }: PairsFieldProps) {
           />
         </div>
       ))}
-      <Faults id={id} texts={faults} />
+      <FieldErrors id={id} texts={faults} />
       <Button
         kind="quiet"
         icon="plus"

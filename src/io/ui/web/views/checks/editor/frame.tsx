@@ -9,15 +9,15 @@ import { Button, ButtonLink } from '../../../components/button.tsx';
 import { Confirm, Dialog } from '../../../components/dialog.tsx';
 import { Icon } from '../../../components/icon.tsx';
 import { Problem } from '../../../components/notices.tsx';
-import { refusalOf } from '../../../core/access.ts';
+import { missingScopeMessage } from '../../../core/access.ts';
 import { watchedLink } from '../../../core/attention.ts';
-import { asked } from '../../../core/past.ts';
+import { pastPoint } from '../../../core/past.ts';
 import { go, leaving, linkTo } from '../../../core/router.ts';
 import { KINDS } from '../kinds.ts';
 import { sectionText } from '../words.ts';
 import { Conflict } from './conflict.tsx';
 import type { Editing } from './editing.ts';
-import { Faults } from './fields.tsx';
+import { FieldErrors } from './fields.tsx';
 import type { KeyProblem } from './problems.ts';
 
 interface FrameProps {
@@ -28,11 +28,11 @@ interface FrameProps {
 /** Returns why the user cannot save, or null if they can. */
 function whyNoSaving({ base, conflict, kind }: Editing): string | null {
   const { noun, scope } = KINDS[kind];
-  if (asked !== null) return 'This page shows the past, where nothing can be saved.';
+  if (pastPoint !== null) return 'This page shows the past, where nothing can be saved.';
   if (base !== null && (conflict?.theirs ?? base).owner === 'file') {
     return `The configuration file owns this ${noun}, so it cannot be saved here.`;
   }
-  return refusalOf(scope)?.replace(/^This/, 'Saving') ?? null;
+  return missingScopeMessage(scope)?.replace(/^This/, 'Saving') ?? null;
 }
 
 /** The frame around an editor. `refusal` is the server's message if the draft is known to be invalid. */
@@ -50,7 +50,7 @@ export function Frame({
   const [heldLink, setHeldLink] = useLeaving(isUnsaved);
   const why = whyNoSaving(editing);
   const back =
-    asked === null ? watchedLink(kind, base?.name) : linkTo(['checks'], { show: 'series' });
+    pastPoint === null ? watchedLink(kind, base?.name) : linkTo(['checks'], { show: 'series' });
   const title = base === null ? `New ${noun}` : `Edit ${base.name}`;
   useEffect(() => {
     document.title = `${title} · Tocsin`;
@@ -140,7 +140,7 @@ export function Frame({
           title="Leave without saving?"
           does="Discard changes"
           onConfirm={() => {
-            leaving.holds = null;
+            leaving.intercept = null;
             go(heldLink);
           }}
           onClose={() => setHeldLink(null)}
@@ -161,10 +161,10 @@ function useLeaving(isUnsaved: boolean) {
   useLayoutEffect(() => {
     if (!isUnsaved) return undefined;
     const warn = (event: Event): void => event.preventDefault();
-    leaving.holds = held[1];
+    leaving.intercept = held[1];
     addEventListener('beforeunload', warn);
     return () => {
-      leaving.holds = null;
+      leaving.intercept = null;
       removeEventListener('beforeunload', warn);
     };
   }, [isUnsaved]);
@@ -239,7 +239,7 @@ export function TextPanel({ children, editing, problems }: TextPanelProps) {
         onFocus={editing.prepareText}
         onInput={({ currentTarget }) => editing.type(currentTarget.value)}
       />
-      <Faults id={`${id}-faults`} texts={faults} />
+      <FieldErrors id={`${id}-faults`} texts={faults} />
       <p class="soft small">{children}</p>
     </div>
   );

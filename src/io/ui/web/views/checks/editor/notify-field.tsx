@@ -6,10 +6,10 @@ import { useId } from 'preact/hooks';
 import type { DefinitionItem } from '../../../../../api/definitions.ts';
 import { Button } from '../../../components/button.tsx';
 import { useData } from '../../../core/data.ts';
-import { asked } from '../../../core/past.ts';
+import { pastPoint } from '../../../core/past.ts';
 import { isMap } from '../words.ts';
 import { fieldText, routesOf, withoutRoute, withReceiver } from './draft.ts';
-import { Faults, type Form } from './fields.tsx';
+import { FieldErrors, type Form } from './fields.tsx';
 
 export function NotifyField({
   form,
@@ -22,7 +22,7 @@ export function NotifyField({
   const known = useData<readonly { readonly name: string }[]>('api/v2/receivers', ['config']).value;
   // A check in the configuration file cannot name a receiver that the API owns, so those receivers are not offered.
   const owned = useData<readonly DefinitionItem[]>(
-    isOfFile && asked === null ? 'tocsin/v1/receivers' : null,
+    isOfFile && pastPoint === null ? 'tocsin/v1/receivers' : null,
     ['config'],
   ).value;
   const ofApi = new Set(owned?.filter(({ owner }) => owner === 'api').map(({ name }) => name));
@@ -97,7 +97,7 @@ export function NotifyField({
             </option>
           ))}
       </select>
-      <Faults id={`${id}-faults`} texts={faults} />
+      <FieldErrors id={`${id}-faults`} texts={faults} />
       {routes.at(-1)?.['continue'] === true && (
         <p class="soft small">The last route continues to the routing tree.</p>
       )}

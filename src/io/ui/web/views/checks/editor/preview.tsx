@@ -38,7 +38,7 @@ const RANGES = [
 const LISTED_MAX = 20;
 
 /** Returns whether the thresholds have the same unit as the readings, so that the plot can show them. */
-export function judgesReadings(check: Definition): boolean {
+export function hasUnitOfReadings(check: Definition): boolean {
   return inputsOf(check).length === 1 && keepsUnit(fieldText(check['value']) || 'series');
 }
 
@@ -47,7 +47,7 @@ export function Preview({ form, hours, isRefused, onHours, onRefresh, recorded }
   const plotted = readings.value ?? [];
   const count = (matched.value ?? []).reduce((sum, each) => sum + (each?.count ?? 0), 0);
   const bounds = boundsOf(form.check);
-  const isDraggable = judgesReadings(form.check);
+  const isDraggable = hasUnitOfReadings(form.check);
   const fired = (preview.value?.alerts ?? []).map(({ endsAt, startsAt }): Extent => [
     Date.parse(startsAt),
     Date.parse(endsAt ?? preview.value?.to ?? startsAt),

@@ -4,7 +4,7 @@ import type { ReadingsAnswer } from '../../../../../api/history.ts';
 import type { Preview as PreviewAnswer } from '../../../../../api/preview.ts';
 import type { SeriesSearchAnswer } from '../../../../../api/watched.ts';
 import { withQuery } from '../../../core/address.ts';
-import { asked, shownAt } from '../../../core/past.ts';
+import { pastPoint, shownAt } from '../../../core/past.ts';
 import { read } from '../../../core/request.ts';
 import type { Definition } from '../words.ts';
 import { inputsOf, type Extent } from './draft.ts';
@@ -69,7 +69,7 @@ async function matching(match: string, signal: AbortSignal) {
  * is null until the page's time is known.
  */
 function rangeOf(hours: number): Range | null {
-  if (asked === null) return { from: `-${hours}h` };
+  if (pastPoint === null) return { from: `-${hours}h` };
   const to = shownAt.value;
   if (to === null) return null;
   return { from: new Date(to - hours * 3_600_000).toISOString(), to: new Date(to).toISOString() };

@@ -1,7 +1,7 @@
 /** The API requests of the editor. They always concern the current definitions, even on a page that shows the past. */
 
 import type { DefinitionItem, DefinitionKind } from '../../../../../api/definitions.ts';
-import { answered, RequestError } from '../../../core/request.ts';
+import { fetchResponse, RequestError } from '../../../core/request.ts';
 import type { Definition } from '../words.ts';
 
 const TIMEOUT_MS = 30_000;
@@ -17,7 +17,7 @@ export async function request<T>(
   const json = 'application/json';
   const headers = { Accept: json, 'Content-Type': json, ...options.headers };
   const sent = body === undefined ? {} : { body: JSON.stringify(body) };
-  const answer = await answered(path, { method, headers, cache: 'no-store', ...sent }, signal);
+  const answer = await fetchResponse(path, { method, headers, cache: 'no-store', ...sent }, signal);
   return (await answer.json()) as T;
 }
 

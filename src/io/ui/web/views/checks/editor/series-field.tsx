@@ -6,7 +6,7 @@ import { withQuery } from '../../../core/address.ts';
 import { counted } from '../../../core/counted.ts';
 import { read } from '../../../core/request.ts';
 import { completionsOf, fragmentsOf, literalPattern } from './completions.ts';
-import { Faults } from './fields.tsx';
+import { FieldErrors } from './fields.tsx';
 import { useAnswer } from './use-answer.ts';
 
 interface SeriesFieldProps {
@@ -120,7 +120,7 @@ export function SeriesField({ faults, matched, onChange, pattern, title }: Serie
           ))}
         </ul>
       </div>
-      <Faults id={`${id}-faults`} texts={shownFaults} />
+      <FieldErrors id={`${id}-faults`} texts={shownFaults} />
       {!isOpen && matched !== undefined && matched.nearest.length > 0 && (
         <p class="similar soft small">
           Similar names:

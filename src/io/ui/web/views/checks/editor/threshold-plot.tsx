@@ -8,7 +8,7 @@ import type { ReadingsAnswer } from '../../../../../api/history.ts';
 import { numberText } from '../../../core/numbers.ts';
 import { zone } from '../../../core/settings.ts';
 import { dateTimeText } from '../../../core/time.ts';
-import { boundName, roundStep, snapped, type Bound, type Extent } from './draft.ts';
+import { boundName, roundStep, snapToStep, type Bound, type Extent } from './draft.ts';
 import { extentOf } from './recorded.ts';
 import './threshold-plot.css';
 
@@ -29,7 +29,7 @@ const SPAN_MIN_MS = 30_000;
 const FEW = 40;
 
 /** Returns the position of `value` in a range, in percent. The whole plot is drawn in these units. */
-function share(value: number, [low, high]: Extent): number {
+function percentIn(value: number, [low, high]: Extent): number {
   return Math.round(((value - low) / (high - low)) * 10_000) / 100;
 }
 
@@ -54,11 +54,11 @@ export function ThresholdPlot({ bounds, fired, isFiredOld, onMove, readings }: T
   const [low, high] = scale;
   const tick = roundStep((high - low) / 3);
   const step = roundStep((high - low) / 100);
-  const top = (value: number): number => Math.max(0, Math.min(100, 100 - share(value, scale)));
+  const top = (value: number): number => Math.max(0, Math.min(100, 100 - percentIn(value, scale)));
   const valueAt = (y: number): number => {
     const { bottom = 0, height = 1 } = dragged ?? area.current?.getBoundingClientRect() ?? {};
     const part = Math.max(0, Math.min(1, (bottom - y) / height));
-    return snapped(low + part * (high - low), step);
+    return snapToStep(low + part * (high - low), step);
   };
   return (
     <div class="threshold-plot">
@@ -70,14 +70,14 @@ export function ThresholdPlot({ bounds, fired, isFiredOld, onMove, readings }: T
             </div>
           ))}
           {timeTicks(span).map(([at, text]) => (
-            <span key={at} class="hour" style={{ left: `${share(at, span)}%` }}>
+            <span key={at} class="hour" style={{ left: `${percentIn(at, span)}%` }}>
               {text}
             </span>
           ))}
         </div>
         <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
           <g class={isFiredOld ? 'fired old' : 'fired'}>
-            {merged(fired, span).map(([x, end]) => (
+            {firingBands(fired, span).map(([x, end]) => (
               <g key={x}>
                 <rect x={x} width={end - x} height="100" />
                 <rect class="strip" x={x} width={end - x} y="98" height="2" />
@@ -91,7 +91,7 @@ export function ThresholdPlot({ bounds, fired, isFiredOld, onMove, readings }: T
             key={`${bound.level} ${bound.side}`}
             {...{ bound, scale, step, valueAt, setDragging }}
             top={top(bound.value)}
-            place={i}
+            position={i}
             isHighest={sliders.every(
               ({ side, value }) =>
                 side !== bound.side ||
@@ -142,7 +142,7 @@ interface ThresholdProps {
   readonly scale: Extent;
   readonly step: number;
   readonly top: number;
-  readonly place: number;
+  readonly position: number;
   readonly isHighest: boolean;
   readonly valueAt: (clientY: number) => number;
   readonly setDragging: (isDragging: boolean) => void;
@@ -150,11 +150,11 @@ interface ThresholdProps {
 }
 
 function Threshold(props: ThresholdProps) {
-  const { bound, isHighest, onMove, place, scale, setDragging, step, top, valueAt } = props;
+  const { bound, isHighest, onMove, position, scale, setDragging, step, top, valueAt } = props;
   const { level, side, value } = bound;
   /** The vertical distance between the pointer and the line during a drag, and otherwise null. */
   const grip = useRef<number | null>(null);
-  const [least, greatest] = [snapped(scale[0], step), snapped(scale[1], step)];
+  const [least, greatest] = [snapToStep(scale[0], step), snapToStep(scale[1], step)];
   const byKey: Readonly<Record<string, number>> = {
     ArrowUp: value + step,
     ArrowRight: value + step,
@@ -180,7 +180,7 @@ function Threshold(props: ThresholdProps) {
         const next = byKey[event.key];
         if (next === undefined) return;
         event.preventDefault();
-        onMove(snapped(next, step));
+        onMove(snapToStep(next, step));
       }}
       onPointerDown={({ button, clientY, currentTarget, pointerId }) => {
         if (button !== 0) return;
@@ -198,7 +198,7 @@ function Threshold(props: ThresholdProps) {
       }}
     >
       {/* The handles are staggered, so that each can be grabbed even if the lines are close together. */}
-      <span class="grip" style={{ left: `${2 + (place % 4) * 17}%` }}>
+      <span class="grip" style={{ left: `${2 + (position % 4) * 17}%` }}>
         <svg viewBox="0 0 8 12" aria-hidden="true">
           <path d="M4 0l4 4.500H0zM4 12l4-4.500H0z" />
         </svg>
@@ -218,7 +218,7 @@ interface LineProps {
 /** Draws one series: a line through the last value of each interval, and a band between the minimum and the maximum. */
 function Line({ each: { at, last, max, min }, i, scale, span }: LineProps) {
   const points = (values: readonly number[]): readonly string[] =>
-    values.map((value, j) => `${share(at[j] ?? 0, span)},${100 - share(value, scale)}`);
+    values.map((value, j) => `${percentIn(at[j] ?? 0, span)},${100 - percentIn(value, scale)}`);
   const line = points(last);
   return (
     <g class={`line-${i}`}>
@@ -233,11 +233,11 @@ function Line({ each: { at, last, max, min }, i, scale, span }: LineProps) {
  * Converts the firing periods to percent of the width. Overlapping periods are merged, and short ones are widened to be
  * visible.
  */
-function merged(fired: readonly Extent[], span: Extent): readonly Extent[] {
+function firingBands(fired: readonly Extent[], span: Extent): readonly Extent[] {
   const all: [number, number][] = [];
   for (const [from, to] of fired.toSorted((a, b) => a[0] - b[0])) {
-    const x = Math.max(0, Math.min(99.7, share(from, span)));
-    const end = Math.min(100, Math.max(x + 0.3, share(to, span)));
+    const x = Math.max(0, Math.min(99.7, percentIn(from, span)));
+    const end = Math.min(100, Math.max(x + 0.3, percentIn(to, span)));
     const last = all.at(-1);
     if (last !== undefined && x <= last[1]) last[1] = Math.max(last[1], end);
     else all.push([x, end]);
@@ -250,7 +250,7 @@ const TICKS_MAX = 12;
 function multiples(step: number, [low, high]: Extent): readonly number[] {
   const first = Math.ceil(low / step);
   const length = Math.min(TICKS_MAX, Math.floor(high / step) - first + 1);
-  return Array.from({ length }, (_, i) => snapped((first + i) * step, step));
+  return Array.from({ length }, (_, i) => snapToStep((first + i) * step, step));
 }
 
 const COMPACT = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 4 });

@@ -9,7 +9,7 @@ const PAUSE_MS = 250;
  * Returns the result of `compute(input)`. An input of at most `smallMax` items is computed at once. For a larger input,
  * the previous result is returned until the user pauses; the first such result is null.
  */
-export function useLater<Input extends readonly unknown[], Result>(
+export function useDeferredResult<Input extends readonly unknown[], Result>(
   input: Input,
   smallMax: number,
   compute: (input: Input) => Result,

@@ -5,13 +5,13 @@
 
 import { useEffect, useState } from 'preact/hooks';
 
-const STILL_MS = 150;
+const DEBOUNCE_MS = 150;
 
-export function useCalm<T>(value: T): T {
-  const [calm, setCalm] = useState(value);
+export function useDebounced<T>(value: T): T {
+  const [debounced, setDebounced] = useState(value);
   useEffect(() => {
-    const timer = setTimeout(() => setCalm(() => value), STILL_MS);
+    const timer = setTimeout(() => setDebounced(() => value), DEBOUNCE_MS);
     return () => clearTimeout(timer);
   }, [value]);
-  return calm;
+  return debounced;
 }

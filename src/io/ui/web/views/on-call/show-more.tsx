@@ -7,7 +7,7 @@ import { counted } from '../../core/counted.ts';
 
 const MORE = 50;
 
-export function useSome<Item>(
+export function useShowMore<Item>(
   items: readonly Item[],
   first: number,
   noun: string,

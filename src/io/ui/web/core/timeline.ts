@@ -7,15 +7,15 @@ import { read } from './request.ts';
 import { withQuery } from './address.ts';
 
 /** One event of the timeline, as `tocsin replay` reports it. */
-export interface Happened {
+export interface TimelineEvent {
   readonly what: string;
   readonly index: number;
   readonly at: string | null;
   readonly [field: string]: unknown;
 }
 
-export interface HappenedAnswer {
-  readonly events: readonly Happened[];
+export interface TimelineAnswer {
+  readonly events: readonly TimelineEvent[];
   /** Whether the range has more events than were requested. */
   readonly more: boolean;
   /** Descriptions of the parts of the range that the server does not know. */
@@ -35,12 +35,12 @@ interface TimelineQuery {
   readonly limit: number;
 }
 
-export async function readHappened(
-  question: TimelineQuery,
+export async function readTimeline(
+  query: TimelineQuery,
   signal?: AbortSignal,
-): Promise<HappenedAnswer> {
-  const path = withQuery('tocsin/v1/history/timeline', { ...question });
-  const lines = await read<readonly Happened[]>(path, signal);
+): Promise<TimelineAnswer> {
+  const path = withQuery('tocsin/v1/history/timeline', { ...query });
+  const lines = await read<readonly TimelineEvent[]>(path, signal);
   const end = lines.at(-1);
   return {
     events: lines.slice(0, -1),
