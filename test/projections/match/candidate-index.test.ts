@@ -45,7 +45,7 @@ it('an expression matches what its branches match, and that contains their texts
       const branches = branchesOf(whole);
       if (branches === null) return;
       const found = VALUES.filter((value) =>
-        branches.some((branch) => compileRegexp(branch.expression).testExact(value)),
+        branches.some((branch) => compileRegexp(branch.regexp).testExact(value)),
       );
       expect(found).toEqual(VALUES.filter((value) => compileRegexp(whole).testExact(value)));
       const lacksText = (value: string): boolean =>
