@@ -135,7 +135,7 @@ export function runTool([name = '', ...args]: readonly string[], node: ToolNode)
   return new Response(body, { headers: { 'Content-Type': 'application/x-ndjson' } });
 }
 
-/** An age such as `-2h` is not a flag. */
+/** Returns whether an argument is a flag. An age such as `-2h` is not. */
 function isFlag(arg: string): boolean {
   return /^-[^\d]/.test(arg);
 }

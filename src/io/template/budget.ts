@@ -22,7 +22,7 @@ const RESERVE: BudgetLimits = { steps: 100, characters: 256 };
 export class Budget {
   #steps: number;
   #characters: number;
-  readonly #expressions = new Set<string>();
+  readonly #regexes = new Set<string>();
 
   constructor({ characters, steps }: BudgetLimits) {
     this.#steps = steps;
@@ -42,7 +42,7 @@ export class Budget {
       limit: Math.min(stepsMax, Math.max(RESERVE.steps, Math.floor(this.#steps))),
       written: 0,
       writtenMax: template.length + Math.max(RESERVE.characters, this.#characters),
-      expressions: this.#expressions,
+      regexes: this.#regexes,
     };
     try {
       return render(allowance);
@@ -55,5 +55,5 @@ export class Budget {
 
 /** Returns an allowance for the whole of the given limits. Renderings that share it get no reserve. */
 export function allowanceOf({ characters, steps }: BudgetLimits): Allowance {
-  return { used: 0, limit: steps, written: 0, writtenMax: characters, expressions: new Set() };
+  return { used: 0, limit: steps, written: 0, writtenMax: characters, regexes: new Set() };
 }

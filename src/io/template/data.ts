@@ -31,12 +31,12 @@ export interface TemplateAlert {
   readonly Status: AlertStatus;
   readonly Labels: KeyValues;
   readonly Annotations: KeyValues;
-  /** Epoch milliseconds; 0 is Go's zero time. */
+  /** When the alert began, in epoch milliseconds. 0 stands for Go's zero time. */
   readonly StartsAt: number;
-  /** Epoch milliseconds; 0, Go's zero time, while the alert is firing. */
+  /** When the alert resolved, in epoch milliseconds. It is 0, Go's zero time, while the alert is firing. */
   readonly EndsAt: number;
   readonly GeneratorURL: string;
-  /** 16 hexadecimal digits. */
+  /** The fingerprint of the alert's labels, as 16 hexadecimal digits. */
   readonly Fingerprint: string;
 }
 

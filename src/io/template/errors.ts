@@ -5,7 +5,7 @@ import { positionOf, type At, type TextPosition } from './parse/ast.ts';
 export class TemplateError extends Error {
   override readonly name = 'TemplateError';
   readonly position: TextPosition;
-  /** UTF-16 code units from the start of the source. */
+  /** The offset from the start of the source, in UTF-16 code units. */
   readonly offset: number;
   /** The message without the position. */
   readonly reason: string;

@@ -32,7 +32,7 @@ export const STRING_MAP: GoMapType = {
   methods: NO_METHODS,
   missing: '',
 };
-/** One byte of a string. */
+/** The type of one byte of a string, as `index` returns it. */
 export const UINT8: GoType = { name: 'uint8', methods: NO_METHODS };
 /**
  * The types of values that `safeHtml` and `safeUrl` have marked as trusted. HTML rendering does not escape them again.

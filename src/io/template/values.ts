@@ -90,7 +90,7 @@ export interface Allowance {
   written: number;
   readonly writtenMax: number;
   /** The regular expressions whose compilation has already been charged. */
-  readonly expressions: Set<string>;
+  readonly regexes: Set<string>;
 }
 
 /** Looks up time zones by their IANA names. 'Local' is the zone of this process. */

@@ -80,7 +80,7 @@ export class FaultMaker {
   readonly #report: (line: string) => void;
   readonly #signal: AbortSignal;
 
-  /** `signal` ends a running fault early. */
+  /** Aborting `signal` ends the current fault early. */
   constructor(cluster: Cluster, report: (line: string) => void, signal: AbortSignal) {
     this.#cluster = cluster;
     this.#report = report;

@@ -28,7 +28,7 @@ export interface LoadOptions {
 export interface Push {
   readonly alert: string;
   readonly firstAtMs: number;
-  /** When a member answered 200; null before that. */
+  /** When a member acknowledged the push with 200, or null if none has yet. */
   ackedAtMs: number | null;
   /** When the alert expires, in epoch milliseconds. */
   readonly endsAt: number;

@@ -26,7 +26,7 @@ export interface MemberLocation {
 /** A member process that exited although the command did not stop or kill it. */
 export interface UnexpectedExit {
   readonly name: string;
-  /** The exit code, or the signal. */
+  /** How the process ended: its exit code, or the name of the signal. */
   readonly how: string;
 }
 
@@ -38,7 +38,7 @@ export interface MemberModules {
   readonly onUnexpectedExit: (end: UnexpectedExit) => void;
 }
 
-/** The time limit for a stop by SIGTERM. */
+/** How long a member may take to stop after SIGTERM before it is killed. */
 const STOP_LIMIT_MS = 20_000;
 
 export class Member {

@@ -204,7 +204,7 @@ type NodeAnswer = z.infer<typeof nodeSchema>;
 
 interface Row {
   readonly name: string;
-  /** Null for a member that did not answer. */
+  /** The member's own status, or null if it did not answer. */
   readonly node: NodeAnswer | null;
   readonly nodeId?: string;
   /**

@@ -214,6 +214,6 @@ function defaultName({ port }: HostPort): string {
 /** Returns the default prefix of the routes. As in Alertmanager, it is the path of the external URL. */
 function prefixOf(externalUrl: string | null): string {
   if (externalUrl === null) return '';
-  // The router compares decoded paths.
+  // Decode the path, because the router matches decoded paths.
   return unescape(path.posix.normalize(new URL(externalUrl).pathname));
 }

@@ -66,7 +66,7 @@ type CommonOptions = Pick<
   | 'graphitePrefix'
 >;
 
-/** `carbon` is the default of `--carbon`. */
+/** Adds the shared flags to `command`. `carbon` is the default value of `--carbon`. */
 export function addCommonFlags(command: Command, carbon: string): void {
   command
     .addOption(

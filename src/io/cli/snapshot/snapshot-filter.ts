@@ -257,7 +257,7 @@ function* breachesIn(state: State): Generator<readonly [series: number, labels: 
     const series = rowAt(state.series, id);
     for (const { checkId } of breaches) {
       const compiled = checks.get(checkId);
-      // A damaged snapshot may lack the page with the name.
+      // A damaged snapshot may lack the page that has the name of the series.
       if (compiled === undefined || series === undefined) continue;
       yield [id, alertLabels(compiled.check, series)];
     }

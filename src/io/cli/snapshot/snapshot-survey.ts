@@ -7,7 +7,7 @@ import type { Session, SnapshotState } from './snapshot-session.ts';
 export interface SurveyedSnapshot {
   readonly index: number;
   readonly state: SnapshotState;
-  /** Null if the manifest cannot be read. */
+  /** The snapshot's manifest, or null if it cannot be read. */
   readonly manifest: Manifest | null;
   readonly damagedChunks: number;
   readonly damage: readonly Damage[];

@@ -1,6 +1,6 @@
 /**
  * The template functions `match` and `reReplaceAll`. They use RE2, as Go does, and the same size limits as Tocsin's
- * other regular expressions (`LIMITS.regexLength…`). Each search is charged to the template's allowance. Pure.
+ * other regular expressions (`LIMITS.regexLength` and `LIMITS.regexSize`). Each search is charged to the template's allowance. Pure.
  */
 
 import { LIMITS } from '../../../commands/limits.ts';
@@ -16,31 +16,31 @@ import type { GoRun } from '../values.ts';
 const STEPS_PER_INSTRUCTION = 0.5;
 
 /** The cost in steps of compiling a regular expression: a fixed part, and a part for each instruction. */
-const COMPILE_STEPS = { expression: 1_000, instruction: 4 } as const;
+const COMPILE_STEPS = { regex: 1_000, instruction: 4 } as const;
 /**
  * A discount for ordinary use. The first 16 regular expressions of a budget are charged for compiling only once, and
  * only for their instructions beyond the first 64.
  */
-const DISCOUNT = { expressions: 16, instructions: 64 } as const;
+const DISCOUNT = { regexes: 16, instructions: 64 } as const;
 
 /** Returns whether the regular expression matches anywhere in `text`. Throws if the regular expression is invalid. */
-export function matches(expression: string, text: string, run: GoRun): boolean {
-  return searcher(expression, text, run)(0) !== null;
+export function matches(regex: string, text: string, run: GoRun): boolean {
+  return searcher(regex, text, run)(0) !== null;
 }
 
 /**
  * Replaces each match in `text` by `replacement`, in which `$1`, `${1}` and `${name}` refer to the groups of the match.
  */
 export function replaceMatches(
-  expression: string,
+  regex: string,
   replacement: string,
   text: string,
   run: GoRun,
 ): string {
-  const find = searcher(expression, text, run);
+  const find = searcher(regex, text, run);
   run.spend(replacement.length / 16);
   const parts = replacementParts(replacement);
-  const names = compileRegexp(expression).namedGroups();
+  const names = compileRegexp(regex).namedGroups();
   let result = '';
   let copied = 0;
   for (let at = 0; at <= text.length;) {
@@ -71,15 +71,15 @@ interface Found {
 /**
  * Compiles the regular expression, and returns a function that finds its first match in `text` at or after an offset.
  */
-function searcher(expression: string, text: string, run: GoRun): (from: number) => Found | null {
-  run.spend(expression.length / 4);
-  spendOnCompiling(expression, run);
-  const fault = regexpFault(expression);
-  if (fault !== null) throw new Error(`invalid regular expression "${expression}": ${fault}`);
-  const { stepsPerCharacter, looksFar } = workOf(expression);
+function searcher(regex: string, text: string, run: GoRun): (from: number) => Found | null {
+  run.spend(regex.length / 4);
+  spendOnCompiling(regex, run);
+  const fault = regexpFault(regex);
+  if (fault !== null) throw new Error(`invalid regular expression "${regex}": ${fault}`);
+  const { stepsPerCharacter, looksFar } = workOf(regex);
   const cost = stepsPerCharacter * STEPS_PER_INSTRUCTION;
   run.spend(text.length * cost);
-  const matcher = compileRegexp(expression).matcher(text);
+  const matcher = compileRegexp(regex).matcher(text);
   const groups = matcher.groupCount();
   return (from) => {
     if (looksFar && from > 0) run.spend((text.length - from) * cost);
@@ -96,17 +96,17 @@ function searcher(expression: string, text: string, run: GoRun): (from: number) 
  * Charges for compiling a regular expression. The charge ignores the process's cache of compiled regular expressions.
  * Otherwise one member could exceed the budget where another does not, and render a different text.
  */
-function spendOnCompiling(expression: string, { allowance: { expressions }, spend }: GoRun): void {
-  if (expressions.has(expression)) return;
+function spendOnCompiling(regex: string, { allowance: { regexes }, spend }: GoRun): void {
+  if (regexes.has(regex)) return;
   // Nothing is charged, because an oversized regular expression is rejected before it is compiled.
-  const size = writtenOutSize(expression);
+  const size = writtenOutSize(regex);
   if (size > LIMITS.regexSize) return;
-  if (expressions.size >= DISCOUNT.expressions) {
-    spend(COMPILE_STEPS.expression + size * COMPILE_STEPS.instruction);
+  if (regexes.size >= DISCOUNT.regexes) {
+    spend(COMPILE_STEPS.regex + size * COMPILE_STEPS.instruction);
     return;
   }
   spend(Math.max(0, size - DISCOUNT.instructions) * COMPILE_STEPS.instruction);
-  expressions.add(expression);
+  regexes.add(regex);
 }
 
 interface GroupReference {

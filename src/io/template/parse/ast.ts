@@ -14,7 +14,7 @@ export interface Source {
 /** The position where a node begins. {@link positionOf} converts it to a line and a column. */
 export interface At {
   readonly source: Source;
-  /** UTF-16 code units from the start of the source. */
+  /** The offset from the start of the source, in UTF-16 code units. */
   readonly offset: number;
 }
 
@@ -130,7 +130,7 @@ export interface NumberOperand extends At {
   /** The value as an integer, or null if it is not a 64-bit integer. */
   readonly integer: bigint | null;
   readonly float: number;
-  /** Whether its default type is float64. */
+  /** Whether the constant is a float64 where the context requires no particular type. */
   readonly isFloat: boolean;
 }
 

@@ -5,7 +5,7 @@ import { useMemo } from 'preact/hooks';
 import { dateTimeText, now, relativeText, zoneName } from '../core/time.ts';
 
 interface TimeProps {
-  /** Epoch milliseconds or RFC 3339; null when it is unknown. */
+  /** The time, in epoch milliseconds or as RFC 3339. Null if it is unknown. */
   readonly at: number | string | null;
   /** `exact` shows the date and time instead of the relative time. */
   readonly as?: 'relative' | 'exact';

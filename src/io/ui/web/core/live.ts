@@ -92,7 +92,7 @@ async function connect(): Promise<void> {
       if (!own.signal.aborted) onEvent(event);
     });
   } catch {
-    // The connection is lost; the code below sets that status.
+    // The connection was lost. The code below marks it as broken and schedules a retry.
   }
   if (own.signal.aborted) return;
   state.value = 'broken';

@@ -23,7 +23,7 @@ export interface TimelineAnswer {
 }
 
 interface TimelineQuery {
-  /** Kinds of events, such as `firing,notify`. */
+  /** The kinds of events to include, such as `firing,notify`. `without` lists kinds to exclude. */
   readonly what?: string;
   readonly without?: string;
   readonly newest?: 'true';

@@ -63,7 +63,7 @@ export function AckButtons({ rows }: { readonly rows: readonly Row[] }) {
 
 interface AckFormProps {
   readonly alerts: readonly string[];
-  /** The acknowledgement to change. */
+  /** The user's own acknowledgement to edit, or undefined if the form creates a new one. */
   readonly own: AckAnswer | undefined;
   readonly onClose: () => void;
 }

@@ -18,7 +18,7 @@ import { silenceLink } from './silence-link.ts';
 
 interface AlertListProps {
   readonly rows: readonly Row[];
-  /** False while only the most urgent alerts have arrived. */
+  /** Whether `rows` is complete. It is false while only the most urgent alerts have been loaded. */
   readonly isWhole: boolean;
   /** The label by which rows are grouped, or '' for a flat list. */
   readonly by: string;
