@@ -1,6 +1,7 @@
 /**
  * The template functions `match` and `reReplaceAll`. They use RE2, as Go does, and the same size limits as Tocsin's
- * other regular expressions (`LIMITS.regexLength` and `LIMITS.regexSize`). Each search is charged to the template's allowance. Pure.
+ * other regular expressions (`LIMITS.regexLength` and `LIMITS.regexSize`). Each search is charged to the template's
+ * allowance. Pure.
  */
 
 import { LIMITS } from '../../../commands/limits.ts';
